@@ -96,9 +96,7 @@ def main() -> int:
         size = replace(size, folder=said.folder)
     size = replace(size, repository=said.repository)
     load, started = os.getloadavg()[0], time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-    measure = (
-        partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
-    )
+    measure = partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
     report = measure(size)
     report |= {
         "repetitions": size.repetitions,
@@ -113,9 +111,7 @@ def main() -> int:
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m benchmarks", description=__doc__)
     parser.add_argument(
-        "name",
-        choices=BENCHMARKS,
-        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., short-plans",
+        "name", choices=BENCHMARKS, help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., short-plans"
     )
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")

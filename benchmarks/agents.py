@@ -61,9 +61,7 @@ def run(size: Size) -> dict[str, Any]:
                 for _ in range(size.repetitions if count <= AIMED else 1):
                     uvloop.run(_compare(rows, agents[: 1 + count], bot, table, size))
             notes = {"all ask for one item": uvloop.run(_race(agents[1:]))}
-            deliveries = template(
-                sandbox.SECRET, there.places(RepoName(sandbox.SPEAKER, REPOSITORIES[0]))
-            )
+            deliveries = template(sandbox.SECRET, there.places(RepoName(sandbox.SPEAKER, REPOSITORIES[0])))
             # New ones, since `next` gives no agent an issue that it gave back.
             waiters = uvloop.run(_registered(terminal, "waiter", min(len(agents), 1 + WAITING)))
             notes["all wait for one item"] = uvloop.run(_waiting(waiters, deliveries))
@@ -95,16 +93,12 @@ async def _registered(terminal: Caller, prefix: str, count: int) -> list[Caller]
     agents = []
     with closing(terminal):
         for nth in range(count):
-            added = await terminal.call(
-                "agents.add", name=f"{prefix}-{nth}", repositories=REPOSITORIES
-            )
+            added = await terminal.call("agents.add", name=f"{prefix}-{nth}", repositories=REPOSITORIES)
             agents.append(Caller(terminal.port, added["token"]))
     return agents
 
 
-async def _compare(
-    rows: Rows, callers: Sequence[Caller], bot: Process, table: Table, size: Size
-) -> None:
+async def _compare(rows: Rows, callers: Sequence[Caller], bot: Process, table: Table, size: Size) -> None:
     reader, *agents = callers
     for pace, period in PACES.items():
         seconds = 6 * period if period and len(agents) <= AIMED else 2

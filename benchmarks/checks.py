@@ -25,9 +25,7 @@ def run(size: Size) -> dict[str, Any]:
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     rows, many = Rows(), size.dependants
     for _ in range(size.repetitions):
-        harness = ReplicaHarness(
-            policy=build_test_policy(checks="gate"), store=build_store_with_pulls(many, many)
-        )
+        harness = ReplicaHarness(policy=build_test_policy(checks="gate"), store=build_store_with_pulls(many, many))
         rows.add(FIRST, _until(harness, {"failure": many, "success": many + 1}))
         harness.act(acts.CloseIssue("tom", RepoName("gerivdb", "WAZAA"), 31))
         rows.add(THEN, _until(harness, {"success": 2 * many + 1}))

@@ -28,8 +28,7 @@ TEST = ("uv", "run", "python", "-m", "pytest", "-q")
 RUNNER, BY_HAND = "runner", "clone, uv sync and pytest"
 INVENTED_FILES = {
     "pyproject.toml": (
-        '[project]\nname = "app"\nversion = "1.0"\nrequires-python = ">=3.11"\n'
-        '[dependency-groups]\ndev = ["pytest"]\n'
+        '[project]\nname = "app"\nversion = "1.0"\nrequires-python = ">=3.11"\n[dependency-groups]\ndev = ["pytest"]\n'
     ),
     "test_app.py": "def test_sum():\n    assert sum([1, 2]) == 3\n",
 }
@@ -66,9 +65,7 @@ async def _measure_in_turn(folder: Path, origin: Path, repetitions: int) -> Rows
     return rows
 
 
-def build_tester(
-    folder: Folder, remote: RemoteRepository, profile: AgentLaunchProfile
-) -> CommitTester:
+def build_tester(folder: Folder, remote: RemoteRepository, profile: AgentLaunchProfile) -> CommitTester:
     pulls = cast("PullRequestClient", LocalPulls(remote))
     parts = RunnerParts(
         profile=profile,
@@ -87,9 +84,7 @@ def build_tester(
 async def _test_with_runner(tester: CommitTester, target: CheckoutTarget) -> float:
     """Return the seconds for reading the manifests, checking out, setting up, testing and removing the checkout."""
     began = time.perf_counter()
-    surroundings = await gather_surroundings(
-        tester.parts, REPOSITORY, target.base.remote, target.commit, siblings=()
-    )
+    surroundings = await gather_surroundings(tester.parts, REPOSITORY, target.base.remote, target.commit, siblings=())
     if failure := (await tester.run(target, surroundings)).failure:
         raise SystemExit(f"{failure.ending.detail}\n{failure.ending.output}")
     return time.perf_counter() - began

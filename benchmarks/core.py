@@ -49,10 +49,7 @@ def run(size: Size) -> dict[str, Any]:
         "peers": {},
         "floor": rows.table(_floor(*pair) for pair in PAIRS),
         "ratios": {
-            f"{_row(*pair)} / {_floor(*pair)}": rows.ratio(
-                _row(*pair), _floor(*pair), "us_a_commit"
-            )
-            for pair in PAIRS
+            f"{_row(*pair)} / {_floor(*pair)}": rows.ratio(_row(*pair), _floor(*pair), "us_a_commit") for pair in PAIRS
         },
         "notes": {"commits": size.commits, "payload_bytes": len(PAYLOAD)},
     }
@@ -71,9 +68,7 @@ class Group:
 
     def __init__(self, members: int) -> None:
         voters = frozenset(NodeId(nth) for nth in range(1, members + 1))
-        begin = RaftSnapshot(
-            Position(Index(1), Term(1)), Configuration(JointMajority(MajorityQuorum(voters)))
-        )
+        begin = RaftSnapshot(Position(Index(1), Term(1)), Configuration(JointMajority(MajorityQuorum(voters))))
         self.disks = {node: MemoryStorage(begin) for node in sorted(voters)}
         self.nodes = {node: RaftNode(node, disk, seed=node) for node, disk in self.disks.items()}
         self.wire: deque[RaftMessage] = deque()

@@ -21,17 +21,7 @@ from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.record.draft import DraftAuthorKind, DraftPurpose, ModelUsage
-from bot.vocabulary import (
-    DraftId,
-    Duration,
-    FactId,
-    IssueId,
-    ItemState,
-    Language,
-    Relation,
-    RepoId,
-    Visibility,
-)
+from bot.vocabulary import DraftId, Duration, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from tests.crews.provider import Provider
 
 NAMES = (
@@ -66,19 +56,13 @@ def _plan() -> Brief:
         visibility=Visibility.PUBLIC,
         language=Language.ENGLISH,
         theory=tuple(
-            TheoryFact(FactId(f"T{n}"), PlanLineKind.TASK, f"Relay {NAMES[n - 1]}", n % 2 == 1)
-            for n in numbers
+            TheoryFact(FactId(f"T{n}"), PlanLineKind.TASK, f"Relay {NAMES[n - 1]}", n % 2 == 1) for n in numbers
         ),
         work=tuple(_work(n) for n in numbers),
     )
 
 
-JOB = Job(
-    DraftId("0badcafe"),
-    _plan(),
-    (),
-    ModelUsage(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED),
-)
+JOB = Job(DraftId("0badcafe"), _plan(), (), ModelUsage(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED))
 
 
 @asynccontextmanager
@@ -87,9 +71,7 @@ async def house() -> AsyncIterator[CrewPool]:
     path = (("PATH", os.environ.get("PATH", "")),)
     with Provider() as provider:
         model, deadline = ModelSettings("openai/fake", provider.url), Duration(120_000)
-        crews = CrewPool(
-            CrewSettings(find_crew_python(), model, deadline=deadline, environment=path)
-        )
+        crews = CrewPool(CrewSettings(find_crew_python(), model, deadline=deadline, environment=path))
         try:
             yield crews
         finally:

@@ -40,10 +40,7 @@ SEARCHES = (
     *("q=interface", "q=move+9999", "q=12", "q=part-1%23400", "q=nothing"),
     *("status=blocked", "status=ready&repository=part-2", "status=done&q=step", "worker=ada"),
 )
-CHANGING = {
-    **{name: PAGES[name] for name in ("overview", "master issue", "map")},
-    "search": "/search?q=title",
-}
+CHANGING = {**{name: PAGES[name] for name in ("overview", "master issue", "map")}, "search": "/search?q=title"}
 BARE = "Starlette and Jinja"
 PAUSE, TIMEOUT = 0.02, 90
 Asked = tuple[str, dict[str, str]]
@@ -78,9 +75,7 @@ def run(size: Size) -> dict[str, Any]:
         for _ in range(size.repetitions):
             with _watched(bot, rows, "all pages in turn"):
                 _in_turn(client, pages | {BARE: (f"http://127.0.0.1:{port}/", {})}, rows, size)
-        seen = [
-            client.get(f"{url}/index.json", headers=one).json()["masters"] for one in (owner, {})
-        ]
+        seen = [client.get(f"{url}/index.json", headers=one).json()["masters"] for one in (owner, {})]
     with _bot(size, adopted=False) as (bot, _, _), _watched(bot, rows, "before adoption"):
         time.sleep(size.seconds / 2)
     assert [*map(len, seen)] == [20, 15]
@@ -108,18 +103,11 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
     there = sandbox.found(sandbox.private_key(), empty=year_of_work.REPOSITORIES, plans=adopted)
     port, api = free_port(), free_port()
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
-        folder, masters = (
-            Path(name),
-            [f"{sandbox.SPEAKER}/{one}#1" for one in year_of_work.REPOSITORIES],
-        )
+        folder, masters = (Path(name), [f"{sandbox.SPEAKER}/{one}#1" for one in year_of_work.REPOSITORIES])
         (folder / "key").write_text(there.key, "ascii")
         (folder / "ecosystem.yml").write_text(
             json.dumps(
-                {
-                    "master_issues": masters,
-                    "owners": [sandbox.SPEAKER],
-                    "adopted": [sandbox.SPEAKER] if adopted else [],
-                }
+                {"master_issues": masters, "owners": [sandbox.SPEAKER], "adopted": [sandbox.SPEAKER] if adopted else []}
             )
         )
         environment = there.environment(f"http://127.0.0.1:{api}/api", folder, free_port()) | {
@@ -132,10 +120,7 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
         settings = read_settings(environment)
         with pause_garbage_collector():
             year_of_work.write_ledger(settings.ledger_path, there, size.items)
-        with (
-            LedgerReader(settings.ledger_path) as log,
-            closing(EventStore(get_events_path(folder), log)) as events,
-        ):
+        with LedgerReader(settings.ledger_path) as log, closing(EventStore(get_events_path(folder), log)) as events:
             events.find_resume_index()
             events.add_records((), log.get_head().index)  # the bot need not publish the past year
         cookies = SignedCookies(derive_cookie_key(settings), wall_clock, secure=False)

@@ -41,34 +41,19 @@ def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="python -m benchmarks earlier-tests", description=__doc__)
     parser.add_argument("repositories", nargs="+", type=Path, metavar="GIT_DIR")
     parser.add_argument("--commits", type=int, default=50, metavar="N", help="along first parents")
-    parser.add_argument(
-        "--changing", default="*", metavar="PATHSPEC", help="only commits that change such a file"
-    )
+    parser.add_argument("--changing", default="*", metavar="PATHSPEC", help="only commits that change such a file")
     parser.add_argument("--setup", action="append", default=[], type=shlex.split, metavar="COMMAND")
-    parser.add_argument(
-        "--test", action="append", required=True, type=shlex.split, metavar="COMMAND"
-    )
-    parser.add_argument(
-        "--log", type=Path, help="the file to which the output of the tests is added"
-    )
+    parser.add_argument("--test", action="append", required=True, type=shlex.split, metavar="COMMAND")
+    parser.add_argument("--log", type=Path, help="the file to which the output of the tests is added")
     options = parser.parse_args(arguments)
-    profile = AgentLaunchProfile(
-        "bench", setup=tuple(map(tuple, options.setup)), test=tuple(map(tuple, options.test))
-    )
+    profile = AgentLaunchProfile("bench", setup=tuple(map(tuple, options.setup)), test=tuple(map(tuple, options.test)))
     selection = ("--first-parent", "--min-parents=1", f"--max-count={options.commits}")
     for origin in options.repositories:
         commits = run_git(origin, "rev-list", *selection, "HEAD", "--", options.changing).split()
         rows = asyncio.run(_check_history(origin.resolve(), commits, profile, options.log))
         outcomes = Counter(row.outcome for row in rows)
         print(
-            json.dumps(
-                {
-                    "repository": str(origin),
-                    "outcomes": outcomes,
-                    "commits": list(map(asdict, rows)),
-                },
-                indent=2,
-            )
+            json.dumps({"repository": str(origin), "outcomes": outcomes, "commits": list(map(asdict, rows))}, indent=2)
         )
     return 0
 
@@ -108,9 +93,5 @@ async def _check_commit(tester: CommitTester, base: BaseCommit, commit: str) -> 
 
 
 async def _run_suite(tester: CommitTester, base: BaseCommit, commit: str) -> SuiteRun:
-    surroundings = await gather_surroundings(
-        tester.parts, REPOSITORY, base.remote, commit, siblings=()
-    )
-    return await tester.run_unless_passed(
-        CheckoutTarget("test", "work", commit, base), surroundings
-    )
+    surroundings = await gather_surroundings(tester.parts, REPOSITORY, base.remote, commit, siblings=())
+    return await tester.run_unless_passed(CheckoutTarget("test", "work", commit, base), surroundings)

@@ -35,17 +35,12 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
         async with beside(bot):
             issued = await _tokens(data, port, readers)
             with ExitStack() as stack:
-                streams = [
-                    await _open(stack, port, issued[n // MAX_READERS_PER_TOKEN])
-                    for n in range(readers)
-                ]
+                streams = [await _open(stack, port, issued[n // MAX_READERS_PER_TOKEN]) for n in range(readers)]
                 for number in range(1, sandbox.ISSUES, 2)[: WARM_UP + messages]:
                     arrivals = asyncio.gather(*map(_arrival, streams))
                     await idle()
                     said, text = monotonic(), f"Depends on #{number + 1}"
-                    there.world.act(
-                        acts.Comment(sandbox.SPEAKER, sandbox.REPO, number, text), wall_clock()
-                    )
+                    there.world.act(acts.Comment(sandbox.SPEAKER, sandbox.REPO, number, text), wall_clock())
                     box.touched()
                     rounds.append((said, await asyncio.wait_for(arrivals, TIMEOUT)))
                     await asyncio.sleep(0.05)  # ecos writes the link on GitHub
@@ -59,10 +54,7 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
 
 async def _tokens(data: Path, port: int, readers: int) -> list[str]:
     address = BotAddress(f"http://127.0.0.1:{port}", get_operator_token_path(data).read_text())
-    rows = (
-        TokenRow(str(n), repository=str(sandbox.REPO))
-        for n in range(0, readers, MAX_READERS_PER_TOKEN)
-    )
+    rows = (TokenRow(str(n), repository=str(sandbox.REPO)) for n in range(0, readers, MAX_READERS_PER_TOKEN))
     async with aclosing(HttpxRpcClient(address, MAX_DEADLINE_MS)) as client:
         async with asyncio.timeout(TIMEOUT):
             while not (await client.call(TOOLS["ready"], Ready()))["ready"]:  # noqa: ASYNC110 until it knows the repository

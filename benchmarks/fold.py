@@ -86,12 +86,8 @@ def write(path: Path, events: int, story: Story = history.payloads) -> None:
         for payload, key in islice(source, min(GROUP, events - index)):
             index, proposal = index + 1, codec.encode_as_proposal(payload, key)
             slots.append(_slot(index, proposal, Instant(now + index)))
-            entry = Entry(
-                Index(index), Term(1), proposal.kind, key, proposal.payload, Instant(now + index)
-            )
-            clockwork.state = evolve.fold_decoded_entry(
-                clockwork.state, CommittedEntry(entry, True), payload
-            )
+            entry = Entry(Index(index), Term(1), proposal.kind, key, proposal.payload, Instant(now + index))
+            clockwork.state = evolve.fold_decoded_entry(clockwork.state, CommittedEntry(entry, True), payload)
         ledger.write(Change(vote, slots=slots, commit_to=Index(index)))
         vote = None
     ledger.close()
@@ -135,9 +131,7 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
         end = ledger.get_head().index
         start = time.process_time()
         with pause_garbage_collector():
-            state = evolve.fold_entries_up_to(
-                chain.from_iterable(chunks(ledger.read_rows(), end)), end
-            )
+            state = evolve.fold_entries_up_to(chain.from_iterable(chunks(ledger.read_rows(), end)), end)
         spent = time.process_time() - start
     assert state.applied == end
     return {

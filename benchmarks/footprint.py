@@ -49,18 +49,13 @@ def run(size: Size) -> dict[str, Any]:
         "name": "footprint",
         "ecos": rows.table(["ecos serve", *COMMANDS]),
         "peers": rows.table(["probot"]) | missing,
-        "floor": {"python -c pass": {"ready_s": round(_seconds("-c", "pass"), 3)}}
-        | rows.table([CLICK]),
+        "floor": {"python -c pass": {"ready_s": round(_seconds("-c", "pass"), 3)}} | rows.table([CLICK]),
         "ratios": {
             f"ecos / probot, {measure}": rows.ratio("ecos serve", "probot", measure)
             for measure in ("ready_s", "resident_mb")
         }
         | {f"{name} / {CLICK}": rows.ratio(name, CLICK, "run_s") for name in COMMANDS},
-        "notes": {
-            "imports_ms": imports(),
-            "story": STORY.stem,
-            "environment": peers.as_deployed()[1],
-        },
+        "notes": {"imports_ms": imports(), "story": STORY.stem, "environment": peers.as_deployed()[1]},
     }
 
 
@@ -73,9 +68,7 @@ async def _ecos(folder: Path, size: Size, rows: Rows) -> Measures:
         environment = there.environment(box.api_url, folder / "data", port)
         box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
         start = time.perf_counter()
-        server = Process(
-            [peers.as_deployed()[0], "-m", "bot", "serve"], environment, says_ready=False
-        )
+        server = Process([peers.as_deployed()[0], "-m", "bot", "serve"], environment, says_ready=False)
         await asyncio.to_thread(server.__enter__)
         try:
             await _ready(f"http://127.0.0.1:{port}/readyz")

@@ -54,9 +54,7 @@ def merge_days(git_dir: Path) -> list[int]:
     return days
 
 
-def shipped(
-    known: list[int], today: int, size: int, weeks: int | None = None
-) -> DaysEstimate | None:
+def shipped(known: list[int], today: int, size: int, weeks: int | None = None) -> DaysEstimate | None:
     """The forecast that counts in weeks. With ``weeks``, as for a master issue of that age."""
     recent = known[bisect_right(known, today - 7 * weeks) :] if weeks else known
     said = estimate_days_left(size, count_items_per_period(today, recent))

@@ -48,9 +48,7 @@ async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, 
         await asyncio.to_thread(init_group, folder / names[0], files, seats)
     processes = [Process(python("synced", floor, folder / "floor"), core=None)]
     for name, port in listening.items():
-        command = (
-            python("unpaced_bot") if alone else python("unpaced_bot", files.get_config_path(name))
-        )
+        command = python("unpaced_bot") if alone else python("unpaced_bot", files.get_config_path(name))
         environment = there.environment(box.api_url, folder / name, port)
         processes.append(Process(command, environment, core=None))
     for process in processes:

@@ -28,9 +28,7 @@ def run(size: Size) -> dict[str, Any]:
         "ecos": rows.table([*names, ROLL_UP]),
         "peers": {},
         "floor": rows.table([FLOOR]),
-        "ratios": {
-            f"{names[-1]} / {names[0]}": rows.ratio(names[-1], names[0], "us_a_webhook"),
-        },
+        "ratios": {f"{names[-1]} / {names[0]}": rows.ratio(names[-1], names[0], "us_a_webhook")},
         "notes": {
             "ecosystem": "1,000 repositories, 100,000 issues",
             "a webhook": "received, read, decided, folded and its roll-up looked at, without network and disk",

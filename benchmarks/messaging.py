@@ -46,18 +46,14 @@ def run(size: Size) -> dict[str, Any]:
         "peers": rows.table(one for one in rows.samples if one.startswith(TASKIQ)),
         "floor": {},
         "ratios": {
-            row(f"{REDIS} / {TASKIQ}, {measure}", n): rows.ratio(
-                row(REDIS, n), row(TASKIQ, n), measure
-            )
+            row(f"{REDIS} / {TASKIQ}, {measure}", n): rows.ratio(row(REDIS, n), row(TASKIQ, n), measure)
             for n, _ in size.fanouts
             for measure in ("p50_ms", "p99_ms")
         },
         "notes": {
             "readers": "all in one process on one core; the publisher and Redis share the other, unless `same process`",
             "messages, by readers": dict(size.fanouts),
-            REDIS: subprocess.check_output([program, "-v"], text=True).strip()
-            if program
-            else redis_servers.MISSING,
+            REDIS: subprocess.check_output([program, "-v"], text=True).strip() if program else redis_servers.MISSING,
             TASKIQ: "RedisStreamBroker alone" if peers.taskiq() else peers.MISSING,
         },
     }
@@ -75,16 +71,7 @@ def _all(
             for node in nodes:
                 node.flush()
         python = peers.taskiq() if kind == "taskiq" else sys.executable
-        command = (
-            python,
-            "-m",
-            "benchmarks.servers.fanout",
-            kind,
-            address,
-            place,
-            readers,
-            messages,
-        )
+        command = (python, "-m", "benchmarks.servers.fanout", kind, address, place, readers, messages)
         return json.loads(subprocess.check_output([*map(str, command)]))
 
     yield "memory, same process", fanout("memory", "", "here")

@@ -37,9 +37,7 @@ def run(size: Size) -> dict[str, Any]:
                     samples = SampleCollector(ledger.read())
                     assert build_performance_report(samples, WORK_METRICS).total["claims"]
                     seconds = process_time() - start
-                    claims = sum(
-                        one[1] == "claims" for at in samples.samples_by_item.values() for one in at
-                    )
+                    claims = sum(one[1] == "claims" for at in samples.samples_by_item.values() for one in at)
                     rows.add(name, {"seconds": seconds, "claims": claims})
                     del samples
                     start = process_time()

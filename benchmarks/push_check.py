@@ -79,10 +79,7 @@ def run(size: Size) -> dict[str, Any]:
 
 
 async def _measure_cases(folder: Path, size: Size, rows: Rows) -> list[str]:
-    cases = [
-        await _prepare_case(folder / f"{changed}-{files}", changed, files)
-        for changed, files in size.diffs
-    ]
+    cases = [await _prepare_case(folder / f"{changed}-{files}", changed, files) for changed, files in size.diffs]
     for repetition in range(size.repetitions):
         for case in cases:
             rows.add(case.name, await _measure_ecos(case, repetition))
@@ -97,12 +94,8 @@ async def _prepare_case(folder: Path, changed: int, files: int) -> Case:
     base = origin.commit(REPO, None, contents, Signature("ann", Instant(0), "Begin"))
     origin.set_branches(REPO, {"main": base})
     remote = RemoteRepository(id=REPO, clone_url=origin.path(REPO).as_uri(), default_branch="main")
-    workspaces = WorkspaceStore(
-        folder / "runner", cast("PullRequestClient", LocalPulls(remote)), plain_environment()
-    )
-    workspace = await workspaces.open_for_issue(
-        IssueRef(RepoName("acme", "api"), 1), "Edit", rules=RULES
-    )
+    workspaces = WorkspaceStore(folder / "runner", cast("PullRequestClient", LocalPulls(remote)), plain_environment())
+    workspace = await workspaces.open_for_issue(IssueRef(RepoName("acme", "api"), 1), "Edit", rules=RULES)
     await workspace.prepare()
     run_git(folder, "clone", "--quiet", str(origin.path(REPO)), "checkout")
     return Case(

@@ -135,11 +135,7 @@ class Play:
 
 def latencies(taken: list[float]) -> Measures:
     ordered = sorted(taken)
-    return {
-        "p50_ms": percentile(ordered, 0.5),
-        "p99_ms": percentile(ordered, 0.99),
-        "max_ms": ordered[-1],
-    }
+    return {"p50_ms": percentile(ordered, 0.5), "p99_ms": percentile(ordered, 0.99), "max_ms": ordered[-1]}
 
 
 async def _until(at: float) -> None:

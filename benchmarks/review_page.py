@@ -45,8 +45,7 @@ def run(size: Size) -> dict[str, Any]:
 def _invent_work(index: int, file_count: int) -> Work:
     files = {
         f"step_{index}/part_{part}.py": "".join(
-            f'total_{line} = add_price(order, "item {index}.{part}", {line})\n'
-            for line in range(LINES_PER_FILE)
+            f'total_{line} = add_price(order, "item {index}.{part}", {line})\n' for line in range(LINES_PER_FILE)
         )
         for part in range(file_count)
     }
@@ -87,11 +86,7 @@ def _measure_review(night: NightHarness) -> Measures:
     links = [*map(unescape, re.findall(r'href="([^"]*commit=\w+)" data-load', page))]
     measures |= _measure_time("all_diffs", lambda: [len(visitor.html(link)) for link in links])
     growth_kb = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - peak_kb
-    return measures | {
-        "diffs": len(links),
-        "page_kb": len(page) / 1000,
-        "growth_mb": growth_kb / 1024,
-    }
+    return measures | {"diffs": len(links), "page_kb": len(page) / 1000, "growth_mb": growth_kb / 1024}
 
 
 def _measure_pygments(works: list[Work]) -> Measures:

@@ -9,16 +9,7 @@ from random import Random
 
 from benchmarks.harness.report import Measures
 from benchmarks.harness.size import Size
-from benchmarks.inputs.plans import (
-    PLAN,
-    REPOSITORIES,
-    SLOTS,
-    START,
-    WITHOUT_PACING,
-    Task,
-    make_story,
-    start_plan,
-)
+from benchmarks.inputs.plans import PLAN, REPOSITORIES, SLOTS, START, WITHOUT_PACING, Task, make_story, start_plan
 from bot.lab.runs.lab import OWNER, Lab, Runner, run_lab
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox.model.records import Issue
@@ -84,27 +75,16 @@ async def measure_reviews(folder: Path, tasks: list[Task], *, together: bool) ->
         if wrong:
             raise SystemExit(f"not done once: {wrong}")
         pulls = {pull.at for pulls in lab.pulls().values() for pull in pulls}
-    return {
-        "s": real_seconds + skipped,
-        "real_s": real_seconds,
-        "rounds": rounds,
-        "pull_requests": len(pulls),
-    }
+    return {"s": real_seconds + skipped, "real_s": real_seconds, "rounds": rounds, "pull_requests": len(pulls)}
 
 
-async def _wait_for_next_look(
-    lab: Lab, runner: Runner, tasks: list[Task], seconds: float, *, together: bool
-) -> float:
+async def _wait_for_next_look(lab: Lab, runner: Runner, tasks: list[Task], seconds: float, *, together: bool) -> float:
     """Let the agents work for ``seconds``. Return the seconds that were left when they had nothing more to do."""
     due = time.monotonic() + seconds
     possible = {task.item for task in tasks if together or lab.is_closed(*task.blockers)}
 
     def is_over() -> bool:
-        delivered = {
-            event["item"]
-            for event in runner.events
-            if event.get("ending") == AgentAttemptEnding.PULL_REQUEST
-        }
+        delivered = {event["item"] for event in runner.events if event.get("ending") == AgentAttemptEnding.PULL_REQUEST}
         return possible <= delivered or time.monotonic() >= due
 
     await lab.until(is_over, runner, glance=GLANCE_SECONDS)

@@ -12,16 +12,7 @@ import structlog
 
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
-from benchmarks.inputs.plans import (
-    PLAN,
-    REPOSITORIES,
-    SLOTS,
-    START,
-    WITHOUT_PACING,
-    Task,
-    make_story,
-    start_plan,
-)
+from benchmarks.inputs.plans import PLAN, REPOSITORIES, SLOTS, START, WITHOUT_PACING, Task, make_story, start_plan
 from benchmarks.reviews import draw_tasks, measure_reviews
 from bot.lab.git_hosting.git_server import PUSHED
 from bot.lab.runs.lab import OWNER, Event, Lab, run_lab
@@ -71,10 +62,7 @@ def run(size: Size) -> dict[str, Any]:
             for row, together in ((TOGETHER, True), (SEPARATE, False)):
                 measuring = measure_reviews(Path(folder, row), tasks, together=together)
                 rows.add(row, loop.run(measuring))
-    tables = {
-        "ecos": rows.table(["time", "writes", TOGETHER, SEPARATE]),
-        "floor": rows.table(["bound"]),
-    }
+    tables = {"ecos": rows.table(["time", "writes", TOGETHER, SEPARATE]), "floor": rows.table(["bound"])}
     ratios = {
         "time to bound": rows.ratio("time", "bound", "s"),
         "together to separate": rows.ratio(TOGETHER, SEPARATE, "s"),
@@ -103,10 +91,7 @@ async def _work_through(folder: Path, tasks: list[Task], rows: Rows) -> None:
 
 def _times(lab: Lab, tasks: list[Task], events: list[Event], ahead: int) -> Measures:
     """A slot has work while an issue is ready, or its agent runs. The sandbox's clock is ``ahead`` by so many ms."""
-    closed = {
-        one: ((lab.issue(one).closed_at or 0) - ahead) / 1000
-        for one in (START, *(t.item for t in tasks))
-    }
+    closed = {one: ((lab.issue(one).closed_at or 0) - ahead) / 1000 for one in (START, *(t.item for t in tasks))}
     ready = {task.item: max(closed[one] for one in task.blockers) for task in tasks}
     began = {task.item: lab.scripts.starts(task.item)[0].at / 1000 for task in tasks}
     ended = {task.item: began[task.item] + task.seconds for task in tasks}
@@ -121,9 +106,7 @@ def _times(lab: Lab, tasks: list[Task], events: list[Event], ahead: int) -> Meas
         if event["event"] == "ended":
             free[event["slot"]] = event["at"] / 1000
         elif event["event"] == "started":
-            delays.append(
-                began[event["item"]] - max(ready[event["item"]], free.get(event["slot"], 0))
-            )
+            delays.append(began[event["item"]] - max(ready[event["item"]], free.get(event["slot"], 0)))
     delays.sort()
     return {
         "s": max(closed.values()) - closed[START],

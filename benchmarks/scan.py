@@ -55,8 +55,7 @@ class Served:
 def run(size: Size) -> dict[str, Any]:
     rows, busy, delay = Rows(), Shape(items=size.scanned), DELAY * size.tempo
     grown = {
-        f"{count} repositories": Shape(count, min(size.scanned, 100), 3, 0, authors=12)
-        for count in size.repositories
+        f"{count} repositories": Shape(count, min(size.scanned, 100), 3, 0, authors=12) for count in size.repositories
     }
     with _older_tree() as older:
         for tree in filter(None, (against.ROOT, older)):
@@ -116,9 +115,7 @@ def _scan(github: Served, folder: Path) -> tuple[Measures, list[str]]:
     }
     github.counts()
     machine.pin(machine.SERVER_CORE)
-    told = subprocess.run(
-        command, cwd=against.ROOT, env=environment, stdout=subprocess.PIPE, check=True
-    )
+    told = subprocess.run(command, cwd=against.ROOT, env=environment, stdout=subprocess.PIPE, check=True)
     machine.pin(machine.LOAD_CORE)
     counts, found = github.counts(), json.loads(output.read_bytes())
     if len(found["items"]) != github.items:
@@ -190,10 +187,7 @@ def _megabytes(folder: Path) -> float:
 def _github(shape: Shape, delay: float = 0) -> Iterator[Served]:
     port = free_port()
     command = python("github", port, json.dumps(asdict(shape)), delay)
-    with (
-        Process(command, core=machine.LOAD_CORE),
-        httpx.Client(trust_env=False, timeout=STALLED) as client,
-    ):
+    with Process(command, core=machine.LOAD_CORE), httpx.Client(trust_env=False, timeout=STALLED) as client:
         yield Served(shape, f"http://127.0.0.1:{port}", client)
 
 

@@ -56,16 +56,10 @@ def run(size: Size) -> dict[str, Any]:
 async def _measure(rows: Rows, folder: Path, size: Size) -> None:
     async with AsyncExitStack() as stack:
         await group_reply.imported((await group_reply.start(stack, folder, "abc"))[0])
-        ports = [
-            int(get_bot_address_path(folder / one).read_text().rpartition(":")[2]) for one in "abc"
-        ]
-        with closing(
-            Caller(ports[0], get_operator_token_path(folder / "a").read_text("ascii"))
-        ) as terminal:
+        ports = [int(get_bot_address_path(folder / one).read_text().rpartition(":")[2]) for one in "abc"]
+        with closing(Caller(ports[0], get_operator_token_path(folder / "a").read_text("ascii"))) as terminal:
             added = await terminal.call("agents.add", name="ada", repositories=[sandbox.REPO.name])
-        prober = await asyncio.create_subprocess_exec(
-            *python("prober", *ports), stdin=PIPE, stdout=PIPE
-        )
+        prober = await asyncio.create_subprocess_exec(*python("prober", *ports), stdin=PIPE, stdout=PIPE)
         stack.push_async_callback(prober.wait)
         stack.callback(prober.terminate)
         bench = _Bench(rows, ports, added["token"], prober)
@@ -121,9 +115,7 @@ class _Bench:
     clients: list[Client] = field(default_factory=list)
     issues: Iterator[int] = field(default_factory=lambda: count(1))
 
-    async def rounds(
-        self, row: str, edit: Callable[[Sequence[Client], int], None], times: int
-    ) -> None:
+    async def rounds(self, row: str, edit: Callable[[Sequence[Client], int], None], times: int) -> None:
         """The first three rounds register the client ids, and are left out."""
         await self._create()
         await self._join(0, 1, 2)
@@ -202,9 +194,7 @@ class _Bench:
 
     async def _create(self) -> None:
         await self.leave()
-        self.session = (await self._tool("create", item=f"{sandbox.REPO}#{next(self.issues)}"))[
-            "session"
-        ]
+        self.session = (await self._tool("create", item=f"{sandbox.REPO}#{next(self.issues)}"))["session"]
         self.clients = self._three()
 
     async def _join(self, *which: int) -> None:

@@ -14,12 +14,7 @@ from bot.config.crews import find_crew_python
 from bot.crews.settings import CrewSettings
 from bot.features.claims.teams.fit import MAX_FIT, compute_fit_matrix
 from bot.features.claims.teams.formation import form_team
-from bot.features.claims.teams.model import (
-    AssignableTask,
-    AssignableWorker,
-    AssignmentAlgorithm,
-    TeamCriteria,
-)
+from bot.features.claims.teams.model import AssignableTask, AssignableWorker, AssignmentAlgorithm, TeamCriteria
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.solver_process import SolverProcess
 
@@ -36,9 +31,7 @@ print(time.perf_counter() - began, fit[chosen].sum(), numpy.count_nonzero(fit[ch
 """
 
 
-def roster(
-    seed: int, workers: int, tasks: int, room: int = 20
-) -> tuple[list[AssignableWorker], list[AssignableTask]]:
+def roster(seed: int, workers: int, tasks: int, room: int = 20) -> tuple[list[AssignableWorker], list[AssignableTask]]:
     dice = Random(seed)
     return [
         AssignableWorker(
@@ -49,9 +42,7 @@ def roster(
         )
         for n in range(workers)
     ], [
-        AssignableTask(
-            f"item-{n}", dice.choice(REPOSITORIES), frozenset(dice.sample(SKILLS, 1 + n % 3)), n
-        )
+        AssignableTask(f"item-{n}", dice.choice(REPOSITORIES), frozenset(dice.sample(SKILLS, 1 + n % 3)), n)
         for n in range(tasks)
     ]
 
@@ -83,9 +74,7 @@ async def _assignments(rows: Rows, seed: int, shape: tuple[int, int]) -> None:
     rooms = {"cold": 20, "warm": 20, "greedy": 20, "capacity 3": 3, "capacity 1000": 1000}
     try:
         for row, room in rooms.items():
-            algorithm = (
-                AssignmentAlgorithm.GREEDY if row == "greedy" else AssignmentAlgorithm.HUNGARIAN
-            )
+            algorithm = AssignmentAlgorithm.GREEDY if row == "greedy" else AssignmentAlgorithm.HUNGARIAN
             given, began = roster(seed, *shape, room), time.perf_counter()
             result = await planner.assign_tasks(*given, algorithm)
             took, fit = time.perf_counter() - began, sum(match.fit for match in result.matches)
@@ -99,16 +88,9 @@ async def _assignments(rows: Rows, seed: int, shape: tuple[int, int]) -> None:
 def _bare(workers: list[AssignableWorker], tasks: list[AssignableTask]) -> Measures:
     """Fit alone, without ranks, offers or load. ``s``: the call; ``cold_s``: the whole process."""
     line, began = json.dumps(compute_fit_matrix(workers, tasks)).encode(), time.perf_counter()
-    said = subprocess.check_output(
-        [find_crew_python(), "-Ic", BARE], input=line, env={"OPENBLAS_NUM_THREADS": "1"}
-    )
+    said = subprocess.check_output([find_crew_python(), "-Ic", BARE], input=line, env={"OPENBLAS_NUM_THREADS": "1"})
     took, fit, count = map(float, said.split())
-    return {
-        "s": took,
-        "cold_s": time.perf_counter() - began,
-        "assigned": count,
-        "fit": fit / MAX_FIT,
-    }
+    return {"s": took, "cold_s": time.perf_counter() - began, "assigned": count, "fit": fit / MAX_FIT}
 
 
 def _gap(cases: int) -> Measures:

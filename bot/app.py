@@ -168,9 +168,7 @@ def _build_github_auth(
     return AppAuth(str(settings.app_id), key, machine_clock)
 
 
-def _build_loop_limits(
-    timeouts: ReplicaTimeouts, settings: Settings, clock: CheckedClock | None
-) -> LoopLimits:
+def _build_loop_limits(timeouts: ReplicaTimeouts, settings: Settings, clock: CheckedClock | None) -> LoopLimits:
     """Return the loop's limits, with the polling mode and the budgets for language models taken from ``settings``."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
     limits = replace(timeouts.loop, polling=polling, asleep=TOLERANCE_MS if clock else None)
@@ -183,13 +181,7 @@ def _build_loop_limits(
     crews = settings.crews
     if crews is None:
         return limits
-    return replace(
-        limits,
-        run=crews.run,
-        split_run=crews.split_run,
-        day=crews.day,
-        model_reads_code=crews.reads_code,
-    )
+    return replace(limits, run=crews.run, split_run=crews.split_run, day=crews.day, model_reads_code=crews.reads_code)
 
 
 def _may_have_model(settings: Settings) -> bool:
@@ -207,9 +199,7 @@ def _build_agreement(
         from bot.cluster.untrusted.service import PbftService
         from bot.cluster.untrusted.timeouts import PbftTimeouts
 
-        pbft = PbftService(
-            settings.pbft, ledger, settings, adapters.now, timeouts.pbft or PbftTimeouts()
-        )
+        pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft or PbftTimeouts())
         return None, pbft, adapters.agreement(pbft.engine)
     if settings.group is not None:
         from bot.cluster.group.service import GroupService
@@ -217,13 +207,7 @@ def _build_agreement(
         group = GroupService(settings.group, ledger, settings, adapters.now)
         return group, None, group.engine
     require_standalone_ledger(ledger, ledger.path)
-    return (
-        None,
-        None,
-        adapters.agreement(
-            SoloLog(ledger, load_or_create_replica_id(settings.data_dir), adapters.now)
-        ),
-    )
+    return (None, None, adapters.agreement(SoloLog(ledger, load_or_create_replica_id(settings.data_dir), adapters.now)))
 
 
 class Bot:
@@ -233,11 +217,7 @@ class Bot:
     """
 
     def __init__(
-        self,
-        settings: Settings,
-        opened: OpenedResources,
-        timeouts: ReplicaTimeouts,
-        adapters: ReplicaAdapters,
+        self, settings: Settings, opened: OpenedResources, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters
     ) -> None:
         ledger = opened.ledger
         machine_clock = adapters.now
@@ -253,9 +233,7 @@ class Bot:
         self.pbft = pbft
         self.duty = pbft.duty if pbft else LeaderDuty.ALL
         self.github = HttpGitHub(
-            settings.github_api_url,
-            _build_github_auth(settings, pbft, machine_clock),
-            timeout=timeouts.client_timeout,
+            settings.github_api_url, _build_github_auth(settings, pbft, machine_clock), timeout=timeouts.client_timeout
         )
         client = self._build_github_client(adapters.now)
         self._user_client = client if isinstance(client, UserTokenGitHub) else None
@@ -263,12 +241,8 @@ class Bot:
         if pbft is not None:
             log = pbft.restrict_log(log)
         basis = MessagingDependencies(ledger, log, self.clock or wall_clock, self.supervisor)
-        access = RepositoryAccess(
-            lambda: self.state, self._wrap_with_attribution(client), basis.now
-        )
-        self.messaging = MessagingService(
-            settings.data_dir, opened.bus, basis, access, timeouts.jobs
-        )
+        access = RepositoryAccess(lambda: self.state, self._wrap_with_attribution(client), basis.now)
+        self.messaging = MessagingService(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
@@ -288,30 +262,18 @@ class Bot:
         on_folded = self._notify_parts_of_fold
         self.sessions = self._build_sessions(adapters)
         self._ports = Ports(
-            adapters.now,
-            ledger,
-            log,
-            github,
-            queued_crews,
-            folded=on_folded,
-            session=self.sessions.read_contents,
+            adapters.now, ledger, log, github, queued_crews, folded=on_folded, session=self.sessions.read_contents
         )
         self._ports = replace(self._ports, machine=machine_clock, as_user=settings.user is not None)
-        self._ports = replace(
-            self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector
-        )
+        self._ports = replace(self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector)
         self._ports = replace(self._ports, copied_upto=ledger.detect_copy())
         self._ports = replace(
-            self._ports,
-            may_have_model=_may_have_model(settings),
-            planning_profile=settings.planning_profile,
+            self._ports, may_have_model=_may_have_model(settings), planning_profile=settings.planning_profile
         )
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
         if (research := settings.research) is not None:
-            self._ports = replace(
-                self._ports, library=PaperLibrary(PaperServices(research).query_papers, research)
-            )
+            self._ports = replace(self._ports, library=PaperLibrary(PaperServices(research).query_papers, research))
         self.planner = TeamPlanner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(
             App(settings.app_id, settings.item_link_base_url, settings.github_host, self.duty),
@@ -333,11 +295,7 @@ class Bot:
         path = get_own_writes_path(self.settings.data_dir)
         as_user = self.settings.user is not None
         self._own_writes = LazyDatabase(path, SCHEMA, RECOVERY_ADVICE)
-        journal = (
-            OwnWriteJournal(self._own_writes.execute, os.urandom(32))
-            if as_user or path.exists()
-            else None
-        )
+        journal = OwnWriteJournal(self._own_writes.execute, os.urandom(32)) if as_user or path.exists() else None
         self._attribution = AuthorRewriter(AuthorshipResolver(journal, lambda: self.state))
         if journal is None or not as_user:
             return self.github
@@ -370,19 +328,10 @@ class Bot:
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
             MessagingHandlers(messaging),
-            OperatorHandlers(
-                self.replica,
-                self._ports,
-                self.settings.item_link_base_url,
-                self._build_status_report,
-            ),
+            OperatorHandlers(self.replica, self._ports, self.settings.item_link_base_url, self._build_status_report),
         ]
         self.operations = OperationRunner(
-            HandlerParts(parts),
-            access,
-            self._ports,
-            self.claims.renew_claims,
-            self.runs.reports.get_fingerprints,
+            HandlerParts(parts), access, self._ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )
 
     def _connect_clock(self) -> None:
@@ -414,9 +363,7 @@ class Bot:
     def _build_sessions(self, adapters: ReplicaAdapters) -> SessionService:
         store = EditStore(get_sessions_path(self.settings.data_dir))
         origin = os.urandom(8).hex()
-        sessions = SessionService(
-            store, lambda: self.state, self.ledger.get_text, adapters.now, origin
-        )
+        sessions = SessionService(store, lambda: self.state, self.ledger.get_text, adapters.now, origin)
         if (member := self.member) is not None:
             sessions.join_gossip(member.peers, lambda: member.roster.seats)
         return sessions
@@ -441,9 +388,7 @@ class Bot:
     def recover(self) -> None:
         """Restore the state and the waiting causes from the ledger."""
         try:
-            refuse_newer_ledger(
-                self.ledger.get_newest_fold_version(), self.ledger.find_newest_entry("decided")
-            )
+            refuse_newer_ledger(self.ledger.get_newest_fold_version(), self.ledger.find_newest_entry("decided"))
             with pause_garbage_collector():
                 self.replica.recover()
             self.messaging.tokens.load_from_log()
@@ -475,9 +420,7 @@ class Bot:
 
         Without a newer snapshot, the older ecos can still open the ledger.
         """
-        is_ahead_of_group = (
-            self.member is not None and self.member.roster.version != self.member.version
-        )
+        is_ahead_of_group = self.member is not None and self.member.roster.version != self.member.version
         return None if is_ahead_of_group else build_snapshot(state)
 
     def build_router(self, token: str) -> tuple[WebhookRouter, Callable[[], None]]:
@@ -489,24 +432,13 @@ class Bot:
             webhook_settings, self.meters.count_webhook, self.pbft or self.member
         )
         if self.pbft is not None:
-            endpoint = self.pbft.attach_replica(
-                self.replica, self.agreement, self._ports.github, endpoint
-            )
+            endpoint = self.pbft.attach_replica(self.replica, self.agreement, self._ports.github, endpoint)
         leader_check = group.check_readiness if group else self._check_leadership
-        checks = {
-            "log": self._check_log_health,
-            "leader": leader_check,
-            "tasks": self._check_task_health,
-        }
+        checks = {"log": self._check_log_health, "leader": leader_check, "tasks": self._check_task_health}
         health = HealthEndpoints(checks, self.registry)
-        run_operator_act = partial(
-            dispatch_operator_request, OPERATOR_OPERATIONS, self.operations.run
-        )
+        run_operator_act = partial(dispatch_operator_request, OPERATOR_OPERATIONS, self.operations.run)
         operator = OperatorEndpoint(
-            token,
-            group.wrap_terminal_handler(self.replica, run_operator_act)
-            if group
-            else run_operator_act,
+            token, group.wrap_terminal_handler(self.replica, run_operator_act) if group else run_operator_act
         )
         is_executor = self.duty is not LeaderDuty.DECIDE  # agents and sessions are the executor's
         operations = OPERATIONS.values() if is_executor else MESSAGING_OPERATIONS
@@ -514,12 +446,8 @@ class Bot:
             self.messaging, operator, operations, self.operations.run
         )
         if is_executor:
-            mcp = McpEndpoint(
-                TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp
-            )
-            session_route = WebSocketRoute(
-                "/sessions/{session}", self._session_endpoint.handle_connection
-            )
+            mcp = McpEndpoint(TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp)
+            session_route = WebSocketRoute("/sessions/{session}", self._session_endpoint.handle_connection)
             extra_routes += (Route("/mcp", mcp), session_route)
 
         def end_requests() -> None:
@@ -543,10 +471,7 @@ class Bot:
         return {"token": user and user.source, "writer": writer, **polling}
 
     def _build_status_report(self) -> Mapping[str, Any]:
-        sections = {
-            "signatures": asdict(self.meters.signatures),
-            "messaging": self.messaging.build_status_report(),
-        }
+        sections = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.build_status_report()}
         sections["turns"] = to_plain(self.runs.collect_live_facts())
         sections["background"] = self.supervisor.build_report()
         if self.clock is not None:
@@ -557,9 +482,7 @@ class Bot:
 
     def _check_log_health(self) -> Check:
         status = self.agreement.get_status()
-        return Check(
-            status.role is not ReplicaRole.STOPPED, status.fault or f"index {status.committed}"
-        )
+        return Check(status.role is not ReplicaRole.STOPPED, status.fault or f"index {status.committed}")
 
     def _check_task_health(self) -> Check:
         """Return the health check of the background tasks, which fails only if one has ended for good.
@@ -569,9 +492,7 @@ class Bot:
         """
         if ended := self.supervisor.ended_tasks:
             return Check(ok=False, detail=f"ended: {', '.join(ended)}")
-        failing = ", ".join(
-            dict.fromkeys(part_name.partition(":")[0] for part_name in self.supervisor.faults)
-        )
+        failing = ", ".join(dict.fromkeys(part_name.partition(":")[0] for part_name in self.supervisor.faults))
         detail = f"those for webhooks run; being restarted: {failing}" if failing else "all run"
         return Check(ok=True, detail=detail)
 

@@ -33,11 +33,7 @@ else:
             if isinstance(cls, StructMeta):
                 return cls  # it inherits from a struct, with its options
             bases = (base for base in cls.__bases__ if base is not object)
-            body = {
-                name: value
-                for name, value in vars(cls).items()
-                if name not in ("__dict__", "__weakref__")
-            }
+            body = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
             if options.get("frozen") and cls.__module__.startswith(ACYCLIC_MODULE_PREFIXES):
                 options = options | {"gc": False}
             if body.get("OMITS_DEFAULTS"):
@@ -56,9 +52,7 @@ else:
             def __get__(self, instance: object, struct: Any) -> dict[str, Any]:
                 fields = [(name, Any) for name in struct.__struct_fields__]
                 body = {"__doc__": "-"}  # Else one is made from the signature, which is slow.
-                plain = make_dataclass(
-                    struct.__name__, fields, namespace=body, init=False, repr=False, eq=False
-                )
+                plain = make_dataclass(struct.__name__, fields, namespace=body, init=False, repr=False, eq=False)
                 struct.__dataclass_fields__ = plain.__dataclass_fields__
                 return plain.__dataclass_fields__
 
@@ -71,6 +65,4 @@ else:
 
             @property
             def frozen(self) -> bool:
-                raise TypeError(
-                    "import dataclass from bot.frozen: this type inherits from one made there"
-                )
+                raise TypeError("import dataclass from bot.frozen: this type inherits from one made there")

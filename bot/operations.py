@@ -38,29 +38,15 @@ READS = OperationEffect.READS
 IDEMPOTENT = OperationEffect.IDEMPOTENT
 CHANGES = OperationEffect.CHANGES
 
-STATUS = Tool(
-    "work.status", types.Status, types.StatusReport, _get_status_handler, READS, title="Show status"
-)
+STATUS = Tool("work.status", types.Status, types.StatusReport, _get_status_handler, READS, title="Show status")
 
-ADD_TOKEN = Operation(
-    "tokens.add", TokenRow, str, lambda bot: _get_messaging_handlers(bot).add_token
-)
+ADD_TOKEN = Operation("tokens.add", TokenRow, str, lambda bot: _get_messaging_handlers(bot).add_token)
 LIST_TOKENS = Operation(
-    "tokens.list",
-    Nothing,
-    list[TokenRow],
-    lambda bot: _get_messaging_handlers(bot).list_tokens,
-    READS,
+    "tokens.list", Nothing, list[TokenRow], lambda bot: _get_messaging_handlers(bot).list_tokens, READS
 )
-REVOKE_TOKEN = Operation(
-    "tokens.revoke", NameArguments, Nothing, lambda bot: _get_messaging_handlers(bot).revoke_token
-)
-LIST_JOBS = Operation(
-    "jobs.list", Nothing, list[JobRow], lambda bot: _get_messaging_handlers(bot).list_jobs, READS
-)
-RETRY_JOB = Operation(
-    "jobs.retry", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).retry_job
-)
+REVOKE_TOKEN = Operation("tokens.revoke", NameArguments, Nothing, lambda bot: _get_messaging_handlers(bot).revoke_token)
+LIST_JOBS = Operation("jobs.list", Nothing, list[JobRow], lambda bot: _get_messaging_handlers(bot).list_jobs, READS)
+RETRY_JOB = Operation("jobs.retry", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).retry_job)
 DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).drop_job)
 
 LIST_QUEUES = Operation(
@@ -90,34 +76,16 @@ REPORT_JOB = Operation(
 
 OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
     "words": Operation(
-        "operator.command",
-        types.CommandLine,
-        ActResult,
-        lambda bot: _get_operator_acts(bot).run_command,
+        "operator.command", types.CommandLine, ActResult, lambda bot: _get_operator_acts(bot).run_command
     ),
-    "ask": Operation(
-        "operator.ask", types.AskGitHub, JsonObject, lambda bot: _get_operator_acts(bot).ask_github
-    ),
-    "report": Operation(
-        "operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_figures
-    ),
+    "ask": Operation("operator.ask", types.AskGitHub, JsonObject, lambda bot: _get_operator_acts(bot).ask_github),
+    "report": Operation("operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_figures),
     "unpark": Operation(
-        "operator.unpark",
-        types.UnparkArguments,
-        ActResult,
-        lambda bot: _get_operator_acts(bot).unpark,
+        "operator.unpark", types.UnparkArguments, ActResult, lambda bot: _get_operator_acts(bot).unpark
     ),
-    "erase": Operation(
-        "operator.erase",
-        types.EraseTexts,
-        ActResult,
-        lambda bot: _get_operator_acts(bot).erase_texts,
-    ),
+    "erase": Operation("operator.erase", types.EraseTexts, ActResult, lambda bot: _get_operator_acts(bot).erase_texts),
     "leave": Operation(
-        "operator.leave",
-        types.LeaveThread,
-        ActResult,
-        lambda bot: _get_operator_acts(bot).record_thread_left,
+        "operator.leave", types.LeaveThread, ActResult, lambda bot: _get_operator_acts(bot).record_thread_left
     ),
 }
 """The operations of the ``/operator`` endpoint, by the key that selects them in a request."""
@@ -143,15 +111,6 @@ def _discover_feature_operations() -> Iterator[Operation[Any, Any]]:
 
 OPERATIONS = {
     operation.name: operation
-    for operation in (
-        *_discover_feature_operations(),
-        STATUS,
-        *MESSAGING_OPERATIONS,
-        *OPERATOR_OPERATIONS.values(),
-    )
+    for operation in (*_discover_feature_operations(), STATUS, *MESSAGING_OPERATIONS, *OPERATOR_OPERATIONS.values())
 }
-TOOLS = {
-    operation.tool_name: operation
-    for operation in OPERATIONS.values()
-    if isinstance(operation, Tool)
-}
+TOOLS = {operation.tool_name: operation for operation in OPERATIONS.values() if isinstance(operation, Tool)}

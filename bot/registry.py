@@ -34,9 +34,7 @@ class Registry(Generic[Row]):
         for register in _deferred_registrations:
             register()
         if "rows" not in vars(self):
-            raise BrokenInvariant(
-                "the features are not registered: call bot.feature_list.register_features() first"
-            )
+            raise BrokenInvariant("the features are not registered: call bot.feature_list.register_features() first")
         return self.rows
 
     def set_feature_rows(self, rows: Iterable[Row]) -> None:
@@ -46,9 +44,7 @@ class Registry(Generic[Row]):
             clear()
 
 
-def cache_until_registries_change(
-    function: Callable[Arguments, Result],
-) -> Callable[Arguments, Result]:
+def cache_until_registries_change(function: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
     """Cache a function that is computed from registries, like ``functools.cache``. Filling a registry clears
     the cache.
     """

@@ -29,12 +29,7 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
 from bot.record.observed import SCANNER_USER_ID, STAND_IN_USER_ID
-from bot.record.payload import (
-    PolicyAdopted,
-    Received,
-    WebhookDeliveriesReconciled,
-    make_webhook_cause,
-)
+from bot.record.payload import PolicyAdopted, Received, WebhookDeliveriesReconciled, make_webhook_cause
 from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.backlog import BacklogKind, list_backlogs
@@ -82,9 +77,7 @@ class Replica:
     ``salt`` returns the salt for a text. Erased texts stay secret only if the salt is random.
     """
 
-    def __init__(
-        self, app: App, ports: Ports, salt: Callable[[], bytes], pacer: Pacer, limits: ReplicaLimits
-    ) -> None:
+    def __init__(self, app: App, ports: Ports, salt: Callable[[], bytes], pacer: Pacer, limits: ReplicaLimits) -> None:
         self._ports = ports
         self._salt = salt
         self._pacer = pacer
@@ -104,9 +97,7 @@ class Replica:
         self.on_delivery_fetched: Callable[[DeliveryAttempt, bytes], None] = lambda *_: None
         """A callback that gets each missed delivery that was read from GitHub, before the delivery is proposed."""
         self._own_endpoint = self._create_endpoint(WebhookSettings(app.id, ()), lambda *_: None)
-        inbox = WebhookInbox(
-            app.id, has_translator, self.is_accounted_for, self._receive_fetched_delivery
-        )
+        inbox = WebhookInbox(app.id, has_translator, self.is_accounted_for, self._receive_fetched_delivery)
         self.leader = (
             PbftPrimary(context, dependencies)
             if app.duty is LeaderDuty.DECIDE
@@ -142,24 +133,18 @@ class Replica:
     def has_received(self, cause: str) -> bool:
         """Return whether the log contains the webhook or command of this ``cause``."""
         return any(
-            committed.entry.kind in DEDUPLICATED_KINDS
-            for committed in self._ports.history.find_entries_by_key(cause)
+            committed.entry.kind in DEDUPLICATED_KINDS for committed in self._ports.history.find_entries_by_key(cause)
         )
 
     def is_accounted_for(self, cause: str) -> bool:
         """Return whether the log contains the webhook of this ``cause``, or says that it was read and is ignored."""
-        return any(
-            committed.entry.kind in _FINAL_KINDS
-            for committed in self._ports.history.find_entries_by_key(cause)
-        )
+        return any(committed.entry.kind in _FINAL_KINDS for committed in self._ports.history.find_entries_by_key(cause))
 
     def build_metrics_collector(self) -> BacklogAndRefusalCollector:
         """Return the collector for ``/metrics`` of the work that waits in this replica and the calls that
         GitHub refused.
         """
-        return BacklogAndRefusalCollector(
-            self._measure_pending_work, lambda: self._context.notices.refusal_counts
-        )
+        return BacklogAndRefusalCollector(self._measure_pending_work, lambda: self._context.notices.refusal_counts)
 
     def _measure_pending_work(self) -> Iterator[BacklogSize]:
         """Yield, for each kind of pending work, how much of it waits and the age of the oldest in seconds.
@@ -169,9 +154,7 @@ class Replica:
         """
         state = self.state
         now = self._context.now
-        planned = [
-            work for work, delay in self._context.delays.list_active(now).items() if delay.planned
-        ]
+        planned = [work for work, delay in self._context.delays.list_active(now).items() if delay.planned]
         groups = [
             group
             for group in list_backlogs(state, partial(get_entry_time, self._ports.history), planned)
@@ -195,16 +178,11 @@ class Replica:
         return {
             "surveyed": context.has_surveyed,
             "stale": staleness.message if staleness else None,
-            "delays": {
-                work: asdict(delay) for work, delay in context.delays.list_active(now).items()
-            },
+            "delays": {work: asdict(delay) for work, delay in context.delays.list_active(now).items()},
             "held": held_until,
             "missing": context.notices.missing,
             "ending": context.notices.sunset_notice,
-            "refused": [
-                [*refusal_key, count]
-                for refusal_key, count in sorted(context.notices.refusal_counts.items())
-            ],
+            "refused": [[*refusal_key, count] for refusal_key, count in sorted(context.notices.refusal_counts.items())],
             "allowances": [asdict(allowance) for allowance in self._pacer.list_allowances(now)],
         }
 
@@ -218,17 +196,12 @@ class Replica:
         failing = () if contact.is_offline else sorted(served & contact.poll_failures.keys())
         has_read_all = self._context.has_surveyed and contact.read_until
         return {
-            "app": app.slug
-            if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID)
-            else None,
+            "app": app.slug if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID) else None,
             "repositories": len(polled),
             "read_until": contact.oldest_poll_time if has_read_all else None,
             "unreachable": contact.outage_reason,
             "unreachable_since": contact.lost_at if contact.is_offline else None,
-            "failing": {
-                str(repositories[repo].snapshot.name): contact.poll_failures[repo]
-                for repo in failing
-            },
+            "failing": {str(repositories[repo].snapshot.name): contact.poll_failures[repo] for repo in failing},
         }
 
     def recover(self) -> None:
@@ -258,12 +231,8 @@ class Replica:
         """Have all issues listed again, once, if the log began before imports read assignees, labels and relations."""
         history = self._ports.history
         key = f"upgrade:{FULL_IMPORT_RULES_VERSION}"
-        if is_log_older_than_rules(
-            FULL_IMPORT_RULES_VERSION, history
-        ) and not history.find_entries_by_key(key):
-            reimport_request = WebhookDeliveriesReconciled(
-                self.state.reconciled, lost=self.state.recorded_at
-            )
+        if is_log_older_than_rules(FULL_IMPORT_RULES_VERSION, history) and not history.find_entries_by_key(key):
+            reimport_request = WebhookDeliveriesReconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode_as_proposal(reimport_request, key)])
 
     def build_webhook_endpoint(
@@ -277,9 +246,7 @@ class Replica:
         ``count`` is called with the event and the outcome of each delivery. A member of a group stores each
         text anew, since it cannot tell which texts are about to be erased.
         """
-        endpoint = self._create_endpoint(
-            settings, self._context.find_existing_text if lag is None else lambda *_: None
-        )
+        endpoint = self._create_endpoint(settings, self._context.find_existing_text if lag is None else lambda *_: None)
         return replace(endpoint, count=count, lag=lag)
 
     async def _receive_fetched_delivery(self, attempt: DeliveryAttempt, payload: bytes) -> int:
@@ -288,9 +255,7 @@ class Replica:
         Such a delivery has no signature and needs none, since GitHub showed it in answer to the App's key.
         """
         self.on_delivery_fetched(attempt, payload)
-        return (
-            await self._own_endpoint.receive_delivery(attempt.event, attempt.delivery, payload)
-        ).status
+        return (await self._own_endpoint.receive_delivery(attempt.event, attempt.delivery, payload)).status
 
     def _create_endpoint(
         self, settings: WebhookSettings, find_stored_text: Callable[[Place, str], TextId | None]
@@ -298,20 +263,14 @@ class Replica:
         def admits(webhook: TranslatedDelivery) -> bool:
             inbound = webhook.inbound
             if isinstance(inbound, ERASING_INBOUNDS):
-                self._context.erasing_causes.add(
-                    make_webhook_cause(settings.app_id, inbound.source.delivery)
-                )
+                self._context.erasing_causes.add(make_webhook_cause(settings.app_id, inbound.source.delivery))
             return is_admitted(inbound, self.state, webhook.repository)
 
         return WebhookEndpoint(
             settings,
             self._append_proposal,
             admits,
-            Texts(
-                self._salt,
-                find_stored_text,
-                lambda bot, repo: is_registered_bot(bot, repo, self.state),
-            ),
+            Texts(self._salt, find_stored_text, lambda bot, repo: is_registered_bot(bot, repo, self.state)),
             lambda *_: None,
             encode=self._context.payload_cache.encode,
             attributed=self._ports.attributed,

@@ -77,9 +77,7 @@ async def run_replica(
         clock = adapters.build_checked_clock(ledger)
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
-        bot = Bot(
-            settings, OpenedResources(ledger, bus, clock), timeouts or ReplicaTimeouts(), adapters
-        )
+        bot = Bot(settings, OpenedResources(ledger, bus, clock), timeouts or ReplicaTimeouts(), adapters)
         stack.callback(bot.close_files)
         group = bot.group
         supervisor = bot.supervisor
@@ -105,10 +103,7 @@ async def run_replica(
         _start_watching_policy_file(stack, bot)
         token = renew_operator_token(settings.data_dir, shared.token if shared else None)
         router, end_requests = bot.build_router(token)
-        tasks += (
-            _start_task(stack, bot, name, coroutine)
-            for name, coroutine in _list_essential_tasks(bot)
-        )
+        tasks += (_start_task(stack, bot, name, coroutine) for name, coroutine in _list_essential_tasks(bot))
         server = HttpServer(router, bot.meters.count_refused_connection)
         server_task = supervisor.start_essential("server", server.serve(sockets=[listening_socket]))
         stack.push_async_callback(_stop_server, server, server_task)
@@ -140,9 +135,7 @@ async def _start_dashboard(
         return None, ""
     from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
 
-    dashboard_settings = replace(
-        dashboard_settings, key=derive_dashboard_key(dashboard_settings, token)
-    )
+    dashboard_settings = replace(dashboard_settings, key=derive_dashboard_key(dashboard_settings, token))
     settings = replace(bot.settings, dashboard=dashboard_settings)
     messaging = bot.messaging
     parts = page.BotParts(
@@ -222,9 +215,7 @@ async def _watch_ledger(bot: Bot) -> None:
         await asyncio.to_thread(bot.ledger.check_usable)
 
 
-def _start_task(
-    stack: AsyncExitStack, bot: Bot, name: str, coroutine: Coroutine[None, None, None]
-) -> Task:
+def _start_task(stack: AsyncExitStack, bot: Bot, name: str, coroutine: Coroutine[None, None, None]) -> Task:
     """Start ``coroutine`` as a supervised task, which is cancelled when ``stack`` closes."""
 
     async def cancel_task() -> None:

@@ -127,9 +127,7 @@ class Permission(Enum):
 
 
 PERMISSIONS_BY_ROLE_NAME = {
-    permission.name.lower(): permission
-    for permission in Permission
-    if permission is not Permission.UNKNOWN
+    permission.name.lower(): permission for permission in Permission if permission is not Permission.UNKNOWN
 }
 """Each permission by the role name that GitHub uses for it."""
 

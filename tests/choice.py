@@ -27,9 +27,7 @@ def select_covering_indexes(combinations: Sequence[Collection[Hashable]], times:
     Random(1).shuffle(candidates)
     chosen: set[int] = set()
     while +missing:
-        best = max(
-            candidates, key=lambda index: sum(missing[value] > 0 for value in combinations[index])
-        )
+        best = max(candidates, key=lambda index: sum(missing[value] > 0 for value in combinations[index]))
         candidates.remove(best)
         chosen.add(best)
         missing.subtract(combinations[best])
@@ -43,9 +41,7 @@ def list_redundant_cases(items: Iterable[pytest.Item]) -> list[pytest.Item]:
         cases = list(tests)
         mark = cases[0].get_closest_marker("each_choice")
         if mark:
-            chosen = select_covering_indexes(
-                [_get_parameter_pairs(item) for item in cases], *mark.args
-            )
+            chosen = select_covering_indexes([_get_parameter_pairs(item) for item in cases], *mark.args)
             redundant += (item for index, item in enumerate(cases) if index not in chosen)
     return redundant
 

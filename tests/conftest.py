@@ -52,18 +52,10 @@ _TEST_NUMBERS = count()
 # A slow machine is not a wrong program: no deadlines. `make test` draws the same examples each time, so that a change
 # fails for what it changed; `make test-long` draws many new ones from SEED.
 settings.register_profile(
-    "short",
-    deadline=None,
-    derandomize=True,
-    max_examples=16,
-    suppress_health_check=[HealthCheck.too_slow],
+    "short", deadline=None, derandomize=True, max_examples=16, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.register_profile(
-    "long",
-    deadline=None,
-    max_examples=300,
-    print_blob=True,
-    suppress_health_check=[HealthCheck.too_slow],
+    "long", deadline=None, max_examples=300, print_blob=True, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("long" if LONG else "short")
 
@@ -120,9 +112,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         terminalreporter.write_line("Held to GitHub's own API description and recorded webhooks.")
     else:
         terminalreporter.write_line(
-            f"NOT held to GitHub's own API description: {CONFORMANCE} is unset "
-            "(make conformance-data)",
-            yellow=True,
+            f"NOT held to GitHub's own API description: {CONFORMANCE} is unset (make conformance-data)", yellow=True
         )
     for name, servers in (("Redis", redis_servers), ("etcd", etcd_servers)):
         if servers.program() is None:
@@ -150,10 +140,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     """Deselect long tests and redundant parameter combinations, unless this is the long test run."""
     if LONG:
         return
-    long = {
-        *list_redundant_cases(items),
-        *(item for item in items if item.get_closest_marker("long")),
-    }
+    long = {*list_redundant_cases(items), *(item for item in items if item.get_closest_marker("long"))}
     config.hook.pytest_deselected(items=[item for item in items if item in long])
     items[:] = [item for item in items if item not in long]
 
@@ -198,10 +185,7 @@ def _no_demo_but_its_own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[N
     A running demo registers itself in this folder, and only then is the folder created.
     """
     with pytest.MonkeyPatch.context() as patch:
-        patch.setenv(
-            STATE_HOME_VARIABLE,
-            str(tmp_path_factory.getbasetemp() / f"state-{next(_TEST_NUMBERS)}"),
-        )
+        patch.setenv(STATE_HOME_VARIABLE, str(tmp_path_factory.getbasetemp() / f"state-{next(_TEST_NUMBERS)}"))
         yield
 
 

@@ -43,6 +43,4 @@ def shorten_bot_intervals() -> None:
     awake.POLL_INTERVAL_SECONDS = 0.5
     polling = replace(PACE, active=often, quiet=often)
     loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=ReplicaTimeouts().loop.timeouts)
-    replica_lifecycle.ReplicaTimeouts = partial(
-        ReplicaTimeouts, github=TIMEOUTS.github, loop=loop, polling=polling
-    )
+    replica_lifecycle.ReplicaTimeouts = partial(ReplicaTimeouts, github=TIMEOUTS.github, loop=loop, polling=polling)

@@ -23,9 +23,7 @@ THREAD_LISTS = {
     "pulls/reviews": ("reviews", "pull_request_url"),
 }
 """For each list of one item: the recorded list of its repository, and the field that names the item."""
-NOT_RECORDED = re.compile(
-    r"issues/events|labels|\w+/\d+/(sub_issues|dependencies/\w+|events|timeline|files|reactions)"
-)
+NOT_RECORDED = re.compile(r"issues/events|labels|\w+/\d+/(sub_issues|dependencies/\w+|events|timeline|files|reactions)")
 """These lists are served empty."""
 
 

@@ -25,9 +25,7 @@ from tests.cli.living import WAZAA, open_live_sandbox, run_bot_in_sandbox, wait_
 pytestmark = pytest.mark.anyio
 
 
-async def test_running_bot_saves_snapshot_when_log_has_grown(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_running_bot_saves_snapshot_when_log_has_grown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 3)
     monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.01)
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
@@ -77,9 +75,7 @@ async def test_readyz_reports_crashing_snapshot_task_until_a_snapshot_succeeds(
         assert replica.bot.ledger.get_latest_snapshot(FOLD_VERSION) is not None
 
 
-async def test_webhook_gets_503_and_bot_stops_after_ledger_is_deleted(
-    tmp_path: Path,
-) -> None:
+async def test_webhook_gets_503_and_bot_stops_after_ledger_is_deleted(tmp_path: Path) -> None:
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as replica,
@@ -124,9 +120,7 @@ async def test_slow_snapshot_delays_next_snapshot_but_not_the_shutdown_snapshot(
 def test_one_machine_loads_neither_replication_nor_redis() -> None:
     program = "import sys, bot.cli.up.together, bot.dashboard.service; print(*sys.modules)"
     output = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8")
-    engines = [
-        f"bot.{package}.{name}" for package in ("cluster", "consensus") for name in ("raft", "pbft")
-    ]
+    engines = [f"bot.{package}.{name}" for package in ("cluster", "consensus") for name in ("raft", "pbft")]
     unwanted = (*engines, "bot.cluster.etcd", "bot.cluster.mesh", "redis", "pycrdt")
 
     assert [module for module in output.split() if module.startswith(unwanted)] == []

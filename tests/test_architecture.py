@@ -36,52 +36,28 @@ BREACHES = {
     ),
     "random numbers in commands": Breach("bot/commands/luck.py", "import random", "pure"),
     "a clock in the simulation": Breach("bot/lab/simulation/now.py", "import time", "simulation"),
-    "a socket in the world of the sandbox": Breach(
-        "bot/lab/sandbox/leak.py", "import socket", "pure"
-    ),
-    "state looks up to the orchestrator": Breach(
-        "bot/state/up.py", "import bot.orchestrator", "layers"
-    ),
-    "the log's format imports the list of features": Breach(
-        "bot/record/codec.py", "import bot.feature_list", "layers"
-    ),
+    "a socket in the world of the sandbox": Breach("bot/lab/sandbox/leak.py", "import socket", "pure"),
+    "state looks up to the orchestrator": Breach("bot/state/up.py", "import bot.orchestrator", "layers"),
+    "the log's format imports the list of features": Breach("bot/record/codec.py", "import bot.feature_list", "layers"),
     "the server imports the lab": Breach("bot/app.py", "import bot.lab.sandbox.world", "lab"),
     "siblings meet": Breach("bot/state/sideways.py", "import bot.commands", "layers"),
     "an undeclared package": Breach("bot/utils.py", "", "layers"),
-    "a cycle": Breach(
-        "bot/text/ring.py", "import bot.text.ring_too", "cycles", also="bot/text/ring_too.py"
-    ),
-    "one rule knows another": Breach(
-        "bot/orchestrator/rules/new.py", "import bot.orchestrator.rules.link", "rules"
-    ),
+    "a cycle": Breach("bot/text/ring.py", "import bot.text.ring_too", "cycles", also="bot/text/ring_too.py"),
+    "one rule knows another": Breach("bot/orchestrator/rules/new.py", "import bot.orchestrator.rules.link", "rules"),
     "a rule of sessions imports their documents": Breach(
         "bot/features/sessions/rules.py", "import bot.features.sessions.yjs.service", "tools"
     ),
-    "the core knows a feature by name": Breach(
-        "bot/api/favourite.py", "import bot.features.mute.feature", "listed"
-    ),
-    "one feature knows another": Breach(
-        "bot/features/labels/nosy.py", "import bot.features.mute.feature", "features"
-    ),
+    "the core knows a feature by name": Breach("bot/api/favourite.py", "import bot.features.mute.feature", "listed"),
+    "one feature knows another": Breach("bot/features/labels/nosy.py", "import bot.features.mute.feature", "features"),
     "the reader knows githubkit": Breach("bot/github/reader.py", "import githubkit", "githubkit"),
-    "the server's routes import the real client": Breach(
-        "bot/api/shortcut.py",
-        "import bot.github.client",
-        "shells",
-    ),
-    "the orchestrator opens the ledger": Breach(
-        "bot/orchestrator/shortcut.py",
-        "import bot.log.ledger",
-        "shells",
-    ),
+    "the server's routes import the real client": Breach("bot/api/shortcut.py", "import bot.github.client", "shells"),
+    "the orchestrator opens the ledger": Breach("bot/orchestrator/shortcut.py", "import bot.log.ledger", "shells"),
     "the auditor asks the state": Breach("bot/lab/audit/auditor.py", "import bot.state", "auditor"),
     "the runner reads the state": Breach("bot/runner/peek.py", "import bot.state", "runner"),
     "the auditor asks by a detour": Breach(
         "bot/lab/audit/auditor.py", "import bot.cli.detour", "auditor", also="bot/cli/detour.py"
     ),
-    "a part of the auditor asks the state": Breach(
-        "bot/lab/audit/believer.py", "import bot.state.views", "auditor"
-    ),
+    "a part of the auditor asks the state": Breach("bot/lab/audit/believer.py", "import bot.state.views", "auditor"),
     "another file imports msgspec": Breach("bot/state/spelling.py", "import msgspec", "msgspec"),
     "a second file knows CrewAI": Breach("bot/crews/shell.py", "import crewai", "crewai"),
     "the bot imports what runs in a crew's process": Breach(
@@ -106,11 +82,7 @@ def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def lint(project: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [LINT, "--no-cache", "--no-logo", *arguments],
-        cwd=project,
-        capture_output=True,
-        text=True,
-        check=False,
+        [LINT, "--no-cache", "--no-logo", *arguments], cwd=project, capture_output=True, text=True, check=False
     )
 
 

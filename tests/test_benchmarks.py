@@ -43,11 +43,7 @@ ROWS = {
         "reply, three replicas, to a follower",
     },
     "pbft": {f"PBFT {n}, {flying} in flight" for n in (4, 7) for flying in (1, 64)},
-    "fold": {
-        "facts in memory",
-        "facts in memory, old states stay whole",
-        "entries from the ledger",
-    },
+    "fold": {"facts in memory", "facts in memory, old states stay whole", "entries from the ledger"},
     "core": {
         "3 members, 1 at once",
         "3 members, 64 at once",
@@ -105,19 +101,8 @@ def add_uv_to_path() -> dict[str, str]:
 
 
 def measured(name: str, folder: Path) -> dict[str, Any]:
-    command = [
-        sys.executable,
-        "-m",
-        "benchmarks",
-        name,
-        "--json",
-        "--tiny",
-        "--folder",
-        str(folder),
-    ]
-    told = subprocess.run(
-        command, cwd=ROOT, capture_output=True, text=True, check=False, env=add_uv_to_path()
-    )
+    command = [sys.executable, "-m", "benchmarks", name, "--json", "--tiny", "--folder", str(folder)]
+    told = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False, env=add_uv_to_path())
     assert told.returncode == 0, told.stderr
     report: dict[str, Any] = json.loads(told.stdout)
     return report
@@ -184,18 +169,14 @@ def client(github: GitHub) -> Iterator[httpx.Client]:
         yield made
 
 
-def test_fake_github_paginates_lists_and_counts_requests(
-    github: GitHub, client: httpx.Client
-) -> None:
+def test_fake_github_paginates_lists_and_counts_requests(github: GitHub, client: httpx.Client) -> None:
     first = client.get("/issues?state=all&direction=asc&per_page=20")
     second = client.get(first.links["next"]["url"])
     again = client.get(second.url, headers={"if-none-match": second.headers["etag"]})
     reader = client.get("/collaborators", headers={"authorization": f"Bearer {READER_TOKEN}"})
     written = client.post("/issues/1/comments", json={"body": "hello"})
 
-    assert [issue["number"] for issue in first.json() + second.json()] == [
-        *github.data["repo-1"].items
-    ]
+    assert [issue["number"] for issue in first.json() + second.json()] == [*github.data["repo-1"].items]
     assert "next" not in second.links
     assert [response.status_code for response in (again, reader, written)] == [304, 403, 403]
     counts = github.take_counts()
@@ -211,9 +192,7 @@ def test_fake_github_records_peak_of_concurrent_requests(github: GitHub) -> None
         assert github.counts.most_at_a_time == 3
 
 
-def test_fake_github_serves_edited_relations_and_new_comments(
-    github: GitHub, client: httpx.Client
-) -> None:
+def test_fake_github_serves_edited_relations_and_new_comments(github: GitHub, client: httpx.Client) -> None:
     def numbers(path: str) -> list[int]:
         return [issue["number"] for issue in client.get(path).json()]
 
@@ -227,9 +206,7 @@ def test_fake_github_serves_edited_relations_and_new_comments(
     assert numbers(f"/issues?state=all&{since}") == numbers(f"/issues/{b}/sub_issues") == [a]
     assert numbers(f"/issues/{a}/dependencies/blocked_by") == [c]
     assert client.get(f"/issues/{a}/parent").json()["sub_issues_summary"]["total"] == 1
-    sources = [
-        event["source"]["issue"]["url"] for event in client.get(f"/issues/{a}/timeline").json()
-    ]
+    sources = [event["source"]["issue"]["url"] for event in client.get(f"/issues/{a}/timeline").json()]
     assert f"{github.url}/repos/acme/repo-2/issues/1" in sources
     said = client.get(f"{github.url}/repos/acme/repo-2/issues/comments?{since}").json()
     assert [comment["body"] for comment in said] == [f"Needs acme/repo-1#{a}"]

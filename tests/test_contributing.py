@@ -39,11 +39,7 @@ EDITS = (
         f"RULES_VERSION = {RULES_VERSION}\n",
         f"RULES_VERSION = {RULES_VERSION + 1}\n",
     ),
-    (
-        "CHANGELOG.md",
-        "# Changelog\n",
-        "# Changelog\n\n- `/ecos wave` greets an item.\n",
-    ),
+    ("CHANGELOG.md", "# Changelog\n", "# Changelog\n\n- `/ecos wave` greets an item.\n"),
 )
 """All that a person edits outside of the folder."""
 SCENARIOS = {
@@ -62,12 +58,7 @@ SCENARIOS = {
 """,
 }
 """The feature's own tests, written up to their ``=>``."""
-REWRITTEN = (
-    "tests/commands",
-    "tests/record",
-    "tests/scenarios",
-    "tests/orchestrator/test_conversations.py",
-)
+REWRITTEN = ("tests/commands", "tests/record", "tests/scenarios", "tests/orchestrator/test_conversations.py")
 """What ``REWRITE=1`` has something to write for."""
 WRITTEN = {
     "docs/reference/commands.md",
@@ -229,9 +220,7 @@ def test_project_tests_still_pass_after_adding_example_feature(copy: Path) -> No
 
 
 @pytest.mark.long
-def test_replay_of_log_from_before_new_feature_reports_other_rules_version(
-    copy: Path, tmp_path: Path
-) -> None:
+def test_replay_of_log_from_before_new_feature_reports_other_rules_version(copy: Path, tmp_path: Path) -> None:
     """Who waved before was told that there is no such command."""
     decider, log = Decider(), tmp_path / "log"
     decider.receive_and_decide(TerminalCommandSubmitted("root", ("wave",)))
@@ -242,9 +231,7 @@ def test_replay_of_log_from_before_new_feature_reports_other_rules_version(
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(
-    copy: Path, tmp_path: Path
-) -> None:
+async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(copy: Path, tmp_path: Path) -> None:
     """Each of them waves to the same issue, so the count goes up."""
     command = (sys.executable, "-P", "-m", "bot")
 
@@ -265,9 +252,7 @@ async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(
         async with run_ecos_serve(environment, command) as bot:
             life.box.webhook_url = f"{bot.url}/webhooks"
             life.say("anna", "/ecos wave")
-            await wait_until(
-                lambda: any("so far: 1." in text for text in life.comments()), bot.process
-            )
+            await wait_until(lambda: any("so far: 1." in text for text in life.comments()), bot.process)
 
             assert await ecos("wave", "WAZAA#29") == "Waves to gerivdb/WAZAA#29: 2."
             assert json.loads(await ecos("wave", "WAZAA#29", "--json"))["waves"] == 3
@@ -277,8 +262,6 @@ async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(
             item = {"item": "WAZAA#29"}
             assert (await post("/rpc", "work.wave", item))["waves"] == 4
 
-            assert "wave" in [
-                tool["name"] for tool in (await post("/mcp", "tools/list", {}))["tools"]
-            ]
+            assert "wave" in [tool["name"] for tool in (await post("/mcp", "tools/list", {}))["tools"]]
             called = await post("/mcp", "tools/call", {"name": "wave", "arguments": item})
             assert called["structuredContent"]["waves"] == 5

@@ -22,10 +22,7 @@ def instructions() -> list[tuple[str, str]]:
 
 def test_containerfile_copies_existing_files_that_match_dockerignore() -> None:
     copied = {
-        file
-        for word, rest in instructions()
-        if word == "COPY" and "--from" not in rest
-        for file in rest.split()[:-1]
+        file for word, rest in instructions() if word == "COPY" and "--from" not in rest for file in rest.split()[:-1]
     }
     admitted = re.findall("^!(.*)", (ROOT / ".dockerignore").read_text("utf-8"), re.MULTILINE)
 
@@ -54,9 +51,7 @@ def test_containerfile_build_stage_produces_working_ecos_command(tmp_path: Path)
                 break
             case "RUN":
                 step = rest.replace("/opt/ecos", str(target))
-                subprocess.run(
-                    step, shell=True, cwd=source, check=True, env={**os.environ, "PATH": path}
-                )
+                subprocess.run(step, shell=True, cwd=source, check=True, env={**os.environ, "PATH": path})
             case "COPY":
                 *files, into = rest.split()
                 for file in files:
@@ -66,9 +61,7 @@ def test_containerfile_build_stage_produces_working_ecos_command(tmp_path: Path)
                     copy(ROOT / file, place)
             case _:
                 pass
-    told = subprocess.run(
-        [target / "bin/ecos", "version"], capture_output=True, text=True, check=True, env={}
-    )
+    told = subprocess.run([target / "bin/ecos", "version"], capture_output=True, text=True, check=True, env={})
 
     assert told.stdout.startswith("ecos ")
     assert not (target / "bin/flit").exists()
@@ -78,8 +71,6 @@ def test_containerfile_build_stage_produces_working_ecos_command(tmp_path: Path)
 def test_systemd_unit_passes_systemd_analyze_verify(tmp_path: Path) -> None:
     unit = tmp_path / UNIT.name
     unit.write_text(UNIT.read_text("utf-8").replace("/opt/ecos/bin/ecos", sys.executable))
-    told = subprocess.run(
-        ["systemd-analyze", "verify", unit], capture_output=True, text=True, check=False
-    )
+    told = subprocess.run(["systemd-analyze", "verify", unit], capture_output=True, text=True, check=False)
 
     assert (told.returncode, told.stderr) == (0, "")

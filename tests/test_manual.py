@@ -36,11 +36,7 @@ def exists(page: Path, anchor: str) -> bool:
 
 
 def outside_tests() -> list[tuple[Path, str]]:
-    return [
-        entry
-        for entry in iter_project_text_files()
-        if "tests" not in entry[0].relative_to(ROOT).parts
-    ]
+    return [entry for entry in iter_project_text_files() if "tests" not in entry[0].relative_to(ROOT).parts]
 
 
 def test_markdown_links_point_to_existing_files_and_headings() -> None:
@@ -69,9 +65,7 @@ def test_docs_paths_mentioned_in_code_and_docs_exist() -> None:
     assert broken == []
 
 
-@pytest.mark.parametrize(
-    ("folder", "patterns"), [(DOCS, ("*.md", "reference/*.md")), (DOCS / "dev", ("*.md",))]
-)
+@pytest.mark.parametrize(("folder", "patterns"), [(DOCS, ("*.md", "reference/*.md")), (DOCS / "dev", ("*.md",))])
 def test_docs_index_links_to_every_page(folder: Path, patterns: tuple[str, ...]) -> None:
     index = folder / "README.md"
     pages = {page for pattern in patterns for page in folder.glob(pattern)}

@@ -22,9 +22,7 @@ def test_refilling_registry_replaces_feature_rows_and_derived_values() -> None:
     assert (numbers.rows, total()) == ((1, 10), 11)
 
 
-def test_deferred_registration_runs_once_on_first_registry_read(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_deferred_registration_runs_once_on_first_registry_read(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(registry, "_deferred_registrations", [])
     numbers, waiting = Registry(1), [[2]]
     register_on_first_read(lambda: numbers.set_feature_rows(waiting.pop()))

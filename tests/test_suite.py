@@ -16,10 +16,7 @@ def test_hanging_test_fails_with_stack_trace(tmp_path: Path) -> None:
     words = ["-c", ROOT / "pyproject.toml", "-o", "faulthandler_timeout=1", "-n", "1", tmp_path]
 
     done = subprocess.run(
-        [sys.executable, "-m", "pytest", *map(str, words)],
-        capture_output=True,
-        text=True,
-        check=False,
+        [sys.executable, "-m", "pytest", *map(str, words)], capture_output=True, text=True, check=False
     )
 
     assert done.returncode == 1
@@ -28,9 +25,7 @@ def test_hanging_test_fails_with_stack_trace(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_long_tests_are_deselected_rather_than_skipped_by_default(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_long_tests_are_deselected_rather_than_skipped_by_default(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("ECOS_LONG")
     words = [sys.executable, "-m", "pytest", "-q", __file__]
 

@@ -57,9 +57,7 @@ NEVER_WRITTEN = {
     "an address of a package registry": r"py(?:pi|thonhosted)\.org|npm(?:js)\.(?:org|com)",
     "a path of somebody's machine": r"(?<![\w.-])/(?:work|root|home/\w+)/",
 }
-LIMIT_IN_SECONDS = (
-    r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks import .*wait_for|\btimeout=[\d.]"
-)
+LIMIT_IN_SECONDS = r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks import .*wait_for|\btimeout=[\d.]"
 LIMITS_IN_SECONDS = {
     "tests/runner/earlier_tests/test_extra_run.py": "the profile's time limit is what it tests",
     "tests/features/drafts/research/test_services.py": "its server never answers, so the limit always ends the request",
@@ -80,10 +78,7 @@ PERMISSIONS = {
     "issues": ("write", "comments, labels and reactions on issues"),
     "pull_requests": ("write", "comments, labels and reactions on pull requests"),
     "checks": ("write", "check runs on pull requests, and their buttons"),
-    "contents": (
-        "read",
-        "the settings that repositories keep in files, and pushes that change them",
-    ),
+    "contents": ("read", "the settings that repositories keep in files, and pushes that change them"),
     "actions": ("read", "whether workflows failed"),
     "merge_queues": ("read", "what a merge queue tries out, which needs the checks too"),
     "statuses": ("read", "whether another CI than GitHub Actions failed"),
@@ -159,8 +154,7 @@ def test_os_specific_apis_are_confined_to_the_system_package() -> None:
         for node in ast.walk(tree)
         if file.parent.name != "system"
         for name in _names(node)
-        if OF_ONE_SYSTEM.fullmatch(name)
-        and name not in POSIX_ONLY.get(get_project_relative_path(file), ())
+        if OF_ONE_SYSTEM.fullmatch(name) and name not in POSIX_ONLY.get(get_project_relative_path(file), ())
     ]
 
     assert uses == []
@@ -235,9 +229,7 @@ def test_only_allowlisted_test_files_use_wall_clock_timeouts() -> None:
 def test_source_code_never_calls_asyncio_wait_for() -> None:
     """That is ``bot.system.tasks.wait_for``."""
     assert [
-        get_project_relative_path(file)
-        for file in CODE
-        if re.search(r"asyncio\.wait_for\(", file.read_text("utf-8"))
+        get_project_relative_path(file) for file in CODE if re.search(r"asyncio\.wait_for\(", file.read_text("utf-8"))
     ] == []
 
 
@@ -296,12 +288,8 @@ def test_app_manifest_requests_exactly_the_needed_permissions_and_events() -> No
     assert app["public"] is False
 
 
-def test_app_permissions_and_events_exist_in_github_openapi_description(
-    conformance_data: Path,
-) -> None:
-    api: dict[str, Any] = json.loads(
-        gzip.decompress((conformance_data / "openapi.json.gz").read_bytes())
-    )
+def test_app_permissions_and_events_exist_in_github_openapi_description(conformance_data: Path) -> None:
+    api: dict[str, Any] = json.loads(gzip.decompress((conformance_data / "openapi.json.gz").read_bytes()))
     levels = api["components"]["schemas"]["app-permissions"]["properties"]
     webhooks = {hook["post"]["x-github"]["subcategory"] for hook in api["x-webhooks"].values()}
 

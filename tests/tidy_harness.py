@@ -29,9 +29,7 @@ def get_project_relative_path(file: Path) -> str:
 def iter_project_text_files() -> Iterator[tuple[Path, str]]:
     """Yield the path and text of each UTF-8 file in the project, except in generated and third-party folders."""
     for folder, folders, names in os.walk(ROOT):
-        folders[:] = [
-            f for f in folders if f not in GENERATED_OR_FOREIGN and not f.endswith("_cache")
-        ]
+        folders[:] = [f for f in folders if f not in GENERATED_OR_FOREIGN and not f.endswith("_cache")]
         for file in (Path(folder, name) for name in names if name not in GENERATED_OR_FOREIGN):
             try:
                 yield file, file.read_text("utf-8")

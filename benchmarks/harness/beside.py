@@ -42,9 +42,7 @@ def _both(rows: Rows, bench: ingest.Bench, beside: str) -> None:
 
 def ratios(rows: Rows) -> dict[str, Any]:
     return {
-        f"{endpoint}, {beside} / alone": rows.ratio(
-            f"{endpoint}, {beside} beside it", endpoint, "p99_ms"
-        )
+        f"{endpoint}, {beside} / alone": rows.ratio(f"{endpoint}, {beside} beside it", endpoint, "p99_ms")
         for endpoint in _PAUSES
         for beside in (_CREWS, _LOOPS)
     }

@@ -47,9 +47,7 @@ def doubles(claims: Iterable[Held]) -> int:
     return found
 
 
-async def measure(
-    agents: Sequence[Claimant], reader: Claimant, seconds: float, period: float
-) -> Measures:
+async def measure(agents: Sequence[Claimant], reader: Claimant, seconds: float, period: float) -> Measures:
     """Each claims an item and then releases its previous one, once a ``period`` or without pause.
 
     With a period, a delay counts from when the claim was due, so that an agent that falls behind hides nothing.

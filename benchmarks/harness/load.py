@@ -77,23 +77,17 @@ def _same(speaker: "_Speaker") -> "_Speaker":
     return speaker
 
 
-async def _run_own(
-    template: Template, run: int, port: int, seconds: float, pause: float
-) -> Outcome:
+async def _run_own(template: Template, run: int, port: int, seconds: float, pause: float) -> Outcome:
     end = time.perf_counter() + seconds
     speakers = [_Speaker(template, run, first, end, pause) for first in range(CONNECTIONS)]
     start = time.perf_counter()
     for speaker in speakers:
-        await asyncio.get_running_loop().create_connection(
-            partial(_same, speaker), "127.0.0.1", port
-        )
+        await asyncio.get_running_loop().create_connection(partial(_same, speaker), "127.0.0.1", port)
     await asyncio.gather(*(speaker.ended.wait() for speaker in speakers))
     spent = time.perf_counter() - start
     taken = sorted(one for speaker in speakers for one in speaker.taken)
     errors = sum(speaker.errors for speaker in speakers)
-    return Outcome(
-        len(taken), spent, errors, percentile(taken, 0.5), percentile(taken, 0.99), taken[-1]
-    )
+    return Outcome(len(taken), spent, errors, percentile(taken, 0.5), percentile(taken, 0.99), taken[-1])
 
 
 @dataclass

@@ -38,9 +38,7 @@ def _cpu() -> str:
 
 
 def _filesystem(folder: Path) -> str:
-    told = subprocess.run(
-        ["stat", "--file-system", "--format=%T", folder], capture_output=True, check=True
-    )
+    told = subprocess.run(["stat", "--file-system", "--format=%T", folder], capture_output=True, check=True)
     return told.stdout.decode().strip()
 
 

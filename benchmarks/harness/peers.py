@@ -49,7 +49,4 @@ def as_deployed() -> tuple[str, str]:
     python = PEERS / "ecos/bin/python"
     if python.exists():
         return str(python), "requirements/base.txt alone"
-    return (
-        sys.executable,
-        "with the tools for development, which cost time and memory: make bench-peers",
-    )
+    return (sys.executable, "with the tools for development, which cost time and memory: make bench-peers")

@@ -34,9 +34,7 @@ class Process:
         before = None if self._core is None else LOAD_CORE
         pin(self._core)
         try:
-            self.running = subprocess.Popen(
-                self._command, stdout=subprocess.PIPE, env=self._environment
-            )
+            self.running = subprocess.Popen(self._command, stdout=subprocess.PIPE, env=self._environment)
         finally:
             pin(before)
         if self._says_ready:
@@ -51,10 +49,7 @@ class Process:
             raise RuntimeError(f"{self._command} said {said!r} instead of ready")
 
     def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        traceback: TracebackType | None,
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self.running.send_signal(signal.SIGTERM)
         try:

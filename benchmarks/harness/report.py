@@ -22,9 +22,7 @@ class Rows:
         """Each repetition of ``row`` divided by the one of ``other`` next to it; ``None`` if there is no pair."""
         mine, theirs = self.samples.get(row, []), self.samples.get(other, [])
         pairs = zip(mine, theirs, strict=False)
-        quotients = [
-            a[measure] / b[measure] for a, b in pairs if measure in a and b.get(measure, 0) > 0
-        ]
+        quotients = [a[measure] / b[measure] for a, b in pairs if measure in a and b.get(measure, 0) > 0]
         return spread(quotients) if quotients else None
 
     def table(self, rows: Iterable[str]) -> dict[str, Any]:

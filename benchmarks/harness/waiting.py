@@ -14,9 +14,7 @@ DELIVERIES = 20
 """A second."""
 
 
-async def measure_waiting(
-    holder: Caller, agents: Sequence[Caller], plan: str, deliveries: Template
-) -> Measures:
+async def measure_waiting(holder: Caller, agents: Sequence[Caller], plan: str, deliveries: Template) -> Measures:
     """``holder`` takes all work for ``plan`` and releases one issue. Each who gets that releases it at once."""
     handovers, answers, released = list[float](), list[float](), [0.0]
 

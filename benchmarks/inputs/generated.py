@@ -104,9 +104,7 @@ class _Generator:
             items = [*repo.items.values()]
             repo.comments = self._comments(repo, items, shape.comments, COMMENT)
             pulls = [one for one in items if one.pull]
-            repo.review_comments = self._comments(
-                repo, pulls, shape.review_comments, REVIEW_COMMENT
-            )
+            repo.review_comments = self._comments(repo, pulls, shape.review_comments, REVIEW_COMMENT)
         for repo in self._repositories:
             for nth, item in enumerate(repo.items.values()):
                 if _is_plan(nth):
@@ -127,9 +125,7 @@ class _Generator:
                 created=at, updated=at + dice.randrange(86_400),
             )  # fmt: skip
 
-    def _comments(
-        self, repo: Repository, items: list[Item], mean: float, kind: tuple[int, float]
-    ) -> list[Comment]:
+    def _comments(self, repo: Repository, items: list[Item], mean: float, kind: tuple[int, float]) -> list[Comment]:
         """The oldest first. Some threads are much longer than others."""
         if not items:
             return []
@@ -153,11 +149,7 @@ class _Generator:
             lines.append(f"- [{' ' if task.open else 'x'}] {name}#{task.number} {task.title}")
         plan.title = f"Tracking issue: {plan.title}"
         plan.body = "\n\n".join((*self._prose.blocks(200), "## Tasks", "\n".join(lines)))
-        free = [
-            one
-            for nth, one in enumerate(repo.items.values())
-            if not (one.pull or one.parent or _is_plan(nth))
-        ]
+        free = [one for nth, one in enumerate(repo.items.values()) if not (one.pull or one.parent or _is_plan(nth))]
         children = dice.sample(free, min(PLAN_CHILDREN, len(free)))
         for child in children:
             child.parent = repo.name, plan.number

@@ -8,14 +8,7 @@ from collections.abc import Iterator
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.record.action import RefreshItemAspect, make_action_id
 from bot.record.fact import CommandsHandled, Fact, ItemObserved, LinkEvidenceStated
-from bot.record.inbound import (
-    Actor,
-    CommentSnapshot,
-    CommentWritten,
-    ItemSnapshot,
-    RepositorySnapshot,
-    Source,
-)
+from bot.record.inbound import Actor, CommentSnapshot, CommentWritten, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
 from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
 from bot.record.payload import Attempting, Decided, Done, Payload, Received
@@ -96,9 +89,7 @@ def _decided(nth: int, cause: str, state: State) -> Decided:
 
 def _comment(nth: int) -> CommentWritten:
     item = _item(nth)
-    repo = RepositorySnapshot(
-        item.id.repo, RepoName("gerivdb", f"R{item.id.repo}"), UserId(5), Visibility.PUBLIC
-    )
+    repo = RepositorySnapshot(item.id.repo, RepoName("gerivdb", f"R{item.id.repo}"), UserId(5), Visibility.PUBLIC)
     delivery = DeliveryId(f"{nth:08x}-0000-4000-8000-000000000000")
     source = Source(delivery, InstallationId(7), repo, _ANNA)
     at = item.updated_at

@@ -81,9 +81,7 @@ class Town:
         return {"repository": repo.id, "user": owner.id, "installation": installation}
 
 
-def found(
-    key: str, observer: Observer | None = None, empty: Sequence[str] = (), *, plans: bool = False
-) -> Town:
+def found(key: str, observer: Observer | None = None, empty: Sequence[str] = (), *, plans: bool = False) -> Town:
     """``empty``: the names of repositories without issues, instead of the usual one; private if named so.
 
     ``plans``: each of them has one issue all the same.
@@ -91,8 +89,7 @@ def found(
     text = _STORY + "".join(_ISSUE % number for number in range(1, ISSUES + 1)) + _ACTS
     if empty:
         text = _STORY.partition(f"    {REPO}:")[0] + "".join(
-            (_PLANNED if plans else _EMPTY) % (one, "private" if "private" in one else "public")
-            for one in empty
+            (_PLANNED if plans else _EMPTY) % (one, "private" if "private" in one else "public") for one in empty
         )
         text += _ACTS.replace(REPO.name, empty[0])
     store = seed(parse_story(text, "town.yml"), Identity(APP_ID, public_half(key), SECRET))

@@ -74,31 +74,19 @@ def write_ledger(path: Path, there: Town, items: int) -> None:
             codec.encode_as_proposal(decided, cause),
         ):
             slots.append(
-                LogSlot(
-                    Index(len(slots) + 1),
-                    Term(1),
-                    proposal.kind,
-                    cause,
-                    proposal.payload,
-                    at,
-                    proposal.texts,
-                )
+                LogSlot(Index(len(slots) + 1), Term(1), proposal.kind, cause, proposal.payload, at, proposal.texts)
             )
     with closing(Ledger(path, DEDUPLICATED_KINDS, synchronous="OFF")) as ledger:
         ledger.write(Change(Vote(Term(1), ReplicaId("a")), slots=slots, commit_to=slots[-1].index))
 
 
-def _generate_issues(
-    repos: Sequence[RepoId], by: Actor, start: int, items: int
-) -> Iterator[tuple[Text, list[Fact]]]:
+def _generate_issues(repos: Sequence[RepoId], by: Actor, start: int, items: int) -> Iterator[tuple[Text, list[Fact]]]:
     """Yield the title of each issue, and the facts that record the issue and its links."""
     random, right = Random(0), Provenance(by.id, by.login, Permission.ADMIN)
     parts: dict[tuple[RepoId, bool], list[IssueId]] = {}
     for nth in range(items):
         at = IssueId(repos[nth % len(repos)], 1 + nth // len(repos))
-        title = make_salted_text(
-            f"Move step {nth} to the new interface", generate_salt(), Place(at.repo, at.number)
-        )
+        title = make_salted_text(f"Move step {nth} to the new interface", generate_salt(), Place(at.repo, at.number))
         age = nth / items
         opened, ended = Instant(start + int(YEAR * age**4)), Instant(start + int(YEAR * age))
         is_open = at.number == 1 or random.random() < 0.15
@@ -112,10 +100,4 @@ def _generate_issues(
             if earlier and random.random() < 1 / 3:
                 links.append(Link(at, Relation.DEPENDS_ON, random.choice(earlier[-5:])))
             earlier.append(at)
-        yield (
-            title,
-            [
-                ItemObserved(item, ended),
-                *(LinkAddedByCommand(link, Origin(at), right) for link in links),
-            ],
-        )
+        yield (title, [ItemObserved(item, ended), *(LinkAddedByCommand(link, Origin(at), right) for link in links)])

@@ -47,18 +47,13 @@ def _issue(home: Repository, other: Repository, number: int, change: int = 0) ->
         words = f"Part of #{number - last + 1}"
     elif last == 6 or (last == 7 and not change % 2):
         words = f"Depends on {other.snapshot.name}#{number - 1}"
-    title, body = (
-        make_salted_text(one, generate_salt(), Place(repo.id, number))
-        for one in (f"Step {number}", words)
-    )
+    title, body = (make_salted_text(one, generate_salt(), Place(repo.id, number)) for one in (f"Step {number}", words))
     at, by, now = IssueId(repo.id, number), Actor(repo.owner, repo.name.owner), wall_clock()
     state = ItemState.CLOSED if last == 6 and change % 2 else ItemState.OPEN
     item = ItemSnapshot(at, ItemKind.ISSUE, state, title.id, body.id, by, now, now)
     source = Source(DeliveryId("import"), home.installation, repo, by)
     written = ItemWritten(source, item, ItemChange.OTHER, imported=True)
-    return codec.encode_as_proposal(
-        Received(written), f"import:{repo.id}/{number}/{change}", (title, body)
-    )
+    return codec.encode_as_proposal(Received(written), f"import:{repo.id}/{number}/{change}", (title, body))
 
 
 async def _decided(bot: Bot) -> None:
@@ -91,10 +86,7 @@ async def _change(bot: Bot, items: int) -> None:
 
 
 async def serve(items: int) -> None:
-    async with (
-        run_replica(read_settings(os.environ), UNPACED) as replica,
-        asyncio.TaskGroup() as tasks,
-    ):
+    async with run_replica(read_settings(os.environ), UNPACED) as replica, asyncio.TaskGroup() as tasks:
         broken = tasks.create_task(replica.wait_for_failure())
         await _fill(replica.bot, items)
         changing = tasks.create_task(_change(replica.bot, items))

@@ -33,10 +33,7 @@ def crew() -> Crew:
         )
         for role in ("Matcher", "Reviewer")
     ]
-    tasks = [
-        Task(description="Read the data " * 200, expected_output="JSON", agent=agent)
-        for agent in agents
-    ]
+    tasks = [Task(description="Read the data " * 200, expected_output="JSON", agent=agent) for agent in agents]
     return Crew(agents=agents, tasks=tasks, process=Process.sequential, memory=False, cache=False)
 
 

@@ -10,10 +10,7 @@ from starlette.routing import Route
 
 from benchmarks.servers.run import plain, serve
 
-ROWS = [
-    {"url": f"/issues/{nth}", "title": f"Move step {nth} to the new interface"}
-    for nth in range(200)
-]
+ROWS = [{"url": f"/issues/{nth}", "title": f"Move step {nth} to the new interface"} for nth in range(200)]
 PAGE = Template(
     '<table>{% for one in rows %}<tr><td><a href="{{ one.url }}">{{ one.title }}</a>{% endfor %}</table>',
     autoescape=True,

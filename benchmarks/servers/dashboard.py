@@ -37,9 +37,7 @@ async def _change(bot: Bot) -> None:
     for nth, at in enumerate(cycle(work)):
         closes = bot.state.items[at].state is ItemState.OPEN
         item = replace(bot.state.items[at], state=ItemState.CLOSED if closes else ItemState.OPEN)
-        await _write(
-            bot, item, ItemChange.CLOSED if closes else ItemChange.REOPENED, f"change:{nth}"
-        )
+        await _write(bot, item, ItemChange.CLOSED if closes else ItemChange.REOPENED, f"change:{nth}")
         await asyncio.sleep(PAUSE)
 
 
@@ -55,9 +53,7 @@ async def _retitle(bot: Bot) -> None:
         await _write(bot, item, ItemChange.EDITED, f"title:{nth}", title)
 
 
-async def _write(
-    bot: Bot, item: ItemSnapshot, change: ItemChange, cause: str, *texts: Text
-) -> None:
+async def _write(bot: Bot, item: ItemSnapshot, change: ItemChange, cause: str, *texts: Text) -> None:
     home = bot.state.repositories[item.id.repo]
     source = Source(DeliveryId(cause), home.installation, home.snapshot, item.author)
     written = ItemWritten(source, replace(item, updated_at=wall_clock()), change)
@@ -94,11 +90,7 @@ async def serve() -> None:
 if __name__ == "__main__":
     structlog.configure(
         # The default prints the locals of a traceback, and with them the whole state.
-        processors=[
-            structlog.dev.ConsoleRenderer(
-                colors=False, exception_formatter=structlog.dev.plain_traceback
-            )
-        ],
+        processors=[structlog.dev.ConsoleRenderer(colors=False, exception_formatter=structlog.dev.plain_traceback)],
         wrapper_class=structlog.make_filtering_bound_logger("warning"),
         logger_factory=structlog.PrintLoggerFactory(sys.stderr),
     )

@@ -29,9 +29,7 @@ async def endpoint() -> AsyncIterator[ASGIApp]:
     ledger = Ledger(Path(os.environ["ECOS_DATA_DIR"]) / "ledger.sqlite", DEDUPLICATED_KINDS)
     solo = SoloLog(ledger, ReplicaId("a"), lambda: Instant(time.time_ns() // 1_000_000))
     await solo.claim_leadership()
-    hook = WebhookSettings(
-        int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),)
-    )
+    hook = WebhookSettings(int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),))
     meters = RequestMetrics(CollectorRegistry())
     yield WebhookRouter(
         WebhookEndpoint(

@@ -31,11 +31,7 @@ class Item(Aggregate):
 
 
 def main(database: str, events: int) -> None:
-    os.environ |= {
-        "PERSISTENCE_MODULE": "eventsourcing.sqlite",
-        "SQLITE_DBNAME": database,
-        "SQLITE_LOCK_TIMEOUT": "10",
-    }
+    os.environ |= {"PERSISTENCE_MODULE": "eventsourcing.sqlite", "SQLITE_DBNAME": database, "SQLITE_LOCK_TIMEOUT": "10"}
     application: Application = Application()
     for number in range(max(1, events // EVENTS_AN_AGGREGATE)):
         item = Item(number)

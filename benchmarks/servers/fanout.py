@@ -59,9 +59,7 @@ class Taskiq:
         await self._publisher.kick(self._message(task_id="", task_name="", message=body, labels={}))
 
     async def read(self, group: str) -> AsyncIterator[bytes]:
-        broker = self._broker(
-            self._address, consumer_group_name=group, consumer_id="0", socket_timeout=TIMEOUT
-        )
+        broker = self._broker(self._address, consumer_group_name=group, consumer_id="0", socket_timeout=TIMEOUT)
         await broker.startup()
         async for one in broker.listen():
             yield one.data
@@ -73,9 +71,7 @@ async def publish(bus: Ecos | Taskiq) -> None:
     await bus.publish(str(monotonic()).encode().ljust(SIZE))
 
 
-async def delays(
-    bus: Ecos | Taskiq, ask: Callable[[], object], readers: int, messages: int
-) -> list[float]:
+async def delays(bus: Ecos | Taskiq, ask: Callable[[], object], readers: int, messages: int) -> list[float]:
     """``ask`` has one message published. The next comes when all readers have had time to wait again."""
     taken: list[float] = []
     complete = asyncio.Semaphore(0)
@@ -115,11 +111,7 @@ async def main(kind: str, address: str, place: str = "", *counts: str) -> None:
         while os.read(0, 1):
             await publish(bus)
     elif place == "here":
-        print(
-            json.dumps(
-                await delays(bus, lambda: asyncio.create_task(publish(bus)), *map(int, counts))
-            )
-        )
+        print(json.dumps(await delays(bus, lambda: asyncio.create_task(publish(bus)), *map(int, counts))))
     else:
         command = (sys.executable, "-m", "benchmarks.servers.fanout", kind, address)
         other = await asyncio.create_subprocess_exec(*command, stdin=asyncio.subprocess.PIPE)

@@ -222,15 +222,11 @@ class GitHub(ThreadingHTTPServer):
         answers: dict[str, Callable[[], Found]] = {
             "issues": lambda: view.issue(repo, item),
             "pulls": lambda: view.pull(repo, item),
-            "issues/comments": lambda: _Paged(
-                _since(view.comments[place], since), partial(view.comment, repo)
-            ),
+            "issues/comments": lambda: _Paged(_since(view.comments[place], since), partial(view.comment, repo)),
             "pulls/comments": lambda: _Paged(
                 _since(view.review_comments[place], since), partial(view.review_comment, repo)
             ),
-            "issues/timeline": lambda: _Paged(
-                view.mentions[place], lambda one: view.cross_reference(*one)
-            ),
+            "issues/timeline": lambda: _Paged(view.mentions[place], lambda one: view.cross_reference(*one)),
             "issues/parent": lambda: view.issue(*view.at(item.parent)) if item.parent else 404,
             "issues/sub_issues": lambda: issues(view.children[place]),
             "issues/dependencies/blocked_by": lambda: issues([*map(view.at, item.blockers)]),
@@ -292,9 +288,7 @@ class _Handler(BaseHTTPRequestHandler):
             return 201, {"token": "ghs_app", "expires_at": expires, "permissions": PERMISSIONS}
         query = dict(parse_qsl(url.query))
         push = not self.headers.get("authorization", "").endswith(READER_TOKEN)
-        found = (
-            self.server.find(unquote(url.path), query, push=push) if self.command == "GET" else 403
-        )
+        found = self.server.find(unquote(url.path), query, push=push) if self.command == "GET" else 403
         if isinstance(found, int):
             return found, {"message": "Not Found" if found == 404 else "Resource not accessible"}
         if isinstance(found, dict):

@@ -11,12 +11,8 @@ from benchmarks.inputs.generated import OWNER, START, Comment, Item, Place, Repo
 
 Json = dict[str, Any]
 Located = tuple[Repository, Item]
-_USER_LINKS = (
-    "followers following gists starred subscriptions organizations repos events received_events"
-)
-_REACTIONS = dict.fromkeys(
-    ("total_count", "+1", "-1", "laugh", "hooray", "confused", "heart", "rocket", "eyes"), 0
-)
+_USER_LINKS = "followers following gists starred subscriptions organizations repos events received_events"
+_REACTIONS = dict.fromkeys(("total_count", "+1", "-1", "laugh", "hooray", "confused", "heart", "rocket", "eyes"), 0)
 _REFERENCE = re.compile(rf"(?:{OWNER}/([\w-]+)(?:#|/issues/|/pull/)|(?<!\w)#)(\d+)")
 
 

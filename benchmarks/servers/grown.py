@@ -36,14 +36,7 @@ from bot.record.fact import (
     RepositoryImportCompleted,
     RepositoryObserved,
 )
-from bot.record.inbound import (
-    Actor,
-    CommentSnapshot,
-    CommentWritten,
-    ItemSnapshot,
-    RepositorySnapshot,
-    Source,
-)
+from bot.record.inbound import Actor, CommentSnapshot, CommentWritten, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Received
@@ -83,9 +76,7 @@ PAGES = "https://github.com"
 
 
 def repository(number: int) -> RepositorySnapshot:
-    return RepositorySnapshot(
-        RepoId(number), RepoName("gerivdb", f"R{number}"), OWNER, Visibility.PUBLIC
-    )
+    return RepositorySnapshot(RepoId(number), RepoName("gerivdb", f"R{number}"), OWNER, Visibility.PUBLIC)
 
 
 def place(nth: int) -> IssueId:
@@ -96,9 +87,7 @@ def place(nth: int) -> IssueId:
 
 def item(nth: int, id_: IssueId | None = None, state: ItemState = ItemState.OPEN) -> ItemSnapshot:
     at = Instant(START + nth)
-    return ItemSnapshot(
-        id_ or place(nth), ItemKind.ISSUE, state, TextId("title"), None, ANNA, START, at
-    )
+    return ItemSnapshot(id_ or place(nth), ItemKind.ISSUE, state, TextId("title"), None, ANNA, START, at)
 
 
 def event(nth: int) -> Fact:
@@ -108,14 +97,10 @@ def event(nth: int) -> Fact:
             text = TextId(f"{nth:064x}")
             link = Link(place(nth), Relation.DEPENDS_ON, place(nth + 1))
             words = (Evidence(link, Span(text, 0, 9)),)
-            return LinkEvidenceStated(
-                Origin(place(nth)), text, BY_ANNA, Instant(START + nth), words
-            )
+            return LinkEvidenceStated(Origin(place(nth)), text, BY_ANNA, Instant(START + nth), words)
         case 4:
             origin = Origin(place(nth), CommentId(nth % 3 + 1))
-            return LinkEvidenceStated(
-                origin, TextId(f"{nth:064x}"), BY_ANNA, Instant(START + nth), ()
-            )
+            return LinkEvidenceStated(origin, TextId(f"{nth:064x}"), BY_ANNA, Instant(START + nth), ())
         case _:
             return ItemObserved(item(nth))
 
@@ -127,9 +112,7 @@ def lived(events: int) -> State:
     facts.apply_fact(state, InstallationObserved(HERE, OWNER, "gerivdb"), Index(1), START)
     for number in range(1, REPOSITORIES + 1):
         facts.apply_fact(state, RepositoryObserved(repository(number), HERE), Index(1), START)
-        facts.apply_fact(
-            state, RepositoryImportCompleted(RepoId(number), Index(1)), Index(1), START
-        )
+        facts.apply_fact(state, RepositoryImportCompleted(RepoId(number), Index(1)), Index(1), START)
     for nth in range(events):
         facts.apply_fact(state, event(nth), Index(nth + 2), START)
     state.applied = Index(events + 2)
@@ -153,9 +136,7 @@ class Replica:
         ports = Ports(lambda: self.now, Texts(), self, self)
         self.context = WorkerContext(ports, Pacer(), PAGES, ReplicaLimits())
         self.context.state = state
-        around = GatherDependencies(
-            lambda: self.context.state, lambda: os.urandom(16), "github.com", APP
-        )
+        around = GatherDependencies(lambda: self.context.state, lambda: os.urandom(16), "github.com", APP)
         inbox = WebhookInbox(1, lambda *_: False, lambda _: True, lambda *_: asyncio.sleep(0, 204))
         leader = Leader(self.context, around, inbox)
         self.shell = Shell(self.context, leader)
@@ -198,9 +179,7 @@ async def webhooks(events: int) -> Measures:
     gc.collect()
     gc.freeze()
     memory = machine.resident_mb(os.getpid())
-    await (
-        replica.context.scheduler.wait_until_idle()
-    )  # a new leader first checks all that it keeps on GitHub
+    await replica.context.scheduler.wait_until_idle()  # a new leader first checks all that it keeps on GitHub
     for nth in range(WEBHOOKS // 10):
         await replica.webhook(nth)
     spent = []
@@ -232,9 +211,7 @@ async def rolled_up(children: int) -> Measures:
         facts.apply_fact(state, LinkAddedByCommand(link, None, BY_ANNA, START), Index(1), START)
         if number % 5 == 0:
             waits = Link(child, Relation.DEPENDS_ON, IssueId(RepoId(1), number - 1))
-            facts.apply_fact(
-                state, LinkAddedByCommand(waits, None, BY_ANNA, START), Index(1), START
-            )
+            facts.apply_fact(state, LinkAddedByCommand(waits, None, BY_ANNA, START), Index(1), START)
     words = {TextId("title"): "A title of about forty code points, no more"}
     state, spent = state.to_persistent(), []
     for _ in range(5):

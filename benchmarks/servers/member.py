@@ -68,9 +68,7 @@ class Client(Proposer):
 
     async def commit(self) -> bool:
         key, value = b64encode(next(KEYS).encode()), b64encode(PAYLOAD)
-        return "header" in await self._post(
-            "kv/put", {"key": key.decode(), "value": value.decode()}
-        )
+        return "header" in await self._post("kv/put", {"key": key.decode(), "value": value.decode()})
 
     async def _post(self, path: str, body: dict[str, str]) -> Any:
         data, writer = json.dumps(body), None
@@ -119,23 +117,17 @@ class OfPbft(Proposer):
         return await _committed(self._engine)
 
 
-def _pbft(
-    ledger: Ledger, folder: Path, position: int, addresses: list[str]
-) -> tuple[Mesh, PbftEngine]:
+def _pbft(ledger: Ledger, folder: Path, position: int, addresses: list[str]) -> tuple[Mesh, PbftEngine]:
     """The first process is the executor."""
     me, private = NodeId(position), [bytes([nth]) * KEY_BYTES for nth in range(len(addresses))]
-    keys = Ed25519Keys(
-        private[me], {NodeId(nth): derive_public_key(one) for nth, one in enumerate(private)}
-    )
+    keys = Ed25519Keys(private[me], {NodeId(nth): derive_public_key(one) for nth, one in enumerate(private)})
     mesh = _mesh(pbft_replica(me), folder / f"m{position}.pem", addresses)
     return mesh, PbftEngine(ledger, Committee("bench", len(addresses) - 1, me, keys), mesh, _now)
 
 
 def _mesh(me: ReplicaId, certificate: Path, addresses: list[str]) -> Mesh:
     mesh = Mesh("bench", me, TlsCredentials.read(certificate))
-    mesh.update_connections_and_revocations(
-        {f"m{nth}": one for nth, one in enumerate(addresses)}, ()
-    )
+    mesh.update_connections_and_revocations({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
     return mesh
 
 
@@ -166,12 +158,8 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
     else:
         mesh = _mesh(to_replica_id(me), folder / f"m{position}.pem", addresses)
         voters = MajorityQuorum(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
-        membership = MemberBootstrap(
-            me, Configuration(JointMajority(voters)), fresh=ledger.get_vote().member is None
-        )
-        proposer = Member(
-            RaftEngine(ledger, membership, mesh, _now, RaftRunnerSettings(seed=time.time_ns()))
-        )
+        membership = MemberBootstrap(me, Configuration(JointMajority(voters)), fresh=ledger.get_vote().member is None)
+        proposer = Member(RaftEngine(ledger, membership, mesh, _now, RaftRunnerSettings(seed=time.time_ns())))
     meshing = asyncio.create_task(mesh.run(socket.create_server(("127.0.0.1", ports[position]))))
     await proposer.serve()
     meshing.cancel()

@@ -42,9 +42,7 @@ class Node(Proposer):
 
     async def commit(self) -> bool:
         loop, errors = asyncio.get_running_loop(), asyncio.Queue()
-        self.log.put(
-            PAYLOAD, callback=lambda _, error: loop.call_soon_threadsafe(errors.put_nowait, error)
-        )
+        self.log.put(PAYLOAD, callback=lambda _, error: loop.call_soon_threadsafe(errors.put_nowait, error))
         return await errors.get() == FAIL_REASON.SUCCESS
 
     async def keep(self, flying: int, end: float) -> list[float | None]:

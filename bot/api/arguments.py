@@ -141,25 +141,17 @@ class TokenRow(Struct, frozen=True):
     name: str
     everything: Annotated[bool, CommandLineOption("Let the token read all events.")] = False
     user: Annotated[
-        str | None,
-        CommandLineOption("Let the token read the events that this GitHub user may see.", "LOGIN"),
+        str | None, CommandLineOption("Let the token read the events that this GitHub user may see.", "LOGIN")
     ] = None
     repository: Annotated[
         str | None,
-        CommandLineOption(
-            "Let the token read the events about items that may be named in this repository.",
-            "REPO",
-        ),
+        CommandLineOption("Let the token read the events about items that may be named in this repository.", "REPO"),
     ] = None
     queues: Annotated[
         tuple[str, ...],
-        CommandLineOption(
-            "Let a worker with the token take jobs of this kind.", None, "--work", QUEUES
-        ),
+        CommandLineOption("Let a worker with the token take jobs of this kind.", None, "--work", QUEUES),
     ] = ()
-    stream: Annotated[
-        bool, CommandLineOption(f"Also publish its events in Redis, as {EVENTS_TOPIC}:NAME.")
-    ] = False
+    stream: Annotated[bool, CommandLineOption(f"Also publish its events in Redis, as {EVENTS_TOPIC}:NAME.")] = False
     agent: bool = False
 
 

@@ -18,11 +18,7 @@ from bot.state.feature_tables.approvals import (
 )
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
-from bot.text.hidden_text import (
-    mark_block_quotes_as_untrusted,
-    strip_hidden_text,
-    strip_invisible_characters,
-)
+from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text, strip_invisible_characters
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
@@ -116,19 +112,12 @@ class TextTrustChecker(ABC):
         if writer is None:
             return AttributedText(content, "", "outsider", readable=False)
         if isinstance(writer, ClaimHolder):
-            return AttributedText(
-                content, str(writer), "agent" if writer.agent else "maintainer", True
-            )
+            return AttributedText(content, str(writer), "agent" if writer.agent else "maintainer", True)
         origin = await self._classify_author(writer, repo)
         return AttributedText(content, writer.login, origin, readable=origin != "outsider")
 
     async def attribute_comment(
-        self,
-        item: IssueId,
-        content: str | None,
-        author: Actor,
-        created_at: Instant,
-        *editors: Actor,
+        self, item: IssueId, content: str | None, author: Actor, created_at: Instant, *editors: Actor
     ) -> AttributedText:
         """Label a comment or review on ``item`` with its author, taking its editors into account.
 
@@ -144,18 +133,13 @@ class TextTrustChecker(ABC):
         is_withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
         return replace(attributed, origin=origin, readable=attributed.readable and not is_withheld)
 
-    async def attribute_title_and_body(
-        self, item: IssueId
-    ) -> tuple[AttributedText, AttributedText]:
+    async def attribute_title_and_body(self, item: IssueId) -> tuple[AttributedText, AttributedText]:
         """Return the title and the body of an item that ecos knows, each labelled with its author."""
         # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
         snapshot = self.state.items[item]
         approval = find_current_approval(item, self.state)
         body = await self.attribute_comment(
-            item,
-            self.get_stored_text(snapshot.body) or "",
-            snapshot.author,
-            DESCRIPTION_PLACEHOLDER_TIME,
+            item, self.get_stored_text(snapshot.body) or "", snapshot.author, DESCRIPTION_PLACEHOLDER_TIME
         )
         if approval is not None and body.origin != "maintainer":
             body = replace(body, readable=True, approved_by=approval.by.login)

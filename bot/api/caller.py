@@ -17,13 +17,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.link import Origin, Provenance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, list_bot_editors
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    TERMINAL_HOLDER,
-    Claim,
-    ClaimHolder,
-    list_agent_claims,
-)
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder, list_agent_claims
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -77,18 +71,10 @@ class Caller(TextTrustChecker):
         )
         grammar = name_lookup.get_thread_grammar(state, state.app, None) if state.app else None
         mention = parse_single_item_reference(reference.strip(), 0, grammar) if grammar else None
-        resolved = (
-            name_lookup.look_up_mention(mention, None, state) if mention and mention.repo else None
-        )
+        resolved = name_lookup.look_up_mention(mention, None, state) if mention and mention.repo else None
         if resolved is None or resolved[1].repo not in self.sees or resolved[1] not in state.items:
-            advice = (
-                "check the repository and the number"
-                if mention and mention.repo
-                else ITEM_REFERENCE_ADVICE
-            )
-            raise UserMistake(
-                f"{quote_for_error(reference)} is no issue that you can see: {advice}"
-            )
+            advice = "check the repository and the number" if mention and mention.repo else ITEM_REFERENCE_ADVICE
+            raise UserMistake(f"{quote_for_error(reference)} is no issue that you can see: {advice}")
         return resolved[1]
 
     def resolve_workable_item(self, reference: str) -> IssueId:
@@ -100,9 +86,7 @@ class Caller(TextTrustChecker):
     def require_workable(self, item: IssueId) -> IssueId:
         """Return ``item`` if the caller may work on it, and raise UserMistake otherwise."""
         if self.grant.only not in (None, item):
-            raise UserMistake(
-                f"this token is for one issue, and {self.format_item_name(item)} is another"
-            )
+            raise UserMistake(f"this token is for one issue, and {self.format_item_name(item)} is another")
         if item.repo not in self.works:
             raise UserMistake(
                 f"{self.holder} may not work on {self.format_item_name(item)}: "
@@ -166,9 +150,7 @@ class Caller(TextTrustChecker):
         reasons = [
             str(
                 render_reason(
-                    self._remove_untrusted_quotes(item, reason),
-                    self.format_item_name,
-                    words=self.get_stored_text,
+                    self._remove_untrusted_quotes(item, reason), self.format_item_name, words=self.get_stored_text
                 )
             )
             for reason in standing.reasons
@@ -215,19 +197,10 @@ async def build_caller(grant: ApiTokenGrant, access: RepositoryAccess, ports: Po
     """
     if grant.queues:  # a worker
         return Caller(
-            grant=grant,
-            holder=ClaimHolder(),
-            sees=frozenset(),
-            works=frozenset(),
-            access=access,
-            ports=ports,
+            grant=grant, holder=ClaimHolder(), sees=frozenset(), works=frozenset(), access=access, ports=ports
         )
     state = access.state()
-    repos = [
-        repo
-        for repo, repository in state.repositories.items()
-        if not state.is_inaccessible(repository)
-    ]
+    repos = [repo for repo, repository in state.repositories.items() if not state.is_inaccessible(repository)]
     if grant == OPERATOR_GRANT:
         return Caller(
             grant=grant,
@@ -243,7 +216,5 @@ async def build_caller(grant: ApiTokenGrant, access: RepositoryAccess, ports: Po
         frozenset(repo for repo, role in roles.items() if role.is_at_least(needed))
         for needed in (Permission.READ, Permission.TRIAGE)
     )
-    holder = ClaimHolder(
-        agent.name, user.login if user else agent.bot or "", instance=grant.instance
-    )
+    holder = ClaimHolder(agent.name, user.login if user else agent.bot or "", instance=grant.instance)
     return Caller(grant=grant, holder=holder, sees=sees, works=works, access=access, ports=ports)

@@ -39,9 +39,7 @@ class OperationRunner:
     fingerprints: Callable[[IssueId], Sequence[Fingerprint]]
     """Returns the fingerprints of the secrets of the runner that works on an issue."""
 
-    async def run(
-        self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
-    ) -> Result:
+    async def run(self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params) -> Result:
         """Run ``operation`` for ``grant``, which must already be known to have the operation's right. Raises
         UserMistake or Outage.
         """
@@ -90,9 +88,7 @@ class Calls:
         """Wrap ``words`` as a salted text for the side table, which is erased together with ``item``."""
         return make_salted_text(words, self.salt(), Place(item.repo, item.number))
 
-    async def submit_and_await_decision(
-        self, inbound: FeatureInbound, *texts: Text
-    ) -> tuple[str, Sequence[Message]]:
+    async def submit_and_await_decision(self, inbound: FeatureInbound, *texts: Text) -> tuple[str, Sequence[Message]]:
         """Write ``inbound`` into the log, and wait for the decision about it.
 
         Return the call's cause, and the messages of the ``TerminalCommandAnswered`` that a rule must give it.
@@ -108,9 +104,7 @@ class Calls:
 
     async def submit(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
         """Write ``inbound`` into the log under ``cause``, without waiting for the decision."""
-        await append_with_retry(
-            self.ports.log, codec.encode_as_proposal(Received(inbound), cause, texts)
-        )
+        await append_with_retry(self.ports.log, codec.encode_as_proposal(Received(inbound), cause, texts))
 
     def list_outcomes(self, cause: str) -> Iterator[Done | str]:
         """List how the writes of ``cause`` have ended so far: each with its receipt, or why it was given up."""

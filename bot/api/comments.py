@@ -19,9 +19,7 @@ Send = Callable[[Call], Awaitable[Outcome]]
 
 MAX_COMMENT_PAGES = 5
 """The most pages, of 100 comments each, that are fetched for one item."""
-_REPAIR_WITH_INSTRUCTIONS = re.compile(
-    r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE
-)
+_REPAIR_WITH_INSTRUCTIONS = re.compile(r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE)
 """Matches a repair command that is followed by more than the name of an item."""
 
 
@@ -37,9 +35,7 @@ class ListedComment:
     """The bot that edited the comment last, if any. The log lacks the edits before the import, and the newest ones."""
 
     async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
-        return await passages.attribute_comment(
-            self.item, self.body, self.author, self.at, *self.editors
-        )
+        return await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
 
     async def read_maintainer_text(self, passages: TextTrustChecker) -> str | None:
         """Return the comment's text if only people with rights wrote it, and else None.
@@ -82,9 +78,7 @@ async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread
     path = f"{reader.build_repository_path(home.snapshot.name)}/issues/{item.number}/comments"
     first = Call(home.installation, "GET", path, (("per_page", "100"),))
     fetched, missing = await _fetch_pages(first, send)
-    comments = [
-        comment for comment in fetched if is_worth_reading(state, comment.user, comment.body)
-    ]
+    comments = [comment for comment in fetched if is_worth_reading(state, comment.user, comment.body)]
     editors = await _fetch_editors(home.installation, comments, send)
     listed = (
         ListedComment(
@@ -126,9 +120,7 @@ async def _fetch_editors(
     for start in range(0, len(nodes), changes.MAX_NODES_PER_QUERY):
         batch = nodes[start : start + changes.MAX_NODES_PER_QUERY]
         try:
-            edits = changes.read_editors(
-                await send(changes.build_editors_call(installation, batch))
-            )
+            edits = changes.read_editors(await send(changes.build_editors_call(installation, batch)))
         except Outage:
             editors |= dict.fromkeys(batch, (NOBODY,))
             continue

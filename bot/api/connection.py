@@ -58,9 +58,7 @@ class LimitedConnection(HttpToolsProtocol):
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)
         self.address = get_client_address(self.client, self.server)
-        self.waiting_since = (
-            monotonic()
-        )  # the loop's own clock gives the same time to several connections
+        self.waiting_since = monotonic()  # the loop's own clock gives the same time to several connections
         self.timed_request = self.cycle
         self.header_bytes = 0
         self.server_state.make_room(self)
@@ -105,11 +103,7 @@ class ConnectionTracker(ServerState):
 
     def _list_http_connections(self) -> list[LimitedConnection]:
         """List the HTTP connections, without the WebSockets, which have limits of their own."""
-        return [
-            connection
-            for connection in self.connections
-            if isinstance(connection, LimitedConnection)
-        ]
+        return [connection for connection in self.connections if isinstance(connection, LimitedConnection)]
 
     def make_room(self, new: LimitedConnection) -> None:
         """Close the connection that has waited longest, if ``new`` is one too many."""
@@ -132,10 +126,7 @@ class ConnectionTracker(ServerState):
         """Close the connections that have waited too long. To be called often."""
         now = monotonic()
         for connection in self._list_http_connections():
-            if (
-                not connection.is_waiting_for_client
-                or connection.timed_request is not connection.cycle
-            ):
+            if not connection.is_waiting_for_client or connection.timed_request is not connection.cycle:
                 connection.waiting_since = now
                 connection.timed_request = connection.cycle
             elif now - connection.waiting_since <= self.limits.timeout:
@@ -148,11 +139,7 @@ class ConnectionTracker(ServerState):
 
 def _build_raw_response(status: HTTPStatus, explanation: str) -> bytes:
     body = f"{explanation}\n"
-    retry_header = (
-        f"retry-after: {RETRY_AFTER_SECONDS}\r\n"
-        if status == HTTPStatus.SERVICE_UNAVAILABLE
-        else ""
-    )
+    retry_header = f"retry-after: {RETRY_AFTER_SECONDS}\r\n" if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     return (
         f"HTTP/1.1 {status.value} {status.phrase}\r\ncontent-type: text/plain; charset=utf-8\r\n"
         f"content-length: {len(body)}\r\n{retry_header}connection: close\r\n\r\n{body}"

@@ -30,9 +30,7 @@ class EventFollower:
     _cursor: str = field(default="", init=False)
     _is_failing: bool = field(default=False, init=False)
 
-    async def read_from_server(
-        self, find_address: Callable[[], BotAddress], query: Sequence[tuple[str, str]]
-    ) -> None:
+    async def read_from_server(self, find_address: Callable[[], BotAddress], query: Sequence[tuple[str, str]]) -> None:
         """Read the events from the bot's ``/events``.
 
         ``find_address`` is called for each connection, since a bot that starts again may have another
@@ -56,9 +54,7 @@ class EventFollower:
                 self._is_failing = True
             await asyncio.sleep(RETRY_DELAY_SECONDS)
 
-    async def _connect_and_read(
-        self, address: BotAddress, query: Sequence[tuple[str, str]]
-    ) -> None:
+    async def _connect_and_read(self, address: BotAddress, query: Sequence[tuple[str, str]]) -> None:
         params = (*query, ("follow", str(self.follow).lower()))
         resume_headers = {"last-event-id": self._cursor}
         try:
@@ -95,9 +91,7 @@ class EventFollower:
 
     async def _consume_deliveries(self, bus: Bus, group: str) -> None:
         while True:
-            deliveries = await bus.receive(
-                EVENTS_TOPIC, group, RETRY_DELAY_SECONDS if self.follow else 0
-            )
+            deliveries = await bus.receive(EVENTS_TOPIC, group, RETRY_DELAY_SECONDS if self.follow else 0)
             self._is_failing = False
             if not deliveries and not self.follow:
                 return

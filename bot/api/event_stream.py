@@ -35,11 +35,7 @@ HEARTBEAT_SECONDS = 15.0
 MAX_READERS = 2_000
 MAX_READERS_PER_TOKEN = 100
 _QUERY_PARAMETERS = ("after", "type", "repository", "format", "follow", "inbox")
-_HEADERS = (
-    (b"content-type", b"text/event-stream"),
-    (b"cache-control", b"no-store"),
-    (b"x-accel-buffering", b"no"),
-)
+_HEADERS = ((b"content-type", b"text/event-stream"), (b"cache-control", b"no-store"), (b"x-accel-buffering", b"no"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,9 +114,7 @@ class EventStreamEndpoint:
         query = request.query_params
         if unknown := {*query}.difference(_QUERY_PARAMETERS):
             parameter_names = ", ".join(_QUERY_PARAMETERS)
-            raise UserMistake(
-                f"{quote_for_error(min(unknown))} is no parameter: choose from {parameter_names}"
-            )
+            raise UserMistake(f"{quote_for_error(min(unknown))} is no parameter: choose from {parameter_names}")
         follow = query.get("follow", "true")
         inbox = query.get("inbox", "false")
         if not {follow, inbox} <= {"true", "false"}:
@@ -131,9 +125,7 @@ class EventStreamEndpoint:
             for name in ("type", "repository")
         )
         format_ = get_format(query.get("format", "cloudevents"))
-        repositories = frozenset(
-            [await self._access.resolve_repository(grant, name) for name in names]
-        )
+        repositories = frozenset([await self._access.resolve_repository(grant, name) for name in names])
         reader = EventReader(
             feed=self._feed,
             access=self._access,

@@ -24,9 +24,7 @@ class FreshnessRelay:
     def __init__(self, replica: Callable[[], Replica], group: ReplicaGroup) -> None:
         self._replica = replica
         self._group = group
-        self._ask_leader = group.register_leader_call(
-            "freshness", Nothing, LeaderReport, self._answer_as_leader
-        )
+        self._ask_leader = group.register_leader_call("freshness", Nothing, LeaderReport, self._answer_as_leader)
 
     async def run(self) -> None:
         clock = asyncio.get_running_loop().time
@@ -34,9 +32,7 @@ class FreshnessRelay:
         asked_at = clock()
         while True:
             is_settled = report.term == self._replica().state.term and not report.reasons
-            if self._group.is_follower and not (
-                is_settled and clock() < asked_at + POLL_INTERVAL_SECONDS
-            ):
+            if self._group.is_follower and not (is_settled and clock() < asked_at + POLL_INTERVAL_SECONDS):
                 report = await self._fetch_report()
                 asked_at = clock()
                 self._replica().freshness.receive_leader_report(report)

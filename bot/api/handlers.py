@@ -16,12 +16,7 @@ from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import get_topic_name
 from bot.messaging.jobs.board import Take
-from bot.messaging.jobs.worker import (
-    CLAIM_WAIT_SECONDS,
-    JobClaimResponse,
-    ReportReply,
-    ReportWithQueue,
-)
+from bot.messaging.jobs.worker import CLAIM_WAIT_SECONDS, JobClaimResponse, ReportReply, ReportWithQueue
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.service import MessagingService
@@ -86,18 +81,9 @@ class MessagingHandlers:
         if row.stream and isinstance(messaging.bus, SqliteBus):
             raise UserMistake("--stream needs Redis: set ECOS_REDIS_URL and restart ecos")
         user = await access.fetch_user(row.user) if row.user else None
-        repo = (
-            await access.resolve_repository(OPERATOR_GRANT, row.repository)
-            if row.repository
-            else None
-        )
+        repo = await access.resolve_repository(OPERATOR_GRANT, row.repository) if row.repository else None
         grant = ApiTokenGrant(
-            name=row.name,
-            everything=row.everything,
-            user=user,
-            repository=repo,
-            queues=row.queues,
-            stream=row.stream,
+            name=row.name, everything=row.everything, user=user, repository=repo, queues=row.queues, stream=row.stream
         )
         if grant.stream:
             validate_token_name(grant.name)
@@ -150,9 +136,7 @@ class MessagingHandlers:
         validate_token_name(params.host)
         taker = WorkerInfo(f"{worker.grant.name}@{params.host}")
         wait = min(CLAIM_WAIT_SECONDS, params.wait)
-        return await self.messaging.board.claim_for_remote_worker(
-            Take(params.queue, taker, wait, params.version)
-        )
+        return await self.messaging.board.claim_for_remote_worker(Take(params.queue, taker, wait, params.version))
 
     async def report_on_job(self, worker: Caller, job_report: ReportWithQueue) -> ReportReply:
         _check_queue_access(worker.grant, job_report.queue)
@@ -178,9 +162,7 @@ class OperatorHandlers:
         """Write a command from the terminal into the log, wait for the decision, and return the reply."""
         cause = f"terminal:{uuid.uuid4()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
-        proposal = codec.encode_as_proposal(
-            Received(TerminalCommandSubmitted(line.operator, line.words)), cause
-        )
+        proposal = codec.encode_as_proposal(Received(TerminalCommandSubmitted(line.operator, line.words)), cause)
         try:
             await self.ports.log.append([proposal])
             messages = await wait_for(answer, ANSWER_TIMEOUT_SECONDS)
@@ -204,10 +186,7 @@ class OperatorHandlers:
             raise UserMistake(INVALID_REQUEST_TEXT)
         asked_at = (self.ports.machine or self.ports.now)()
         installation = None if params.installation is None else InstallationId(params.installation)
-        return {
-            "at": asked_at,
-            **await fetch_raw_answer(self.ports.github, params.ask, installation),
-        }
+        return {"at": asked_at, **await fetch_raw_answer(self.ports.github, params.ask, installation)}
 
     async def report_figures(self, _: Caller, __: Nothing) -> JsonObject:
         return {**self.figures()}
@@ -238,7 +217,5 @@ class OperatorHandlers:
         except BrokenInvariant as error:
             advice = "leave needs an item, its replies and its reactions"
             raise UserMistake(f"{advice}: {error}") from None
-        await self.ports.log.append(
-            [codec.encode_as_proposal(Received(thread_left), f"terminal:{uuid.uuid4()}")]
-        )
+        await self.ports.log.append([codec.encode_as_proposal(Received(thread_left), f"terminal:{uuid.uuid4()}")])
         return {"done": True}

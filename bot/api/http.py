@@ -20,11 +20,7 @@ Result = TypeVar("Result")
 
 MAX_DISCARDED_BYTES = 32_000_000
 """The most bytes of a refused body that are read and thrown away."""
-HEADERS_BY_STATUS = {
-    401: {"www-authenticate": "Bearer"},
-    429: {"retry-after": "10"},
-    503: {"retry-after": "1"},
-}
+HEADERS_BY_STATUS = {401: {"www-authenticate": "Bearer"}, 429: {"retry-after": "10"}, 503: {"retry-after": "1"}}
 """The headers that go with a status."""
 
 
@@ -51,9 +47,7 @@ class RequestBody:
             bytes_left -= len((await self()).get("body", b""))
 
 
-async def catch_up_with_group(
-    group: ReplicaGroup, request: Request, seconds: float | None = None
-) -> None:
+async def catch_up_with_group(group: ReplicaGroup, request: Request, seconds: float | None = None) -> None:
     """Wait until this member has caught up with its group, if the request carries a token. Raises Refused.
 
     Call it before the token is checked, since another member may have added or revoked the token.
@@ -66,10 +60,7 @@ async def catch_up_with_group(
 
 
 async def authenticate_sender(
-    group: ReplicaGroup,
-    request: Request,
-    authenticate: Callable[[Request], ApiTokenGrant],
-    seconds: float,
+    group: ReplicaGroup, request: Request, authenticate: Callable[[Request], ApiTokenGrant], seconds: float
 ) -> ApiTokenGrant:
     """Return the grant of ``request`` before its body is read. If it is refused, catch up with the group and
     try once more.
@@ -84,9 +75,7 @@ async def authenticate_sender(
 
 
 @contextmanager
-def extend_deadline_for_wait(
-    params: object, scope: Scope, deadline: asyncio.Timeout
-) -> Iterator[None]:
+def extend_deadline_for_wait(params: object, scope: Scope, deadline: asyncio.Timeout) -> Iterator[None]:
     """Extend ``deadline`` by the time for which the call may wait for news.
 
     Within the context, such a call does not use up a connection that webhooks need.

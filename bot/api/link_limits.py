@@ -22,10 +22,5 @@ def check_agent_may_link(caller: Caller, link: Link, by: Provenance) -> None:
         raise UserMistake(f"a person removed the link {description}: ask them to link it again")
     declarations = filter(None, (record.declaration for record in state.links.values()))
     recent = (declaration for declaration in declarations if now - declaration.at < DAY)
-    if (
-        sum(declaration.provenance.login == by.login for declaration in recent)
-        >= MAX_AGENT_LINKS_PER_DAY
-    ):
-        raise UserMistake(
-            f"an agent may make {MAX_AGENT_LINKS_PER_DAY} links a day: ask a person, or wait"
-        )
+    if sum(declaration.provenance.login == by.login for declaration in recent) >= MAX_AGENT_LINKS_PER_DAY:
+        raise UserMistake(f"an agent may make {MAX_AGENT_LINKS_PER_DAY} links a day: ask a person, or wait")

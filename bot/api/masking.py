@@ -24,10 +24,7 @@ def mask_incoming(params: Params, fingerprints: Sequence[Fingerprint]) -> Params
 
     This covers agents that call the bot directly, or hide their variables from ``ecos``.
     """
-    return _mask_texts(
-        params,
-        lambda text: SecretScanner(find_secrets_by_fingerprint(text, fingerprints)).mask(text),
-    )
+    return _mask_texts(params, lambda text: SecretScanner(find_secrets_by_fingerprint(text, fingerprints)).mask(text))
 
 
 def _mask_texts(params: Params, mask: Callable[[str], str]) -> Params:

@@ -50,8 +50,7 @@ def parse_mcp_request(body: bytes) -> McpRequest:
             if isinstance(params, dict | None):
                 return McpRequest(message.get("id"), method, params or {})
     raise ProtocolError(
-        INVALID_REQUEST,
-        'send one object with "jsonrpc": "2.0", "id", "method", and an object as "params"',
+        INVALID_REQUEST, 'send one object with "jsonrpc": "2.0", "id", "method", and an object as "params"'
     )
 
 
@@ -79,13 +78,8 @@ def is_modern_revision(request: McpRequest, headers: Mapping[str, str] | None) -
         if announced in (None, *HANDSHAKE_REVISIONS) and request.method != "server/discover":
             return False
         _check_revision(announced or SUPPORTED_REVISIONS[0])
-    if not (
-        isinstance(meta.get(REVISION_META_KEY), str)
-        and isinstance(meta.get(CAPABILITIES_META_KEY), dict)
-    ):
-        raise ProtocolError(
-            INVALID_PARAMS, f"params._meta needs {REVISION_META_KEY} and {CAPABILITIES_META_KEY}"
-        )
+    if not (isinstance(meta.get(REVISION_META_KEY), str) and isinstance(meta.get(CAPABILITIES_META_KEY), dict)):
+        raise ProtocolError(INVALID_PARAMS, f"params._meta needs {REVISION_META_KEY} and {CAPABILITIES_META_KEY}")
     if headers is not None:
         _check_header(headers, "MCP-Protocol-Version", meta[REVISION_META_KEY])
     _check_revision(meta[REVISION_META_KEY])
@@ -99,9 +93,7 @@ def is_modern_revision(request: McpRequest, headers: Mapping[str, str] | None) -
 def _check_revision(revision: str) -> None:
     if revision not in SUPPORTED_REVISIONS:
         message = f"ecos does not know the revision {quote_for_error(revision)}: use {', '.join(SUPPORTED_REVISIONS)}"
-        raise ProtocolError(
-            UNSUPPORTED_REVISION_CODE, message, supported=SUPPORTED_REVISIONS, requested=revision
-        )
+        raise ProtocolError(UNSUPPORTED_REVISION_CODE, message, supported=SUPPORTED_REVISIONS, requested=revision)
 
 
 def _check_header(headers: Mapping[str, str], name: str, expected: object) -> None:

@@ -24,13 +24,7 @@ from bot.api.mcp_server import SESSION_HEADER, McpPeer, McpReply, McpServer, bui
 from bot.api.operation import CallerRight, Tool, select_issue_token_tools
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, OperationRunner, has_right
-from bot.config.messaging import (
-    MCP_HOSTS_VARIABLE,
-    MCP_ORIGINS_VARIABLE,
-    McpSettings,
-    extract_host,
-    normalize_origin,
-)
+from bot.config.messaging import MCP_HOSTS_VARIABLE, MCP_ORIGINS_VARIABLE, McpSettings, extract_host, normalize_origin
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
@@ -39,8 +33,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 REQUEST_TOO_LARGE_TEXT = (
-    f"the request has more than {MAX_NON_WORKER_BODY_BYTES:,} bytes, so nothing was done: "
-    "send a shorter text"
+    f"the request has more than {MAX_NON_WORKER_BODY_BYTES:,} bytes, so nothing was done: send a shorter text"
 )
 _MCP_HEADERS_BY_STATUS = HEADERS_BY_STATUS | {405: {"allow": "POST"}}
 
@@ -73,9 +66,7 @@ class McpEndpoint:
             await upload.discard()
             status = refused.status
             message = REQUEST_TOO_LARGE_TEXT if status == 413 else str(refused)
-            reply = build_error_reply(
-                ProtocolError(jsonrpc.get_error_code(status), message, status)
-            )
+            reply = build_error_reply(ProtocolError(jsonrpc.get_error_code(status), message, status))
         except Disconnected:
             return
         headers |= _MCP_HEADERS_BY_STATUS.get(reply.status, {})
@@ -103,29 +94,19 @@ class McpEndpoint:
         grant = self._authenticate_agent(request)
         client = (grant, request.headers.get(SESSION_HEADER))
         peer = McpPeer(partial(self._run_tool_with_deadline, request), client, request.headers)
-        return await (self._server_for_issue_tokens if grant.only else self._server).answer(
-            mcp_request, peer
-        )
+        return await (self._server_for_issue_tokens if grant.only else self._server).answer(mcp_request, peer)
 
     async def _check_http_request(self, request: Request) -> None:
         """Raise Refused unless the host, the origin, the token and the method of ``request`` are allowed."""
         host = request.headers.get("host", "")
         origin = request.headers.get("origin")
         if extract_host(host) not in self.settings.hosts:
-            raise BodyRefused(
-                421,
-                f"the host {quote_for_error(host)} is not allowed: add it to {MCP_HOSTS_VARIABLE}",
-            )
+            raise BodyRefused(421, f"the host {quote_for_error(host)} is not allowed: add it to {MCP_HOSTS_VARIABLE}")
         own_origins = {normalize_origin(f"{scheme}://{host}") for scheme in ("http", "https")}
-        if (
-            origin is not None
-            and normalize_origin(origin) not in self.settings.origins | own_origins
-        ):
+        if origin is not None and normalize_origin(origin) not in self.settings.origins | own_origins:
             reason = f"the origin {quote_for_error(origin)} is not allowed: add it to {MCP_ORIGINS_VARIABLE}"
             raise BodyRefused(403, reason)
-        await authenticate_sender(
-            self.tokens.group, request, self._authenticate_agent, self.settings.deadline / 1000
-        )
+        await authenticate_sender(self.tokens.group, request, self._authenticate_agent, self.settings.deadline / 1000)
         if request.method != "POST":
             raise BodyRefused(405, "use POST: this is streamable HTTP without sessions")
 
@@ -142,9 +123,7 @@ class McpEndpoint:
             raise BodyRefused(403, "this needs the token of an agent: `ecos agent add` makes one")
         return grant
 
-    async def _run_tool_with_deadline(
-        self, request: Request, tool: Tool[Any, Any], arguments: Any
-    ) -> Any:
+    async def _run_tool_with_deadline(self, request: Request, tool: Tool[Any, Any], arguments: Any) -> Any:
         seconds = self.settings.deadline / 1000
         try:
             async with asyncio.timeout(seconds) as deadline:

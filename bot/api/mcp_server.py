@@ -138,13 +138,9 @@ class McpServer:
         if modern:
             meta = {"io.modelcontextprotocol/serverInfo": SERVER_INFO}
             result = result | {"resultType": "complete", "_meta": meta}
-        return McpReply(
-            200, dump_compact_json({"jsonrpc": "2.0", "id": request.id, "result": result}).encode()
-        )
+        return McpReply(200, dump_compact_json({"jsonrpc": "2.0", "id": request.id, "result": result}).encode())
 
-    async def _dispatch_method(
-        self, request: McpRequest, peer: McpPeer, modern: bool
-    ) -> JsonObject | None:
+    async def _dispatch_method(self, request: McpRequest, peer: McpPeer, modern: bool) -> JsonObject | None:
         """Return the result of the request's method, or None if the call was cancelled. Raises ProtocolError."""
         match request.method:
             case "tools/call":
@@ -157,21 +153,11 @@ class McpServer:
                 return {"supportedVersions": SUPPORTED_REVISIONS} | SERVER_DESCRIPTION | CACHE_HINTS
             case "initialize" if not modern:
                 requested_revision = request.params.get("protocolVersion")
-                revision = (
-                    requested_revision
-                    if requested_revision in HANDSHAKE_REVISIONS
-                    else HANDSHAKE_REVISIONS[0]
-                )
-                return {
-                    "protocolVersion": revision,
-                    "serverInfo": SERVER_INFO,
-                    **SERVER_DESCRIPTION,
-                }
+                revision = requested_revision if requested_revision in HANDSHAKE_REVISIONS else HANDSHAKE_REVISIONS[0]
+                return {"protocolVersion": revision, "serverInfo": SERVER_INFO, **SERVER_DESCRIPTION}
             case "ping" if not modern:
                 return {}
-        raise ProtocolError(
-            METHOD_NOT_FOUND, f"ecos has no method {quote_for_error(request.method)}", 404
-        )
+        raise ProtocolError(METHOD_NOT_FOUND, f"ecos has no method {quote_for_error(request.method)}", 404)
 
     def _cancel_call(self, peer: McpPeer, request_id: object) -> None:
         for task, running in self._running_calls.items():
@@ -208,9 +194,7 @@ class McpServer:
             del self._running_calls[task]
             task.cancel()
 
-    async def _call_tool(
-        self, params: JsonObject, call: ToolCall, running: _RunningCall
-    ) -> JsonObject:
+    async def _call_tool(self, params: JsonObject, call: ToolCall, running: _RunningCall) -> JsonObject:
         name = str(params.get("name"))
         arguments = params.get("arguments")
         if (tool := self._tools.get(name)) is None:

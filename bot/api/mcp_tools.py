@@ -10,11 +10,7 @@ from bot.api.operation import OperationEffect, Tool
 from bot.errors import UserMistake
 from bot.record.plain import from_plain
 
-REFUSAL_PROPERTIES = {
-    "ok": {"type": "boolean"},
-    "reason": {"type": "string"},
-    "message": {"type": "string"},
-}
+REFUSAL_PROPERTIES = {"ok": {"type": "boolean"}, "reason": {"type": "string"}, "message": {"type": "string"}}
 """The schema's properties of a refusal, which any tool may answer instead of its result."""
 
 
@@ -29,9 +25,7 @@ def describe_tool(tool: Tool[Any, Any]) -> JsonObject:
         "description": schema["description"],
         "inputSchema": {
             "type": "object",
-            "properties": {
-                name: _simplify_field_schema(field, definitions) for name, field in fields
-            },
+            "properties": {name: _simplify_field_schema(field, definitions) for name, field in fields},
             "required": schema["required"],
             "additionalProperties": False,
         },
@@ -84,9 +78,7 @@ def _inline_references(schema: Any, definitions: JsonObject) -> Any:
     if isinstance(reference := schema.get("$ref"), str):
         definition = definitions[reference.rpartition("/")[2]].items()
         schema = {key: part for key, part in definition if key not in ("title", "description")}
-    return {
-        key: _inline_references(part, definitions) for key, part in schema.items() if part != []
-    }
+    return {key: _inline_references(part, definitions) for key, part in schema.items() if part != []}
 
 
 def parse_tool_arguments(tool: Tool[Any, Any], arguments: JsonObject) -> Any:

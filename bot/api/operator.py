@@ -35,9 +35,7 @@ OperatorPayload = Mapping[str, Any]
 
 
 async def dispatch_operator_request(
-    operations: Mapping[str, Operation[Any, OperatorPayload]],
-    run: OperationRunner,
-    payload: OperatorPayload,
+    operations: Mapping[str, Operation[Any, OperatorPayload]], run: OperationRunner, payload: OperatorPayload
 ) -> OperatorPayload:
     """Run the first of ``operations`` whose key ``payload`` has, with ``payload`` as its arguments."""
     for key, operation in operations.items():
@@ -70,9 +68,7 @@ class OperatorEndpoint:
         if not self._has_valid_token(request.headers.get("authorization", "")):
             return _build_error_response(401, "the token is missing or wrong")
         try:
-            body = await read_body(
-                request.scope, request.receive, MAX_OPERATOR_REQUEST_BYTES, _BODY_READ_TIMEOUT
-            )
+            body = await read_body(request.scope, request.receive, MAX_OPERATOR_REQUEST_BYTES, _BODY_READ_TIMEOUT)
             payload = json.loads(body)
         except BodyRefused as refusal:
             return _build_error_response(refusal.status, str(refusal))

@@ -10,9 +10,7 @@ MIN_CUT_TEXT_LENGTH = 200
 """Texts are cut down to this many characters before whole entries are left out."""
 
 
-def truncate_result(
-    result: JsonObject, max_size: int, lists: Sequence[str], texts: Sequence[str]
-) -> JsonObject:
+def truncate_result(result: JsonObject, max_size: int, lists: Sequence[str], texts: Sequence[str]) -> JsonObject:
     """Shorten ``result`` in place until its JSON has at most ``max_size`` characters, as far as possible, and
     return it.
 
@@ -29,9 +27,7 @@ def truncate_result(
             if not (text := next(filter(result.get, texts), None)):
                 break
             _shorten_text(result, text, excess)
-        elif (
-            len(result[name]) == 1 and len(result[name][0].get("text") or "") > MIN_CUT_TEXT_LENGTH
-        ):
+        elif len(result[name]) == 1 and len(result[name][0].get("text") or "") > MIN_CUT_TEXT_LENGTH:
             _shorten_text(result[name][0], "text", excess)
         else:
             _drop_last_entries(result, name, max(1, len(result[name]) // 4))

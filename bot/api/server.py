@@ -25,9 +25,7 @@ SHUTDOWN_GRACE_SECONDS = 1
 """How long running requests may continue at shutdown. GitHub marks deliveries that are cut off as failed."""
 
 
-def open_listening_socket(
-    host: str, port: int, setting_names: str = "ECOS_HOST, ECOS_PORT"
-) -> socket.socket:
+def open_listening_socket(host: str, port: int, setting_names: str = "ECOS_HOST, ECOS_PORT") -> socket.socket:
     """Open a socket that accepts connections from now on.
 
     Raises Misconfigured, which names ``setting_names``, if the machine refuses the address.
@@ -39,12 +37,9 @@ def open_listening_socket(
         reason = error.strerror or str(error)
         if error.errno == errno.EADDRINUSE:
             reason = (
-                "Address already in use: "
-                f"set {setting_names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
+                f"Address already in use: set {setting_names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
             )
-        raise Misconfigured(
-            f"{setting_names}: cannot listen on {host} port {port}: {reason}"
-        ) from None
+        raise Misconfigured(f"{setting_names}: cannot listen on {host} port {port}: {reason}") from None
 
 
 def get_socket_url(listening_socket: socket.socket) -> str:
@@ -80,9 +75,7 @@ class HttpServer(uvicorn.Server):
             timeout_graceful_shutdown=SHUTDOWN_GRACE_SECONDS,
         )
         super().__init__(config)
-        self.server_state: ConnectionTracker = ConnectionTracker(
-            limits or build_default_limits(), count_refusal
-        )
+        self.server_state: ConnectionTracker = ConnectionTracker(limits or build_default_limits(), count_refusal)
 
     async def on_tick(self, counter: int) -> bool:
         """Close connections that are too slow. uvicorn calls this ten times a second."""

@@ -44,15 +44,11 @@ class StalenessChecker:
         if self._freshness is None:
             return False
         why_stale = self._freshness.explain_staleness
-        return bool(why_stale(item.repo)) or any(
-            map(why_stale, list_repositories_affecting_item_status(item, work))
-        )
+        return bool(why_stale(item.repo)) or any(map(why_stale, list_repositories_affecting_item_status(item, work)))
 
     def check_item(self, caller: Caller, item: IssueId) -> StalenessSummary | None:
         """Return why the repositories that decide about ``item`` are out of date, or None if they are current."""
-        return self.check_repositories(
-            caller, list_repositories_affecting_item_status(item, caller.build_work_model())
-        )
+        return self.check_repositories(caller, list_repositories_affecting_item_status(item, caller.build_work_model()))
 
     def check_plan(
         self, caller: Caller, plan: IssueId | None, repos: Iterable[RepoId] | None = None
@@ -78,9 +74,7 @@ class StalenessChecker:
                 sources.update(list_repositories_affecting_item_status(item, work))
         return self.check_repositories(caller, sources)
 
-    def check_repositories(
-        self, caller: Caller, repos: Iterable[RepoId]
-    ) -> StalenessSummary | None:
+    def check_repositories(self, caller: Caller, repos: Iterable[RepoId]) -> StalenessSummary | None:
         """Return why any of ``repos`` is out of date, or None if all are current."""
         if self._freshness is None:
             return None

@@ -7,24 +7,14 @@ import click
 from click.shell_completion import get_completion_class
 
 from bot import __version__
-from bot.cli.index import (
-    COMMANDS_BY_NAME,
-    COMPLETION_VARIABLE,
-    DESCRIBE_ALL_KEY,
-    build_prefix_completer,
-)
+from bot.cli.index import COMMANDS_BY_NAME, COMPLETION_VARIABLE, DESCRIBE_ALL_KEY, build_prefix_completer
 from bot.cli.terminal import json_option
 from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
 
 
 @click.command("help")
-@click.argument(
-    "words",
-    metavar="[COMMAND]...",
-    nargs=-1,
-    shell_complete=build_prefix_completer(COMMANDS_BY_NAME),
-)
+@click.argument("words", metavar="[COMMAND]...", nargs=-1, shell_complete=build_prefix_completer(COMMANDS_BY_NAME))
 @click.option("--all", "describe_all", is_flag=True, help="Describe every command in one line.")
 @click.pass_context
 def help_command(context: click.Context, words: Sequence[str], describe_all: bool) -> None:
@@ -57,11 +47,7 @@ def completion_command(context: click.Context, shell: str) -> None:
     """  # noqa: D301 click's mark for a paragraph that is not wrapped
     completion = get_completion_class(shell)
     assert completion is not None, "click has these four"
-    click.echo(
-        completion(
-            context.find_root().command, {}, get_program_name(), COMPLETION_VARIABLE
-        ).source()
-    )
+    click.echo(completion(context.find_root().command, {}, get_program_name(), COMPLETION_VARIABLE).source())
 
 
 @click.command("version")

@@ -16,9 +16,7 @@ COMPLETION_VARIABLE = "_ECOS_COMPLETE"
 DESCRIBE_ALL_KEY = "describe_all_commands"
 """The key in the ``meta`` of click's context with which ``ecos help --all`` asks for the long list."""
 FIRST_STEPS_HINT = "`ecos scan OWNER` reads your repositories, and `ecos demo` lets you try ecos"
-UNQUOTED_ITEM_HINT = (
-    "If you typed #12: a shell takes that for a comment. Quote it with its repository: 'REPO#12'"
-)
+UNQUOTED_ITEM_HINT = "If you typed #12: a shell takes that for a comment. Quote it with its repository: 'REPO#12'"
 
 
 class Entry(NamedTuple):
@@ -52,24 +50,9 @@ EVERYDAY_HEADING = "Everyday commands, in the order of use"
 COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
     EVERYDAY_HEADING: (
         Entry("demo", "Try ecos on a simulated GitHub", "lab", ("", "--once", "--story agents")),
-        Entry(
-            "scan",
-            "Find the plans in your repositories",
-            "scan.command",
-            ("acme", "acme/api acme/web --web"),
-        ),
-        Entry(
-            "up",
-            "Start the bot, your agent and the dashboard",
-            "up.command",
-            ("", "--owner acme --agent kilo"),
-        ),
-        Entry(
-            "status",
-            "Show the progress of all plans, or of one",
-            "plans",
-            ("'api#12'", "", "--all"),
-        ),
+        Entry("scan", "Find the plans in your repositories", "scan.command", ("acme", "acme/api acme/web --web")),
+        Entry("up", "Start the bot, your agent and the dashboard", "up.command", ("", "--owner acme --agent kilo")),
+        Entry("status", "Show the progress of all plans, or of one", "plans", ("'api#12'", "", "--all")),
         Entry(
             "split",
             "Propose the issues that a plan lacks",
@@ -82,9 +65,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
                 "cards.md --repository api",
             ),
         ),
-        Entry(
-            "approve", "Accept a proposal, such as a split", COMMENT_COMMANDS_MODULE, ("1f0c7a2e",)
-        ),
+        Entry("approve", "Accept a proposal, such as a split", COMMENT_COMMANDS_MODULE, ("1f0c7a2e",)),
         Entry(
             "ready",
             "List the issues that can start now",
@@ -111,27 +92,15 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ),
         ),
         Entry("brief", "Say what needs a person", "plans", ("--since 7d", "--all")),
-        Entry(
-            "answer",
-            "Answer an agent's question",
-            "plans",
-            ("'web#7' use a UUID", "'web#7' --confirm"),
-        ),
-        Entry(
-            "stop", "Stop the agents of an issue or a plan", COMMENT_COMMANDS_MODULE, ("'web#7'",)
-        ),
+        Entry("answer", "Answer an agent's question", "plans", ("'web#7' use a UUID", "'web#7' --confirm")),
+        Entry("stop", "Stop the agents of an issue or a plan", COMMENT_COMMANDS_MODULE, ("'web#7'",)),
         Entry(
             "repair",
             "Send a pull request back to an agent",
             COMMENT_COMMANDS_MODULE,
             ("'web#8'", "'web#8' round half to even"),
         ),
-        Entry(
-            "plan",
-            "List a plan's pull requests in merge order",
-            COMMENT_COMMANDS_MODULE,
-            ("'api#12'",),
-        ),
+        Entry("plan", "List a plan's pull requests in merge order", COMMENT_COMMANDS_MODULE, ("'api#12'",)),
         Entry("drop", "Take one issue's work out of its pull request", "plans", ("'web#7'",)),
         Entry(
             "merge",
@@ -156,10 +125,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'api#12'",),
         ),
         Entry(
-            "untrack",
-            "Stop tracking a master issue, and delete its roll-up",
-            COMMENT_COMMANDS_MODULE,
-            ("'api#12'",),
+            "untrack", "Stop tracking a master issue, and delete its roll-up", COMMENT_COMMANDS_MODULE, ("'api#12'",)
         ),
         Entry(
             "link",
@@ -180,12 +146,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'api#12' from 'web#7'", "'api#12' as depends-on from 'web#7'"),
         ),
         Entry("graph", "Draw an item with its links", "plans", ("'api#12' --out plan.svg",)),
-        Entry(
-            "check",
-            "Say what a pull request waits for, without a running bot",
-            "plans",
-            ("'acme/web#8'",),
-        ),
+        Entry("check", "Say what a pull request waits for, without a running bot", "plans", ("'acme/web#8'",)),
         Entry(
             "undo",
             "Undo the last change that ecos made at an item",
@@ -241,24 +202,9 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         ),
     ),
     "Working on an issue": (
-        Entry(
-            "next",
-            "Claim the best ready issue",
-            AGENT_TOOLS_MODULE,
-            ("--repository web", "'api#12' --wait 60"),
-        ),
-        Entry(
-            "claim",
-            "Claim an issue, so that nobody else starts on it",
-            AGENT_TOOLS_MODULE,
-            ("'web#7' --for 2h",),
-        ),
-        Entry(
-            "context",
-            "Read an issue with its plan, blockers and notes",
-            AGENT_TOOLS_MODULE,
-            ("'web#7'",),
-        ),
+        Entry("next", "Claim the best ready issue", AGENT_TOOLS_MODULE, ("--repository web", "'api#12' --wait 60")),
+        Entry("claim", "Claim an issue, so that nobody else starts on it", AGENT_TOOLS_MODULE, ("'web#7' --for 2h",)),
+        Entry("context", "Read an issue with its plan, blockers and notes", AGENT_TOOLS_MODULE, ("'web#7'",)),
         Entry(
             "note",
             "Leave a note for whoever works on an issue next",
@@ -271,12 +217,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             AGENT_TOOLS_MODULE,
             ("'Login test is flaky'",),
         ),
-        Entry(
-            "block",
-            "Give up a claimed issue until another one is done",
-            AGENT_TOOLS_MODULE,
-            ("'web#7' 'api#3'",),
-        ),
+        Entry("block", "Give up a claimed issue until another one is done", AGENT_TOOLS_MODULE, ("'web#7' 'api#3'",)),
         Entry(
             "ask",
             "Ask a person a question, and put the issue on hold",
@@ -284,18 +225,8 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'web#7' 'UUID or token?'",),
         ),
         Entry("release", "Give up your claim, or end a stop", AGENT_TOOLS_MODULE, ("'web#7'",)),
-        Entry(
-            "done",
-            "Finish an issue that you have claimed",
-            AGENT_TOOLS_MODULE,
-            ("'web#7' --pull-request 'web#8'",),
-        ),
-        Entry(
-            "inbox",
-            "List your claims, and the issues that are offered to you",
-            AGENT_TOOLS_MODULE,
-            ("--follow",),
-        ),
+        Entry("done", "Finish an issue that you have claimed", AGENT_TOOLS_MODULE, ("'web#7' --pull-request 'web#8'",)),
+        Entry("inbox", "List your claims, and the issues that are offered to you", AGENT_TOOLS_MODULE, ("--follow",)),
         Entry(
             "session",
             "Share notes and tasks with all who work on one goal",
@@ -331,12 +262,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         ),
     ),
     "Setting up": (
-        Entry(
-            "init",
-            "Choose your repositories, and write ecosystem.yml for them",
-            "init.command",
-            ("--owner acme",),
-        ),
+        Entry("init", "Choose your repositories, and write ecosystem.yml for them", "init.command", ("--owner acme",)),
         Entry("setup", "Create a GitHub App for ecos", "new_app", ("--org acme",)),
         Entry("serve", "Run the bot without starting a coding agent", "admin", ("--poll", "")),
         Entry("config", "Check a configuration file", "admin", ("check ecosystem.yml",)),
@@ -350,22 +276,13 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("leave", "Remove all that ecos has put on GitHub", "admin", ("",)),
     ),
     "Stored data": (
-        Entry(
-            "backup",
-            "Back up the ledger (the database of ecos) and the settings",
-            "admin.log",
-            ("backup.sqlite",),
-        ),
+        Entry("backup", "Back up the ledger (the database of ecos) and the settings", "admin.log", ("backup.sqlite",)),
         Entry("erase", "Erase stored texts from the ledger permanently", "admin", ("'web#7'",)),
         Entry(
             "parked",
             "List, retry or drop the webhooks that ecos could not handle",
             "admin",
-            (
-                "list",
-                "retry 72d3162e-cc78-11e3-81ab-4c9367dc0958",
-                "drop 72d3162e-cc78-11e3-81ab-4c9367dc0958",
-            ),
+            ("list", "retry 72d3162e-cc78-11e3-81ab-4c9367dc0958", "drop 72d3162e-cc78-11e3-81ab-4c9367dc0958"),
         ),
         Entry(
             "log",
@@ -373,15 +290,8 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             "admin",
             ("verify", "export --to log.jsonl", "backup backup.sqlite"),
         ),
-        Entry(
-            "rebuild",
-            "Check that the log still leads to the stored state",
-            "admin.log",
-            ("--check",),
-        ),
-        Entry(
-            "events", "Print what has changed in links, plans and claims", "admin", ("--follow",)
-        ),
+        Entry("rebuild", "Check that the log still leads to the stored state", "admin.log", ("--check",)),
+        Entry("events", "Print what has changed in links, plans and claims", "admin", ("--follow",)),
         Entry(
             "token",
             "Manage the tokens with which other programs read events or take jobs",
@@ -408,24 +318,9 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
                 "transfer b",
             ),
         ),
-        Entry(
-            "executor",
-            "Run the process that writes on GitHub for a PBFT group",
-            "admin",
-            ("--group executor.yml",),
-        ),
-        Entry(
-            "worker",
-            "Take over the drafts and imports of a bot, as a separate process",
-            "admin",
-            ("--slots 4",),
-        ),
-        Entry(
-            "jobs",
-            "List, retry or drop the jobs of workers",
-            "admin",
-            ("list", "retry 1f0c7a2e", "drop 1f0c7a2e"),
-        ),
+        Entry("executor", "Run the process that writes on GitHub for a PBFT group", "admin", ("--group executor.yml",)),
+        Entry("worker", "Take over the drafts and imports of a bot, as a separate process", "admin", ("--slots 4",)),
+        Entry("jobs", "List, retry or drop the jobs of workers", "admin", ("list", "retry 1f0c7a2e", "drop 1f0c7a2e")),
         Entry(
             "wazaa",
             "Check the design of a set-up for weak points",
@@ -437,28 +332,13 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("sandbox", "Run a simulated GitHub", "lab", ("--no-app --git",)),
         Entry("simulate", "Simulate a group of replicas under faults", "lab", ("--seed 1",)),
         Entry(
-            "receive",
-            "Send the payload of a webhook to the bot",
-            "admin",
-            ("--event issues --payload opened.json",),
+            "receive", "Send the payload of a webhook to the bot", "admin", ("--event issues --payload opened.json",)
         ),
     ),
     "Help": (
-        Entry(
-            "help",
-            "List the commands, or explain one",
-            ABOUT_MODULE,
-            ("serve", "run check", "--all"),
-        ),
-        Entry(
-            "completion",
-            "Print the script that completes commands in a shell",
-            ABOUT_MODULE,
-            ("bash",),
-        ),
-        Entry(
-            "version", "Print the versions of ecos and of its stored formats", ABOUT_MODULE, ("",)
-        ),
+        Entry("help", "List the commands, or explain one", ABOUT_MODULE, ("serve", "run check", "--all")),
+        Entry("completion", "Print the script that completes commands in a shell", ABOUT_MODULE, ("bash",)),
+        Entry("version", "Print the versions of ecos and of its stored formats", ABOUT_MODULE, ("",)),
     ),
 }
 COMMANDS_BY_NAME = {entry.name: entry for group in COMMANDS_BY_HEADING.values() for entry in group}

@@ -27,12 +27,7 @@ from bot.cli.index import (
 )
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.system.optional_packages import hide_packages
-from bot.system.terminal import (
-    configure_output_streams,
-    get_program_name,
-    is_closed_pipe,
-    substitute_program_name,
-)
+from bot.system.terminal import configure_output_streams, get_program_name, is_closed_pipe, substitute_program_name
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
@@ -107,9 +102,7 @@ class LazyCommandGroup(click.Group):
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
         from click.shell_completion import CompletionItem  # noqa: PLC0415
 
-        matching_entries = (
-            entry for entry in COMMANDS_BY_NAME.values() if entry.name.startswith(incomplete)
-        )
+        matching_entries = (entry for entry in COMMANDS_BY_NAME.values() if entry.name.startswith(incomplete))
         completions = [CompletionItem(entry.name, help=entry.summary) for entry in matching_entries]
         return completions + click.Command.shell_complete(self, ctx, incomplete)
 
@@ -212,9 +205,7 @@ def ecos(context: click.Context) -> None:
         context.obj.start_logs()
 
 
-def main(
-    arguments: Sequence[str] | None = None, environment: Mapping[str, str] | None = None
-) -> int:
+def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] | None = None) -> int:
     """Run one command and return its exit code. ``arguments`` default to those of the process."""
 
     @cache
@@ -228,9 +219,7 @@ def main(
 
     configure_output_streams()
     try:
-        exit_code = _run_command(
-            list(sys.argv[1:] if arguments is None else arguments), get_terminal
-        )
+        exit_code = _run_command(list(sys.argv[1:] if arguments is None else arguments), get_terminal)
         sys.stdout.flush()
         return exit_code
     except click.UsageError as usage_error:
@@ -249,17 +238,13 @@ def main(
             return _report_error(redact(str(error)), EXIT_INTERNAL_ERROR)  # such as a full disk
         import traceback  # noqa: PLC0415
 
-        return _report_error(
-            redact(f"{traceback.format_exc()}ecos stopped: {error}"), EXIT_INTERNAL_ERROR
-        )
+        return _report_error(redact(f"{traceback.format_exc()}ecos stopped: {error}"), EXIT_INTERNAL_ERROR)
 
 
 def _run_command(arguments: list[str], get_terminal: Callable[[], "Terminal"]) -> int:
     # A shell that asks for completions passes no arguments.
     completion_variable = "" if arguments else COMPLETION_VARIABLE
-    code = ecos.main(
-        arguments, get_program_name(), completion_variable, standalone_mode=False, obj=get_terminal
-    )
+    code = ecos.main(arguments, get_program_name(), completion_variable, standalone_mode=False, obj=get_terminal)
     return code if isinstance(code, int) else EXIT_OK
 
 

@@ -32,18 +32,12 @@ def build_click_parameters(params: type) -> Iterator[click.Parameter]:
     hints = get_type_hints(params, include_extras=True)
     for name, field in signature(params).parameters.items():
         kind, annotations = _unwrap_type_hint(hints[name])
-        option = next(
-            (annotation for annotation in annotations if isinstance(annotation, CommandLineOption)),
-            None,
-        )
+        option = next((annotation for annotation in annotations if isinstance(annotation, CommandLineOption)), None)
         required = field.default is field.empty
         if option is None and not required:
             continue
         option = option or CommandLineOption()
-        settings: dict[str, Any] = {
-            "metavar": option.metavar,
-            "type": _choose_click_type(kind, option, annotations),
-        }
+        settings: dict[str, Any] = {"metavar": option.metavar, "type": _choose_click_type(kind, option, annotations)}
         if option.stdin:
             settings["callback"] = lambda _, __, value: value and read_text_argument(value)
         if required or option.positional:
@@ -74,38 +68,27 @@ def _choose_click_type(kind: type, option: CommandLineOption, annotations: list[
 
 def read_text_argument(value: str) -> str:
     """Return ``value``, or the text on standard input if it is ``-``. Raises UserMistake if the text is too long."""
-    text = (
-        decode_leniently(sys.stdin.buffer.read(4 * MAX_INPUT_CHARS + 4)) if value == "-" else value
-    )
+    text = decode_leniently(sys.stdin.buffer.read(4 * MAX_INPUT_CHARS + 4)) if value == "-" else value
     if len(text) > MAX_INPUT_CHARS:
-        raise UserMistake(
-            f"nothing was done: this text has over {MAX_INPUT_CHARS:,} characters; send a summary"
-        )
+        raise UserMistake(f"nothing was done: this text has over {MAX_INPUT_CHARS:,} characters; send a summary")
     return text
 
 
 def build_operation_arguments(params: type[Params], parsed_values: Mapping[str, Any]) -> Params:
     """Build an instance of ``params`` from the values that click parsed. Raises UsageError."""
     try:
-        return from_plain(
-            params,
-            {name: value for name, value in parsed_values.items() if value not in (None, ())},
-        )
+        return from_plain(params, {name: value for name, value in parsed_values.items() if value not in (None, ())})
     except ValueError as error:
         raise click.UsageError(str(error)) from None
 
 
-def show_and_get_exit_code(
-    result: ResultMapping, show_text: Callable[[ResultMapping], None]
-) -> int:
+def show_and_get_exit_code(result: ResultMapping, show_text: Callable[[ResultMapping], None]) -> int:
     """Print ``result`` as JSON or as text, and return the exit code: 0 if its ``ok`` is true, and 1 otherwise."""
     (show_json if wants_json() else show_text)(result)
     return 0 if result["ok"] else 1
 
 
-def call_tool_and_show_result(
-    request: Callable[[], ResultMapping], show_text: Callable[[ResultMapping], None]
-) -> int:
+def call_tool_and_show_result(request: Callable[[], ResultMapping], show_text: Callable[[ResultMapping], None]) -> int:
     """Call a tool through ``request``, print its result, and return the exit code.
 
     With ``--json``, an error is printed as a refusal, as it would be sent over MCP.
@@ -135,9 +118,7 @@ def register_operation_subcommand(
 
     def add_command(show_text: Callable[[Params, Result], None]) -> click.Command:
         def run_operation(environment: Mapping[str, str], /, **parsed_values: Any) -> None:
-            operation_arguments = prepare(
-                build_operation_arguments(operation.params, parsed_values)
-            )
+            operation_arguments = prepare(build_operation_arguments(operation.params, parsed_values))
             result = call_as_operator(environment, operation, operation_arguments)
             if wants_json():
                 show_json({key: result} if isinstance(result, str) else to_plain(result))
@@ -146,9 +127,7 @@ def register_operation_subcommand(
 
         name = operation.name.rpartition(".")[2]
         params = [*build_click_parameters(operation.params)]
-        command = group.command(name, params=params, help=show_text.__doc__)(
-            pass_settings(run_operation)
-        )
+        command = group.command(name, params=params, help=show_text.__doc__)(pass_settings(run_operation))
         return json_option(f"Print the result as one JSON {json_kind}.")(command)
 
     return add_command

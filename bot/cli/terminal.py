@@ -22,9 +22,7 @@ CommandParams = ParamSpec("CommandParams")
 CommandResult = TypeVar("CommandResult")
 Decorated = TypeVar("Decorated", bound=Callable[..., object])
 
-COMMANDS_WITH_OWN_FOLDER = frozenset(
-    ("up", "demo", "sandbox", "check", "mcp", "executor", "group init")
-)
+COMMANDS_WITH_OWN_FOLDER = frozenset(("up", "demo", "sandbox", "check", "mcp", "executor", "group init"))
 """The commands that do not use the user's remembered installation.
 
 ``scan``, ``init``, ``setup`` and ``orchestrate`` do not use it either.
@@ -106,9 +104,7 @@ def pass_settings(
     return _inject_environment(Terminal.load_settings, command)
 
 
-def json_option(
-    help_text: str = "Print the result as one JSON object.",
-) -> Callable[[Decorated], Decorated]:
+def json_option(help_text: str = "Print the result as one JSON object.") -> Callable[[Decorated], Decorated]:
     """Return a decorator that adds the option ``--json`` to a command.
 
     The command gets no argument for it: the functions that print results look up in click's context whether
@@ -145,9 +141,7 @@ def _describes_other_bot(environment: Mapping[str, str]) -> bool:
     folder does.
     """
     saved = read_variables_with_defaults(read_settings_file(get_data_dir(environment)))
-    configured = {
-        name: environment.get(name, "").strip().rstrip("/") for name in _BOT_IDENTITY_VARIABLES
-    }
+    configured = {name: environment.get(name, "").strip().rstrip("/") for name in _BOT_IDENTITY_VARIABLES}
     return any(text not in ("", saved[name]) for name, text in configured.items())
 
 
@@ -158,9 +152,7 @@ def _inject_environment(
     """Wrap ``command`` so that it gets an environment as its first argument, and the names of items in full."""
 
     @wraps(command)
-    def run_with_environment(
-        *args: CommandParams.args, **kwargs: CommandParams.kwargs
-    ) -> CommandResult:
+    def run_with_environment(*args: CommandParams.args, **kwargs: CommandParams.kwargs) -> CommandResult:
         context = click.get_current_context()
         demo_variables = context.obj.choose_data_folder(context.command_path.partition(" ")[2])
         environment = {**get_environment(context.obj), **demo_variables}

@@ -60,11 +60,7 @@ def decode_text(data: bytes) -> Text:
 
 def _convert_text_to_wire(text: Text) -> _WireText:
     text_place = text.place
-    place = (
-        None
-        if text_place is None
-        else (int(text_place.repo), text_place.number, int(text_place.comment))
-    )
+    place = None if text_place is None else (int(text_place.repo), text_place.number, int(text_place.comment))
     return _WireText(text.id, text.salt, text.content.encode("utf-8", "surrogatepass"), place)
 
 

@@ -48,9 +48,7 @@ class GossipDriver:
         self._members = members
         self._on_notification = notified
         random_bits = partial(Random(seed).getrandbits, 60)  # noqa: S311 - no secret
-        self._node = GossipNode(
-            peers.me.name, PieceStore(streams, self._warn_of_stream_failure), random_bits
-        )
+        self._node = GossipNode(peers.me.name, PieceStore(streams, self._warn_of_stream_failure), random_bits)
         self._extended_streams: dict[StreamId, None] = {}
         self._message_received = asyncio.Event()
         self._suppressed_until: dict[tuple[str, str], float] = {}
@@ -111,9 +109,7 @@ class GossipDriver:
         The wait ends after 0.5 s at the latest.
         """
         initial_lengths = dict(self._streams.lengths().get(topic, {}))
-        list_unsettled = partial(
-            self._node.list_unsynced_peers, topic, initial_lengths, self._node.ticket
-        )
+        list_unsettled = partial(self._node.list_unsynced_peers, topic, initial_lengths, self._node.ticket)
         for seconds in _CONVERGENCE_WAIT_SECONDS:
             with self._step_node() as node:
                 node.sync_with_peers(list_unsettled())
@@ -131,9 +127,7 @@ class GossipDriver:
         """
         node = self._node
         routes = {peer.name: peer.replica for peer in self._peers.connected}
-        node.update_time_and_members(
-            round(asyncio.get_running_loop().time() * 1_000), self._members(), routes
-        )
+        node.update_time_and_members(round(asyncio.get_running_loop().time() * 1_000), self._members(), routes)
         yield node
         outbox, node.outbox = node.outbox, []
         for names, message in outbox:
@@ -156,9 +150,7 @@ class GossipDriver:
         try:
             message = decode(body)
         except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-            self._warn_throttled(
-                "cannot read a member's gossip; check its version", sender.name, error
-            )
+            self._warn_throttled("cannot read a member's gossip; check its version", sender.name, error)
             return
         with self._step_node() as node:
             node.receive(sender.name, message)
@@ -168,15 +160,11 @@ class GossipDriver:
         """Return whether ``body`` is small enough for gossip, and log a warning if it is not."""
         if len(body) > MAX_GOSSIP_ITEM_BYTES:
             size = f"{len(body)} bytes; the limit is {MAX_GOSSIP_ITEM_BYTES}"
-            self._warn_throttled(
-                f"a {item_kind} is too large for gossip", self._peers.me.name, size
-            )
+            self._warn_throttled(f"a {item_kind} is too large for gossip", self._peers.me.name, size)
         return len(body) <= MAX_GOSSIP_ITEM_BYTES
 
     def _warn_of_stream_failure(self, verb: str, error: Outage) -> None:
-        self._warn_throttled(
-            f"gossip cannot {verb} updates, and keeps trying", self._peers.me.name, error
-        )
+        self._warn_throttled(f"gossip cannot {verb} updates, and keeps trying", self._peers.me.name, error)
 
     def _warn_throttled(self, problem: str, member: str, error: object) -> None:
         """Log ``problem``, unless it has occurred for ``member`` within the last minute."""

@@ -27,9 +27,7 @@ class HistoryWriter:
     def __init__(self, history: History) -> None:
         self._history = history
         self._loop = asyncio.get_running_loop()
-        self._write_queue: SimpleQueue[tuple[Change, asyncio.Future[_CommittedEntries]] | None] = (
-            SimpleQueue()
-        )
+        self._write_queue: SimpleQueue[tuple[Change, asyncio.Future[_CommittedEntries]] | None] = SimpleQueue()
         self._thread: threading.Thread | None = None
 
     async def write(self, change: Change) -> _CommittedEntries:
@@ -60,9 +58,7 @@ class HistoryWriter:
             self._loop.call_soon_threadsafe(_resolve_future, future, result)
 
 
-def _resolve_future(
-    future: "asyncio.Future[_CommittedEntries]", result: _CommittedEntries | Exception
-) -> None:
+def _resolve_future(future: "asyncio.Future[_CommittedEntries]", result: _CommittedEntries | Exception) -> None:
     """Set the result or the exception of ``future``, unless it was cancelled."""
     if future.cancelled():
         return
@@ -92,9 +88,7 @@ class ProtocolDriver(ABC):
         self._loop = asyncio.get_running_loop()
         self._history_writer = HistoryWriter(history)
         self._write_function = write or self._history_writer.write
-        self._write_elapsed_seconds: float | None = (
-            None  # seconds so far, without stalls of the loop
-        )
+        self._write_elapsed_seconds: float | None = None  # seconds so far, without stalls of the loop
         self._turn_needed = asyncio.Event()
         self._progress_made = asyncio.Event()
         self._tasks: dict[asyncio.Task[None], None] = {}
@@ -149,9 +143,7 @@ class ProtocolDriver(ABC):
     def _fail_pending_calls(self, reason: str) -> None:
         """Answer the calls that are still waiting, because the member has stopped."""
 
-    def _spawn_task(
-        self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments
-    ) -> None:
+    def _spawn_task(self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments) -> None:
         """Run ``work`` as a background task, whose failure stops the member."""
 
         async def run_guarded() -> None:

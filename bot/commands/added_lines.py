@@ -7,9 +7,7 @@ from bot.commands.parser import ParsedLine
 from bot.text.bot_address import strip_hidden_characters
 
 
-def find_added_commands(
-    commands: tuple[ParsedLine, ...], source: str, before: str
-) -> tuple[ParsedLine, ...]:
+def find_added_commands(commands: tuple[ParsedLine, ...], source: str, before: str) -> tuple[ParsedLine, ...]:
     """Return those ``commands`` that have a line in ``source`` which is not in the earlier text ``before``.
 
     Lines are compared as written, wherever they are, so removing a code fence adds no command.
@@ -18,10 +16,7 @@ def find_added_commands(
     return tuple(
         command
         for command in commands
-        if any(
-            _normalize_line(line) not in old_lines
-            for line in source[command.start : command.end].splitlines()
-        )
+        if any(_normalize_line(line) not in old_lines for line in source[command.start : command.end].splitlines())
     )
 
 

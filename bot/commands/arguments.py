@@ -19,12 +19,7 @@ from bot.record.message import MistakeKind
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.phrases import RELATION_PHRASES
-from bot.text.relations import (
-    DirectedRelation,
-    GrammarSettings,
-    list_canonical_relation_words,
-    normalize_words,
-)
+from bot.text.relations import DirectedRelation, GrammarSettings, list_canonical_relation_words, normalize_words
 from bot.vocabulary import DAY, HOUR, DraftId, Duration
 
 
@@ -61,11 +56,7 @@ SLOTS_BY_KEYWORD = {
     "tick": ArgumentSlot.TICK,
     "label": ArgumentSlot.LABEL,
     "without-label": ArgumentSlot.WITHOUT_LABEL,
-    **{
-        purpose.value: ArgumentSlot.PURPOSE
-        for purpose in DraftPurpose
-        if purpose is not DraftPurpose.SPLIT
-    },
+    **{purpose.value: ArgumentSlot.PURPOSE for purpose in DraftPurpose if purpose is not DraftPurpose.SPLIT},
 }
 """The slot that each keyword introduces. A keyword is bare or an option: ``as uses``, ``--as uses``, ``--as=uses``."""
 
@@ -112,9 +103,7 @@ class ParsedArguments:
 
     def get_filled_slots(self) -> frozenset[ArgumentSlot]:
         """Return the slots that are filled."""
-        return frozenset(
-            slot for slot in ArgumentSlot if getattr(self, slot.name.lower()) is not None
-        )
+        return frozenset(slot for slot in ArgumentSlot if getattr(self, slot.name.lower()) is not None)
 
 
 class CommandSyntaxError(Exception):
@@ -128,16 +117,12 @@ class CommandSyntaxError(Exception):
 def suggest_similar_word(word: str, candidates: Iterable[str]) -> str | None:
     """Return the candidate that was perhaps meant by ``word``, or None if none is similar enough."""
     matches = (
-        get_close_matches(word.lower(), sorted(candidates), n=1)
-        if len(word) <= _MAX_LENGTH_FOR_SUGGESTION
-        else []
+        get_close_matches(word.lower(), sorted(candidates), n=1) if len(word) <= _MAX_LENGTH_FOR_SUGGESTION else []
     )
     return matches[0] if matches else None
 
 
-def match_command_name(
-    words: Sequence[CommandWord], names: Mapping[str, str]
-) -> tuple[str, int] | None:
+def match_command_name(words: Sequence[CommandWord], names: Mapping[str, str]) -> tuple[str, int] | None:
     """Return the command that ``words`` begin with and the number of words in its name, or None if there is none."""
     for count in range(min(MAX_COMMAND_NAME_WORDS, len(words)), 0, -1):
         phrase = " ".join(word.text for word in words[:count]).rstrip(":,")
@@ -146,9 +131,7 @@ def match_command_name(
     return None
 
 
-def match_relation(
-    words: Sequence[CommandWord], grammar: GrammarSettings
-) -> tuple[DirectedRelation, int] | None:
+def match_relation(words: Sequence[CommandWord], grammar: GrammarSettings) -> tuple[DirectedRelation, int] | None:
     """Return the relation that ``words`` begin with and the number of words in its name, or None if there is none."""
     for count in range(min(MAX_RELATION_WORDS, len(words)), 0, -1):
         phrase = normalize_words(" ".join(word.text for word in words[:count]).rstrip(":"))
@@ -188,26 +171,16 @@ class ArgumentParser:
                 self.at += 1
                 self.parse_named_argument(slot, word)
             elif word.option:
-                options = [
-                    name
-                    for name, keyword_slot in SLOTS_BY_KEYWORD.items()
-                    if keyword_slot in self.slots
-                ]
-                raise self.build_error(
-                    MistakeKind.UNKNOWN_OPTION, word, suggest_similar_word(word.text, options)
-                )
+                options = [name for name, keyword_slot in SLOTS_BY_KEYWORD.items() if keyword_slot in self.slots]
+                raise self.build_error(MistakeKind.UNKNOWN_OPTION, word, suggest_similar_word(word.text, options))
             elif not self.try_parse_bare_issue():
                 self._parse_positional_argument(word)
         if self.filled.tick:
             self.filled.purpose = DraftPurpose.LINES
         return self.filled
 
-    def build_error(
-        self, kind: MistakeKind, word: CommandWord, suggestion: str | None = None
-    ) -> CommandSyntaxError:
-        return CommandSyntaxError(
-            CommandMistake(kind, word.start, word.end, self.command, suggestion)
-        )
+    def build_error(self, kind: MistakeKind, word: CommandWord, suggestion: str | None = None) -> CommandSyntaxError:
+        return CommandSyntaxError(CommandMistake(kind, word.start, word.end, self.command, suggestion))
 
     def parse_named_argument(self, slot: ArgumentSlot, keyword: CommandWord) -> None:
         """Fill ``slot`` from the value after ``keyword``, or set it if it is a flag."""
@@ -256,9 +229,7 @@ class ArgumentParser:
 
     def try_parse_bare_issue(self) -> bool:
         """Consume the next word if it is an item that stands for ``--issue <item>``, and return whether it was."""
-        allows_bare_issue = (
-            ArgumentSlot.ISSUE in self.slots and ArgumentSlot.TARGET not in self.slots
-        )
+        allows_bare_issue = ArgumentSlot.ISSUE in self.slots and ArgumentSlot.TARGET not in self.slots
         if allows_bare_issue and self.filled.issue is None and (item := self._try_parse_item()):
             self.filled.issue = item
             return True
@@ -303,10 +274,7 @@ class ArgumentParser:
         if ArgumentSlot.TARGET in self.slots and lacks_target and (item := self._try_parse_item()):
             self.filled.target = item
         elif self.at == self.object_at and self.filled.source is None:
-            self.filled.source, self.filled.target = (
-                self.filled.target,
-                self._parse_required_item(word),
-            )
+            self.filled.source, self.filled.target = (self.filled.target, self._parse_required_item(word))
         elif (
             ArgumentSlot.RELATION in self.slots
             and not self.filled.relation
@@ -334,26 +302,18 @@ class ArgumentParser:
             self.filled.draft = DraftId(word.text.lower())
             self.at += 1
         elif ArgumentSlot.REASON in self.slots:
-            words = " ".join(
-                reason_word.text + reason_word.stop for reason_word in self.words[self.at :]
-            )
+            words = " ".join(reason_word.text + reason_word.stop for reason_word in self.words[self.at :])
             self.filled.reason = CommandText(words, word.start, self.words[-1].end)
             self.at = len(self.words)
         elif ArgumentSlot.DRAFT in self.slots and self.filled.draft is None:
             raise self.build_error(MistakeKind.BAD_DRAFT, word)
-        elif (
-            ArgumentSlot.TRACE in self.slots
-            and lacks_target
-            and _TRACE_ID_PATTERN.fullmatch(word.text)
-        ):
+        elif ArgumentSlot.TRACE in self.slots and lacks_target and _TRACE_ID_PATTERN.fullmatch(word.text):
             self.filled.trace = word.text
             self.at += 1
         else:
             raise self._build_unexpected_word_error(word, lacks_target)
 
-    def _build_unexpected_word_error(
-        self, word: CommandWord, lacks_target: bool
-    ) -> CommandSyntaxError:
+    def _build_unexpected_word_error(self, word: CommandWord, lacks_target: bool) -> CommandSyntaxError:
         lacks_relation = ArgumentSlot.RELATION in self.slots and not self.filled.relation
         if lacks_relation and (suggestion := self._suggest_relation(word)):
             return self.build_error(MistakeKind.UNKNOWN_RELATION, word, suggestion)
@@ -406,9 +366,7 @@ class ArgumentParser:
         text = first.text.replace("`", "").strip("<>,;:*")
         if text.casefold() in self.grammar.aliases and self.at + 1 < len(self.words):
             second = self.words[self.at + 1]
-            mention = parse_single_item_reference(
-                text + second.text.strip(",;:"), first.start, self.grammar
-            )
+            mention = parse_single_item_reference(text + second.text.strip(",;:"), first.start, self.grammar)
             if mention is not None:
                 self.at += 2
                 return replace(mention, end=second.end)
@@ -429,20 +387,13 @@ class ArgumentParser:
         return relation
 
     def _suggest_relation(self, word: CommandWord) -> str | None:
-        candidates = {
-            *list_canonical_relation_words(),
-            *(phrase.replace(" ", "-") for phrase in self.grammar.words),
-        }
+        candidates = {*list_canonical_relation_words(), *(phrase.replace(" ", "-") for phrase in self.grammar.words)}
         return suggest_similar_word(normalize_words(word.text).replace(" ", "-"), candidates)
 
     def _build_bad_reference_error(self, word: CommandWord) -> CommandSyntaxError:
         suggestion = f"#{int(word.text)}" if re.fullmatch(r"[1-9][0-9]{0,9}", word.text) else None
         next_words = self.words[self.at + 1 : self.at + 2]
-        if (
-            next_words
-            and next_words[0].text.isdigit()
-            and word.text.casefold() in self.grammar.aliases
-        ):
+        if next_words and next_words[0].text.isdigit() and word.text.casefold() in self.grammar.aliases:
             suggestion = f"{word.text}#{next_words[0].text}"
         if next_words and next_words[0].text.startswith("#"):  # a name and a number, in two words
             word = replace(word, end=next_words[0].end)

@@ -31,9 +31,7 @@ def format_duration_argument(duration: Duration | None) -> CanonicalWords:
 
 
 def format_label_options(option: str, names: tuple[str, ...]) -> CanonicalWords:
-    return tuple(
-        word for name in names for word in (option, f"'{name}'" if '"' in name else f'"{name}"')
-    )
+    return tuple(word for name in names for word in (option, f"'{name}'" if '"' in name else f'"{name}"'))
 
 
 def format_remark_argument(value: CommandText | None) -> CanonicalWords:

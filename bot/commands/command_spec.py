@@ -103,7 +103,5 @@ class CommandSpec(Generic[AnyCommand]):
         return self._render_text(f"more_{self.name}", language) if self.has_more else Markdown()
 
     def _render_text(self, name: str, language: Language) -> Markdown:
-        text: Callable[[], Markdown] = getattr(
-            MessageTemplates(getfile(self.value))[language], name.replace("-", "_")
-        )
+        text: Callable[[], Markdown] = getattr(MessageTemplates(getfile(self.value))[language], name.replace("-", "_"))
         return text()

@@ -25,13 +25,7 @@ from bot.commands.catalogue import (
 )
 from bot.commands.command import Command, CommandMistake, CommandText, Help
 from bot.commands.command_spec import CommandSpec
-from bot.commands.words import (
-    CommandWord,
-    UnclosedQuote,
-    split_argv,
-    split_words,
-    strip_final_punctuation,
-)
+from bot.commands.words import CommandWord, UnclosedQuote, split_argv, split_words, strip_final_punctuation
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
 from bot.text.bot_address import (
@@ -72,9 +66,7 @@ class ParsedLine:
     """The canonical form of the line. Lines with the same key mean the same."""
 
 
-def parse_commands(
-    source: str | MarkdownDocument, grammar: GrammarSettings
-) -> tuple[ParsedLine, ...]:
+def parse_commands(source: str | MarkdownDocument, grammar: GrammarSettings) -> tuple[ParsedLine, ...]:
     """Return the commands of a text in their order, and the mistakes in lines that address the bot."""
     document = parse_markdown(source) if isinstance(source, str) else source
     spans = list(_find_command_spans(document, grammar))
@@ -92,9 +84,7 @@ def parse_commands(
     return tuple(parsed)
 
 
-def parse_terminal_command(
-    argv: Sequence[str], grammar: GrammarSettings
-) -> Command | CommandMistake:
+def parse_terminal_command(argv: Sequence[str], grammar: GrammarSettings) -> Command | CommandMistake:
     """Parse one command from a terminal's arguments, which use the same language without ``/ecos``.
 
     Offsets in the result refer to ``" ".join(argv)``.
@@ -105,9 +95,7 @@ def parse_terminal_command(
     return _parse_words(split_argv(argv), CommandText(joined, 0, len(joined)), grammar)
 
 
-def _find_command_spans(
-    document: MarkdownDocument, grammar: GrammarSettings
-) -> Iterator[tuple[int, int]]:
+def _find_command_spans(document: MarkdownDocument, grammar: GrammarSettings) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that addresses the bot, including hidden characters at its ends."""
     for line in document.lines:
         if line.is_top_level_text_line():
@@ -117,9 +105,7 @@ def _find_command_spans(
                 yield start + len(text) - len(text.lstrip(" \t")), start + len(text.rstrip(" \t"))
 
 
-def _find_unread_command_spans(
-    document: MarkdownDocument, grammar: GrammarSettings
-) -> Iterator[tuple[int, int]]:
+def _find_unread_command_spans(document: MarkdownDocument, grammar: GrammarSettings) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that addresses the bot after the point where Markdown parsing stopped.
 
     Lines in fenced code are left out.
@@ -131,9 +117,7 @@ def _find_unread_command_spans(
     for line in _UNINDENTED_LINE_PATTERN.finditer(source):
         fence_match = _CODE_FENCE_PATTERN.match(line[0])
         if fence:
-            closes_fence = (
-                fence_match and fence_match[1].startswith(fence) and not fence_match[2].strip()
-            )
+            closes_fence = fence_match and fence_match[1].startswith(fence) and not fence_match[2].strip()
             fence = "" if closes_fence else fence
         elif fence_match:
             fence = fence_match[1]
@@ -155,9 +139,7 @@ def _build_mistake_line(source: str, span: tuple[int, int], mistake: CommandMist
     return ParsedLine(mistake, start, end, f"{mistake.kind}: {words}")
 
 
-def _parse_command_line(
-    line: str, start: int, grammar: GrammarSettings
-) -> Command | CommandMistake:
+def _parse_command_line(line: str, start: int, grammar: GrammarSettings) -> Command | CommandMistake:
     """Parse one line that addresses the bot. ``start`` is the line's offset in its text."""
     if len(line) > MAX_COMMAND_LINE_LENGTH:
         return _build_mistake(MistakeKind.TOO_LONG, start, start + len(line))
@@ -174,9 +156,7 @@ def _parse_command_line(
     return _parse_words(words, CommandText(line, start, start + len(line)), grammar)
 
 
-def _parse_words(
-    words: Sequence[CommandWord], line: CommandText, grammar: GrammarSettings
-) -> Command | CommandMistake:
+def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: GrammarSettings) -> Command | CommandMistake:
     """Parse the words after ``/ecos`` into a command or a mistake. No words at all mean ``help``."""
     if not words:
         return Help()
@@ -204,9 +184,7 @@ def _parse_words(
         return error.mistake
     missing = [slot for slot in spec.needs if slot not in parsed_arguments.get_filled_slots()]
     if missing:
-        return CommandMistake(
-            MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, spec.name, missing[0].value
-        )
+        return CommandMistake(MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, spec.name, missing[0].value)
     command = spec.build(parsed_arguments)
     return command
 
@@ -226,8 +204,7 @@ def _identify_command(
         if spec is None or spec.slots or spec.read or not (relation_match and rest):
             return spec, rest
     if relation_match is None or (
-        relation_match[1] == 1
-        and normalize_words(words[0].text.rstrip(":")) in _IMPERATIVE_RELATION_WORDS
+        relation_match[1] == 1 and normalize_words(words[0].text.rstrip(":")) in _IMPERATIVE_RELATION_WORDS
     ):
         return None, words
     return next((spec for spec in list_command_specs() if spec.nameless), None), words
@@ -235,14 +212,10 @@ def _identify_command(
 
 def _suggest_command(word: str, grammar: GrammarSettings) -> str | None:
     relations = (
-        ()
-        if normalize_words(word) in _IMPERATIVE_RELATION_WORDS
-        else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
+        () if normalize_words(word) in _IMPERATIVE_RELATION_WORDS else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
     )
     return suggest_similar_word(word, (*map_spellings_to_names(), *relations))
 
 
-def _build_mistake(
-    kind: MistakeKind, start: int, end: int, suggestion: str | None = None
-) -> CommandMistake:
+def _build_mistake(kind: MistakeKind, start: int, end: int, suggestion: str | None = None) -> CommandMistake:
     return CommandMistake(kind, start, min(end, start + MAX_QUOTE_CHARS), suggestion=suggestion)

@@ -41,9 +41,7 @@ class UnclosedQuote:
     end: int
 
 
-def split_words(
-    line: str, offset: int, *, prose: bool = False
-) -> list[CommandWord] | UnclosedQuote:
+def split_words(line: str, offset: int, *, prose: bool = False) -> list[CommandWord] | UnclosedQuote:
     """Split ``line``, which begins at ``offset`` of its source, into words, or report a quote that is never closed.
 
     With ``prose``, a quote may stay open.
@@ -62,23 +60,11 @@ def split_words(
         elif link := _MARKDOWN_LINK_PATTERN.match(line, position):
             words.append(CommandWord(link["address"], offset + position, offset + link.end()))
             position = link.end()
-        elif closing_quotes is not None and (
-            not prose or any(sign in line[position + 1 :] for sign in closing_quotes)
-        ):
-            ends = [
-                end
-                for end in (line.find(sign, position + 1) for sign in closing_quotes)
-                if end >= 0
-            ]
+        elif closing_quotes is not None and (not prose or any(sign in line[position + 1 :] for sign in closing_quotes)):
+            ends = [end for end in (line.find(sign, position + 1) for sign in closing_quotes) if end >= 0]
             if not ends:
                 return UnclosedQuote(offset + position, offset + len(line))
-            words.append(
-                CommandWord(
-                    line[position + 1 : min(ends)].strip(),
-                    offset + position,
-                    offset + min(ends) + 1,
-                )
-            )
+            words.append(CommandWord(line[position + 1 : min(ends)].strip(), offset + position, offset + min(ends) + 1))
             position = min(ends) + 1
         else:
             option = _OPTION_PATTERN.match(line, position)
@@ -91,9 +77,7 @@ def split_words(
 def build_word(text: str, start: int) -> CommandWord:
     """Build a ``CommandWord`` from text without blanks or quotes. An option loses its dashes and its equals sign."""
     option = _OPTION_PATTERN.fullmatch(text)
-    return CommandWord(
-        option["name"] if option else text, start, start + len(text), option is not None
-    )
+    return CommandWord(option["name"] if option else text, start, start + len(text), option is not None)
 
 
 def split_argv(argv: Sequence[str]) -> list[CommandWord]:
@@ -123,8 +107,6 @@ def strip_final_punctuation(words: Sequence[CommandWord]) -> list[CommandWord]:
 def _find_word_end(line: str, position: int) -> int:
     """Return the index of the next white space or HTML comment after ``position``, or the length of ``line``."""
     position += 1
-    while position < len(line) and not (
-        line[position].isspace() or line.startswith("<!--", position)
-    ):
+    while position < len(line) and not (line[position].isspace() or line.startswith("<!--", position)):
         position += 1
     return position

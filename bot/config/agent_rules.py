@@ -42,7 +42,5 @@ def _parse_label(entry: Entry) -> str:
 def _parse_max_releases(entry: Entry) -> int:
     text = entry.parse_name()
     if text not in map(str, range(1, MAX_RELEASES_LIMIT + 1)):
-        raise entry.build_mistake(
-            f"write a number from 1 to {MAX_RELEASES_LIMIT}, or remove the line"
-        )
+        raise entry.build_mistake(f"write a number from 1 to {MAX_RELEASES_LIMIT}, or remove the line")
     return int(text)

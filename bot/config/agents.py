@@ -24,9 +24,7 @@ def parse_agents(reader: ConfigFileReader) -> tuple[Agent, ...]:
     return tuple(agents)
 
 
-def parse_profiles(
-    reader: ConfigFileReader, agents: Sequence[Agent]
-) -> tuple[WorkerSkillProfile, ...]:
+def parse_profiles(reader: ConfigFileReader, agents: Sequence[Agent]) -> tuple[WorkerSkillProfile, ...]:
     """Return the profiles (skills and capacity) of the listed people, and of those ``agents`` that have one."""
     profile_by_name: dict[str, WorkerSkillProfile] = {}
     entries = dict(reader.table["agents"].iter_mapping(_AGENT_EXAMPLE)) if agents else {}
@@ -39,14 +37,8 @@ def parse_profiles(
         for login, entry in reader.table["people"].iter_mapping(f"anna: {_PERSON_EXAMPLE}"):
             with reader.collect_mistake():
                 name = f"@{login.removeprefix('@').lower()}"
-                if (
-                    not LOGIN_PATTERN.fullmatch(name[1:])
-                    or name.endswith(_BOT_SUFFIX)
-                    or name in profile_by_name
-                ):
-                    raise entry.build_key_mistake(
-                        "write each person's login on GitHub once, such as anna"
-                    )
+                if not LOGIN_PATTERN.fullmatch(name[1:]) or name.endswith(_BOT_SUFFIX) or name in profile_by_name:
+                    raise entry.build_key_mistake("write each person's login on GitHub once, such as anna")
                 profile_by_name[name] = profiles.parse_profile(
                     name, _parse_fields(entry, PROFILE_KEYS, _PERSON_EXAMPLE)
                 )
@@ -55,15 +47,10 @@ def parse_profiles(
 
 def _parse_fields(entry: Entry, allowed_keys: Keys, example: str) -> dict[str, Entry]:
     """Return the values of the mapping ``entry`` by key. Raises ConfigMistake for a key that is not allowed."""
-    return {
-        require_known_key(key, value, allowed_keys): value
-        for key, value in entry.iter_mapping(example)
-    }
+    return {require_known_key(key, value, allowed_keys): value for key, value in entry.iter_mapping(example)}
 
 
-def _parse_agent(
-    name: str, entry: Entry, reader: ConfigFileReader, other_agents: Sequence[Agent]
-) -> Agent:
+def _parse_agent(name: str, entry: Entry, reader: ConfigFileReader, other_agents: Sequence[Agent]) -> Agent:
     if not AGENT_NAME_PATTERN.fullmatch(name):
         raise entry.build_key_mistake(
             "an agent's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
@@ -71,9 +58,7 @@ def _parse_agent(
         )
     agent_fields = _parse_fields(entry, AGENT_KEYS, _AGENT_EXAMPLE)
     repository_entries = (
-        agent_fields["repositories"].iter_list("[gerivdb/WAZAA]")
-        if "repositories" in agent_fields
-        else ()
+        agent_fields["repositories"].iter_list("[gerivdb/WAZAA]") if "repositories" in agent_fields else ()
     )
     repositories = tuple(
         reader.parse_repository(repository_entry.parse_name(), repository_entry)
@@ -81,21 +66,15 @@ def _parse_agent(
     )
     # For an agent with `as`, an empty list would mean all repositories.
     if "repositories" in agent_fields and not repositories:
-        raise agent_fields["repositories"].build_key_mistake(
-            "is empty: list some, such as [gerivdb/WAZAA]"
-        )
+        raise agent_fields["repositories"].build_key_mistake("is empty: list some, such as [gerivdb/WAZAA]")
     if "as" in agent_fields and "bot" in agent_fields:
         raise agent_fields["bot"].build_key_mistake("an agent has either `as` or `bot`: remove one")
     if "as" in agent_fields:
         return Agent(name, repositories, user=_parse_person_login(agent_fields["as"]))
     if not repositories:
-        raise entry.build_key_mistake(
-            "say where it may work, such as repositories: [gerivdb/WAZAA]"
-        )
+        raise entry.build_key_mistake("say where it may work, such as repositories: [gerivdb/WAZAA]")
     return Agent(
-        name,
-        repositories,
-        bot=_parse_bot_login(agent_fields["bot"], other_agents) if "bot" in agent_fields else None,
+        name, repositories, bot=_parse_bot_login(agent_fields["bot"], other_agents) if "bot" in agent_fields else None
     )
 
 
@@ -111,9 +90,7 @@ def _parse_bot_login(entry: Entry, other_agents: Sequence[Agent]) -> str:
     login = _parse_login(entry)
     for agent in other_agents:
         if agent.bot and agent.bot.casefold() == login.casefold():
-            raise entry.build_mistake(
-                f"{login} is the agent {agent.name} already: keep one of the two"
-            )
+            raise entry.build_mistake(f"{login} is the agent {agent.name} already: keep one of the two")
     return login
 
 

@@ -11,23 +11,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bot.config.plain_text import strip_quotes
-from bot.config.values import (
-    SettingErrors,
-    parse_whole_number,
-    quote_unless_secret,
-    read_key_file,
-    validate_http_url,
-)
+from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
 from bot.crews.llm.providers import resolve_model_route
-from bot.crews.settings import (
-    DEFAULT_SPLIT_BUDGET,
-    EXTRACTIVE,
-    UNBOUNDED,
-    CrewSettings,
-    ModelSettings,
-    TokenPrice,
-)
+from bot.crews.settings import DEFAULT_SPLIT_BUDGET, EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
 from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
@@ -57,9 +44,7 @@ _MAX_BUDGET_NUMBER = 10**12
 _MAX_DOLLAR_DIGITS = 9
 
 
-def read_crew_settings(
-    variables: Mapping[str, str], environment: Mapping[str, str]
-) -> CrewSettings:
+def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, str]) -> CrewSettings:
     """Parse the settings of crews from ``variables``, in which defaults are filled in. Raises Misconfigured.
 
     ``environment`` is the environment without defaults. It supplies the model's key, and tells which limits
@@ -75,22 +60,15 @@ def read_crew_settings(
     model = ModelSettings(
         name=name,
         base_url=errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"]),
-        key=errors.try_parse(
-            _read_model_key, variables["ECOS_LLM"], variables[KEY_FILE_VARIABLE], environment
-        ),
+        key=errors.try_parse(_read_model_key, variables["ECOS_LLM"], variables[KEY_FILE_VARIABLE], environment),
         price=errors.try_parse(_parse_price, variables["ECOS_LLM_PRICE"]),
         context=parse_number("ECOS_LLM_CONTEXT", MIN_CONTEXT_TOKENS, _MAX_TOKENS),
         answer_tokens=parse_number("ECOS_LLM_ANSWER_TOKENS", 16, _MAX_TOKENS),
         record=errors.try_parse(_parse_record_folder, variables["ECOS_LLM_RECORD"]),
         replay=errors.try_parse(_parse_replay_folder, variables["ECOS_LLM_REPLAY"]),
     )
-    run_budget, day_budget = (
-        errors.try_parse(_parse_budget, budget, variables[budget]) for budget in BUDGET_VARIABLES
-    )
-    seconds, timeout = (
-        parse_number(name, 1, MAX_CREW_RUN_SECONDS)
-        for name in (deadline_variable, "ECOS_LLM_TIMEOUT")
-    )
+    run_budget, day_budget = (errors.try_parse(_parse_budget, budget, variables[budget]) for budget in BUDGET_VARIABLES)
+    seconds, timeout = (parse_number(name, 1, MAX_CREW_RUN_SECONDS) for name in (deadline_variable, "ECOS_LLM_TIMEOUT"))
     reads_code = errors.try_parse(parse_reads_code, variables[READS_CODE_VARIABLE])
     if variables["ECOS_LLM_RECORD"] and variables["ECOS_LLM_REPLAY"]:
         errors.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
@@ -121,9 +99,7 @@ def read_crew_settings(
         deadline=Duration(1000 * seconds),
         split_run=split_run,
         split_deadline=split_deadline,
-        environment=tuple(
-            (name, environment[name]) for name in INHERITED_VARIABLES if name in environment
-        ),
+        environment=tuple((name, environment[name]) for name in INHERITED_VARIABLES if name in environment),
     )
 
 
@@ -143,17 +119,13 @@ def find_crew_python(configured_path: str = "") -> Path:
 def parse_reads_code(text: str) -> bool:
     """Parse ``ECOS_LLM_READS_CODE``, the consent to send code to the model. Raises Misconfigured."""
     if text.casefold() not in ("true", "false"):
-        raise Misconfigured(
-            f"{READS_CODE_VARIABLE} is {quote_unless_secret(text)}: give true or false"
-        )
+        raise Misconfigured(f"{READS_CODE_VARIABLE} is {quote_unless_secret(text)}: give true or false")
     return text.casefold() == "true"
 
 
 def _validate_model_name(name: str) -> str:
     if name != EXTRACTIVE and (len(name.split()) > 1 or not all(name.partition("/"))):
-        raise Misconfigured(
-            f"ECOS_LLM is {quote_unless_secret(name)}: give {EXTRACTIVE}, or provider/model"
-        )
+        raise Misconfigured(f"ECOS_LLM is {quote_unless_secret(name)}: give {EXTRACTIVE}, or provider/model")
     return name
 
 
@@ -170,27 +142,18 @@ def get_key_variable_name(model: str, environment: Mapping[str, str]) -> str:
     if not re.fullmatch(r"[A-Za-z_]\w*", variable, re.ASCII):
         raise Misconfigured(f"{KEY_VARIABLE}: write only a variable's name, such as GATEWAY_KEY")
     if is_credential(variable, environment.get(variable, "")):
-        raise Misconfigured(
-            f"{KEY_VARIABLE}: a model gets no credential for GitHub or ecos: name another variable"
-        )
+        raise Misconfigured(f"{KEY_VARIABLE}: a model gets no credential for GitHub or ecos: name another variable")
     return variable
 
 
 def _read_model_key(model: str, path: str, environment: Mapping[str, str]) -> str | None:
     """Return the model's key from the file at ``path``, or from its environment variable if ``path`` is empty."""
     if not path:
-        return (
-            strip_quotes(environment.get(get_key_variable_name(model, environment), "")).strip()
-            or None
-        )
-    words = _extract_key(
-        read_key_file(KEY_FILE_VARIABLE, path, "the file with the provider's key")
-    ).split()
+        return strip_quotes(environment.get(get_key_variable_name(model, environment), "")).strip() or None
+    words = _extract_key(read_key_file(KEY_FILE_VARIABLE, path, "the file with the provider's key")).split()
     if len(words) != 1:
         problem = "holds more than one word" if words else "is empty"
-        raise Misconfigured(
-            f"{KEY_FILE_VARIABLE}: {path} {problem}: put the provider's key there, and nothing else"
-        )
+        raise Misconfigured(f"{KEY_FILE_VARIABLE}: {path} {problem}: put the provider's key there, and nothing else")
     return words[0]
 
 
@@ -202,12 +165,8 @@ def _extract_key(text: str) -> str:
 def collect_model_secrets(environment: Mapping[str, str]) -> set[str]:
     """Return everything that may be the key or the password of a model, even if the settings are wrong."""
     keys = [value.strip() for name, value in environment.items() if name.endswith("_API_KEY")]
-    keys.append(
-        strip_quotes(environment.get(environment.get(KEY_VARIABLE, "").strip(), "")).strip()
-    )
-    path, address = (
-        environment.get(name, "").strip() for name in (KEY_FILE_VARIABLE, "ECOS_LLM_BASE_URL")
-    )
+    keys.append(strip_quotes(environment.get(environment.get(KEY_VARIABLE, "").strip(), "")).strip())
+    path, address = (environment.get(name, "").strip() for name in (KEY_FILE_VARIABLE, "ECOS_LLM_BASE_URL"))
     with suppress(Misconfigured):
         if os.path.isfile(path):  # noqa: PTH113 false for a key given as its path; and a pipe is read once
             keys.append(_extract_key(read_key_file(KEY_FILE_VARIABLE, path, "")))
@@ -221,9 +180,7 @@ def _parse_price(text: str) -> TokenPrice | None:
         return None
     prompt, _, answer = text.partition("/")
     name = "ECOS_LLM_PRICE"
-    return TokenPrice(
-        _parse_microdollars(name, prompt), _parse_microdollars(name, answer or prompt)
-    )
+    return TokenPrice(_parse_microdollars(name, prompt), _parse_microdollars(name, answer or prompt))
 
 
 def _parse_budget(name: str, text: str) -> ModelUsage:
@@ -242,8 +199,7 @@ def _parse_budget(name: str, text: str) -> ModelUsage:
     return ModelUsage(
         calls=parse_whole_number(f"{name}: calls", parts["calls"], 0, _MAX_BUDGET_NUMBER),
         tokens=parse_whole_number(f"{name}: tokens", parts["tokens"], 0, _MAX_BUDGET_NUMBER),
-        millis=1000
-        * parse_whole_number(f"{name}: seconds", parts["seconds"], 0, _MAX_BUDGET_NUMBER),
+        millis=1000 * parse_whole_number(f"{name}: seconds", parts["seconds"], 0, _MAX_BUDGET_NUMBER),
         micros=_parse_microdollars(name, parts["dollars"]) if "dollars" in parts else UNBOUNDED,
     )
 

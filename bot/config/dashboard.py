@@ -86,18 +86,14 @@ def read_dashboard_settings(variables: Mapping[str, str]) -> DashboardSettings |
         )
     # Every visitor gets to see the client ID, so it must not be a misplaced secret.
     if not re.fullmatch(r"[A-Za-z0-9.]{0,30}", variables[CLIENT_ID_VARIABLE]):
-        raise Misconfigured(
-            f"{CLIENT_ID_VARIABLE} is no client ID: copy it from the App's settings on GitHub"
-        )
+        raise Misconfigured(f"{CLIENT_ID_VARIABLE} is no client ID: copy it from the App's settings on GitHub")
     operators = tuple(variables[OPERATORS_VARIABLE].casefold().replace(",", " ").split())
     if not all(re.fullmatch(r"[\w-]+", login, re.ASCII) for login in operators):
         raise Misconfigured(f"{OPERATORS_VARIABLE} is no list of logins: write it as anna,tom")
     missing = [name for name in (CLIENT_ID_VARIABLE, CLIENT_SECRET_VARIABLE) if not variables[name]]
     host = validate_listen_host(HOST_VARIABLE, variables[HOST_VARIABLE])
     url = variables[URL_VARIABLE] and parse_public_url(
-        URL_VARIABLE,
-        variables[URL_VARIABLE],
-        sign_in=not missing or variables[OPEN_VARIABLE] == AnonymousAccess.NO,
+        URL_VARIABLE, variables[URL_VARIABLE], sign_in=not missing or variables[OPEN_VARIABLE] == AnonymousAccess.NO
     )
     if not variables[PORT_VARIABLE]:
         return None

@@ -29,9 +29,7 @@ _COMMENT_IN_BRACKETS = compile_lazily(
 )
 """Matches an unintended comment between brackets: a number such as ``#3``, or a name that hides the closing bracket."""
 _DOUBLE_QUOTED = compile_lazily(r'"((?:[^"\\]|\\.)*+)', re.DOTALL)
-UNINTENDED_COMMENT_ADVICE = (
-    "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
-)
+UNINTENDED_COMMENT_ADVICE = "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
 
 
 def explain_yaml_error(error: yaml.YAMLError, text: str) -> tuple[int, str]:
@@ -54,17 +52,12 @@ def explain_yaml_error(error: yaml.YAMLError, text: str) -> tuple[int, str]:
     if character == "\t":
         return error_line, "there is a tab where YAML needs spaces"
     if character and character in "`@%":
-        return (
-            error_line,
-            f"{character} begins a value: quote the value, or remove what is not YAML",
-        )
+        return (error_line, f"{character} begins a value: quote the value, or remove what is not YAML")
     if "alias" in f"{error.context} {error.problem}":
         return error_line, f'{error.problem}: if this is a pattern, quote it, as in "*-old"'
     bracket_line = _find_unclosed_bracket_line(text, mark.index)
     if bracket_line is not None:
-        for line_number, line_text in enumerate(
-            lines[bracket_line : mark.line + 1], start=bracket_line + 1
-        ):
+        for line_number, line_text in enumerate(lines[bracket_line : mark.line + 1], start=bracket_line + 1):
             if comment := _COMMENT_IN_BRACKETS.match(line_text):
                 return line_number, UNINTENDED_COMMENT_ADVICE.format(comment[1])
     context_note = f", {error.context} from line {context.line + 1}" if context else ""
@@ -99,9 +92,7 @@ def find_number_read_as_comment(node: yaml.Node) -> str | None:
 T = TypeVar("T", bound=str)
 MAX_ALIAS_EXPANSION_CHARS = 1_000_000
 """How many characters the aliases of a document may expand to. A few lines of nested aliases can fill any memory."""
-_INVALID_ESCAPE_ADVICE = (
-    r"an escape such as \ud800 stands for no character: write the character itself"
-)
+_INVALID_ESCAPE_ADVICE = r"an escape such as \ud800 stands for no character: write the character itself"
 _BOOLEAN_WORDS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
 
@@ -121,10 +112,7 @@ class ConfigMistakes(Misconfigured):
 
     def __init__(self, mistakes: Iterable[ConfigMistake]) -> None:
         self.found = tuple(
-            sorted(
-                {str(mistake): mistake for mistake in mistakes}.values(),
-                key=lambda mistake: mistake.line,
-            )
+            sorted({str(mistake): mistake for mistake in mistakes}.values(), key=lambda mistake: mistake.line)
         )
         super().__init__("\n".join(map(str, self.found)))
 
@@ -178,18 +166,12 @@ class _StrictLoader(yaml.SafeLoader):
         exceeds the limit.
         """
         if self._forbid_aliases:
-            raise _build_line_mistake(
-                line, f"*{anchor} refers to another part of the file: write that part out"
-            )
+            raise _build_line_mistake(line, f"*{anchor} refers to another part of the file: write that part out")
         if anchor not in self._length_by_anchor:
-            raise _build_line_mistake(
-                line, f"*{anchor} is inside the part that it refers to: remove it"
-            )
+            raise _build_line_mistake(line, f"*{anchor} is inside the part that it refers to: remove it")
         self._expanded_chars += self._length_by_anchor[anchor]
         if self._expanded_chars > MAX_ALIAS_EXPANSION_CHARS:
-            problem = (
-                f"with *{anchor}, aliases repeat more than {MAX_ALIAS_EXPANSION_CHARS:,} characters"
-            )
+            problem = f"with *{anchor}, aliases repeat more than {MAX_ALIAS_EXPANSION_CHARS:,} characters"
             raise _build_line_mistake(line, f"{problem}: use fewer, and do not nest them")
 
     def compose_scalar_node(self, anchor: dict[Any, Any]) -> yaml.ScalarNode:
@@ -305,12 +287,8 @@ class Entry:
         if isinstance(self.node, yaml.ScalarNode) and self.node.style is None:
             name = strip_quotes(name)
         if not name:
-            description = (
-                "an empty row" if self.value in (None, "") else quote_for_error(repr(self.value))
-            )
-            raise self.build_mistake(
-                f"{description} is not a name: remove it, or write a name and quote it"
-            )
+            description = "an empty row" if self.value in (None, "") else quote_for_error(repr(self.value))
+            raise self.build_mistake(f"{description} is not a name: remove it, or write a name and quote it")
         self.refuse_garbled_name()
         return name
 
@@ -369,9 +347,7 @@ def read_document(path: Path) -> Entry:
     return parse_document(text, str(path))
 
 
-def parse_document(
-    text: str, source: str, *, forbid_aliases: bool = False, is_prose: bool = False
-) -> Entry:
+def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_prose: bool = False) -> Entry:
     """Parse ``text`` as YAML, and return its root entry. Raises ConfigMistake, which names the file ``source``.
 
     Set ``forbid_aliases`` to refuse references within a file that comes from people who may not be trusted.
@@ -385,9 +361,7 @@ def parse_document(
         raise ConfigMistake(f"{source}, {error}", error.line, error.words) from None
     except yaml.YAMLError as error:
         line, problem = explain_yaml_error(error, text)
-        raise ConfigMistake(
-            f"{source} is not valid YAML: line {line}: {problem}", line, problem
-        ) from None
+        raise ConfigMistake(f"{source} is not valid YAML: line {line}: {problem}", line, problem) from None
     except RecursionError:
         problem = "is nested too deeply: check brackets and spaces"
         raise ConfigMistake(f"{source} {problem}", 1, f"the file {problem}") from None

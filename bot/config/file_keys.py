@@ -5,13 +5,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from bot.config.document import ConfigMistake, Entry
-from bot.config.key_table import (
-    KEYS_BY_FILE_KIND,
-    MAX_LABEL_LENGTH,
-    RELATION_KEYS,
-    SERVER_ONLY_KEYS,
-    Keys,
-)
+from bot.config.key_table import KEYS_BY_FILE_KIND, MAX_LABEL_LENGTH, RELATION_KEYS, SERVER_ONLY_KEYS, Keys
 from bot.config.values import MAX_QUOTED_CHARS, quote_for_error
 from bot.record.policy import Alias, CustomRelationPhrase, FileKind, Levels
 from bot.text.mentions import parse_single_item_reference
@@ -50,9 +44,7 @@ class ConfigFileReader:
     out. The server's file is in no repository.
     """
 
-    def __init__(
-        self, document: Entry, kind: FileKind, own_repository: RepoName = NO_REPOSITORY
-    ) -> None:
+    def __init__(self, document: Entry, kind: FileKind, own_repository: RepoName = NO_REPOSITORY) -> None:
         self.mistakes: list[ConfigMistake] = []
         self.doubts: list[ConfigMistake] = []
         """Warnings about settings that are allowed but have no effect."""
@@ -91,36 +83,20 @@ class ConfigFileReader:
         """
         aliases: list[Alias] = []
         repo_by_alias: dict[str, RepoName] = {}
-        earlier_repo_by_alias = {
-            earlier.alias.casefold(): earlier.repo for earlier in reversed(earlier_aliases)
-        }
+        earlier_repo_by_alias = {earlier.alias.casefold(): earlier.repo for earlier in reversed(earlier_aliases)}
         with self.collect_mistake():
             for repo_text, entry in self.table["repositories"].iter_mapping("gerivdb/WAZAA: [wz]"):
                 with self.collect_mistake():
                     repo = self.parse_repository(repo_text, entry)
-                    alias_entries = (
-                        ()
-                        if str(entry.value).casefold() in _NO_ALIASES_WORDS
-                        else entry.iter_list("[wz]")
-                    )
-                    for alias in (
-                        repo.name,
-                        *(alias_entry.parse_name() for alias_entry in alias_entries),
-                    ):
+                    alias_entries = () if str(entry.value).casefold() in _NO_ALIASES_WORDS else entry.iter_list("[wz]")
+                    for alias in (repo.name, *(alias_entry.parse_name() for alias_entry in alias_entries)):
                         _check_alias_is_parsable(alias, entry)
                         first_repo = repo_by_alias.setdefault(alias.casefold(), repo)
                         if first_repo.casefold() != repo.casefold():
-                            raise entry.build_mistake(
-                                f"{alias!r} names both {first_repo} and {repo}"
-                            )
+                            raise entry.build_mistake(f"{alias!r} names both {first_repo} and {repo}")
                         aliases.append(Alias(alias, repo))
-                        if (
-                            earlier_repo_by_alias.get(alias.casefold(), repo).casefold()
-                            != repo.casefold()
-                        ):
-                            self.doubts.append(
-                                entry.build_mistake(f"{alias!r} {_ALIAS_TAKEN_ADVICE}")
-                            )
+                        if earlier_repo_by_alias.get(alias.casefold(), repo).casefold() != repo.casefold():
+                            self.doubts.append(entry.build_mistake(f"{alias!r} {_ALIAS_TAKEN_ADVICE}"))
         return tuple(aliases)
 
     def parse_master_issues(self) -> tuple[IssueRef, ...]:
@@ -184,9 +160,7 @@ class ConfigFileReader:
             for label_entry in entry.iter_list('[wontfix, "on hold"]'):
                 with self.collect_mistake():
                     if len(name := label_entry.parse_name()) > MAX_LABEL_LENGTH:
-                        raise label_entry.build_mistake(
-                            f"GitHub takes at most {MAX_LABEL_LENGTH} characters"
-                        )
+                        raise label_entry.build_mistake(f"GitHub takes at most {MAX_LABEL_LENGTH} characters")
                     labels.append(name)
         return None if entry.value is None else tuple(labels)
 
@@ -201,9 +175,7 @@ class ConfigFileReader:
             if not isinstance(entry.value, dict):
                 return Levels(entry.parse_choice(CheckLevel))
             if self._kind is FileKind.REPOSITORY:
-                raise entry.build_key_mistake(
-                    "write one level, for this repository, such as checks: gate"
-                )
+                raise entry.build_key_mistake("write one level, for this repository, such as checks: gate")
             for name, level in entry.iter_mapping("{default: advise, gerivdb/WAZAA: gate}"):
                 with self.collect_mistake():
                     if name.casefold() == DEFAULT_LEVEL_KEY:
@@ -224,20 +196,14 @@ class ConfigFileReader:
         elif not owner:
             name = ""
         if not name or "/" in owner:
-            raise entry.build_mistake(
-                f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][0]}"
-            )
+            raise entry.build_mistake(f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][0]}")
         return RepoName(owner, name)
 
     def _parse_issue_ref(self, entry: Entry) -> IssueRef:
         text = entry.parse_name()
         repo_text, _, number = map(str.strip, text.rpartition("#"))
-        if not _ISSUE_NUMBER.fullmatch(number) or not (
-            repo_text or self._kind is FileKind.REPOSITORY
-        ):
-            raise entry.build_mistake(
-                f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][1]}"
-            )
+        if not _ISSUE_NUMBER.fullmatch(number) or not (repo_text or self._kind is FileKind.REPOSITORY):
+            raise entry.build_mistake(f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][1]}")
         repository = self.parse_repository(repo_text, entry) if repo_text else self._own_repository
         return IssueRef(self._require_in_scope(repository, entry), int(number))
 
@@ -272,13 +238,9 @@ def require_known_key(key: str, entry: Entry, known_keys: Keys) -> str:
 
 def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
     """Raise ConfigMistake if ``alias#1`` would be read as another item, or as no item at all."""
-    reference = parse_single_item_reference(
-        f"{alias}#1", 0, build_grammar_settings(aliases=(alias,))
-    )
+    reference = parse_single_item_reference(f"{alias}#1", 0, build_grammar_settings(aliases=(alias,)))
     if reference is None or (reference.owner, reference.repo) != (None, alias):
-        plain_alias = _NON_ALIAS_CHARACTERS.sub(
-            "-", normalize_words(alias[:MAX_QUOTED_CHARS])
-        ).strip("-")
+        plain_alias = _NON_ALIAS_CHARACTERS.sub("-", normalize_words(alias[:MAX_QUOTED_CHARS])).strip("-")
         suggestion = f", such as {plain_alias!r}" if plain_alias else ""
         raise entry.build_mistake(
             f"{quote_for_error(alias)} is not read in commands and plain texts: take letters, digits, '.', '_' "
@@ -289,10 +251,7 @@ def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
 def _check_no_builtin_conflict(phrase: CustomRelationPhrase, entry: Entry) -> None:
     """Raise ConfigMistake if ``phrase`` would give one of ecos's own phrases another relation, also in commands."""
     builtin = get_default_relation_words().get(normalize_words(phrase.words))
-    if builtin is not None and (builtin.relation, builtin.inverse) != (
-        phrase.relation,
-        phrase.inverse,
-    ):
+    if builtin is not None and (builtin.relation, builtin.inverse) != (phrase.relation, phrase.inverse):
         meaning = get_canonical_relation_word(builtin.relation, builtin.inverse)
         raise entry.build_mistake(f"these words mean {meaning} everywhere: choose others")
 
@@ -303,6 +262,4 @@ def _parse_relation_phrase(words: str, meaning: Entry) -> CustomRelationPhrase:
         pairs = meaning.iter_mapping("{relation: depends-on, inverse: true}")
         entry_by_key = {require_known_key(key, value, RELATION_KEYS): value for key, value in pairs}
     inverse = "inverse" in entry_by_key and entry_by_key["inverse"].parse_boolean()
-    return CustomRelationPhrase(
-        words, entry_by_key.get("relation", meaning).parse_choice(Relation), inverse
-    )
+    return CustomRelationPhrase(words, entry_by_key.get("relation", meaning).parse_choice(Relation), inverse)

@@ -119,13 +119,7 @@ def is_folder_of_server(folder: Path) -> bool:
 
 def list_private_files(folder: Path) -> list[Path]:
     """List the existing files that ecos keeps in ``folder``, including the databases of a local group's members."""
-    database_getters = (
-        get_ledger_path,
-        get_events_path,
-        get_bus_path,
-        get_sessions_path,
-        get_own_writes_path,
-    )
+    database_getters = (get_ledger_path, get_events_path, get_bus_path, get_sessions_path, get_own_writes_path)
     database_patterns = (f"{get_path(folder).name}*" for get_path in database_getters)
     file_getters = (
         get_operator_token_path,
@@ -144,10 +138,7 @@ def list_private_files(folder: Path) -> list[Path]:
         for data_folder in data_folders
         for path in sorted(data_folder.glob(pattern))
     )
-    return [
-        *database_paths,
-        *(path for path in (folder / _REPLICA_ID_FILE, *other_paths) if path.exists()),
-    ]
+    return [*database_paths, *(path for path in (folder / _REPLICA_ID_FILE, *other_paths) if path.exists())]
 
 
 def make_data_folder(folder: Path) -> None:
@@ -156,8 +147,7 @@ def make_data_folder(folder: Path) -> None:
         make_private_folder(folder)
     except OSError as error:
         raise Misconfigured(
-            f"ECOS_DATA_DIR: {folder} cannot be made ({error.strerror}): "
-            "name a folder that the bot may make and fill"
+            f"ECOS_DATA_DIR: {folder} cannot be made ({error.strerror}): name a folder that the bot may make and fill"
         ) from None
 
 

@@ -35,9 +35,7 @@ class EtcdAddress:
 AUTHORITY_NAME = "authority"
 """The name of the certificate authority's files, from which the files of members are made."""
 _MEMBER_NAME = re.compile(r"[a-z0-9][a-z0-9_.-]{0,39}")
-_HOST_AND_PORT = re.compile(
-    r"(?:\[([0-9a-fA-F:.]+)\]|((?:[\w-]{1,63}\.)*[\w-]{1,63})):(\d{1,5})", re.ASCII
-)
+_HOST_AND_PORT = re.compile(r"(?:\[([0-9a-fA-F:.]+)\]|((?:[\w-]{1,63}\.)*[\w-]{1,63})):(\d{1,5})", re.ASCII)
 _ORIGINAL_FILE_ADVICE = "use a member's file as `ecos group init` or `ecos group add` wrote it"
 
 
@@ -69,9 +67,7 @@ def parse_member_name(text: str) -> str:
 def parse_host_and_port(text: str) -> tuple[str, int]:
     address_match = _HOST_AND_PORT.fullmatch(text)
     if address_match is None or not 0 < int(address_match[3]) < 2**16:
-        raise Misconfigured(
-            f"{quote_for_error(text)} is no address: write HOST:PORT, such as 10.0.0.1:7000"
-        )
+        raise Misconfigured(f"{quote_for_error(text)} is no address: write HOST:PORT, such as 10.0.0.1:7000")
     return address_match[1] or address_match[2], int(address_match[3])
 
 
@@ -106,8 +102,7 @@ def _parse_etcd_address(entry: Entry, group: str, path: Path) -> EtcdAddress:
     entries = parse_mapping_with_keys(entry, ("endpoints",), ("ca", "certificate", "key"))
     endpoint_entries = entries.pop("endpoints").iter_list("[https://10.0.0.1:2379]")
     endpoints = tuple(
-        parse_etcd_endpoint(f"{path}: endpoints", endpoint_entry.parse_name())
-        for endpoint_entry in endpoint_entries
+        parse_etcd_endpoint(f"{path}: endpoints", endpoint_entry.parse_name()) for endpoint_entry in endpoint_entries
     )
     if not endpoints:
         raise entry.build_mistake("endpoints is empty: name the addresses of etcd")
@@ -115,9 +110,7 @@ def _parse_etcd_address(entry: Entry, group: str, path: Path) -> EtcdAddress:
     return EtcdAddress(endpoints, group, **files)
 
 
-def parse_mapping_with_keys(
-    entry: Entry, required: tuple[str, ...], optional: tuple[str, ...]
-) -> dict[str, Entry]:
+def parse_mapping_with_keys(entry: Entry, required: tuple[str, ...], optional: tuple[str, ...]) -> dict[str, Entry]:
     """Return the entries of a mapping that must have all ``required`` keys and may have only ``optional``
     ones besides.
     """
@@ -127,9 +120,7 @@ def parse_mapping_with_keys(
             raise entry.build_mistake(f"{key} is missing: {_ORIGINAL_FILE_ADVICE}")
     for key, value_entry in entries.items():
         if key not in required + optional:
-            raise value_entry.build_key_mistake(
-                f"unknown; the keys are {', '.join(required + optional)}"
-            )
+            raise value_entry.build_key_mistake(f"unknown; the keys are {', '.join(required + optional)}")
     return entries
 
 

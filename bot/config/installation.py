@@ -8,23 +8,13 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.config.folder import (
-    get_bot_address_path,
-    get_ledger_path,
-    get_settings_path,
-    is_folder_of_server,
-)
+from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path, is_folder_of_server
 from bot.config.plain_text import read_text
 from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Misconfigured
 from bot.system.files import replace_file
 from bot.system.places import get_state_folder
-from bot.system.private_files import (
-    has_trusted_owner,
-    is_writable_by_others,
-    make_private_folder,
-    write_private_file,
-)
+from bot.system.private_files import has_trusted_owner, is_writable_by_others, make_private_folder, write_private_file
 
 IN_AGENT_RUN_VARIABLE = "ECOS_IN_RUN"
 """The variable that the runner sets for every process that it starts: the agent, the set-up and the tests."""
@@ -69,11 +59,7 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
         if not (_is_protected(record.parent) and _is_protected(record)):
             return None
         folder = Path(read_text(record).strip())
-        is_usable = (
-            folder.is_absolute()
-            and has_trusted_owner(folder)
-            and get_settings_path(folder).is_file()
-        )
+        is_usable = folder.is_absolute() and has_trusted_owner(folder) and get_settings_path(folder).is_file()
     except (OSError, ValueError):
         return None
     return folder if is_usable else None

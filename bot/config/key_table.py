@@ -6,13 +6,7 @@ the schemas for editors, which are in ``docs/``, from the same table.
 
 from typing import Any
 
-from bot.record.policy import (
-    AGENT_NAME_PATTERN,
-    LOGIN_PATTERN,
-    MAX_CAPACITY,
-    MAX_SKILL_LEVEL,
-    FileKind,
-)
+from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, MAX_CAPACITY, MAX_SKILL_LEVEL, FileKind
 from bot.vocabulary import CheckLevel, Language, Relation
 
 Schema = dict[str, Any]
@@ -28,10 +22,7 @@ _NAME: Schema = {"type": ["string", "integer"]}
 _NAMES: Schema = {"type": ["array", "null"], "items": _NAME}
 _FLAG: Schema = {"type": ["boolean", "null"]}
 _LABEL: Schema = {"type": ["string", "null"], "maxLength": MAX_LABEL_LENGTH}
-_REPOSITORY_GROUPS: Schema = {
-    "type": ["array", "null"],
-    "items": {"type": "array", "items": {"type": "string"}},
-}
+_REPOSITORY_GROUPS: Schema = {"type": ["array", "null"], "items": {"type": "array", "items": {"type": "string"}}}
 _RELATION: Schema = {"enum": [*Relation]}
 _CHECK_LEVEL: Schema = {
     "description": "What the check of a pull request leads to while something that it depends on is open: "
@@ -43,38 +34,21 @@ _PERSON_LOGIN_PATTERN = "^@?[A-Za-z0-9][A-Za-z0-9_-]{0,38}$"
 
 def _build_mapping_schema(keys: Keys, *, may_be_null: bool = True) -> Schema:
     """Return the schema of a mapping that may have ``keys`` and no others."""
-    return {
-        "type": ["object", "null"] if may_be_null else "object",
-        "additionalProperties": False,
-        "properties": keys,
-    }
+    return {"type": ["object", "null"] if may_be_null else "object", "additionalProperties": False, "properties": keys}
 
 
 RELATION_KEYS: Keys = {
     "relation": _RELATION,
-    "inverse": {
-        "description": "Whether the words state it the other way round.",
-        "type": "boolean",
-    },
+    "inverse": {"description": "Whether the words state it the other way round.", "type": "boolean"},
 }
 """The keys of a phrase under ``relation_words``."""
 
 SELECT_KEYS: Keys = {
-    "names": {
-        "description": "Patterns with * and ?, for name or owner/name. Without names and topics: all.",
-        **_NAMES,
-    },
-    "topics": {
-        "description": "Repositories with one of these topics, besides those of names.",
-        **_NAMES,
-    },
+    "names": {"description": "Patterns with * and ?, for name or owner/name. Without names and topics: all.", **_NAMES},
+    "topics": {"description": "Repositories with one of these topics, besides those of names.", **_NAMES},
     "exclude": {"description": "Patterns of repositories that are never served.", **_NAMES},
     "forks": {"description": "Whether forks are served.", **_FLAG, "default": False},
-    "archived": {
-        "description": "Whether archived repositories are read.",
-        **_FLAG,
-        "default": False,
-    },
+    "archived": {"description": "Whether archived repositories are read.", **_FLAG, "default": False},
 }
 """The keys under ``select``."""
 
@@ -87,11 +61,7 @@ PROFILE_KEYS: Keys = {
         "uniqueItems": True,
         "items": {**_NAME, "minLength": 1},
         "maxProperties": MAX_SKILLS,
-        "additionalProperties": {
-            "type": ["integer", "null"],
-            "minimum": 1,
-            "maximum": MAX_SKILL_LEVEL,
-        },
+        "additionalProperties": {"type": ["integer", "null"], "minimum": 1, "maximum": MAX_SKILL_LEVEL},
     },
     "capacity": {
         "description": "How many issues at a time, claims and offers together.",
@@ -236,22 +206,12 @@ SHARED_KEYS: Keys = {
         "additionalProperties": _NAMES,
         "examples": [{"gerivdb/DevTools": ["tools"]}],
     },
-    "master_issues": {
-        "description": "Issues that get a roll-up.",
-        **_NAMES,
-        "examples": [["gerivdb/WAZAA#29"]],
-    },
+    "master_issues": {"description": "Issues that get a roll-up.", **_NAMES, "examples": [["gerivdb/WAZAA#29"]]},
     "relation_words": {
         "description": "Words that state a relation in texts.",
         "type": ["object", "null"],
         "additionalProperties": {
-            "anyOf": [
-                _RELATION,
-                {
-                    **_build_mapping_schema(RELATION_KEYS, may_be_null=False),
-                    "required": ["relation"],
-                },
-            ]
+            "anyOf": [_RELATION, {**_build_mapping_schema(RELATION_KEYS, may_be_null=False), "required": ["relation"]}]
         },
         "examples": [{"leans on": "depends-on"}],
     },
@@ -260,10 +220,7 @@ SHARED_KEYS: Keys = {
         **_LABEL,
         "examples": ["blocked"],
     },
-    "language": {
-        "description": "The language of everything that ecos writes on GitHub.",
-        "enum": [*Language, None],
-    },
+    "language": {"description": "The language of everything that ecos writes on GitHub.", "enum": [*Language, None]},
     "checks": {
         "anyOf": [
             _CHECK_LEVEL,

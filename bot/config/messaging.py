@@ -47,15 +47,9 @@ def read_remote_settings(variables: Mapping[str, str]) -> RemoteSettings:
     if token and not re.fullmatch(r"ecos_[0-9a-f]+", secret):
         raise Misconfigured("ECOS_TOKEN is no token of ecos: copy the whole line that ecos printed")
     if instance and not CLIENT_NAME_PATTERN.fullmatch(instance):
-        raise Misconfigured(
-            f"ECOS_TOKEN: after the dot comes the name of an instance: {CLIENT_NAME_ADVICE}"
-        )
-    seconds = parse_whole_number(
-        deadline_variable, variables[deadline_variable], 1, MAX_REQUEST_SECONDS
-    )
-    url = url and re.sub(
-        r"(?<!/)/mcp/?$", "", validate_http_url("ECOS_URL", url, "https://ecos.example.org")
-    )
+        raise Misconfigured(f"ECOS_TOKEN: after the dot comes the name of an instance: {CLIENT_NAME_ADVICE}")
+    seconds = parse_whole_number(deadline_variable, variables[deadline_variable], 1, MAX_REQUEST_SECONDS)
+    url = url and re.sub(r"(?<!/)/mcp/?$", "", validate_http_url("ECOS_URL", url, "https://ecos.example.org"))
     return RemoteSettings(url, token, Duration(seconds * 1000))
 
 
@@ -82,12 +76,8 @@ def read_mcp_settings(variables: Mapping[str, str]) -> McpSettings:
     remote = read_remote_settings(variables)
     own_hosts = {extract_host(urlsplit(remote.url).netloc)} - {""}
     return McpSettings(
-        LOOPBACK_HOSTS
-        | own_hosts
-        | parse_list(MCP_HOSTS_VARIABLE, extract_host, "names such as ecos.example.org"),
-        parse_list(
-            MCP_ORIGINS_VARIABLE, normalize_origin, "origins such as https://app.example.org"
-        ),
+        LOOPBACK_HOSTS | own_hosts | parse_list(MCP_HOSTS_VARIABLE, extract_host, "names such as ecos.example.org"),
+        parse_list(MCP_ORIGINS_VARIABLE, normalize_origin, "origins such as https://app.example.org"),
         max(remote.deadline, MIN_TOOL_DEADLINE),
     )
 
@@ -102,11 +92,7 @@ def normalize_origin(text: str) -> str:
     """Return the origin in ``text`` as a browser writes it, or an empty string if ``text`` is not an origin."""
     origin = text.lower().removesuffix("/")
     default_port = ":443" if origin.startswith("https:") else ":80"
-    return (
-        origin.removesuffix(default_port)
-        if re.fullmatch(rf"[a-z][\w+.-]*://{_HOST}", origin)
-        else ""
-    )
+    return origin.removesuffix(default_port) if re.fullmatch(rf"[a-z][\w+.-]*://{_HOST}", origin) else ""
 
 
 def parse_redis_url(text: str) -> str | None:

@@ -43,11 +43,7 @@ def _normalize_path(value: str) -> str:
     try:
         if Path(value.strip()).exists():
             return value
-        return (
-            str(Path(unquoted_path).expanduser())
-            if unquoted_path.startswith("~")
-            else unquoted_path
-        )
+        return str(Path(unquoted_path).expanduser()) if unquoted_path.startswith("~") else unquoted_path
     except (OSError, ValueError, RuntimeError):  # It is not a path, or the user has no home folder.
         return value
 
@@ -56,6 +52,4 @@ def parse_webhook_secrets(environment: Mapping[str, str]) -> tuple[str, ...]:
     """Return each of the comma-separated webhook secrets, both with and without any quotes around it."""
     text = environment.get(WEBHOOK_SECRET_VARIABLE, "")
     parts = [part.strip() for variant in (strip_quotes(text), text) for part in variant.split(",")]
-    return tuple(
-        dict.fromkeys(secret for part in parts for secret in (strip_quotes(part), part) if secret)
-    )
+    return tuple(dict.fromkeys(secret for part in parts for secret in (strip_quotes(part), part) if secret))

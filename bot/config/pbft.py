@@ -9,13 +9,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from bot.config.document import Entry, read_document
-from bot.config.group import (
-    GroupFile,
-    parse_address_entry,
-    parse_mapping_with_keys,
-    read_group_file,
-    require_pattern,
-)
+from bot.config.group import GroupFile, parse_address_entry, parse_mapping_with_keys, read_group_file, require_pattern
 from bot.consensus.quorum import NodeId
 from bot.vocabulary import Index
 
@@ -23,20 +17,10 @@ EXECUTOR_NAME = "executor"
 PBFT_GROUP_PREFIX = "pbft-"
 """The prefix of the name of every PBFT group."""
 FIXED_MEMBERS_MESSAGE = (
-    "a PBFT group has fixed members: "
-    "to change them, make a new group from a backup (docs/reference/machines.md#pbft)"
+    "a PBFT group has fixed members: to change them, make a new group from a backup (docs/reference/machines.md#pbft)"
 )
 _HEX_32_BYTES = "[0-9a-f]{64}"
-_REQUIRED_KEYS = (
-    "group",
-    "name",
-    "certificate",
-    "signing_key",
-    "listen",
-    "founded",
-    "founded_hash",
-    "members",
-)
+_REQUIRED_KEYS = ("group", "name", "certificate", "signing_key", "listen", "founded", "founded_hash", "members")
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,15 +79,10 @@ def extract_pbft_member_name(owner: object) -> str | None:
 def read_member_file(path: Path) -> GroupFile | PbftFile:
     """Read the configuration file of a member of any kind of group, PBFT or not. Raises Misconfigured."""
     document = read_document(path)
-    if (
-        not isinstance(document.value, dict)
-        or not {"members", "signing_key"} & document.value.keys()
-    ):
+    if not isinstance(document.value, dict) or not {"members", "signing_key"} & document.value.keys():
         return read_group_file(path)
     entries = parse_mapping_with_keys(document, _REQUIRED_KEYS, ())
-    members = tuple(
-        map(_parse_member, entries["members"].iter_list("[{name: a, address: …, public_key: …}]"))
-    )
+    members = tuple(map(_parse_member, entries["members"].iter_list("[{name: a, address: …, public_key: …}]")))
     founded = Index(int(require_pattern(entries["founded"], "[0-9]{1,18}")))
     founded_hash = bytes.fromhex(require_pattern(entries["founded_hash"], _HEX_32_BYTES))
     if entries["group"].value != compute_group_name(members, founded, founded_hash):
@@ -115,11 +94,7 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
 
     own_identity = (entries["name"].value, derive_public_key(key))
     own_id = next(
-        (
-            member_id
-            for member_id, member in enumerate(members)
-            if (member.name, member.public_key) == own_identity
-        ),
+        (member_id for member_id, member in enumerate(members) if (member.name, member.public_key) == own_identity),
         None,
     )
     if own_id is None:

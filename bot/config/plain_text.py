@@ -46,11 +46,7 @@ def decode_text(data: bytes) -> str:
     characters prove that. Any other encoding would be a guess.
     """
     encoding = detect_encoding(data)
-    text = (
-        _decode_utf8(data)
-        if encoding.startswith("utf-8")
-        else _decode_utf16_or_utf32(data, encoding)
-    )
+    text = _decode_utf8(data) if encoding.startswith("utf-8") else _decode_utf16_or_utf32(data, encoding)
     text = _CARRIAGE_RETURN_LINE_END.sub("\n", text.removeprefix(_BOM).rstrip(_TRAILING_PADDING))
     if "\0" in text:
         line = text.count("\n", 0, text.index("\0")) + 1

@@ -16,14 +16,7 @@ from bot.config.key_table import SELECT_KEYS
 from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.record import codec
-from bot.record.policy import (
-    AgentRules,
-    FileKind,
-    Policy,
-    RepositoryCandidate,
-    RepositorySelection,
-    is_selected,
-)
+from bot.record.policy import AgentRules, FileKind, Policy, RepositoryCandidate, RepositorySelection, is_selected
 from bot.vocabulary import Language, RepoName
 
 _GROUPS_EXAMPLE = "[[gerivdb/Vault, gerivdb/WAZAA]]"
@@ -177,17 +170,9 @@ def _parse_selection(reader: ConfigFileReader) -> RepositorySelection | None:
         return False
 
     return RepositorySelection(
-        tuple(
-            _parse_string_list(
-                reader, entry_by_key["names"], parse_repository_pattern, '["api-*", acme/web]'
-            )
-        ),
+        tuple(_parse_string_list(reader, entry_by_key["names"], parse_repository_pattern, '["api-*", acme/web]')),
         tuple(_parse_string_list(reader, entry_by_key["topics"], parse_topic, "[backend]")),
-        tuple(
-            _parse_string_list(
-                reader, entry_by_key["exclude"], parse_repository_pattern, '["*-old"]'
-            )
-        ),
+        tuple(_parse_string_list(reader, entry_by_key["exclude"], parse_repository_pattern, '["*-old"]')),
         forks=parse_flag("forks"),
         archived=parse_flag("archived"),
     )
@@ -207,17 +192,12 @@ def _parse_string_list(
                     raise element.build_mistake(str(error)) from None
 
 
-def _parse_repository_group(
-    group: Entry, reader: ConfigFileReader, key: str
-) -> tuple[RepoName, ...]:
+def _parse_repository_group(group: Entry, reader: ConfigFileReader, key: str) -> tuple[RepoName, ...]:
     if isinstance(group.value, str):
         raise group.build_mistake(
             f"{quote_for_error(group.value)} is not a group: {key} is a list of groups, such as {_GROUPS_EXAMPLE}"
         )
-    return tuple(
-        reader.parse_repository(entry.parse_name(), entry)
-        for entry in group.iter_list(_GROUPS_EXAMPLE)
-    )
+    return tuple(reader.parse_repository(entry.parse_name(), entry) for entry in group.iter_list(_GROUPS_EXAMPLE))
 
 
 def _parse_repository_groups(reader: ConfigFileReader, key: str) -> Iterator[tuple[RepoName, ...]]:
@@ -238,7 +218,5 @@ def _parse_adopted_owners(reader: ConfigFileReader, owners: Sequence[str]) -> It
         for entry in reader.table["adopted"].iter_list("[gerivdb]"):
             with reader.collect_mistake():
                 if listed_owners and entry.parse_name().casefold() not in listed_owners:
-                    raise entry.build_mistake(
-                        f"{entry.parse_name()!r} is not among the owners: list it there, too"
-                    )
+                    raise entry.build_mistake(f"{entry.parse_name()!r} is not among the owners: list it there, too")
                 yield entry.parse_name()

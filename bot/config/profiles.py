@@ -22,13 +22,10 @@ def parse_profile(name: str, entries: Mapping[str, Entry]) -> WorkerSkillProfile
             if key == "capacity":
                 capacity = parse_capacity(str(entry.value or ""))
             elif key == "skills" and isinstance(entry.value, dict):
-                skills = parse_skills(
-                    (skill, level.value) for skill, level in entry.iter_mapping(_SKILLS_EXAMPLE)
-                )
+                skills = parse_skills((skill, level.value) for skill, level in entry.iter_mapping(_SKILLS_EXAMPLE))
             elif key == "skills":
                 skills = parse_skills(
-                    split_skill_and_level(skill_entry.parse_name())
-                    for skill_entry in entry.iter_list(_SKILLS_EXAMPLE)
+                    split_skill_and_level(skill_entry.parse_name()) for skill_entry in entry.iter_list(_SKILLS_EXAMPLE)
                 )
         except _InvalidProfileValue as error:
             raise entry.build_mistake(str(error)) from None
@@ -58,18 +55,12 @@ def parse_skills(skill_levels: Iterable[tuple[str, object]]) -> tuple[tuple[str,
                 f"{quote_for_error(text)} is no skill: name it like a label, such as docs, or docs=2 with a level"
             )
         if name in level_by_skill:
-            raise _InvalidProfileValue(
-                f"the skill {quote_for_error(name)} is given twice: keep one"
-            )
+            raise _InvalidProfileValue(f"the skill {quote_for_error(name)} is given twice: keep one")
         level_by_skill[name] = (
-            MAX_SKILL_LEVEL
-            if level is None
-            else _parse_number_in_range("level", str(level), 1, MAX_SKILL_LEVEL)
+            MAX_SKILL_LEVEL if level is None else _parse_number_in_range("level", str(level), 1, MAX_SKILL_LEVEL)
         )
     if len(level_by_skill) > MAX_SKILLS:
-        raise _InvalidProfileValue(
-            f"{len(level_by_skill)} skills are too many: give at most {MAX_SKILLS}"
-        )
+        raise _InvalidProfileValue(f"{len(level_by_skill)} skills are too many: give at most {MAX_SKILLS}")
     return tuple(sorted(level_by_skill.items()))
 
 

@@ -32,10 +32,7 @@ class ParsedConfigFile:
 
 
 def parse_config_file(
-    data: bytes,
-    kind: FileKind,
-    own_repository: RepoName = NO_REPOSITORY,
-    earlier_aliases: Sequence[Alias] = (),
+    data: bytes, kind: FileKind, own_repository: RepoName = NO_REPOSITORY, earlier_aliases: Sequence[Alias] = ()
 ) -> ParsedConfigFile:
     """Parse ``data``, the contents of a configuration file in ``own_repository``. Mistakes are returned, not raised.
 
@@ -60,9 +57,7 @@ def parse_config_file(
     )
     if not reader.mistakes and len(codec.encode_document(settings)) > MAX_SETTINGS_BYTES:
         reader.mistakes.append(
-            _build_file_mistake(
-                CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use"
-            )
+            _build_file_mistake(CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use")
         )
     mistakes = tuple(sorted(reader.mistakes, key=lambda mistake: mistake.line))
     return ParsedConfigFile(settings, mistakes, tuple(reader.doubts))
@@ -79,17 +74,12 @@ def build_config_file_record(
     if not parsed.mistakes:
         return ConfigFile(parsed.settings)
     mistake_lines = sorted({mistake.line for mistake in parsed.mistakes})
-    return ConfigFile(
-        previous.settings if previous else ConfigFileSettings(),
-        tuple(mistake_lines[:MAX_MISTAKE_LINES]),
-    )
+    return ConfigFile(previous.settings if previous else ConfigFileSettings(), tuple(mistake_lines[:MAX_MISTAKE_LINES]))
 
 
 def _parse_untrusted_document(data: bytes, source: str) -> Entry:
     if len(data) > MAX_CONFIG_FILE_BYTES:
-        raise _build_file_mistake(
-            source, f"it is longer than {MAX_CONFIG_FILE_BYTES:,} bytes: shorten it"
-        )
+        raise _build_file_mistake(source, f"it is longer than {MAX_CONFIG_FILE_BYTES:,} bytes: shorten it")
     try:
         return parse_document(decode_text(data), source, forbid_aliases=True)
     except NotTextError as error:

@@ -33,9 +33,7 @@ class ResearchSettings:
 
 def build_sandbox_research_settings(sandbox_url: str) -> ResearchSettings:
     """Return settings that use the simulated arXiv and Crossref of the sandbox at ``sandbox_url``."""
-    return ResearchSettings(
-        f"{sandbox_url}{STAND_INS_PATH}/arxiv", f"{sandbox_url}{STAND_INS_PATH}/crossref"
-    )
+    return ResearchSettings(f"{sandbox_url}{STAND_INS_PATH}/arxiv", f"{sandbox_url}{STAND_INS_PATH}/crossref")
 
 
 def read_research_settings(variables: Mapping[str, str]) -> ResearchSettings:
@@ -43,14 +41,10 @@ def read_research_settings(variables: Mapping[str, str]) -> ResearchSettings:
     mailto = variables["ECOS_CROSSREF_MAILTO"]
     private = variables["ECOS_RESEARCH_PRIVATE"]
     if mailto and not re.fullmatch(r"[\w.+'-]+@[\w.-]+", mailto, re.ASCII):
-        raise Misconfigured(
-            "ECOS_CROSSREF_MAILTO is no e-mail address: give one such as ops@example.org"
-        )
+        raise Misconfigured("ECOS_CROSSREF_MAILTO is no e-mail address: give one such as ops@example.org")
     return ResearchSettings(
         validate_http_url("ECOS_ARXIV_URL", variables["ECOS_ARXIV_URL"], ARXIV_API),
-        validate_http_url("ECOS_CROSSREF_URL", variables["ECOS_CROSSREF_URL"], CROSSREF_API).rstrip(
-            "/"
-        ),
+        validate_http_url("ECOS_CROSSREF_URL", variables["ECOS_CROSSREF_URL"], CROSSREF_API).rstrip("/"),
         mailto,
         parse_yes_or_no("ECOS_RESEARCH_PRIVATE", private),
     )

@@ -24,13 +24,7 @@ from bot.config.normalization import WEBHOOK_SECRET_VARIABLE, parse_webhook_secr
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import ResearchSettings, read_research_settings
-from bot.config.values import (
-    SettingErrors,
-    parse_whole_number,
-    parse_yes_or_no,
-    read_key_file,
-    validate_http_url,
-)
+from bot.config.values import SettingErrors, parse_whole_number, parse_yes_or_no, read_key_file, validate_http_url
 from bot.config.variables import (
     GITHUB_API,
     KEEP_AWAKE_VARIABLE,
@@ -113,9 +107,7 @@ class Settings:
         On github.com it is GitHub's redirect host, since links through it leave no mark in the timeline of
         the linked item.
         """
-        return (
-            "https://redirect.github.com" if self.github_host == "github.com" else self.github_url
-        )
+        return "https://redirect.github.com" if self.github_host == "github.com" else self.github_url
 
 
 def build_github_web_url(host: str, api_url: str) -> str:
@@ -152,14 +144,10 @@ def read_settings(
     poll = errors.try_parse(parse_yes_or_no, "ECOS_POLL", variables["ECOS_POLL"])
     errors.try_parse(parse_yes_or_no, KEEP_AWAKE_VARIABLE, variables[KEEP_AWAKE_VARIABLE])
     errors.try_parse(_parse_profile_name, REVIEWER_VARIABLE, variables[REVIEWER_VARIABLE])
-    as_user = poll and not (
-        app_id_text or variables[PRIVATE_KEY_VARIABLE] or variables[PRIVATE_KEY_PATH_VARIABLE]
-    )
+    as_user = poll and not (app_id_text or variables[PRIVATE_KEY_VARIABLE] or variables[PRIVATE_KEY_PATH_VARIABLE])
 
     settings = Settings(
-        app_id=errors.try_parse(_parse_app_id, app_id_text)
-        if app_id_text or (complete and not as_user)
-        else 0,
+        app_id=errors.try_parse(_parse_app_id, app_id_text) if app_id_text or (complete and not as_user) else 0,
         private_key="",
         webhook_secrets=(),
         github_api_url=errors.try_parse(_parse_github_api_url, variables["ECOS_GITHUB_API_URL"]),
@@ -170,9 +158,7 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
-        planning_profile=errors.try_parse(
-            _parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]
-        ),
+        planning_profile=errors.try_parse(_parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]),
     )
     if complete:
         settings = replace(
@@ -182,15 +168,9 @@ def read_settings(
             else errors.try_parse(_load_and_check_private_key, variables, check_key, is_keyless),
             webhook_secrets=() if poll else errors.try_parse(_require_webhook_secrets, environment),
             host=errors.try_parse(validate_listen_host, "ECOS_HOST", variables["ECOS_HOST"]),
-            port=errors.try_parse(
-                parse_whole_number, "ECOS_PORT", variables["ECOS_PORT"], 0, 65_535
-            ),
-            crews=None
-            if is_keyless
-            else errors.try_parse(read_crew_settings, variables, environment),
-            key_variable=PRIVATE_KEY_VARIABLE
-            if variables[PRIVATE_KEY_VARIABLE]
-            else PRIVATE_KEY_PATH_VARIABLE,
+            port=errors.try_parse(parse_whole_number, "ECOS_PORT", variables["ECOS_PORT"], 0, 65_535),
+            crews=None if is_keyless else errors.try_parse(read_crew_settings, variables, environment),
+            key_variable=PRIVATE_KEY_VARIABLE if variables[PRIVATE_KEY_VARIABLE] else PRIVATE_KEY_PATH_VARIABLE,
             redis_url=errors.try_parse(parse_redis_url, variables["ECOS_REDIS_URL"]),
             local_queues=errors.try_parse(parse_local_queues, variables["ECOS_LOCAL_QUEUES"]),
             mcp=errors.try_parse(read_mcp_settings, variables),
@@ -214,9 +194,7 @@ def find_misspelt_variables(environment: Mapping[str, str]) -> Iterator[tuple[st
         if not upper.startswith("ECOS_"):
             continue
         suggestion = (
-            upper
-            if upper in known_names
-            else " or ".join(get_close_matches(upper, unset, 2, _MISSPELLING_SIMILARITY))
+            upper if upper in known_names else " or ".join(get_close_matches(upper, unset, 2, _MISSPELLING_SIMILARITY))
         )
         if suggestion:
             yield name, f"is no setting, so it is not read: do you mean {suggestion}?"
@@ -225,9 +203,7 @@ def find_misspelt_variables(environment: Mapping[str, str]) -> Iterator[tuple[st
 def _load_and_check_private_key(
     variables: Mapping[str, str], check_key: Callable[[str, str], object] | None, is_keyless: bool
 ) -> str:
-    variable = (
-        PRIVATE_KEY_VARIABLE if variables[PRIVATE_KEY_VARIABLE] else PRIVATE_KEY_PATH_VARIABLE
-    )
+    variable = PRIVATE_KEY_VARIABLE if variables[PRIVATE_KEY_VARIABLE] else PRIVATE_KEY_PATH_VARIABLE
     if is_keyless:
         return _require_no_private_key(variables[variable], variable)
     key = _read_private_key(variables[PRIVATE_KEY_VARIABLE], variables[PRIVATE_KEY_PATH_VARIABLE])
@@ -238,15 +214,11 @@ def _load_and_check_private_key(
 
 def _read_private_key(text: str, path: str) -> str:
     if text and path:
-        raise Misconfigured(
-            f"{PRIVATE_KEY_VARIABLE} is set, and so is {PRIVATE_KEY_PATH_VARIABLE}: keep one"
-        )
+        raise Misconfigured(f"{PRIVATE_KEY_VARIABLE} is set, and so is {PRIVATE_KEY_PATH_VARIABLE}: keep one")
     if text:
         return text.replace("\\n", "\n")
     if not path:
-        raise Misconfigured(
-            f"{PRIVATE_KEY_VARIABLE} is not set, nor is {PRIVATE_KEY_PATH_VARIABLE}: set one"
-        )
+        raise Misconfigured(f"{PRIVATE_KEY_VARIABLE} is not set, nor is {PRIVATE_KEY_PATH_VARIABLE}: set one")
     return read_key_file(PRIVATE_KEY_PATH_VARIABLE, path, "the .pem file that GitHub made")
 
 

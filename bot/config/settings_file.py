@@ -29,9 +29,7 @@ _FILE_HEADER = """\
 """
 _ASSIGNMENT_START = r"(?:export[^\S\n]+)?([A-Za-z_][A-Za-z0-9_]*)="
 _ASSIGNMENT = compile_lazily(rf"{_ASSIGNMENT_START}(.*)", re.DOTALL)
-_LOGICAL_LINE = compile_lazily(
-    rf"""^[^\S\n]*{_ASSIGNMENT_START}(?:'[^']*'|"(?:[^"\\]|\\.)*").*|^.*""", re.MULTILINE
-)
+_LOGICAL_LINE = compile_lazily(rf"""^[^\S\n]*{_ASSIGNMENT_START}(?:'[^']*'|"(?:[^"\\]|\\.)*").*|^.*""", re.MULTILINE)
 """Matches one line, together with the following lines up to the end of a quoted value that begins in it."""
 _SETTING_INSIDE_VALUE = compile_lazily(r"\n\s*(?:export\s+)?[A-Za-z]+_\w+=")
 """Matches a setting inside a quoted value, which shows that a quote was not closed.
@@ -75,9 +73,7 @@ def read_settings_file(folder: Path) -> dict[str, str]:
     settings: dict[str, str] = {}
     for line_number, (name, value) in _parse_settings(_read_logical_lines(folder), path):
         if name in settings:
-            raise Misconfigured(
-                f"{path}, line {line_number}: {name} is set a second time: keep one line"
-            )
+            raise Misconfigured(f"{path}, line {line_number}: {name} is set a second time: keep one line")
         is_relative_path = name in PATH_VARIABLES and value and not value.startswith("~")
         settings[name] = str(folder.absolute() / value) if is_relative_path else value
     return settings
@@ -106,9 +102,7 @@ def _read_logical_lines(folder: Path) -> list[str]:
             f"or give the folder to ecos's user with `{format_change_owner_command(folder)}`"
         ) from None
     if not is_owned:
-        raise Misconfigured(
-            f"{path} belongs to another user: run ecos as that user, {format_run_as_owner_hint(path)}"
-        )
+        raise Misconfigured(f"{path} belongs to another user: run ecos as that user, {format_run_as_owner_hint(path)}")
     if exposed:
         raise Misconfigured(
             f"{path} can be read by other users: if these are your settings, run `{format_restrict_command(path)}`"
@@ -133,13 +127,9 @@ def render_updated_settings_file(folder: Path, settings: Mapping[str, str]) -> s
     """
     replaced_names = {PRIVATE_KEY_VARIABLE, "ECOS_DATA_DIR", *settings}
     kept_text = "\n".join(
-        line
-        for line in _read_logical_lines(folder)
-        if _parse_setting_name(line) not in replaced_names
+        line for line in _read_logical_lines(folder) if _parse_setting_name(line) not in replaced_names
     )
-    return (f"{kept_text.rstrip()}\n" if kept_text.strip() else _FILE_HEADER) + _render_assignments(
-        settings
-    )
+    return (f"{kept_text.rstrip()}\n" if kept_text.strip() else _FILE_HEADER) + _render_assignments(settings)
 
 
 def _render_assignments(settings: Mapping[str, str]) -> str:
@@ -173,9 +163,7 @@ def _parse_setting(line: str, location: str) -> tuple[str, str]:
 
     Raises Misconfigured, whose message does not repeat the line, since that may contain a secret.
     """
-    assignment = _ASSIGNMENT.fullmatch(
-        _QUOTED_TEXT_OR_BACKSLASH.sub(_escape_backslashes, line) if WINDOWS else line
-    )
+    assignment = _ASSIGNMENT.fullmatch(_QUOTED_TEXT_OR_BACKSLASH.sub(_escape_backslashes, line) if WINDOWS else line)
     if assignment is None:
         raise Misconfigured(f"{location} is no setting: write NAME=value, or # before a comment")
     if _SETTING_INSIDE_VALUE.search(assignment[2]):

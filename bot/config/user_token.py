@@ -12,11 +12,7 @@ from bot.github.app_auth import BearerToken, UserAuth, parse_configured_token
 from bot.system.clock import wall_clock
 
 SIGN_IN_ADVICE = "run `gh auth login`, or set GH_TOKEN"
-_HOST_INDEPENDENT_TOKEN_VARIABLES = (
-    *USER_TOKEN_VARIABLES,
-    "GH_ENTERPRISE_TOKEN",
-    "GITHUB_ENTERPRISE_TOKEN",
-)
+_HOST_INDEPENDENT_TOKEN_VARIABLES = (*USER_TOKEN_VARIABLES, "GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN")
 """The variables whose token would be sent to any host. ``gh`` returns the last two for whichever server it is asked."""
 
 

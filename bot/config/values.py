@@ -35,9 +35,7 @@ def parse_whole_number(name: str, text: str, minimum: int, maximum: int) -> int:
 def validate_http_url(name: str, text: str, example: str) -> str:
     """Return ``text`` if it is the HTTP or HTTPS address of a server, and raise Misconfigured otherwise."""
     if not _is_http_url(text):
-        raise Misconfigured(
-            f"{name} is {quote_unless_secret(text)}: give an address such as {example}"
-        )
+        raise Misconfigured(f"{name} is {quote_unless_secret(text)}: give an address such as {example}")
     return text
 
 
@@ -49,9 +47,7 @@ def read_key_file(name: str, path: str, description: str) -> str:
     try:
         return read_text(Path(path))
     except NotTextError as error:
-        raise Misconfigured(
-            f"{name}: cannot read {path}, which should be {description}: {error}"
-        ) from None
+        raise Misconfigured(f"{name}: cannot read {path}, which should be {description}: {error}") from None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or "it is no path"
     if is_plausible_path(path):
@@ -73,9 +69,7 @@ def quote_unless_secret(text: str, *, path: bool = False) -> str:
 
     With ``path``, the text is neither quoted nor shortened, and a plausible path is never hidden.
     """
-    if _MAY_BE_SECRET.search(text[: MAX_QUOTED_CHARS + _MIN_SECRET_LENGTH]) and not (
-        path and is_plausible_path(text)
-    ):
+    if _MAY_BE_SECRET.search(text[: MAX_QUOTED_CHARS + _MIN_SECRET_LENGTH]) and not (path and is_plausible_path(text)):
         return "(not shown, it may be a secret)"
     return text if path else quote_for_error(text)
 
@@ -109,10 +103,7 @@ class SettingErrors:
         self._messages: list[str] = []
 
     def try_parse(
-        self,
-        parser: Callable[ParserParams, ParsedValue],
-        *args: ParserParams.args,
-        **kwargs: ParserParams.kwargs,
+        self, parser: Callable[ParserParams, ParsedValue], *args: ParserParams.args, **kwargs: ParserParams.kwargs
     ) -> ParsedValue:
         """Call ``parser`` and return its result. If it raises Misconfigured, record the error and return None."""
         try:

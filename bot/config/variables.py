@@ -37,136 +37,64 @@ class EnvironmentVariable:
 
 
 VARIABLES: tuple[EnvironmentVariable, ...] = (
-    EnvironmentVariable(
-        "ECOS_APP_ID", "", "number of the GitHub App; without it, polling uses your token"
-    ),
-    EnvironmentVariable(
-        "ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"
-    ),
-    EnvironmentVariable(
-        PRIVATE_KEY_VARIABLE, "", "the App's private key, PEM text; or set the next one"
-    ),
+    EnvironmentVariable("ECOS_APP_ID", "", "number of the GitHub App; without it, polling uses your token"),
+    EnvironmentVariable("ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"),
+    EnvironmentVariable(PRIVATE_KEY_VARIABLE, "", "the App's private key, PEM text; or set the next one"),
     EnvironmentVariable(PRIVATE_KEY_PATH_VARIABLE, "", "path of the App's private key"),
     EnvironmentVariable(
         "ECOS_WEBHOOK_SECRET",
         "",
         "needed for webhooks; during a change the old and the new secret, with a comma between",
     ),
-    EnvironmentVariable(
-        "ECOS_GITHUB_API_URL",
-        GITHUB_API,
-        "address of GitHub's API; also GHES, GHE.com, the sandbox",
-    ),
-    EnvironmentVariable(
-        "ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the ledger and of the terminal's token"
-    ),
+    EnvironmentVariable("ECOS_GITHUB_API_URL", GITHUB_API, "address of GitHub's API; also GHES, GHE.com, the sandbox"),
+    EnvironmentVariable("ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the ledger and of the terminal's token"),
     EnvironmentVariable("ECOS_HOST", "127.0.0.1", "address to listen on"),
     EnvironmentVariable("ECOS_PORT", "8000", "port to listen on; 0 for any"),
-    EnvironmentVariable(
-        "ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"
-    ),
+    EnvironmentVariable("ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"),
     EnvironmentVariable(AGENT_VARIABLE, "", "profile of the agent that `ecos up` starts, or none"),
-    EnvironmentVariable(
-        PLANNER_VARIABLE, "", "profile of the agent that splits plans in place of a model, or none"
-    ),
-    EnvironmentVariable(
-        REVIEWER_VARIABLE, "", "reviewer of `ECOS_AGENT` if its profile has no `reviewer`, or none"
-    ),
-    EnvironmentVariable(
-        NOTIFY_VARIABLE, "", "addresses of Apprise that `ecos up` tells when it is your turn"
-    ),
-    EnvironmentVariable(
-        KEEP_AWAKE_VARIABLE, "yes", "no lets the machine sleep during a run or a merge"
-    ),
+    EnvironmentVariable(PLANNER_VARIABLE, "", "profile of the agent that splits plans in place of a model, or none"),
+    EnvironmentVariable(REVIEWER_VARIABLE, "", "reviewer of `ECOS_AGENT` if its profile has no `reviewer`, or none"),
+    EnvironmentVariable(NOTIFY_VARIABLE, "", "addresses of Apprise that `ecos up` tells when it is your turn"),
+    EnvironmentVariable(KEEP_AWAKE_VARIABLE, "yes", "no lets the machine sleep during a run or a merge"),
     EnvironmentVariable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
-    EnvironmentVariable(
-        "ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"
-    ),
-    EnvironmentVariable(
-        "ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"
-    ),
+    EnvironmentVariable("ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"),
+    EnvironmentVariable("ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"),
     EnvironmentVariable("ECOS_LLM_KEY_VARIABLE", "", "name of another variable that holds the key"),
+    EnvironmentVariable("ECOS_LLM_TIMEOUT", "60", "seconds that the model may be silent; twice that if it reasons"),
+    EnvironmentVariable("ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"),
+    EnvironmentVariable("ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"),
     EnvironmentVariable(
-        "ECOS_LLM_TIMEOUT", "60", "seconds that the model may be silent; twice that if it reasons"
+        "ECOS_LLM_READS_CODE", "false", "true: a split sends code and the plan's comments to the model"
     ),
-    EnvironmentVariable(
-        "ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"
-    ),
-    EnvironmentVariable(
-        "ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"
-    ),
-    EnvironmentVariable(
-        "ECOS_LLM_READS_CODE",
-        "false",
-        "true: a split sends code and the plan's comments to the model",
-    ),
-    EnvironmentVariable(
-        "ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"
-    ),
+    EnvironmentVariable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
     EnvironmentVariable(
         "ECOS_LLM_RUN_BUDGET",
         "calls=24 tokens=200000 seconds=300",
         "limit for one run; dollars=0.50 limits the cost, too. Unless it is set, a split gets more",
     ),
+    EnvironmentVariable("ECOS_LLM_DAY_BUDGET", "calls=480 tokens=4000000 seconds=7200", "limit for all runs of a day"),
+    EnvironmentVariable("ECOS_LLM_RECORD", "", "folder in which to record the answers of the model"),
+    EnvironmentVariable("ECOS_LLM_REPLAY", "", "folder of recorded answers, used instead of the model"),
+    EnvironmentVariable("ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"),
     EnvironmentVariable(
-        "ECOS_LLM_DAY_BUDGET",
-        "calls=480 tokens=4000000 seconds=7200",
-        "limit for all runs of a day",
+        "ECOS_CREW_DEADLINE", "180", "seconds after which a crew is stopped; unless it is set, a split has 1800"
     ),
-    EnvironmentVariable(
-        "ECOS_LLM_RECORD", "", "folder in which to record the answers of the model"
-    ),
-    EnvironmentVariable(
-        "ECOS_LLM_REPLAY", "", "folder of recorded answers, used instead of the model"
-    ),
-    EnvironmentVariable(
-        "ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"
-    ),
-    EnvironmentVariable(
-        "ECOS_CREW_DEADLINE",
-        "180",
-        "seconds after which a crew is stopped; unless it is set, a split has 1800",
-    ),
-    EnvironmentVariable(
-        "ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"
-    ),
-    EnvironmentVariable(
-        "ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"
-    ),
+    EnvironmentVariable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
+    EnvironmentVariable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
     EnvironmentVariable("ECOS_URL", "", "address of the bot for other machines"),
-    EnvironmentVariable(
-        "ECOS_TOKEN", "", "token of a reader, a worker or an agent; TOKEN.NAME for an instance"
-    ),
-    EnvironmentVariable(
-        "ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"
-    ),
-    EnvironmentVariable(
-        "ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"
-    ),
-    EnvironmentVariable(
-        "ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"
-    ),
+    EnvironmentVariable("ECOS_TOKEN", "", "token of a reader, a worker or an agent; TOKEN.NAME for an instance"),
+    EnvironmentVariable("ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"),
+    EnvironmentVariable("ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"),
+    EnvironmentVariable("ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"),
     EnvironmentVariable("ECOS_ARXIV_URL", ARXIV_API, "address of arXiv's API"),
     EnvironmentVariable("ECOS_CROSSREF_URL", CROSSREF_API, "address of Crossref's API"),
-    EnvironmentVariable(
-        "ECOS_CROSSREF_MAILTO", "", "e-mail address at which Crossref can reach you"
-    ),
-    EnvironmentVariable(
-        "ECOS_RESEARCH_PRIVATE", "no", "yes sends them references of private issues, too"
-    ),
-    EnvironmentVariable(
-        "ECOS_DASHBOARD_PORT", "", "port of the dashboard; without it there is none"
-    ),
-    EnvironmentVariable(
-        "ECOS_DASHBOARD_HOST", "127.0.0.1", "address on which the dashboard listens"
-    ),
+    EnvironmentVariable("ECOS_CROSSREF_MAILTO", "", "e-mail address at which Crossref can reach you"),
+    EnvironmentVariable("ECOS_RESEARCH_PRIVATE", "no", "yes sends them references of private issues, too"),
+    EnvironmentVariable("ECOS_DASHBOARD_PORT", "", "port of the dashboard; without it there is none"),
+    EnvironmentVariable("ECOS_DASHBOARD_HOST", "127.0.0.1", "address on which the dashboard listens"),
     EnvironmentVariable("ECOS_DASHBOARD_URL", "", "address of the dashboard for other machines"),
-    EnvironmentVariable(
-        "ECOS_DASHBOARD_OPEN", "no", "what it shows without sign-in: public, or everything"
-    ),
-    EnvironmentVariable(
-        "ECOS_DASHBOARD_OPERATORS", "", "logins that see queues, limits and replicas there"
-    ),
+    EnvironmentVariable("ECOS_DASHBOARD_OPEN", "no", "what it shows without sign-in: public, or everything"),
+    EnvironmentVariable("ECOS_DASHBOARD_OPERATORS", "", "logins that see queues, limits and replicas there"),
     EnvironmentVariable("ECOS_CLIENT_ID", "", "the App's client ID, for sign-in"),
     EnvironmentVariable("ECOS_CLIENT_SECRET", "", "a client secret of the App, for sign-in"),
 )
@@ -174,10 +102,7 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
 
 def read_variables_with_defaults(environment: Mapping[str, str]) -> dict[str, str]:
     """Return the value of each of :data:`VARIABLES` by name, with the default for those that are unset or blank."""
-    return {
-        variable.name: environment.get(variable.name, "").strip() or variable.default
-        for variable in VARIABLES
-    }
+    return {variable.name: environment.get(variable.name, "").strip() or variable.default for variable in VARIABLES}
 
 
 def get_data_dir(environment: Mapping[str, str]) -> Path:

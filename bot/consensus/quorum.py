@@ -72,9 +72,7 @@ class JointMajority:
 
     def compute_commit_index(self, acked: Mapping[NodeId, Index]) -> Index:
         """Return the highest index that both majorities have acknowledged."""
-        return min(
-            self.incoming.compute_commit_index(acked), self.outgoing.compute_commit_index(acked)
-        )
+        return min(self.incoming.compute_commit_index(acked), self.outgoing.compute_commit_index(acked))
 
     def tally_votes(self, votes: Mapping[NodeId, bool]) -> VoteResult:
         """Return the result of a vote that must be won in both majorities."""

@@ -70,12 +70,8 @@ def parse_matched_pairs(answer: str) -> frozenset[PlanWorkPair]:
 def parse_reviewed_pairs(answer: str) -> tuple[frozenset[PlanWorkPair], frozenset[PlanWorkPair]]:
     """Return the pairs that a reviewer's answer accepts, and those that it rejects. Raises :class:`MalformedJson`."""
     verdicts = parse_dataclass(Review, answer).pairs
-    right = frozenset(
-        PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.right
-    )
-    wrong = frozenset(
-        PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.wrong
-    )
+    right = frozenset(PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.right)
+    wrong = frozenset(PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.wrong)
     return right, wrong
 
 
@@ -93,11 +89,7 @@ def normalize_answer(role: Part, text: str, brief: Brief, previous_answer: str |
         pairs = (
             Match(
                 item_match.theory,
-                tuple(
-                    work
-                    for work in item_match.work
-                    if work not in referenced_work[item_match.theory]
-                ),
+                tuple(work for work in item_match.work if work not in referenced_work[item_match.theory]),
             )
             for item_match in matching.pairs
         )
@@ -111,9 +103,7 @@ def normalize_answer(role: Part, text: str, brief: Brief, previous_answer: str |
     if pairs_to_review and not pairs_to_review & (right | wrong):
         raise MalformedJson("$.pairs: expected a verdict on each pair of the matcher, found none")
     if right & wrong:
-        raise MalformedJson(
-            "$.pairs: expected each pair to be right or wrong, found one that is both"
-        )
+        raise MalformedJson("$.pairs: expected each pair to be right or wrong, found one that is both")
     return review
 
 
@@ -130,9 +120,7 @@ def render_answer_block(step_name: str, answer: str) -> str:
 
 def extract_answer_blocks(prompt: str) -> dict[str, str]:
     """Return the answers in ``prompt`` by the names of their steps. If a name occurs twice, the last one counts."""
-    blocks = re.findall(
-        r"<<<ANSWER ([a-z0-9-]+)>>>\n([^<>]*)\n<<<END OF ANSWER>>>", prompt, re.ASCII
-    )
+    blocks = re.findall(r"<<<ANSWER ([a-z0-9-]+)>>>\n([^<>]*)\n<<<END OF ANSWER>>>", prompt, re.ASCII)
     return dict(blocks)
 
 
@@ -142,8 +130,6 @@ def _require_known_facts(pairs: frozenset[PlanWorkPair], brief: Brief) -> None:
     work_ids = {fact.id for fact in brief.work}
     for pair in sorted(pairs):
         if pair.theory not in theory_ids:
-            raise MalformedJson(
-                f"$.pairs: expected an id of the theory, found {pair.theory[:20]!r}"
-            )
+            raise MalformedJson(f"$.pairs: expected an id of the theory, found {pair.theory[:20]!r}")
         if pair.work not in work_ids:
             raise MalformedJson(f"$.pairs: expected ids of the work, found {pair.work[:20]!r}")

@@ -47,9 +47,7 @@ def run_job_and_exit(
         tempfile.tempdir = str(home_folder)
         start = decode_order(order_bytes)
         assert isinstance(start, Start)
-        channel.send_bytes(
-            encode_run_message(_run_job(start.job, decode_model_settings(model_bytes), channel))
-        )
+        channel.send_bytes(encode_run_message(_run_job(start.job, decode_model_settings(model_bytes), channel)))
         status = 0
     finally:
         os._exit(status)
@@ -68,11 +66,7 @@ def _book_cost(channel: PipeEnd, spent: ModelUsage) -> None:
 def _classify_failure(cause: Exception, *, is_model_failure: bool) -> CrewFault:
     if isinstance(cause, BudgetExhausted):
         return CrewFault.UNPAID
-    return (
-        classify_model_error(cause)
-        if is_model_failure or isinstance(cause, PromptTooLong)
-        else CrewFault.UNANSWERED
-    )
+    return classify_model_error(cause) if is_model_failure or isinstance(cause, PromptTooLong) else CrewFault.UNANSWERED
 
 
 def _run_job(job: Job, model: ModelSettings, channel: PipeEnd) -> Stopped:
@@ -97,11 +91,7 @@ def _run_job(job: Job, model: ModelSettings, channel: PipeEnd) -> Stopped:
         try:
             if job.brief.text:
                 flow.run_split_steps(
-                    job.brief,
-                    tuple(done),
-                    client,
-                    report_step,
-                    partial(_send_and_wait_for_reply, channel),
+                    job.brief, tuple(done), client, report_step, partial(_send_and_wait_for_reply, channel)
                 )
             else:
                 crewai_runner.run_matching_steps(job.brief, tuple(done), client, report_step)
@@ -119,9 +109,5 @@ def _describe_cause(cause: Exception, fault: CrewFault, model: ModelSettings) ->
     from bot.system.network.libraries import explain_library_failure  # noqa: PLC0415 slow to import
 
     is_unreachable = fault in (CrewFault.UNREACHABLE, CrewFault.TIMEOUT)
-    explanation = (
-        explain_library_failure(cause, resolve_model_route(model).address)
-        if is_unreachable
-        else None
-    )
+    explanation = explain_library_failure(cause, resolve_model_route(model).address) if is_unreachable else None
     return explanation or summarize_error(cause, model)

@@ -30,12 +30,8 @@ from bot.crews.step_order import DueMatchingStep, list_due_stages
 from bot.crews.strict_json import MalformedJson
 
 _PROMPTS_FOLDER = Path(__file__).parent / "prompts"
-_AGENTS: dict[str, dict[str, str]] = yaml.safe_load(
-    (_PROMPTS_FOLDER / "agents.yaml").read_text("utf-8")
-)
-_TASKS: dict[str, dict[str, str]] = yaml.safe_load(
-    (_PROMPTS_FOLDER / "tasks.yaml").read_text("utf-8")
-)
+_AGENTS: dict[str, dict[str, str]] = yaml.safe_load((_PROMPTS_FOLDER / "agents.yaml").read_text("utf-8"))
+_TASKS: dict[str, dict[str, str]] = yaml.safe_load((_PROMPTS_FOLDER / "tasks.yaml").read_text("utf-8"))
 
 MAX_ANSWER_RETRIES = 2
 """How often an agent may correct an invalid answer."""
@@ -128,9 +124,7 @@ class _AgentStep:
                 self._render_task_description(chunk), PROMPT_OVERHEAD_TOKENS
             )
 
-        return divide_brief(
-            brief, self.stage.part, self.before.answer if self.before else None, fits_context
-        )
+        return divide_brief(brief, self.stage.part, self.before.answer if self.before else None, fits_context)
 
     def _narrow_previous_answer(self, brief: Brief) -> str | None:
         """Return what the other agent's answer says about the facts of ``brief``, or None in the first step."""
@@ -144,9 +138,7 @@ class _AgentStep:
         """
         blocks = [_TASKS[self.stage.part]["description"], render_data_block(brief)]
         if self.before:
-            blocks.append(
-                render_answer_block(self.before.name, self._narrow_previous_answer(brief) or "")
-            )
+            blocks.append(render_answer_block(self.before.name, self._narrow_previous_answer(brief) or ""))
         return "\n\n".join(blocks)
 
     def _run_agent(self, brief: Brief) -> str:
@@ -155,9 +147,7 @@ class _AgentStep:
 
         def validate_output(output: TaskOutput) -> tuple[bool, Any]:
             try:
-                return True, normalize_answer(
-                    role, output.raw, brief, self._narrow_previous_answer(brief)
-                )
+                return True, normalize_answer(role, output.raw, brief, self._narrow_previous_answer(brief))
             except MalformedJson as error:
                 return False, str(error)
 

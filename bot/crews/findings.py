@@ -43,22 +43,15 @@ def counts_as_work(work: WorkFact) -> bool:
     return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
 
 
-def compute_findings(
-    brief: Brief, pairs: Iterable[PlanWorkPair], *, guessed: bool = False
-) -> tuple[Found, ...]:
+def compute_findings(brief: Brief, pairs: Iterable[PlanWorkPair], *, guessed: bool = False) -> tuple[Found, ...]:
     """Return a finding for each item that plans something, in the plan's order, then for the work that matches no item.
 
     Work that an item names always belongs to it, and ``pairs`` adds more. Set ``guessed`` if the pairs come
     from comparing words.
     """
-    all_pairs = {
-        *pairs,
-        *(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers),
-    }
+    all_pairs = {*pairs, *(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers)}
     matched_work_ids = {pair.work for pair in all_pairs}
-    unplanned_work = (
-        work for work in brief.work if work.id not in matched_work_ids and counts_as_work(work)
-    )
+    unplanned_work = (work for work in brief.work if work.id not in matched_work_ids and counts_as_work(work))
     return (
         *(
             _downgrade_unproven_contradiction(item_finding) if guessed else item_finding
@@ -79,9 +72,7 @@ def _evaluate_plan_items(brief: Brief, pairs: Collection[PlanWorkPair]) -> Itera
     for item in brief.theory:
         works = tuple(work for work in brief.work if PlanWorkPair(item.id, work.id) in pairs)
         has_unplanned_work = any(work.id not in planned_work_ids for work in works)
-        if has_unplanned_work or (
-            item.id not in reference_ids and (works or _is_planned_work(item, brief))
-        ):
+        if has_unplanned_work or (item.id not in reference_ids and (works or _is_planned_work(item, brief))):
             yield Found(_classify_item(item, works), item, works)
 
 
@@ -99,9 +90,7 @@ def _is_planned_work(item: TheoryFact, brief: Brief) -> bool:
     """Return whether ``item`` is work to do: it has no items below it, and is a task if the plan has tasks."""
     if any(other.under == item.id for other in brief.theory):
         return False
-    return item.kind is PlanLineKind.TASK or all(
-        other.kind is not PlanLineKind.TASK for other in brief.theory
-    )
+    return item.kind is PlanLineKind.TASK or all(other.kind is not PlanLineKind.TASK for other in brief.theory)
 
 
 def _classify_item(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemVerdict:

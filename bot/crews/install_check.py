@@ -20,9 +20,7 @@ No install command may name ``ecos[crew]`` alone, since a package index has anot
 """
 INTERPRETER_TIMEOUT_SECONDS = 30
 """How long the crews' interpreter may take to start."""
-_FIND_CREWAI_SCRIPT = (
-    "import importlib.util, sys; sys.exit(importlib.util.find_spec('crewai') is None)"
-)
+_FIND_CREWAI_SCRIPT = "import importlib.util, sys; sys.exit(importlib.util.find_spec('crewai') is None)"
 
 
 def check_crewai(settings: CrewSettings | None) -> str | None:

@@ -39,15 +39,8 @@ def match_by_similar_words(brief: Brief) -> tuple[PlanWorkPair, ...]:
     return tuple(
         pair
         for pair, score, words_in_title in candidates
-        if (
-            pair == best_pair_by_work[pair.work]
-            and score >= MIN_SHARE_OF_BEST_SCORE * best_score_by_line[pair.theory]
-        )
-        or (
-            words_in_title > 1
-            and score == best_score_by_line[pair.theory]
-            and pair.theory in task_ids
-        )
+        if (pair == best_pair_by_work[pair.work] and score >= MIN_SHARE_OF_BEST_SCORE * best_score_by_line[pair.theory])
+        or (words_in_title > 1 and score == best_score_by_line[pair.theory] and pair.theory in task_ids)
     )
 
 
@@ -56,16 +49,9 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
 
     The best pair of each piece of work comes first.
     """
-    lines = [
-        fact
-        for kind in (PlanLineKind.TASK, PlanLineKind.HEADING)
-        for fact in brief.theory
-        if fact.kind is kind
-    ]
+    lines = [fact for kind in (PlanLineKind.TASK, PlanLineKind.HEADING) for fact in brief.theory if fact.kind is kind]
     named_work_ids = {work for line in lines for work in line.refers}
-    terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {
-        line: count_terms(line.words) for line in lines
-    }
+    terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {line: count_terms(line.words) for line in lines}
     terms_by_fact |= {work: count_terms(work.title, work.body) for work in brief.work}
     index = TfidfIndex(terms_by_fact.items())
     for work in brief.work:
@@ -77,11 +63,7 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
             if isinstance(line, TheoryFact) and not _has_different_version(line, work):
                 shared_word_count = len(terms_by_fact[line].keys() & terms_by_fact[work].keys())
                 contradicts_checkbox = line.ticked is (work.state is ItemState.OPEN)
-                if (
-                    shared_word_count > 1
-                    or not contradicts_checkbox
-                    or score >= MIN_SCORE_AGAINST_CHECKBOX
-                ):
+                if shared_word_count > 1 or not contradicts_checkbox or score >= MIN_SCORE_AGAINST_CHECKBOX:
                     yield (
                         PlanWorkPair(line.id, work.id),
                         score,

@@ -66,10 +66,7 @@ class Metered(BaseLLM):  # type: ignore[misc]
         answer_type = more.get("response_model") or self._answer
         has_tools = tools or getattr(more.get("from_agent"), "tools", None)
         question = ModelQuestion(
-            [
-                {key: message[key] for key in _ALLOWED_MESSAGE_KEYS if key in message}
-                for message in chat
-            ],
+            [{key: message[key] for key in _ALLOWED_MESSAGE_KEYS if key in message} for message in chat],
             tools or (),
             _build_response_schema(answer_type) if answer_type and not has_tools else None,
         )
@@ -124,9 +121,7 @@ def _call_provider(model: ModelSettings, clock: Callable[[], int], request: Requ
             name,
             arguments if isinstance(arguments, str) else json.dumps(arguments),
         )
-        for position, (call, name, arguments) in enumerate(
-            filter(None, map(extract_tool_call_info, reply))
-        )
+        for position, (call, name, arguments) in enumerate(filter(None, map(extract_tool_call_info, reply)))
     ]
     return ModelAnswer("", *tokens, calls=calls)
 
@@ -136,9 +131,7 @@ def _build_provider_llm(model: ModelSettings, request: Request) -> Any:
     schema = request.question.schema
     uses_max_completion_tokens = request.strict_parameters and model_route.provider == "openai"
     options: dict[str, Any] = {
-        "max_completion_tokens"
-        if uses_max_completion_tokens
-        else "max_tokens": request.answer_tokens
+        "max_completion_tokens" if uses_max_completion_tokens else "max_tokens": request.answer_tokens
     }
     if request.temperature is not None:
         options["temperature"] = request.temperature

@@ -34,9 +34,7 @@ INITIAL_BACKOFF_SECONDS = 0.5
 REBOOK_INTERVAL_MS = 30_000
 """The interval at which the time of a call that is still being answered is booked again."""
 
-_REASONING_MODEL_NAME = re.compile(
-    r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE
-)
+_REASONING_MODEL_NAME = re.compile(r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE)
 """Matches the names of models that accept neither ``temperature`` nor ``max_tokens``."""
 _GUARDRAIL_FAILURE = re.compile(r"Task failed guardrail validation .*? Last error: (.*)")
 """Matches the error with which CrewAI reports that an agent did not correct its answer."""
@@ -53,10 +51,7 @@ class ModelQuestion:
     @property
     def prompt(self) -> str:
         """The messages and tools as one JSON text, which is everything that takes room in the model's context."""
-        contents = [
-            (message["role"], message["content"], *message.get("tool_calls", ()))
-            for message in self.messages
-        ]
+        contents = [(message["role"], message["content"], *message.get("tool_calls", ())) for message in self.messages]
         return json.dumps([*contents, *self.tools])
 
 
@@ -139,9 +134,7 @@ class ModelClient:
     _replay: AnswerTape | None = field(init=False)
 
     def __post_init__(self) -> None:
-        self.reasons = self._strict_parameters = bool(
-            _REASONING_MODEL_NAME.fullmatch(self.model.name)
-        )
+        self.reasons = self._strict_parameters = bool(_REASONING_MODEL_NAME.fullmatch(self.model.name))
         self.context = self.model.context
         self._record = AnswerTape(Path(self.model.record)) if self.model.record else None
         self._replay = AnswerTape(Path(self.model.replay)) if self.model.replay else None
@@ -160,14 +153,10 @@ class ModelClient:
         """Return whether the budget covers a call for each of ``prompts``, each with ``extra_tokens`` and an answer."""
         tokens_per_call = extra_tokens + self.model.get_max_answer_tokens(reasons=self.reasons)
         tokens = sum(_estimate_tokens(json.dumps(prompt)) + tokens_per_call for prompt in prompts)
-        return (
-            len(prompts) <= self.budget.remaining.calls and tokens <= self.budget.remaining.tokens
-        )
+        return len(prompts) <= self.budget.remaining.calls and tokens <= self.budget.remaining.tokens
 
     def _has_room_for_answer(self, prompt_tokens: int) -> bool:
-        min_answer_tokens = min(
-            self.model.get_max_answer_tokens(reasons=self.reasons), self.context // 4
-        )
+        min_answer_tokens = min(self.model.get_max_answer_tokens(reasons=self.reasons), self.context // 4)
         return prompt_tokens + min_answer_tokens <= self.context
 
     def get_answer(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer:
@@ -185,9 +174,7 @@ class ModelClient:
             raise Unanswered("the model does not support tools")
         raise Unanswered("the model gave no answer")
 
-    def _ask_with_retries(
-        self, question: ModelQuestion, call_model: CallModel
-    ) -> ModelAnswer | Exception:
+    def _ask_with_retries(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer | Exception:
         """Ask until a complete answer arrives or no retry can help, and return that answer or the error."""
         attempt = 1
         prompt_tokens = _estimate_tokens(question.prompt)
@@ -218,23 +205,17 @@ class ModelClient:
         )
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
-        max_answer_tokens = min(
-            self.model.get_max_answer_tokens(reasons=self.reasons), self.context - prompt_tokens
-        )
+        max_answer_tokens = min(self.model.get_max_answer_tokens(reasons=self.reasons), self.context - prompt_tokens)
         return Request(
             question=question if self._takes_schema else replace(question, schema=None),
             answer_tokens=max_answer_tokens,
-            timeout=self.budget.cap_time(
-                self.model.get_max_silence_millis(reasons=self.reasons)
-            ).millis,
+            timeout=self.budget.cap_time(self.model.get_max_silence_millis(reasons=self.reasons)).millis,
             temperature=None if self.reasons else 0,
             strict_parameters=self._strict_parameters,
             streaming=self.streaming,
         )
 
-    def _adapt_to_incomplete_answer(
-        self, request: Request, model_answer: ModelAnswer, prompt_tokens: int
-    ) -> bool:
+    def _adapt_to_incomplete_answer(self, request: Request, model_answer: ModelAnswer, prompt_tokens: int) -> bool:
         """Adjust the parameters after an empty or truncated answer, and return whether a retry may get a
         complete one.
         """
@@ -242,27 +223,18 @@ class ModelClient:
             self._takes_schema = False  # Some servers apply the schema to the model's reasoning.
             return True
         self.reasons = True
-        return (
-            self._build_request(request.question, prompt_tokens).answer_tokens
-            > request.answer_tokens
-        )
+        return self._build_request(request.question, prompt_tokens).answer_tokens > request.answer_tokens
 
     def _adapt_to_refusal(self, request: Request, error: Exception, prompt_tokens: int) -> bool:
         """Adjust the parameters to what the server refused, and return whether a retry of the same question
         may succeed.
         """
-        refusal = (
-            error.refusal
-            if isinstance(error, _RecordedRefusal)
-            else errors.detect_refused_part(error)
-        )
+        refusal = error.refusal if isinstance(error, _RecordedRefusal) else errors.detect_refused_part(error)
         if refusal is RefusedPart.LENGTH:
             requested_tokens = prompt_tokens + request.answer_tokens
             reported_context = errors.extract_context_size(error)
             self.context = (
-                reported_context
-                if reported_context and reported_context < requested_tokens
-                else requested_tokens // 2
+                reported_context if reported_context and reported_context < requested_tokens else requested_tokens // 2
             )
         elif _is_streaming_refusal(request, error):
             asks_usage = request.streaming is StreamingMode.WITH_USAGE
@@ -274,11 +246,7 @@ class ModelClient:
             return False
         elif request.question.schema and (refusal or errors.find_http_status(error) in (400, 422)):
             self._takes_schema = False
-        elif request.streaming is not StreamingMode.OFF and errors.find_http_status(error) in (
-            400,
-            422,
-            501,
-        ):
+        elif request.streaming is not StreamingMode.OFF and errors.find_http_status(error) in (400, 422, 501):
             self.streaming = StreamingMode.OFF
         else:
             return False
@@ -297,14 +265,9 @@ class ModelClient:
             )
         start = self.clock()
         self.sleep(
-            min(
-                max(requested_seconds, compute_backoff(INITIAL_BACKOFF_SECONDS, attempt - 1)),
-                millis_left / 1000,
-            )
+            min(max(requested_seconds, compute_backoff(INITIAL_BACKOFF_SECONDS, attempt - 1)), millis_left / 1000)
         )
-        self.spent += self.budget.settle_reservation(
-            ModelUsage(), ModelUsage(millis=self.clock() - start)
-        )
+        self.spent += self.budget.settle_reservation(ModelUsage(), ModelUsage(millis=self.clock() - start))
         return None
 
     def _ask_once(self, request: Request, call_model: CallModel) -> ModelAnswer | Exception:
@@ -324,15 +287,11 @@ class ModelClient:
             self.budget.settle_reservation(ModelUsage(), lost_time)
             self.spent += reserved + lost_time
             return error
-        used = self.budget.compute_usage(
-            model_answer.prompt_tokens, model_answer.answer_tokens, model_answer.millis
-        )
+        used = self.budget.compute_usage(model_answer.prompt_tokens, model_answer.answer_tokens, model_answer.millis)
         self.spent += self.budget.settle_reservation(reserved, used)
         return model_answer
 
-    def _build_time_check(
-        self, reserved: ModelUsage, timeout: int, start: int
-    ) -> Callable[[], bool]:
+    def _build_time_check(self, reserved: ModelUsage, timeout: int, start: int) -> Callable[[], bool]:
         """Return the ``go_on`` callback for a call that began at ``start``. It keeps the booked time ahead of
         the call.
         """
@@ -348,22 +307,16 @@ class ModelClient:
 
         return check_time_left
 
-    def _replay_or_fetch_answer(
-        self, request: Request, prompt: str, call_model: CallModel, start: int
-    ) -> ModelAnswer:
+    def _replay_or_fetch_answer(self, request: Request, prompt: str, call_model: CallModel, start: int) -> ModelAnswer:
         """Return the recorded answer in replay mode. Otherwise ask the model, and record its answer if
         recording is on.
         """
         if self._replay:
             model_answer = self._replay.replay(self._replay.allocate_name(self.model.name, prompt))
         else:
-            model_answer = replace(
-                self._fetch_answer(request, prompt, call_model), millis=self.clock() - start
-            )
+            model_answer = replace(self._fetch_answer(request, prompt, call_model), millis=self.clock() - start)
             if self._record:
-                self._record.record(
-                    self._record.allocate_name(self.model.name, prompt), model_answer
-                )
+                self._record.record(self._record.allocate_name(self.model.name, prompt), model_answer)
         if model_answer.refused:
             raise _RecordedRefusal(model_answer)
         return model_answer
@@ -378,16 +331,11 @@ class ModelClient:
             reply = call_model(request)
         except Exception as error:
             refusal = errors.detect_refused_part(error)
-            refuses_tools = refusal is RefusedPart.TOOLS and not _is_streaming_refusal(
-                request, error
-            )
+            refuses_tools = refusal is RefusedPart.TOOLS and not _is_streaming_refusal(request, error)
             if refusal is RefusedPart.LENGTH or (refuses_tools and request.question.tools):
                 return ModelAnswer(summarize_error(error, self.model), refused=str(refusal))
             raise
-        calls = [
-            (redact(call_id), redact(name), redact(arguments))
-            for call_id, name, arguments in reply.calls
-        ]
+        calls = [(redact(call_id), redact(name), redact(arguments)) for call_id, name, arguments in reply.calls]
         estimate = min(_estimate_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)
         tokens = reply.prompt_tokens or _estimate_tokens(prompt), reply.answer_tokens or estimate
         return ModelAnswer(redact(reply.text), *tokens, calls=calls)
@@ -397,18 +345,14 @@ def _is_streaming_refusal(request: Request, error: Exception) -> bool:
     return request.streaming is not StreamingMode.OFF and errors.is_streaming_refused(error)
 
 
-def _detect_incomplete_answer(
-    model_answer: ModelAnswer, request: Request
-) -> ModelCallFailed | None:
+def _detect_incomplete_answer(model_answer: ModelAnswer, request: Request) -> ModelCallFailed | None:
     """Return an error if the answer was cut off or is empty, and None otherwise."""
     if model_answer.answer_tokens >= request.answer_tokens:
         return ModelCallFailed(
             f"the answer was cut off after {request.answer_tokens} tokens: "
             "use another model, or raise ECOS_LLM_ANSWER_TOKENS and ECOS_LLM_CONTEXT"
         )
-    return (
-        None if model_answer.text or model_answer.calls else ModelCallFailed("the answer was empty")
-    )
+    return None if model_answer.text or model_answer.calls else ModelCallFailed("the answer was empty")
 
 
 def _estimate_tokens(text: str) -> int:
@@ -426,9 +370,5 @@ def summarize_error(error: BaseException, model: ModelSettings) -> str:
         return str(error)
     message = " ".join(model.redact_secrets(str(error)).split())
     guardrail_match = _GUARDRAIL_FAILURE.match(message)
-    line = (
-        f"no valid answer: {guardrail_match[1]}"
-        if guardrail_match
-        else f"{type(error).__name__}: {message}"
-    )
+    line = f"no valid answer: {guardrail_match[1]}" if guardrail_match else f"{type(error).__name__}: {message}"
     return line[:300]

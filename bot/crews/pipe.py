@@ -130,11 +130,7 @@ class SupervisorConnection:
             python = self._settings.python
             is_missing = isinstance(error, FileNotFoundError)
             cannot_start = f"no interpreter for crews at {python}: {error.strerror}"
-            self._abort(
-                SupervisorNotInstalled(
-                    explain_missing_crewai(python) if is_missing else cannot_start
-                )
-            )
+            self._abort(SupervisorNotInstalled(explain_missing_crewai(python) if is_missing else cannot_start))
         else:
             if not self.gone:  # else it was closed during the start
                 self._write(encode_model_settings(self._settings.model))
@@ -168,11 +164,7 @@ class SupervisorConnection:
         }
         command = self._settings.python, "-P", "-m", "bot.crews.supervisor", *options
         return await ChildProcess(
-            command,
-            environment,
-            self._folder / "work",
-            errors=DEVNULL,
-            line_limit=2 * MAX_LINE_BYTES,
+            command, environment, self._folder / "work", errors=DEVNULL, line_limit=2 * MAX_LINE_BYTES
         ).start()
 
     def _write(self, line: bytes) -> None:

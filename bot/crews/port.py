@@ -55,16 +55,12 @@ class Job:
     automatic: bool = False
     """Whether the job was started automatically, so that nobody waits for it."""
     reservation: Reservation | None = field(default=None, compare=False, repr=False)
-    book: Callable[[ModelUsage], Awaitable[None]] = field(
-        default=_skip_booking, compare=False, repr=False
-    )
+    book: Callable[[ModelUsage], Awaitable[None]] = field(default=_skip_booking, compare=False, repr=False)
     """Stores what the run has spent since its last step, plus the most that its next call to the model can cost.
 
     That call is made only after this callback has returned.
     """
-    ask: Callable[[LookupQuestion], Awaitable[str]] = field(
-        default=_answer_null, compare=False, repr=False
-    )
+    ask: Callable[[LookupQuestion], Awaitable[str]] = field(default=_answer_null, compare=False, repr=False)
     """Answers the questions that the tools of a split ask."""
 
 

@@ -127,29 +127,20 @@ def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
     issues = {issue.key: issue for issue in proposal.issues}
     manual_keys = {issue.key for issue in proposal.issues if issue.is_manual}
     changed = {
-        issue.key: replace(issue, is_manual=True) if issue.key in manual_keys else issue
-        for issue in revision.changed
+        issue.key: replace(issue, is_manual=True) if issue.key in manual_keys else issue for issue in revision.changed
     }
     issues.update(changed)
     for key in revision.removed:
         if key in issues and key not in changed:
             removed = issues.pop(key)
-            issues = {
-                name: _inherit_needs_of_removed(issue, removed) for name, issue in issues.items()
-            }
+            issues = {name: _inherit_needs_of_removed(issue, removed) for name, issue in issues.items()}
     outdated_lines = {*revision.removed, *(entry.line for entry in revision.left_out)}
     outdated_lines.update(line for issue in revision.changed for line in issue.lines)
     still_left_out = (entry for entry in proposal.left_out if entry.line not in outdated_lines)
     replaced_items = {dependency.item for dependency in revision.dependencies}
-    earlier_dependencies = (
-        entry for entry in proposal.dependencies if entry.item not in replaced_items
-    )
-    dependencies = tuple(
-        entry for entry in (*earlier_dependencies, *revision.dependencies) if entry.needs
-    )
-    return Proposal(
-        tuple(issues.values()), (*still_left_out, *revision.left_out), dependencies=dependencies
-    )
+    earlier_dependencies = (entry for entry in proposal.dependencies if entry.item not in replaced_items)
+    dependencies = tuple(entry for entry in (*earlier_dependencies, *revision.dependencies) if entry.needs)
+    return Proposal(tuple(issues.values()), (*still_left_out, *revision.left_out), dependencies=dependencies)
 
 
 def _inherit_needs_of_removed(issue: ProposedIssue, removed: ProposedIssue) -> ProposedIssue:

@@ -28,15 +28,11 @@ class RunBudget:
     def reserve(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
         """Count the maximum cost of one call as spent, and return it. Raises :class:`BudgetExhausted`."""
         if self._price is None and self._allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
-            raise BudgetExhausted(
-                "there is a budget of money, but nobody said what the model costs"
-            )
+            raise BudgetExhausted("there is a budget of money, but nobody said what the model costs")
         cost = self._compute_call_cost(prompt_tokens, answer_tokens)
         for resource, left, needed in self._list_remaining_and_needed(cost):
             if needed > left:
-                raise BudgetExhausted(
-                    f"the budget of {resource} is used up: {left} left, {needed} needed"
-                )
+                raise BudgetExhausted(f"the budget of {resource} is used up: {left} left, {needed} needed")
         self.spent += cost
         return cost
 

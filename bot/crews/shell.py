@@ -13,12 +13,7 @@ from bot.crews.pipe import SupervisorConnection, SupervisorGone, SupervisorNotIn
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.crews.step_order import (
-    build_crew_result,
-    has_steps_left,
-    select_resumable_steps,
-    validate_next_step,
-)
+from bot.crews.step_order import build_crew_result, has_steps_left, select_resumable_steps, validate_next_step
 from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import CrewRunId, Ended, Line, MalformedLine, Stopped, decode_run_message
 from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
@@ -87,9 +82,7 @@ class CrewPool:
             self._active_run_count -= 1
             if not self._active_run_count and not self._closed:
                 loop = asyncio.get_running_loop()
-                self._idle_timer = loop.call_later(
-                    self._settings.idle / 1000, self._stop_idle_supervisor
-                )
+                self._idle_timer = loop.call_later(self._settings.idle / 1000, self._stop_idle_supervisor)
 
     def _stop_idle_supervisor(self) -> None:
         pipe = self._pipe
@@ -97,9 +90,7 @@ class CrewPool:
         if pipe is not None:
             self._idle_shutdown_task = asyncio.create_task(pipe.close())
 
-    async def _run_with_deadline(
-        self, job: Job, done: list[Step], on_step: Callable[[Step], None]
-    ) -> None:
+    async def _run_with_deadline(self, job: Job, done: list[Step], on_step: Callable[[Step], None]) -> None:
         """Have the crew take all remaining steps within the deadline. Raises :class:`CrewRunFailed`."""
         deadline = self._settings.deadline
         if job.brief.purpose is DraftPurpose.SPLIT:
@@ -143,11 +134,7 @@ class CrewPool:
         return pipe
 
     async def _drive_run(
-        self,
-        pipe: SupervisorConnection,
-        job: Job,
-        done: list[Step],
-        on_step: Callable[[Step], None],
+        self, pipe: SupervisorConnection, job: Job, done: list[Step], on_step: Callable[[Step], None]
     ) -> None:
         """Start the crew's process, serve its bookings and questions, and append each validated step to ``done``."""
         run = await pipe.start_run(replace(job, done=tuple(done)))
@@ -164,27 +151,21 @@ class CrewPool:
                 try:
                     validate_next_step(done, message, job.brief)
                 except MalformedJson as error:
-                    raise MalformedLine(
-                        f"the crew's process told of a step that is none: {error}"
-                    ) from None
+                    raise MalformedLine(f"the crew's process told of a step that is none: {error}") from None
                 done.append(message)
                 on_step(message)
         finally:
             await asyncio.shield(asyncio.create_task(pipe.kill_run(run)))
 
 
-async def _receive_run_message(
-    pipe: SupervisorConnection, run: CrewRunId
-) -> Step | ModelUsage | LookupQuestion:
+async def _receive_run_message(pipe: SupervisorConnection, run: CrewRunId) -> Step | ModelUsage | LookupQuestion:
     """Return the next step of ``run``, a cost to book or a question.
 
     Raises :class:`CrewRunFailed` or :class:`MalformedLine` if the run ends or sends something else.
     """
     match await pipe.receive_message(run):
         case Ended(_, exit_description):
-            raise CrewRunFailed(
-                CrewFault.BROKEN, f"the crew's process ended before its course: {exit_description}"
-            )
+            raise CrewRunFailed(CrewFault.BROKEN, f"the crew's process ended before its course: {exit_description}")
         case Line(_, text):
             message = decode_run_message(text)
     match message:

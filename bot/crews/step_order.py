@@ -37,9 +37,7 @@ _ALL_STAGES = tuple(DueMatchingStep(part, round_number) for round_number in (1, 
 def list_due_stages(done: Sequence[Step]) -> tuple[DueMatchingStep, ...]:
     """Return the remaining steps of the current round, or an empty tuple if the matching is complete."""
     remaining = _ALL_STAGES[len(done) :]
-    if done and not _parse_pairs_to_review_or_redo(
-        _ALL_STAGES[len(done) - 1].part, done[-1].answer
-    ):
+    if done and not _parse_pairs_to_review_or_redo(_ALL_STAGES[len(done) - 1].part, done[-1].answer):
         return ()
     return tuple(stage for stage in remaining if stage.round == remaining[0].round)
 
@@ -89,8 +87,7 @@ def collect_confirmed_pairs(done: Sequence[Step]) -> tuple[PlanWorkPair, ...] | 
         return None
     rounds = zip(done[::2], done[1::2], strict=False)
     confirmed = (
-        parse_matched_pairs(matching.answer) & parse_reviewed_pairs(review.answer)[0]
-        for matching, review in rounds
+        parse_matched_pairs(matching.answer) & parse_reviewed_pairs(review.answer)[0] for matching, review in rounds
     )
     return tuple(sorted(frozenset().union(*confirmed)))
 
@@ -112,7 +109,5 @@ def build_crew_result(
         similar_pairs = match_by_similar_words(brief) if len(done) == 1 else ()
         if not similar_pairs:
             return Finished(pairs, DraftAuthorKind.CREW, error_line)
-        return Finished(
-            similar_pairs, DraftAuthorKind.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED
-        )
+        return Finished(similar_pairs, DraftAuthorKind.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED)
     return Finished(match_by_similar_words(brief), DraftAuthorKind.TEMPLATE, error_line, fault)

@@ -35,9 +35,7 @@ class StreamingClient(httpx.Client):
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
         if not request.url.path.endswith("/chat/completions"):
             return super().send(request, **options)
-        response = super().send(
-            self._build_streaming_request(request), **options | {"stream": True}
-        )
+        response = super().send(self._build_streaming_request(request), **options | {"stream": True})
         try:
             if not response.is_success:
                 response.read()
@@ -56,9 +54,7 @@ class StreamingClient(httpx.Client):
         headers = request.headers.copy()
         headers.pop("content-length", None)
         headers["accept"] = "application/json, text/event-stream"
-        return httpx.Request(
-            request.method, request.url, headers=headers, json=body, extensions=request.extensions
-        )
+        return httpx.Request(request.method, request.url, headers=headers, json=body, extensions=request.extensions)
 
     def _read_answer(self, response: httpx.Response) -> bytes:
         """Read the stream to its end, and return the body that the server would have sent without streaming."""

@@ -20,12 +20,7 @@ MAX_JSON_LENGTH = 1_000_000
 
 _MAX_SHOWN_LENGTH = 60
 """How much of an invalid value an error message shows, in code points."""
-_TYPE_DESCRIPTIONS = {
-    str: "a string",
-    int: "a whole number",
-    bool: "true or false",
-    NoneType: "null",
-}
+_TYPE_DESCRIPTIONS = {str: "a string", int: "a whole number", bool: "true or false", NoneType: "null"}
 _OPTIONAL_KEYS = (
     "not_planned",
     "text",
@@ -59,10 +54,7 @@ def serialize_brief(brief: Brief) -> str:
     It is not escaped to ASCII, since a text full of emoji would then exceed :data:`MAX_JSON_LENGTH`.
     """
     data = asdict(
-        brief,
-        dict_factory=lambda pairs: {
-            key: value for key, value in pairs if value or key not in _OPTIONAL_KEYS
-        },
+        brief, dict_factory=lambda pairs: {key: value for key, value in pairs if value or key not in _OPTIONAL_KEYS}
     )
     return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
 
@@ -90,29 +82,21 @@ def _load_json(text: str) -> object:
     if len(text) > MAX_JSON_LENGTH:
         _raise_mismatch("$", f"at most {MAX_JSON_LENGTH} characters", f"{len(text)} of them")
     try:
-        return json.loads(
-            text, object_pairs_hook=_build_object_with_unique_keys, parse_constant=_reject_constant
-        )
+        return json.loads(text, object_pairs_hook=_build_object_with_unique_keys, parse_constant=_reject_constant)
     except MalformedJson:
         raise
     except json.JSONDecodeError as error:
         problem = f"a mistake at line {error.lineno}, column {error.colno}: {error.msg}"
         raise MalformedJson(_format_mismatch("$", "JSON and nothing else", problem)) from None
     except (ValueError, RecursionError):
-        raise MalformedJson(
-            _format_mismatch("$", "JSON", "numbers too long or brackets too deep")
-        ) from None
+        raise MalformedJson(_format_mismatch("$", "JSON", "numbers too long or brackets too deep")) from None
 
 
 def _build_object_with_unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
     json_object = dict(pairs)
     if len(json_object) < len(pairs):
-        duplicate_key = next(
-            key for key, _ in pairs if [other_key for other_key, _ in pairs].count(key) > 1
-        )
-        _raise_mismatch(
-            "$", "each key of an object once", f"{_describe_value(duplicate_key)} again"
-        )
+        duplicate_key = next(key for key, _ in pairs if [other_key for other_key, _ in pairs].count(key) > 1)
+        _raise_mismatch("$", "each key of an object once", f"{_describe_value(duplicate_key)} again")
     return json_object
 
 
@@ -140,9 +124,7 @@ def _convert_value(kind: Any, value: object, path: str) -> object:
         return _convert_dataclass(cast("type[object]", kind), value, path)
     if issubclass(kind, StrEnum):
         if not isinstance(value, str) or value not in list(kind):
-            _raise_mismatch(
-                path, "one of " + ", ".join(map(_describe_value, kind)), _describe_value(value)
-            )
+            _raise_mismatch(path, "one of " + ", ".join(map(_describe_value, kind)), _describe_value(value))
         return kind(value)
     if type(value) is not kind:
         _raise_mismatch(path, _TYPE_DESCRIPTIONS[kind], _describe_value(value))
@@ -154,29 +136,21 @@ def _convert_value(kind: Any, value: object, path: str) -> object:
 def _convert_array(kind: Any, value: object, path: str) -> Iterator[object]:
     if not isinstance(value, list):
         _raise_mismatch(path, "an array", _describe_value(value))
-    return (
-        _convert_value(kind, item, f"{path}[{position}]") for position, item in enumerate(value)
-    )
+    return (_convert_value(kind, item, f"{path}[{position}]") for position, item in enumerate(value))
 
 
 def _convert_dataclass(kind: type[Noun], value: object, path: str) -> Noun:
     hints = get_type_hints(kind)
     names = [field.name for field in fields(cast("Any", kind))]
     if not isinstance(value, dict):
-        _raise_mismatch(
-            path, "an object with " + ", ".join(map(_describe_value, names)), _describe_value(value)
-        )
+        _raise_mismatch(path, "an object with " + ", ".join(map(_describe_value, names)), _describe_value(value))
     for name in names:
         if name not in value and name not in _OPTIONAL_KEYS:
             _raise_mismatch(path, f"the key {_describe_value(name)}", "none")
     for key in value:
         if key not in names:
-            _raise_mismatch(
-                path, "no keys but " + ", ".join(map(_describe_value, names)), _describe_value(key)
-            )
-    return kind(
-        **{name: _convert_value(hints[name], value[name], f"{path}.{name}") for name in value}
-    )
+            _raise_mismatch(path, "no keys but " + ", ".join(map(_describe_value, names)), _describe_value(key))
+    return kind(**{name: _convert_value(hints[name], value[name], f"{path}.{name}") for name in value})
 
 
 def _describe_value(value: object) -> str:

@@ -89,9 +89,7 @@ class Supervisor:
                 if worker is None:
                     self._handle_order(model_bytes, line)
                 elif line:
-                    self._send_to_bot(
-                        Line(worker.run, line.decode("utf-8", "replace").rstrip("\n"))
-                    )
+                    self._send_to_bot(Line(worker.run, line.decode("utf-8", "replace").rstrip("\n")))
                 else:
                     self._send_to_bot(Ended(worker.run, self._kill_and_clean_up(worker)))
                     worker.channel.close()
@@ -119,9 +117,7 @@ class Supervisor:
             case Reply(run, answer):
                 if run in self._workers:
                     with suppress(OSError):  # it has just ended
-                        self._workers[run].channel.send_bytes(
-                            f"{answer}\n".encode(errors="replace")
-                        )
+                        self._workers[run].channel.send_bytes(f"{answer}\n".encode(errors="replace"))
             case Start(run):
                 self._start_run(run, model_bytes, line)
 
@@ -131,8 +127,7 @@ class Supervisor:
         (parent_end, child_end) = context.Pipe()
         with child_end:
             process = context.Process(
-                target=child.run_job_and_exit,
-                args=(order, model_bytes, home_folder, child_end, os.getpid()),
+                target=child.run_job_and_exit, args=(order, model_bytes, home_folder, child_end, os.getpid())
             )
             process.start()
         worker = self._workers[run] = RunProcess(run, process, home_folder, parent_end)

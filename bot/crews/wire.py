@@ -198,9 +198,7 @@ def decode_run_message(line: str) -> Step | ModelUsage | LookupQuestion | Stoppe
             try:
                 return parse_dataclass(LookupQuestion, json.dumps(payload))
             except MalformedJson as error:
-                raise MalformedLine(
-                    f"the crew's process wrote what is no question: {error}"
-                ) from None
+                raise MalformedLine(f"the crew's process wrote what is no question: {error}") from None
         case {"stopped": None}:
             return Stopped()
         case {"stopped": str(reason), "fault": fault} if fault in list(CrewFault):

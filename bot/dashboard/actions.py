@@ -7,15 +7,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
 
-from bot.dashboard.page import (
-    BotParts,
-    Forbidden,
-    FormNotice,
-    FormPage,
-    NotFound,
-    Request,
-    Viewer,
-)
+from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
 from bot.dashboard.plan_closing import handle_plan_closing
 from bot.dashboard.proposals import forms as draft_forms
 from bot.dashboard.review.dropping import handle_drop
@@ -48,18 +40,12 @@ from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, split_file
 from bot.features.runs.facts import LimitsCalled
 from bot.features.runs.limits import is_base_failing
-from bot.features.runs.service.requesting import (
-    TextNotApproved,
-    is_plan,
-    request_run,
-)
+from bot.features.runs.service.requesting import TextNotApproved, is_plan, request_run
 from bot.features.split.lookups import list_lines_without_work
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
-from bot.state.feature_tables.agents import (
-    find_agent_by_name,
-)
+from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
@@ -71,9 +57,7 @@ _NO_OPEN_LINES_MESSAGE = message(
 )
 
 
-async def _submit_or_raise(
-    viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text
-) -> None:
+async def _submit_or_raise(viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text) -> None:
     """Submit ``inbound`` to the bot, and raise UserMistake or Forbidden if the decision refuses it."""
     answers = await submit_for_decision(request.parts, inbound, *texts)
     raise_if_refused(answers, inbound.item, viewer)
@@ -95,9 +79,7 @@ async def _handle_release(viewer: Viewer, request: Request) -> None:
     shown_version = TextId(request.form.get("version", ""))
     if shown_version != identify_wait_for_person(item, request.parts.state):
         raise PageOutdated
-    await _submit_or_raise(
-        viewer, request, DashboardCommandSubmitted(item, viewer.user, ("release",), shown_version)
-    )
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("release",), shown_version))
 
 
 async def _handle_answer(viewer: Viewer, request: Request) -> None:
@@ -114,9 +96,7 @@ async def _handle_answer(viewer: Viewer, request: Request) -> None:
     if pending is None or pending.text != version:
         raise PageOutdated
     text = request.parts.calls.build_text(words, item)
-    await _submit_or_raise(
-        viewer, request, AnswerSubmitted(item, viewer.user, pending.text, text.id), text
-    )
+    await _submit_or_raise(viewer, request, AnswerSubmitted(item, viewer.user, pending.text, text.id), text)
 
 
 async def _handle_confirmation(viewer: Viewer, request: Request) -> None:
@@ -133,9 +113,7 @@ async def _handle_track(viewer: Viewer, request: Request) -> str:
     """Make the form's item a master issue, and return the path of its page."""
     assert viewer.user is not None
     item = await authorize_form_item(viewer, request)
-    await _submit_or_raise(
-        viewer, request, DashboardCommandSubmitted(item, viewer.user, ("track",))
-    )
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("track",)))
     return f"/masters/{format_item_path(viewer, item)}"
 
 
@@ -143,14 +121,8 @@ async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | None:
     """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from."""
     assert viewer.user is not None
     item = await authorize_form_item(viewer, request)
-    await _submit_or_raise(
-        viewer, request, DashboardCommandSubmitted(item, viewer.user, ("split",))
-    )
-    return (
-        None
-        if list_lines_without_work(item, viewer.audience)
-        else FormNotice(_NO_OPEN_LINES_MESSAGE)
-    )
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("split",)))
+    return None if list_lines_without_work(item, viewer.audience) else FormNotice(_NO_OPEN_LINES_MESSAGE)
 
 
 async def _handle_split_file(viewer: Viewer, request: Request) -> str:
@@ -209,26 +181,19 @@ async def _request_plan_runs(plan: IssueId, viewer: Viewer, parts: BotParts) -> 
     waiting = list_issues_to_request(plan, viewer.audience.work)
     issues = [issue for issue in waiting if await may_start_agents(viewer, issue.repo)]
     run_request = RunRequest(viewer.user)
-    recorded = await asyncio.gather(
-        *(_try_request_run(issue, run_request, parts) for issue in issues)
-    )
+    recorded = await asyncio.gather(*(_try_request_run(issue, run_request, parts) for issue in issues))
     unapproved = [issue for issue, is_done in zip(issues, recorded, strict=True) if not is_done]
     return f"/issues/{format_item_path(viewer, unapproved[0])}/approve" if unapproved else None
 
 
-async def _try_request_run(
-    item: IssueId, run_request: RunRequest, parts: BotParts, approved: str = ""
-) -> bool:
+async def _try_request_run(item: IssueId, run_request: RunRequest, parts: BotParts, approved: str = "") -> bool:
     """Request an agent run for ``item``, and return whether the request was recorded.
 
     It is not recorded if the issue's text needs an approval. Raises Outage.
     """
     operator = await act_as_operator(parts)
     try:
-        await wait_for(
-            request_run(parts.calls, operator, item, run_request, approved),
-            DECISION_TIMEOUT_SECONDS,
-        )
+        await wait_for(request_run(parts.calls, operator, item, run_request, approved), DECISION_TIMEOUT_SECONDS)
     except TextNotApproved:
         return False
     except TimeoutError:
@@ -265,9 +230,7 @@ async def _can_write_profile_repositories(viewer: Viewer, agent: Agent, parts: B
     return True
 
 
-FORM_HANDLERS: dict[
-    str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]
-] = {
+FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]] = {
     "/actions/adopt": handle_adoption,
     "/actions/track": _handle_track,
     "/actions/close-plan": handle_plan_closing,

@@ -97,19 +97,13 @@ class PageCache:
         """
         state = viewer.audience.state
         slots = self._slots[kind]
-        key = (
-            name,
-            frozenset(state.repositories),
-            frozenset(state.include_unreachable_repos().repositories),
-        )
+        key = (name, frozenset(state.repositories), frozenset(state.include_unreachable_repos().repositories))
         slot = slots.pop(key) or _CacheSlot()
         for dropped_slot in slots.put(key, slot):
             dropped_slot.due = None
         while (result := slot.result) is None or not self._is_usable(result, viewer):
             slot.due = None
-            result = await self._jobs.run(
-                slot, partial(self._compute_and_store, slot, viewer, compute)
-            )
+            result = await self._jobs.run(slot, partial(self._compute_and_store, slot, viewer, compute))
             if result.applied >= state.applied and not self._has_erased_text(result):
                 return result.data
         if result.applied < state.applied or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
@@ -137,10 +131,7 @@ class PageCache:
 
     def _may_serve_stale(self, result: _CachedResult) -> bool:
         """Tell whether ``result`` may still be served although the log has grown since it was computed."""
-        if (
-            len(self._parts.state.items) < LARGE_INSTALLATION_ITEMS
-            or result.applied < self._min_applied_index
-        ):
+        if len(self._parts.state.items) < LARGE_INSTALLATION_ITEMS or result.applied < self._min_applied_index:
             return False
         stale_since = get_entry_time(self._parts.ledger, Index(result.applied + 1))
         return abs(self._parts.now() - stale_since) < result.rest + REFRESH_ALLOWANCE_MS
@@ -151,9 +142,7 @@ class PageCache:
         self._titles.forget(erased)
         return bool(erased)
 
-    async def _compute_and_store(
-        self, slot: _CacheSlot, viewer: Viewer, compute: ComputePageData
-    ) -> _CachedResult:
+    async def _compute_and_store(self, slot: _CacheSlot, viewer: Viewer, compute: ComputePageData) -> _CachedResult:
         """Run ``compute`` in a thread and record the texts and items that it uses. Store the result unless
         ``slot`` has a newer one.
         """
@@ -211,11 +200,7 @@ class PageCache:
             if pending_request is None:
                 return
             try:
-                await self._jobs.run(
-                    slot,
-                    partial(self._compute_and_store, slot, *pending_request),
-                    in_background=True,
-                )
+                await self._jobs.run(slot, partial(self._compute_and_store, slot, *pending_request), in_background=True)
             except Exception:
                 slot.result = None  # the next request shows the error
                 log.exception("a page could not be renewed")

@@ -43,11 +43,7 @@ class SignedCookies:
     """Creates, verifies and deletes the dashboard's signed cookies."""
 
     def __init__(
-        self,
-        key: bytes,
-        now: Callable[[], Instant],
-        secure: bool,
-        memory: DashboardMemory | None = None,
+        self, key: bytes, now: Callable[[], Instant], secure: bool, memory: DashboardMemory | None = None
     ) -> None:
         self._key = key
         self._now = now
@@ -74,9 +70,7 @@ class SignedCookies:
 
     def build_signed_value(self, kind: str, *values: object) -> str:
         """Return a signed cookie value that holds ``values`` and expires after the lifetime of ``kind``."""
-        text = encode_base64url(
-            json.dumps([self._now() + self._lifetime_seconds[kind] * 1000, *values]).encode()
-        )
+        text = encode_base64url(json.dumps([self._now() + self._lifetime_seconds[kind] * 1000, *values]).encode())
         return f"{text}.{self.sign(kind, text)}"
 
     def read(self, request: Request, kind: str) -> list[Any] | None:
@@ -93,9 +87,7 @@ class SignedCookies:
         """
         age = self._lifetime_seconds[kind] if value else 0
         path = f"{self.prefix}/" if kind == "local" else "/"
-        response.set_cookie(
-            self.get_cookie_name(kind), value, age, path=path, secure=self._secure, httponly=True
-        )
+        response.set_cookie(self.get_cookie_name(kind), value, age, path=path, secure=self._secure, httponly=True)
         return response
 
     def build_session_value(self, user: Actor, session_id: str, kind: str = "user") -> str:
@@ -115,9 +107,7 @@ class SignedCookies:
     def revoke_session(self, session: SignInSession) -> None:
         """Revoke a sign-in: from now on, this dashboard refuses copies of its cookie."""
         now = self._now()
-        self._revoked_until = {
-            session_id: until for session_id, until in self._revoked_until.items() if until > now
-        }
+        self._revoked_until = {session_id: until for session_id, until in self._revoked_until.items() if until > now}
         self._revoked_until[session.id] = now + self._lifetime_seconds["user"] * 1000
         if self._memory:
             self._memory.saved.revoked_until = self._revoked_until

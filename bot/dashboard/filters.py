@@ -24,9 +24,7 @@ MAX_FILTER_LENGTH = 300
 MAX_SEARCH_WORDS = 20
 STATUS_CHOICES = tuple(status.value for status in reversed(Status))
 _ITEM_NUMBER_PATTERN = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
-_ITEM_URL_PATTERN = re.compile(
-    r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?"
-)
+_ITEM_URL_PATTERN = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?")
 
 
 def normalize_for_search(text: str) -> str:
@@ -64,9 +62,7 @@ class ItemFilters:
     @classmethod
     def from_query(cls, query: Mapping[str, str]) -> "ItemFilters":
         """Parse the filters from the query of a URL. Raises UserMistake if one is too long or the status is unknown."""
-        filters = cls(
-            *(" ".join(query.get(filter_field.name, "").split()) for filter_field in fields(cls))
-        )
+        filters = cls(*(" ".join(query.get(filter_field.name, "").split()) for filter_field in fields(cls)))
         filters = replace(filters, status=filters.status.casefold())
         if len(filters.q.split()) > MAX_SEARCH_WORDS or any(
             len(value) > MAX_FILTER_LENGTH for value in filters.query.values()
@@ -74,9 +70,7 @@ class ItemFilters:
             raise UserMistake(message("This search is too long. Use fewer words."))
         if filters.status not in ("", *STATUS_CHOICES):
             raise UserMistake(
-                message(
-                    "The status must be ready, in progress, in review, blocked, on hold, dropped or done."
-                )
+                message("The status must be ready, in progress, in review, blocked, on hold, dropped or done.")
             )
         return filters
 
@@ -91,13 +85,9 @@ class ItemFilters:
     def build_form_data(self, audience: Audience, offered_repos: Iterable[RepoId]) -> PageData:
         """Return the data for the filter form, which the template macro ``bar`` renders."""
         repositories = audience.state.repositories
-        names = sorted(
-            {str(repositories[repo].snapshot.name) for repo in offered_repos}, key=str.casefold
-        )
+        names = sorted({str(repositories[repo].snapshot.name) for repo in offered_repos}, key=str.casefold)
         chosen = self.find_repositories(audience.state) if self.repository else ()
-        full_name = (
-            str(repositories[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
-        )
+        full_name = str(repositories[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
         return {
             **asdict(self),
             "repository": full_name,
@@ -113,17 +103,11 @@ class ItemFilters:
     @property
     def words(self) -> list[str]:
         """The normalized words of the search text, without the quotation marks and commas around them."""
-        return [
-            *dict.fromkeys(
-                word.strip('"“”«»,;') or word for word in normalize_for_search(self.q).split()
-            )
-        ]
+        return [*dict.fromkeys(word.strip('"“”«»,;') or word for word in normalize_for_search(self.q).split())]
 
     def build_search_terms(self, state: State) -> list[SearchTerm]:
         return [
-            SearchTerm(
-                word, parse_item_reference(word, state), _find_repositories_by_name(word, state)
-            )
+            SearchTerm(word, parse_item_reference(word, state), _find_repositories_by_name(word, state))
             for word in self.words
         ]
 
@@ -137,18 +121,10 @@ class ItemFilters:
         if self.label:
             label = hash_label_as_skill(self.label)
             marks = MARKS.of(state).items()
-            ids = (
-                item_id for item_id, row in marks if label in row.marks.labels + row.marks.skills
-            )
+            ids = (item_id for item_id, row in marks if label in row.marks.labels + row.marks.skills)
             items = filter(None, map(state.items.get, ids))
         elif self.worker:
-            items = filter(
-                None,
-                map(
-                    state.items.get,
-                    _find_candidates_of_worker(_normalize_login(self.worker), state),
-                ),
-            )
+            items = filter(None, map(state.items.get, _find_candidates_of_worker(_normalize_login(self.worker), state)))
         if self.repository:
             repos = self.find_repositories(state)
             items = (snapshot for snapshot in items if snapshot.id.repo in repos)
@@ -169,10 +145,7 @@ class ItemFilters:
 
         def matches_all_terms(item: IssueId) -> bool:
             title = normalize_for_search(audience.get_title_text(item) or "")
-            return all(
-                term.word in title or item in term.names or item.repo in term.repos
-                for term in terms
-            )
+            return all(term.word in title or item in term.names or item.repo in term.repos for term in terms)
 
         return lambda item: (
             item.repo in repos
@@ -190,8 +163,7 @@ def _find_repositories_by_name(name: str, state: State) -> frozenset[RepoId]:
     return frozenset(
         repo
         for repo, repository in state.repositories.items()
-        if folded_name
-        in ("", repository.snapshot.name.name.casefold(), str(repository.snapshot.name).casefold())
+        if folded_name in ("", repository.snapshot.name.name.casefold(), str(repository.snapshot.name).casefold())
     )
 
 
@@ -201,9 +173,7 @@ def parse_item_reference(word: str, state: State) -> frozenset[IssueId]:
     """
     if (match := _ITEM_NUMBER_PATTERN.fullmatch(word) or _ITEM_URL_PATTERN.fullmatch(word)) is None:
         return frozenset()
-    return frozenset(
-        IssueId(repo, int(match[2])) for repo in _find_repositories_by_name(match[1] or "", state)
-    )
+    return frozenset(IssueId(repo, int(match[2])) for repo in _find_repositories_by_name(match[1] or "", state))
 
 
 def _list_worker_logins(item: IssueId, state: State) -> set[str]:
@@ -219,14 +189,9 @@ def _list_worker_logins(item: IssueId, state: State) -> set[str]:
 def _find_candidates_of_worker(worker: str, state: State) -> set[IssueId]:
     """Return a superset of the items that have ``worker`` among their :func:`_list_worker_logins`."""
     marks = MARKS.of(state).items()
-    candidates = {
-        item for item, row in marks if worker in map(_normalize_login, row.marks.assignees)
-    }
+    candidates = {item for item, row in marks if worker in map(_normalize_login, row.marks.assignees)}
     for snapshot in state.items.values():
-        if (
-            snapshot.kind is ItemKind.PULL_REQUEST
-            and _normalize_login(snapshot.author.login) == worker
-        ):
+        if snapshot.kind is ItemKind.PULL_REQUEST and _normalize_login(snapshot.author.login) == worker:
             candidates.update((snapshot.id, *list_issues_closed_by(snapshot.id, state)))
     return candidates.union(CLAIMS.of(state))
 

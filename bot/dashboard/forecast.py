@@ -119,11 +119,7 @@ class PastForecast(NamedTuple):
 
 
 def forecast_completion(
-    master: IssueId,
-    audience: Audience,
-    language: Language = Language.ENGLISH,
-    *,
-    with_record: bool = True,
+    master: IssueId, audience: Audience, language: Language = Language.ENGLISH, *, with_record: bool = True
 ) -> Forecast:
     """Forecast when the plan ``master`` will be done, as of ``audience.now``, from the items that the audience may see.
 
@@ -138,9 +134,7 @@ def forecast_completion(
     items = {item for plan in plans for item in compute_progress(plan, work).items} - {master}
     open_items = set(filter(work.is_open, items))
     items |= find_closed_parts_of_dropped_items(items, work)
-    unticked = [
-        task for tasks in list_unticked_tasks_by_plan(master, work).values() for task in tasks
-    ]
+    unticked = [task for tasks in list_unticked_tasks_by_plan(master, work).values() for task in tasks]
     required = {work.resolve_duplicate(item) for task in unticked for item in task.requires}
     required.update(blocker.item for blocker in work.find_blockers(master))
     waits = _build_wait_graph({*open_items, *filter(work.is_open, required)}, audience)
@@ -148,12 +142,9 @@ def forecast_completion(
     if dropped := [item for item in required if work.get_final_status(item) is Status.DROPPED]:
         placeholders = {"item": audience.render_short_name(min(dropped))}
         return Forecast(
-            translate(_DROPPED_DEPENDENCY_TEXT) % placeholders,
-            obstacle=translate(message("waits for dropped work")),
+            translate(_DROPPED_DEPENDENCY_TEXT) % placeholders, obstacle=translate(message("waits for dropped work"))
         )
-    if stuck := [
-        item for item in (master, *waits) if work.list_unresolved_blocker_references(item)
-    ]:
+    if stuck := [item for item in (master, *waits) if work.list_unresolved_blocker_references(item)]:
         placeholders = {"item": audience.render_short_name(min(stuck))}
         return Forecast(
             translate(_UNRESOLVED_DEPENDENCY_TEXT) % placeholders,
@@ -162,31 +153,19 @@ def forecast_completion(
     if not open_items and not unticked:
         return Forecast(translate(message("No work is open.")))
     if assess_plan_activity(master, work).liveness is PlanLiveness.DORMANT:
-        return Forecast(
-            translate(_DORMANT_PLAN_TEXT) % _LIMIT_PLACEHOLDERS,
-            obstacle=translate(message("dormant")),
-        )
+        return Forecast(translate(_DORMANT_PLAN_TEXT) % _LIMIT_PLACEHOLDERS, obstacle=translate(message("dormant")))
     try:
-        chains = ChainLengths(
-            _measure_longest_open_chain(waits), _measure_longest_finished_chain(items, work)
-        )
+        chains = ChainLengths(_measure_longest_open_chain(waits), _measure_longest_finished_chain(items, work))
     except CycleError:
         return Forecast(translate(message("No date yet: items wait for one another in a cycle.")))
-    counts = (
-        len(open_items),
-        len(unticked),
-        len(waits.keys() - contained_items.keys() - open_items - {master}),
-    )
+    counts = (len(open_items), len(unticked), len(waits.keys() - contained_items.keys() - open_items - {master}))
     history = _build_history(zip(items), audience)
     result = _build_forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:
         result = _add_track_record(result, history, work.today, language)
     if not (sub_items := items - compute_progress(master, work).items):
         return result
-    note = translate(_SUB_ITEMS_TEXT) % {
-        "open": len(sub_items & open_items),
-        "closed": len(sub_items - open_items),
-    }
+    note = translate(_SUB_ITEMS_TEXT) % {"open": len(sub_items & open_items), "closed": len(sub_items - open_items)}
     return replace(result, details=(*result.details, note))
 
 
@@ -197,9 +176,7 @@ def count_weekly_progress(master: IssueId, audience: Audience, weeks: int = 12) 
     return count_progress_on_days(ends, master, audience)
 
 
-def count_progress_on_days(
-    ends: Iterable[Instant], master: IssueId, audience: Audience
-) -> list[Count]:
+def count_progress_on_days(ends: Iterable[Instant], master: IssueId, audience: Audience) -> list[Count]:
     """Return the progress of ``master`` at the end of each day in ``ends``.
 
     Checklists have no dates, so they count as they are today.
@@ -230,9 +207,7 @@ def backtest_forecasts(history: WorkHistory, today: int) -> Iterator[PastForecas
         size = min(total - closed, max(1, 4 * sum(recent) // len(recent)))
         days = estimate_days_left(size, pace)
         if isinstance(days, DaysEstimate) and (due := sunday + days.p85) < today:
-            yield PastForecast(
-                sunday, size, due, bisect_right(history.finished, due) >= done + size
-            )
+            yield PastForecast(sunday, size, due, bisect_right(history.finished, due) >= done + size)
 
 
 def _build_history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> WorkHistory:
@@ -272,9 +247,7 @@ def _build_wait_graph(open_items: set[IssueId], audience: Audience) -> WaitGraph
         item = unseen.pop()
         if item not in waits:
             blockers = {blocker.item for blocker in work.find_blockers(item)}
-            waits[item] = {
-                awaited: awaited in blockers for awaited in work.list_awaited_items(item)
-            }
+            waits[item] = {awaited: awaited in blockers for awaited in work.list_awaited_items(item)}
             unseen += waits[item]
     return waits
 
@@ -297,20 +270,14 @@ def _measure_longest_finished_chain(items: Iterable[IssueId], work: WorkModel) -
     finished = (item for item in items if work.get_final_status(item) is Status.DONE)
     lengths: dict[IssueId, int] = {}
     for item in sorted(finished, key=lambda item: (work.state.since.get(item, 0), item)):
-        earlier = (
-            lengths.get(dependency.item, 0) for dependency in work.find_direct_dependencies(item)
-        )
+        earlier = (lengths.get(dependency.item, 0) for dependency in work.find_direct_dependencies(item))
         lengths[item] = 1 + max(earlier, default=0)
     return max(lengths.values(), default=0)
 
 
 @lru_cache(maxsize=1024)
 def _build_forecast(
-    history: WorkHistory,
-    today: int,
-    counts: tuple[int, int, int],
-    chains: ChainLengths,
-    language: Language,
+    history: WorkHistory, today: int, counts: tuple[int, int, int], chains: ChainLengths, language: Language
 ) -> Forecast:
     """Estimate the dates from ``history``, and put the forecast into words.
 
@@ -321,32 +288,22 @@ def _build_forecast(
     # Agents may finish several steps of a chain in a day, which matters if the plan takes only days.
     steps_a_day = max(1, chains.finished / len(set(history.finished))) if pace.is_daily else 1
     estimate = estimate_days_left(sum(counts), pace, chains.left / steps_a_day)
-    details = tuple(
-        translate(text) % values
-        for text, values in _list_forecast_details(pace, counts, chains.left)
-    )
+    details = tuple(translate(text) % values for text, values in _list_forecast_details(pace, counts, chains.left))
     if isinstance(estimate, NoDateReason):
         reason = translate(_NO_DATE_TEXTS[estimate]) % _LIMIT_PLACEHOLDERS
-        if estimate is NoDateReason.LITTLE_HISTORY and (
-            so_far := _describe_pace_so_far(history, today, language)
-        ):
+        if estimate is NoDateReason.LITTLE_HISTORY and (so_far := _describe_pace_so_far(history, today, language)):
             summary = translate(message("Too early for a date: %(pace)s.")) % {"pace": so_far}
             return Forecast(summary, details=(*details, reason), so_far=so_far)
         return Forecast(reason, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
     dates = {"early": format_day(p50), "late": format_day(p85)}
     return Forecast(
-        translate(_LIKELY_DATE_TEXT) % dates,
-        p50,
-        p85,
-        details=(translate(_CHANCES_TEXT) % dates, *details),
+        translate(_LIKELY_DATE_TEXT) % dates, p50, p85, details=(translate(_CHANCES_TEXT) % dates, *details)
     )
 
 
 @lru_cache(maxsize=1024)
-def _add_track_record(
-    base_forecast: Forecast, history: WorkHistory, today: int, language: Language
-) -> Forecast:
+def _add_track_record(base_forecast: Forecast, history: WorkHistory, today: int, language: Language) -> Forecast:
     """Return ``base_forecast`` with the results of testing the method on the plan's past weeks."""
     translate = Translations(language).gettext
     backtests = list(backtest_forecasts(history, today))
@@ -362,31 +319,19 @@ def _add_track_record(
 
 _LIKELY_DATE_TEXT = message("Likely done by %(late)s.")
 _CHANCES_TEXT = message("The chance is 50\u00a0%% by %(early)s, and 85\u00a0%% by %(late)s.")
-_TRACK_RECORD_TEXT = message(
-    "Tried on this plan's past, %(held)s of %(past)s four-week forecasts held."
-)
+_TRACK_RECORD_TEXT = message("Tried on this plan's past, %(held)s of %(past)s four-week forecasts held.")
 _NO_TRACK_RECORD_TEXT = message("This plan's past is too short to check the forecast against.")
-_SUB_ITEMS_TEXT = message(
-    "Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed."
-)
+_SUB_ITEMS_TEXT = message("Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed.")
 _DROPPED_DEPENDENCY_TEXT = message("No date: this plan waits for %(item)s, which was dropped.")
-_UNRESOLVED_DEPENDENCY_TEXT = message(
-    "No date: %(item)s waits for something that ecos cannot find or show here."
-)
-_DORMANT_PLAN_TEXT = message(
-    "No date: this plan is dormant. Nothing was finished, started or added in %(idle)s weeks."
-)
+_UNRESOLVED_DEPENDENCY_TEXT = message("No date: %(item)s waits for something that ecos cannot find or show here.")
+_DORMANT_PLAN_TEXT = message("No date: this plan is dormant. Nothing was finished, started or added in %(idle)s weeks.")
 _NO_DATE_TEXTS = {
     NoDateReason.IDLE: message("No date yet: nothing was finished in the last %(idle)s weeks."),
     NoDateReason.LITTLE_HISTORY: message(
         "No date yet: it takes finished items on %(days)s different days of the last %(weeks)s weeks."
     ),
-    NoDateReason.OUTGROWN: message(
-        "No date yet: work is added at least as fast as it is finished."
-    ),
-    NoDateReason.TOO_FAR: message(
-        "No date yet: at this pace it may take more than %(years)s years."
-    ),
+    NoDateReason.OUTGROWN: message("No date yet: work is added at least as fast as it is finished."),
+    NoDateReason.TOO_FAR: message("No date yet: at this pace it may take more than %(years)s years."),
 }
 _LIMIT_PLACEHOLDERS = {
     "idle": DORMANT_AFTER_WEEKS,
@@ -408,19 +353,14 @@ def _describe_pace_so_far(history: WorkHistory, today: int, language: Language) 
     """
     if not (
         recent := [
-            finished_day
-            for finished_day in history.finished
-            if today - 7 * WINDOW_WEEKS < finished_day <= today
+            finished_day for finished_day in history.finished if today - 7 * WINDOW_WEEKS < finished_day <= today
         ]
     ):
         return ""
     days = today - recent[0] + 1
     singular = message("%(done)s finished in 1 day")
     plural = message("%(done)s finished in %(days)s days")
-    return Translations(language).gettext(plural if days > 1 else singular) % {
-        "done": len(recent),
-        "days": days,
-    }
+    return Translations(language).gettext(plural if days > 1 else singular) % {"done": len(recent), "days": days}
 
 
 def _list_forecast_details(
@@ -429,11 +369,7 @@ def _list_forecast_details(
     """Yield the untranslated sentences that say what a forecast is based on, each with the values for its
     placeholders.
     """
-    yield from (
-        (text, {"count": count})
-        for text, count in zip(_REMAINING_WORK_TEXTS, counts, strict=True)
-        if count
-    )
+    yield from ((text, {"count": count}) for text, count in zip(_REMAINING_WORK_TEXTS, counts, strict=True) if count)
     window = pace.window
     values = {"count": len(window.done), "done": sum(window.done), "added": sum(window.added)}
     if pace.is_daily:
@@ -441,10 +377,7 @@ def _list_forecast_details(
     elif len(window.done) > 1:
         yield message("In the last %(count)s weeks: %(done)s finished, %(added)s added."), values
     if chain_length > 1:
-        yield (
-            message("%(count)s items must be finished one after another."),
-            {"count": chain_length},
-        )
+        yield (message("%(count)s items must be finished one after another."), {"count": chain_length})
 
 
 def _count_non_overlapping(backtests: list[PastForecast]) -> int:

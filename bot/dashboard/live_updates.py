@@ -58,11 +58,7 @@ class LiveUpdates:
         for tick in count():
             if is_check_due := tick % TICKS_PER_FORCED_CHECK == 0:
                 yield ":\n\n"  # proxies close silent connections
-            changes = (
-                self._parts.state.applied,
-                self._parts.reports.change_count,
-                cache.refresh_count,
-            )
+            changes = (self._parts.state.applied, self._parts.reports.change_count, cache.refresh_count)
             if is_check_due or changes != seen_changes:
                 seen_changes = changes
                 if (version := await self._fetch_version_paced(fetch_version)) is None:
@@ -108,12 +104,7 @@ class LiveUpdateResponse(StreamingResponse):
         self._use = _StreamUse(get_client_address(scope["client"], scope["server"]))
         if STREAM_QUOTA.find_uses_over_limit(self._use, {self._use, *live.open_streams}):
             raise Outage("too many pages are open")
-        super().__init__(
-            live.stream_versions(fetch_version),
-            200,
-            {"x-accel-buffering": "no"},
-            "text/event-stream",
-        )
+        super().__init__(live.stream_versions(fetch_version), 200, {"x-accel-buffering": "no"}, "text/event-stream")
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         scope[STREAMING_SCOPE_KEY] = True

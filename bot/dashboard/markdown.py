@@ -37,6 +37,4 @@ def _get_markdown_parser(github_url: str) -> MarkdownIt:
 
 def _render_inline_html(_: object, tokens: Sequence[Token], index: int, *__: object) -> str:
     """Drop an inline HTML tag if it is one of ecos's layout tags, and escape it otherwise."""
-    return (
-        "" if _OWN_LAYOUT_TAGS.fullmatch(tokens[index].content) else escape(tokens[index].content)
-    )
+    return "" if _OWN_LAYOUT_TAGS.fullmatch(tokens[index].content) else escape(tokens[index].content)

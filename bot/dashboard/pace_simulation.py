@@ -73,9 +73,7 @@ class PaceHistory(NamedTuple):
     def window(self) -> "PaceHistory":
         """The recent periods from which the trials draw their samples."""
         start = -WINDOW_WEEKS * DAYS_PER_WEEK // self.period_days
-        return PaceHistory(
-            self.done[start:], self.added[start:], self.active[start:], self.period_days
-        )
+        return PaceHistory(self.done[start:], self.added[start:], self.active[start:], self.period_days)
 
     @property
     def is_sufficient(self) -> bool:
@@ -101,32 +99,23 @@ def measure_pace(today: int, finished: Sequence[int], opened: Sequence[int] = ()
 
 
 def count_items_per_period(
-    today: int,
-    finished: Sequence[int],
-    opened: Sequence[int] = (),
-    period_days: int = DAYS_PER_WEEK,
+    today: int, finished: Sequence[int], opened: Sequence[int] = (), period_days: int = DAYS_PER_WEEK
 ) -> PaceHistory:
     """Count the finished and added items in each period, from the first finished item until ``today``."""
     first = finished[0] if finished else today + 1
     ends = range(today, first - 1, -period_days)[:HORIZON_WEEKS][::-1]
 
     def count_per_period(days: Sequence[int]) -> tuple[int, ...]:
-        return tuple(
-            bisect_right(days, end) - bisect_right(days, end - period_days) for end in ends
-        )
+        return tuple(bisect_right(days, end) - bisect_right(days, end - period_days) for end in ends)
 
     # What was opened until the first item was finished is the plan, not growth.
     added = opened[bisect_right(opened, first) :]
     active = list(dict.fromkeys(finished))
-    return PaceHistory(
-        count_per_period(finished), count_per_period(added), count_per_period(active), period_days
-    )
+    return PaceHistory(count_per_period(finished), count_per_period(added), count_per_period(active), period_days)
 
 
 @lru_cache(maxsize=8192)
-def estimate_days_left(
-    items_left: int, pace: PaceHistory, chain_days: float = 1
-) -> DaysEstimate | NoDateReason:
+def estimate_days_left(items_left: int, pace: PaceHistory, chain_days: float = 1) -> DaysEstimate | NoDateReason:
     """Estimate in how many days ``items_left`` items and those added meanwhile are done, or say why there is no date.
 
     ``items_left`` must be positive. ``chain_days`` is the number of active days that their longest chain of
@@ -143,18 +132,11 @@ def estimate_days_left(
     change = 0 if pace.is_daily else _measure_pace_change(pace.done, ceil(items_left / mean))
     sigma = max(DRIFT_SHARE * change, min(error, 10))
     trial_days = []
-    for normal_quantile, draws in _generate_random_draws(
-        HORIZON_WEEKS * DAYS_PER_WEEK // pace.period_days
-    ):
+    for normal_quantile, draws in _generate_random_draws(HORIZON_WEEKS * DAYS_PER_WEEK // pace.period_days):
         speed = exp(sigma * normal_quantile)
-        chain_periods = (
-            _simulate_periods_needed(chain_days / speed, window.active, draws)
-            if chain_days > 1
-            else 0
-        )
+        chain_periods = _simulate_periods_needed(chain_days / speed, window.active, draws) if chain_days > 1 else 0
         trial_days.append(
-            pace.period_days
-            * max(_simulate_periods_needed(items_left / speed, net_progress, draws), chain_periods)
+            pace.period_days * max(_simulate_periods_needed(items_left / speed, net_progress, draws), chain_periods)
         )
     trial_days.sort()
     p50 = trial_days[TRIAL_COUNT // 2]
@@ -165,9 +147,7 @@ def estimate_days_left(
 def _find_no_date_reason(pace: PaceHistory) -> NoDateReason | None:
     """Return the reason why ``pace`` allows no forecast, or None if it allows one."""
     window = pace.window
-    if window.done and not any(
-        window.done[-DORMANT_AFTER_WEEKS * DAYS_PER_WEEK // pace.period_days :]
-    ):
+    if window.done and not any(window.done[-DORMANT_AFTER_WEEKS * DAYS_PER_WEEK // pace.period_days :]):
         return NoDateReason.IDLE
     if not pace.is_sufficient:
         return NoDateReason.LITTLE_HISTORY
@@ -186,9 +166,7 @@ def _subtract_growth(pace: PaceHistory) -> Sequence[float]:
     return [done * (1 - growth) for done in pace.done]
 
 
-def _simulate_periods_needed(
-    work_left: float, steps: Sequence[float], draws: Sequence[int]
-) -> float:
+def _simulate_periods_needed(work_left: float, steps: Sequence[float], draws: Sequence[int]) -> float:
     """Return how many randomly drawn periods it takes to do ``work_left``, including a fraction of the last period.
 
     The result is infinite if ``draws`` runs out first.

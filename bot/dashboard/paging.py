@@ -18,15 +18,11 @@ def parse_page_number(request: Request, name: str, default: int) -> int:
     """
     text = request.query.get(name) or str(default)
     if not (text.isdecimal() and len(text) < 16 and int(text)):
-        raise UserMistake(
-            message("The number of a page must be a whole number, 1 or more. Check the address.")
-        )
+        raise UserMistake(message("The number of a page must be a whole number, 1 or more. Check the address."))
     return int(text)
 
 
-def paginate(
-    request: Request, name: str, rows: Sequence[Row], describe_row: Callable[[Row], PageData]
-) -> PageData:
+def paginate(request: Request, name: str, rows: Sequence[Row], describe_row: Callable[[Row], PageData]) -> PageData:
     """Return the requested page of ``rows``, as data for the macro ``paged`` in ``paging.html``.
 
     A number after the last page means the last page.
@@ -35,18 +31,12 @@ def paginate(
     page = min(parse_page_number(request, name, 1), last_page)
 
     def build_page_link(target_page: int) -> str | None:
-        return (
-            f"?{urlencode({**request.query, name: target_page})}#{name}"
-            if 1 <= target_page <= last_page
-            else None
-        )
+        return f"?{urlencode({**request.query, name: target_page})}#{name}" if 1 <= target_page <= last_page else None
 
     return {
         "name": name,
         "total": len(rows),
-        "rows": [
-            describe_row(row) for row in rows[(page - 1) * ROWS_PER_PAGE : page * ROWS_PER_PAGE]
-        ],
+        "rows": [describe_row(row) for row in rows[(page - 1) * ROWS_PER_PAGE : page * ROWS_PER_PAGE]],
         "previous": build_page_link(page - 1),
         "next": build_page_link(page + 1),
     }

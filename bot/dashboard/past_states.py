@@ -47,11 +47,7 @@ class PastStates:
         """Start the process for the next replay in advance, which saves that replay half a second. End it
         with :meth:`close`.
         """
-        if (
-            self._spare_process is None
-            and not self._jobs.is_busy
-            and isinstance(self._ledger, LedgerReader)
-        ):
+        if self._spare_process is None and not self._jobs.is_busy and isinstance(self._ledger, LedgerReader):
             self._spare_process = await _start_replay_process(self._ledger)
 
     async def close(self) -> None:
@@ -89,11 +85,7 @@ class PastStates:
             return await run_in_thread(replay.replay_plan_state, self._ledger, upto, master)
         spare = self._spare_process
         self._spare_process = None
-        process = (
-            spare
-            if spare and spare.returncode is None
-            else await _start_replay_process(self._ledger)
-        )
+        process = spare if spare and spare.returncode is None else await _start_replay_process(self._ledger)
         process.write(f"{upto} {master.repo} {master.number}\n".encode())
         try:
             async with asyncio.timeout(REPLAY_TIMEOUT_SECONDS):

@@ -44,9 +44,7 @@ class PlanPresenter:
         self.rollup = rollup = PlanSummary(master, viewer.audience)
         self._waiting_since = {wait.item: wait.since for wait in rollup.waits}
         lists = self._waiting_since, rollup.in_progress, rollup.on_hold, rollup.ready
-        self._open_item_statuses = {
-            item: LIST_STATUSES[index] for index, items in enumerate(lists) for item in items
-        }
+        self._open_item_statuses = {item: LIST_STATUSES[index] for index, items in enumerate(lists) for item in items}
         self.blockers = {wait.item: wait.blockers for wait in rollup.waits}
         name = self.audience.state.repositories[master.repo].snapshot.name
         self.path = f"/masters/{name}/{master.number}"
@@ -107,9 +105,7 @@ class PlanPresenter:
         status = self._open_item_statuses.get(item) or (end.value if end else INDIRECT_LIST)
         return {
             "item": self.viewer.describe_item(item),
-            "status": "not planned"
-            if get_end_reason(item, state) is ReasonKind.NOT_PLANNED
-            else status,
+            "status": "not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else status,
             **serialize_status(
                 self.audience.work.explain_status(item),
                 self.audience.render_short_name,
@@ -119,9 +115,7 @@ class PlanPresenter:
             "indirect": self.audience.is_open(item) and item not in self.contained_items,
             "stage": taken_by.stage.value.replace("-", " ") if taken_by else None,
             "by": taken_by.by if taken_by else None,
-            "pull": self.viewer.describe_item(taken_by.pull)
-            if taken_by and taken_by.pull
-            else None,
+            "pull": self.viewer.describe_item(taken_by.pull) if taken_by and taken_by.pull else None,
             "waits_for": describe_first_items(blockers, self.viewer, drawn),
             "failing": len(list_latest_failed_runs(state, item)),
             "since": format_iso_time(self._waiting_since.get(item)),
@@ -130,10 +124,7 @@ class PlanPresenter:
 
     def build_rows(self, items: Sequence[IssueId]) -> PageData:
         """Return the rows of the first ``items``, and the number of those that are left out."""
-        return {
-            "rows": [*map(self.build_row, items[:MAX_PLAN_ROWS])],
-            "more": len(items[MAX_PLAN_ROWS:]),
-        }
+        return {"rows": [*map(self.build_row, items[:MAX_PLAN_ROWS])], "more": len(items[MAX_PLAN_ROWS:])}
 
     def build_ready_rows(self) -> PageData:
         return self.build_rows(self.rollup.ready)
@@ -141,9 +132,7 @@ class PlanPresenter:
     def build_taken_rows(self) -> PageData:
         """Return the rows of the items that somebody has taken, among the plan's work and all that it waits for."""
         return self.build_rows(
-            sorted(
-                item for item in self.rollup.open if find_taken_reason(item, self.audience.state)
-            )
+            sorted(item for item in self.rollup.open if find_taken_reason(item, self.audience.state))
         )
 
     def build_silence_rows(self) -> PageData:
@@ -168,28 +157,14 @@ class PlanPresenter:
         state = self.audience.state
         items = self.contained_items.keys() & self.rollup.open
         model = self.audience.work
-        items.update(
-            [
-                pull
-                for item in items
-                for pull in model.get_neighbours(item).closing_or_implementing_items
-            ]
-        )
+        items.update([pull for item in items for pull in model.get_neighbours(item).closing_or_implementing_items])
         pulls = [item for item in items if item in state.items and state.items[item].is_open_pull]
 
         def is_waiting(pull: IssueId) -> bool:
-            return any(
-                model.is_blocked_by(pull, dependency)
-                for dependency, _ in model.find_merge_dependencies(pull)
-            )
+            return any(model.is_blocked_by(pull, dependency) for dependency, _ in model.find_merge_dependencies(pull))
 
-        pulls.sort(
-            key=lambda pull: (not list_latest_failed_runs(state, pull), not is_waiting(pull), pull)
-        )
-        return {
-            "rows": [*map(self._build_check_row, pulls[:MAX_PLAN_ROWS])],
-            "more": len(pulls[MAX_PLAN_ROWS:]),
-        }
+        pulls.sort(key=lambda pull: (not list_latest_failed_runs(state, pull), not is_waiting(pull), pull))
+        return {"rows": [*map(self._build_check_row, pulls[:MAX_PLAN_ROWS])], "more": len(pulls[MAX_PLAN_ROWS:])}
 
     def _build_check_row(self, pull: IssueId) -> PageData:
         state = self.audience.state
@@ -217,15 +192,8 @@ class PlanPresenter:
 
 
 def describe_first_items(
-    items: Sequence[IssueId],
-    viewer: Viewer,
-    always_named: Container[IssueId] = (),
-    limit: int = MAX_NAMED_ITEMS,
+    items: Sequence[IssueId], viewer: Viewer, always_named: Container[IssueId] = (), limit: int = MAX_NAMED_ITEMS
 ) -> PageData:
     """Describe the first ``limit`` items and those in ``always_named``, and count how many more there are."""
-    named = [
-        viewer.describe_item(item)
-        for index, item in enumerate(items)
-        if index < limit or item in always_named
-    ]
+    named = [viewer.describe_item(item) for index, item in enumerate(items) if index < limit or item in always_named]
     return {"named": named, "more": len(items) - len(named)}

@@ -60,9 +60,7 @@ def add_prefix(response: Response, prefix: str) -> None:
         response.headers["location"] = _prefix_address(prefix, response.headers["location"])
     if response.media_type in _MEDIA_TYPES_WITH_LINKS:
         page = bytes(response.body).decode()
-        page = _OWN_URL_PATTERN.sub(
-            lambda match: match[1] + _prefix_address(prefix, match[2]), page
-        )
+        page = _OWN_URL_PATTERN.sub(lambda match: match[1] + _prefix_address(prefix, match[2]), page)
         response.body = page.encode()
         response.headers["content-length"] = str(len(response.body))
 

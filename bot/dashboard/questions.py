@@ -1,13 +1,7 @@
 """Describes an agent's open question for the pages that offer to answer it."""
 
-from bot.dashboard.page import (
-    PageData,
-    Viewer,
-    format_iso_time,
-)
-from bot.dashboard.submitting import (
-    format_item_path,
-)
+from bot.dashboard.page import PageData, Viewer, format_iso_time
+from bot.dashboard.submitting import format_item_path
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import IssueId, Permission

@@ -55,9 +55,7 @@ class PageFrame:
 @cache
 def _load_static_files() -> dict[str, bytes]:
     """Return the static files by name. All style sheets are joined into ``style.css``."""
-    paths = sorted(
-        (_PACKAGE_DIR / "static").rglob("*.*"), key=lambda path: (path.stem != "base", path)
-    )
+    paths = sorted((_PACKAGE_DIR / "static").rglob("*.*"), key=lambda path: (path.stem != "base", path))
     style = b"".join(path.read_bytes() for path in paths if path.suffix == ".css")
     others = {path.name: path.read_bytes() for path in paths if path.suffix in (".js", ".svg")}
     return {"style.css": style, **others}
@@ -81,9 +79,7 @@ def serve_static_file(name: str) -> Response:
     if name not in _load_static_files():
         raise NotFound
     headers = {"cache-control": "max-age=86400"}
-    return Response(
-        _load_static_files()[name], headers=headers, media_type=_MEDIA_TYPES[Path(name).suffix]
-    )
+    return Response(_load_static_files()[name], headers=headers, media_type=_MEDIA_TYPES[Path(name).suffix])
 
 
 @cache
@@ -110,9 +106,7 @@ def get_template_environment(language: Language) -> Environment:
     return environment
 
 
-def render_html_response(
-    template: str, data: PageData, frame: PageFrame, status: int = 200
-) -> Response:
+def render_html_response(template: str, data: PageData, frame: PageFrame, status: int = 200) -> Response:
     text = get_template_environment(frame.language).get_template(template).render(data, frame=frame)
     media_type = _MEDIA_TYPES.get(Path(template).suffix)
     return HTMLResponse(text.encode(errors="replace"), status, media_type=media_type)

@@ -56,11 +56,7 @@ def _restrict_state_to_plan(master: IssueId, state: State) -> State:
     consulted = {master, *audience.work.items_read_so_far}
     return restrict_to_items(
         state,
-        consulted.union(
-            get_other_end(link, item)
-            for item in consulted
-            for link in state.list_links_in_effect(item)
-        ),
+        consulted.union(get_other_end(link, item) for item in consulted for link in state.list_links_in_effect(item)),
     )
 
 
@@ -74,19 +70,10 @@ def restrict_to_items(state: State, items: Collection[IssueId]) -> State:
     part.own = Map({key: own for key, own in state.own.items() if key[0] in items})
     part.moved = Map({item: new_id for item, new_id in state.moved.items() if new_id in items})
     part.links_of = Map(
-        (
-            item,
-            tuple(
-                link
-                for link in state.list_links_in_effect(item)
-                if get_other_end(link, item) in items
-            ),
-        )
+        (item, tuple(link for link in state.list_links_in_effect(item) if get_other_end(link, item) in items))
         for item in items
     )
-    part.links = Map(
-        {link: state.links[link] for links in part.links_of.values() for link in links}
-    )
+    part.links = Map({link: state.links[link] for links in part.links_of.values() for link in links})
     for table in (*WORK_MODEL_TABLES, TRACKED_MASTERS, CI_RUNS):
         rows = table.of(state)
         kept_rows = Map({item: rows[item] for item in items if item in rows})

@@ -42,14 +42,10 @@ async def serve_dashboard(
     assert dashboard_settings is not None
     pages = settings.github_url
     key = derive_cookie_key(settings)
-    dashboard = Dashboard(
-        dashboard_settings, replace(parts, pages=pages), key, OAuthProvider(pages, api)
-    )
+    dashboard = Dashboard(dashboard_settings, replace(parts, pages=pages), key, OAuthProvider(pages, api))
     connection_quota = build_default_limits().connections  # webhooks must still find files to open
     server = HttpServer(
-        dashboard,
-        count_refusal,
-        ConnectionLimits(replace(connection_quota, in_all=connection_quota.in_all // 4)),
+        dashboard, count_refusal, ConnectionLimits(replace(connection_quota, in_all=connection_quota.in_all // 4))
     )
     with (
         shared_socket.dup()
@@ -67,9 +63,7 @@ async def serve_dashboard(
         sys.setswitchinterval(GIL_SWITCH_INTERVAL_SECONDS)
         supervisor.keep_running(WARMING_TASK_NAME, CacheWarmer(dashboard_settings, dashboard.parts))
         try:
-            yield dashboard_settings.url or get_socket_url(listening).replace(
-                "//0.0.0.0", "//127.0.0.1"
-            )
+            yield dashboard_settings.url or get_socket_url(listening).replace("//0.0.0.0", "//127.0.0.1")
         finally:
             dashboard.live.closed.set()
             server.should_exit = True

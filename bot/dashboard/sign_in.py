@@ -64,27 +64,17 @@ class SignInFlow:
         """
         state = secrets.token_urlsafe()
         # Other local ports get the cookie that holds the way back, so that must not tell the prefix.
-        return_path = sanitize_redirect_path(
-            request.query_params.get("next", "/").removeprefix(self.cookies.prefix)
-        )
+        return_path = sanitize_redirect_path(request.query_params.get("next", "/").removeprefix(self.cookies.prefix))
         url = self.settings.url
         is_other_host = url and request.url.hostname != urlsplit(url).hostname
         # The cookie must be set for the callback's host. Only once: a proxy may rewrite Host.
         if is_other_host and "moved" not in request.query_params:
-            return RedirectResponse(
-                f"{url}/sign-in?{urlencode({'next': return_path, 'moved': 1})}", 303
-            )
+            return RedirectResponse(f"{url}/sign-in?{urlencode({'next': return_path, 'moved': 1})}", 303)
         challenge = encode_base64url(sha256(self.cookies.sign("verifier", state).encode()).digest())
-        challenge_params = {
-            "state": state,
-            "code_challenge": challenge,
-            "code_challenge_method": "S256",
-        }
+        challenge_params = {"state": state, "code_challenge": challenge, "code_challenge_method": "S256"}
         query = urlencode(self._build_client_params(request) | challenge_params)
         response = RedirectResponse(f"{self.provider.pages}/login/oauth/authorize?{query}", 303)
-        return self.cookies.set(
-            response, "sign-in", self.cookies.build_signed_value("sign-in", state, return_path)
-        )
+        return self.cookies.set(response, "sign-in", self.cookies.build_signed_value("sign-in", state, return_path))
 
     async def finish(self, request: Request) -> Response:
         """Handle GitHub's callback: check the state, ask who the user is, and sign them in. Raises
@@ -115,10 +105,7 @@ class SignInFlow:
         return base + SIGN_IN_CALLBACK_PATH
 
     def _build_client_params(self, request: Request) -> dict[str, str]:
-        return {
-            "client_id": self.settings.client_id,
-            "redirect_uri": self._build_callback_url(request),
-        }
+        return {"client_id": self.settings.client_id, "redirect_uri": self._build_callback_url(request)}
 
     async def _fetch_user(self, form: dict[str, str]) -> Actor:
         """Exchange the authorization code in ``form`` for a token, and ask GitHub whose token it is."""

@@ -98,10 +98,7 @@ def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:
 
 def build_draft_rows(master: IssueId, viewer: Viewer) -> list[PageData]:
     """Build the rows of the drafts that are proposed in the comments of ``master``."""
-    return [
-        to_plain(build_draft_row(name, viewer))
-        for name, _ in find_proposals(viewer.audience, {master})
-    ]
+    return [to_plain(build_draft_row(name, viewer)) for name, _ in find_proposals(viewer.audience, {master})]
 
 
 def build_draft_row(name: DraftId, viewer: Viewer) -> DraftRow:

@@ -3,13 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.dashboard.page import (
-    BotParts,
-    Forbidden,
-    NotFound,
-    Request,
-    Viewer,
-)
+from bot.dashboard.page import BotParts, Forbidden, NotFound, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.orchestrator.say.replies import render_reply
@@ -22,17 +16,11 @@ from bot.vocabulary import IssueId, Permission
 
 DECISION_TIMEOUT_SECONDS = 20.0
 """How long a submitted form waits for the bot's decision."""
-_PAGE_OUTDATED_MESSAGE = message(
-    "This has changed since you loaded the page. Go back, reload, and read it again."
-)
+_PAGE_OUTDATED_MESSAGE = message("This has changed since you loaded the page. Go back, reload, and read it again.")
 _NO_RIGHT_MESSAGE = message(
     "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
 )
-_OUTDATED_MISTAKE_KINDS = (
-    MistakeKind.NO_SUCH_ITEM,
-    MistakeKind.NO_SUCH_DRAFT,
-    MistakeKind.DRAFT_EDITED_SINCE,
-)
+_OUTDATED_MISTAKE_KINDS = (MistakeKind.NO_SUCH_ITEM, MistakeKind.NO_SUCH_DRAFT, MistakeKind.DRAFT_EDITED_SINCE)
 
 
 class PageOutdated(UserMistake):
@@ -55,14 +43,10 @@ def find_item_by_path(viewer: Viewer, path: str) -> IssueId:
     return viewer.find_item(*names)
 
 
-async def submit_for_decision(
-    parts: BotParts, inbound: FeatureInbound, *texts: Text
-) -> Sequence[Message]:
+async def submit_for_decision(parts: BotParts, inbound: FeatureInbound, *texts: Text) -> Sequence[Message]:
     """Submit ``inbound`` to the bot, and return the messages of its decision. Raises Outage if it takes too long."""
     try:
-        _, messages = await wait_for(
-            parts.calls.submit_and_await_decision(inbound, *texts), DECISION_TIMEOUT_SECONDS
-        )
+        _, messages = await wait_for(parts.calls.submit_and_await_decision(inbound, *texts), DECISION_TIMEOUT_SECONDS)
     except TimeoutError:
         raise Outage("a form is not decided yet") from None
     return messages
@@ -82,9 +66,7 @@ def raise_if_refused(answers: Sequence[Message], item: IssueId, viewer: Viewer) 
         raise UserMistake(strip_markdown(text))
 
 
-async def authorize_form_item(
-    viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE
-) -> IssueId:
+async def authorize_form_item(viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE) -> IssueId:
     """Return the item that the form names, after checking that the viewer has the ``needed`` role in its repository.
 
     The check comes first, so that a viewer who lacks the role adds nothing to the log.

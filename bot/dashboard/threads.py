@@ -34,9 +34,7 @@ class SharedJobs(Generic[Result]):
     def is_busy(self) -> bool:
         return bool(self._running)
 
-    async def run(
-        self, key: Hashable, job: Callable[[], Awaitable[Result]], *, in_background: bool = False
-    ) -> Result:
+    async def run(self, key: Hashable, job: Callable[[], Awaitable[Result]], *, in_background: bool = False) -> Result:
         """Return the result of the running job with this ``key``, or start ``job`` once there is room for it.
 
         ``in_background`` says that no visitor waits for the result.
@@ -63,13 +61,9 @@ class SharedJobs(Generic[Result]):
         This speeds up the other jobs, since Python's threads share one core.
         """
         with self._changed:
-            self._changed.wait_for(
-                lambda: not self._awaited_keys or key in self._awaited_keys, deadline - monotonic()
-            )
+            self._changed.wait_for(lambda: not self._awaited_keys or key in self._awaited_keys, deadline - monotonic())
 
-    async def _run_and_unregister(
-        self, key: Hashable, job: Callable[[], Awaitable[Result]]
-    ) -> Result:
+    async def _run_and_unregister(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
         try:
             return await job()
         finally:

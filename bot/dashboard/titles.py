@@ -37,9 +37,7 @@ class TitleCache:
             if self._plain_titles.pop(text_id, None) is not None:
                 self._normalized_titles[text_id] = ""
 
-    def find_matching_items(
-        self, term: SearchTerm, items: Iterable[ItemSnapshot]
-    ) -> list[ItemSnapshot]:
+    def find_matching_items(self, term: SearchTerm, items: Iterable[ItemSnapshot]) -> list[ItemSnapshot]:
         """Return the ``items`` that ``term`` matches, in any order. This may read the ledger, so call it in a
         thread.
         """
@@ -64,15 +62,11 @@ class TitleCache:
         """Read the missing titles of ``items`` from the ledger. First evict unused titles if there are too many."""
         current_items = self._parts.state.items
         if len(self._normalized_titles) > 1.1 * len(current_items):
-            for unused_title in self._normalized_titles.keys() - {
-                item.title for item in current_items.values()
-            }:
+            for unused_title in self._normalized_titles.keys() - {item.title for item in current_items.values()}:
                 del self._normalized_titles[unused_title]
                 self._plain_titles.pop(unused_title, None)
         missing = [item.title for item in items if item.title not in self._normalized_titles]
         for start in range(0, len(missing), TITLES_PER_BATCH):
             texts = self._parts.ledger.get_texts(batch := missing[start : start + TITLES_PER_BATCH])
             self._plain_titles.update(texts)
-            self._normalized_titles.update(
-                (text_id, normalize_for_search(texts.get(text_id, ""))) for text_id in batch
-            )
+            self._normalized_titles.update((text_id, normalize_for_search(texts.get(text_id, ""))) for text_id in batch)

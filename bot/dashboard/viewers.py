@@ -52,9 +52,7 @@ class _RoleCallBudget:
         members = group.member_count if group else 1
         while self._calls and now - self._calls[0][0] >= 3_600_000:
             self._calls_by_login[self._calls.popleft()[1]] -= 1
-        return (len(self._calls) + self._calls_by_login[login]) * max(
-            members, 1
-        ) >= MAX_CALLS_PER_HOUR
+        return (len(self._calls) + self._calls_by_login[login]) * max(members, 1) >= MAX_CALLS_PER_HOUR
 
     async def send(self, call: Call) -> Outcome:
         login = call.path.split("/")[-2]  # …/collaborators/LOGIN/permission
@@ -73,9 +71,7 @@ class ViewerFactory:
         self._settings = settings
         self._parts = parts
         self._budget = _RoleCallBudget(parts)
-        self._access = RepositoryAccess(
-            lambda: parts.state, self._budget, parts.now, ROLE_CACHE_DURATION
-        )
+        self._access = RepositoryAccess(lambda: parts.state, self._budget, parts.now, ROLE_CACHE_DURATION)
         self._previously_visible: set[tuple[UserId, RepoId]] = set()
         self._upstream_cache: tuple[object, set[RepoId], list[IssueId]] = None, set(), []
         """The link table and the unserved repositories at the last lookup, and the linked items of those
@@ -89,39 +85,24 @@ class ViewerFactory:
         saw before.
         """
         parts = self._parts
-        sees_everything = (
-            self._settings.open is AnonymousAccess.EVERYTHING or user == DASHBOARD_OPERATOR
-        )
+        sees_everything = self._settings.open is AnonymousAccess.EVERYTHING or user == DASHBOARD_OPERATOR
         answers: dict[RepoId, bool | None] = {}
         if user and not sees_everything:
             private = set(parts.state.repositories) - self._list_public_repositories()
-            results = await asyncio.gather(
-                *(self._can_read_repository(user, repo) for repo in private)
-            )
+            results = await asyncio.gather(*(self._can_read_repository(user, repo) for repo in private))
             answers = dict(zip(private, results, strict=True))
         state = parts.state
         public = self._list_public_repositories()  # they may have changed meanwhile
-        reachable = (
-            repo
-            for repo, repository in state.repositories.items()
-            if not repository.is_out_of_reach
-        )
-        sees = frozenset(
-            repo for repo in reachable if sees_everything or repo in public or answers.get(repo)
-        )
+        reachable = (repo for repo, repository in state.repositories.items() if not repository.is_out_of_reach)
+        sees = frozenset(repo for repo in reachable if sees_everything or repo in public or answers.get(repo))
         if len(sees) < len(state.repositories):
             out_of_reach = [
                 repo
                 for repo in list_retention_deadlines(state)
                 if sees_everything
-                or any(
-                    may_readers_know_if_reachable(state, repo, visible_repo)
-                    for visible_repo in sees
-                )
+                or any(may_readers_know_if_reachable(state, repo, visible_repo) for visible_repo in sees)
             ]
-            state = filter_visible_state(
-                state, sees, self._find_visible_upstream_items(state, sees), out_of_reach
-            )
+            state = filter_visible_state(state, sees, self._find_visible_upstream_items(state, sees), out_of_reach)
             sees = frozenset(state.repositories)
         audience = Audience(state, parts.ledger.get_text, parts.pages, now=parts.now())
         role = partial(self._fetch_role, user)
@@ -152,28 +133,18 @@ class ViewerFactory:
 
         The other upstream items are public too, but would reveal what hidden work waits for.
         """
-        unserved = {
-            repo
-            for repo, repository in state.repositories.items()
-            if repository.installation is None
-        }
+        unserved = {repo for repo, repository in state.repositories.items() if repository.installation is None}
         links, repos, items = self._upstream_cache
         if unserved != repos or links is not state.links_of:
             items = [item for item in state.links_of if item.repo in unserved] if unserved else []
             self._upstream_cache = state.links_of, unserved, items
         return {
-            item
-            for item in items
-            if any({link.source.repo, link.target.repo} <= sees for link in state.links_of[item])
+            item for item in items if any({link.source.repo, link.target.repo} <= sees for link in state.links_of[item])
         }
 
     def _list_public_repositories(self) -> set[RepoId]:
         repositories = self._parts.state.repositories.items()
-        return {
-            repo
-            for repo, repository in repositories
-            if repository.snapshot.visibility is Visibility.PUBLIC
-        }
+        return {repo for repo, repository in repositories if repository.snapshot.visibility is Visibility.PUBLIC}
 
     async def _fetch_role(self, user: Actor | None, repo: RepoId) -> Permission:
         if user == DASHBOARD_OPERATOR:

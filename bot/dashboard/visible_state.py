@@ -42,9 +42,7 @@ def filter_visible_state(
     fully_visible_repos = repos
     upstream_items = upstream or ()
     if upstream is not None:
-        fully_visible_repos = frozenset(
-            repo for repo in repos if state.repositories[repo].installation is not None
-        )
+        fully_visible_repos = frozenset(repo for repo in repos if state.repositories[repo].installation is not None)
         repos = fully_visible_repos.union(item.repo for item in upstream)
 
     def is_item_visible(item: IssueId) -> bool:
@@ -66,17 +64,13 @@ def filter_visible_state(
     visible.files = Map({place: file for place, file in state.files.items() if place.repo in repos})
     for name in _TABLES_KEYED_BY_ITEM:
         setattr(visible, name, _FilteredRows(getattr(state, name), is_item_visible))
-    visible.moved = _FilteredRows(
-        state.moved, lambda item: {item.repo, state.moved.get(item, item).repo} <= repos
-    )
+    visible.moved = _FilteredRows(state.moved, lambda item: {item.repo, state.moved.get(item, item).repo} <= repos)
     visible.statements = _FilteredRows(state.statements, lambda origin: origin.item.repo in repos)
     visible.own = _FilteredRows(state.own, lambda key: key[0].repo in repos)
     visible.links = _FilteredRows(state.links, is_link_visible)
     visible.away = _FilteredRows(state.away, is_link_visible)
     visible.links_of = _FilteredLinks(state.links_of, is_link_visible)
-    visible.tables = Map(
-        {table.name: _filter_feature_table(table, state, repos) for table in FEATURE_TABLES.rows}
-    )
+    visible.tables = Map({table.name: _filter_feature_table(table, state, repos) for table in FEATURE_TABLES.rows})
     return visible
 
 
@@ -91,18 +85,14 @@ class _StateWithWiderView(State):
         return self._wider
 
 
-def _filter_feature_table(
-    table: FeatureTable[Any, Any], state: State, repos: Collection[RepoId]
-) -> Any:
+def _filter_feature_table(table: FeatureTable[Any, Any], state: State, repos: Collection[RepoId]) -> Any:
     """Return the rows of ``table`` that belong to ``repos``, or all rows if the table belongs to no item."""
     rows = table.of(state)
     if table.whole:
         return rows
     if table.item is None:
         return _FilteredRows(rows, lambda item: item.repo in repos)
-    return _FilteredRows(
-        rows, lambda key: key in rows and table.get_row_item(key, rows[key]).repo in repos
-    )
+    return _FilteredRows(rows, lambda key: key in rows and table.get_row_item(key, rows[key]).repo in repos)
 
 
 class _FilteredRows(TableView[Key, Value]):
@@ -152,9 +142,7 @@ class _FilteredLinks(_FilteredRows[IssueId, tuple[Link, ...]]):
 
     __slots__ = ("_is_visible",)
 
-    def __init__(
-        self, whole: Mapping[IssueId, tuple[Link, ...]], is_visible: Callable[[Link], bool]
-    ) -> None:
+    def __init__(self, whole: Mapping[IssueId, tuple[Link, ...]], is_visible: Callable[[Link], bool]) -> None:
         super().__init__(whole, lambda item: any(map(is_visible, whole.get(item, ()))))
         self._is_visible = is_visible
 

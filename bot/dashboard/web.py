@@ -14,13 +14,7 @@ from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.routing import compile_path
 from starlette.types import Receive, Scope, Send
 
-from bot.config.dashboard import (
-    LOOPBACK_HOSTS,
-    SIGN_IN_CALLBACK_PATH,
-    URL_VARIABLE,
-    AnonymousAccess,
-    DashboardSettings,
-)
+from bot.config.dashboard import LOOPBACK_HOSTS, SIGN_IN_CALLBACK_PATH, URL_VARIABLE, AnonymousAccess, DashboardSettings
 from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
@@ -95,12 +89,8 @@ _LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS,
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
-_NEEDS_KEY_TEXT = message(
-    "Open the address with the key that ecos printed when it started. Each start has a new key."
-)
-_OPERATORS_ONLY_TEXT = message(
-    "This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS."
-)
+_NEEDS_KEY_TEXT = message("Open the address with the key that ecos printed when it started. Each start has a new key.")
+_OPERATORS_ONLY_TEXT = message("This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS.")
 
 
 def list_all_pages() -> tuple[Page, ...]:
@@ -134,27 +124,19 @@ class Dashboard:
     """The ASGI application that serves the dashboard. The argument ``key`` signs the cookies."""
 
     def __init__(
-        self,
-        settings: DashboardSettings,
-        parts: BotParts,
-        key: bytes,
-        provider: OAuthProvider = OAuthProvider(),
+        self, settings: DashboardSettings, parts: BotParts, key: bytes, provider: OAuthProvider = OAuthProvider()
     ) -> None:
         self.settings = settings
         self.parts = parts
         self.pages = list_all_pages()
         secure = settings.url.startswith("https:")
-        self.cookies = SignedCookies(
-            key, parts.now, secure, settings.memory if settings.key else None
-        )
+        self.cookies = SignedCookies(key, parts.now, secure, settings.memory if settings.key else None)
         self.viewers = ViewerFactory(settings, parts)
         self.live = LiveUpdates(parts)
         self._turn_lock = asyncio.Lock()
         self._sign_in = SignInFlow(settings, self.cookies, provider)
         self._allowed_hosts = {*LOOPBACK_HOSTS, urlsplit(settings.url).hostname}
-        self._headers = SECURITY_HEADERS | (
-            {"strict-transport-security": "max-age=31536000"} if secure else {}
-        )
+        self._headers = SECURITY_HEADERS | ({"strict-transport-security": "max-age=31536000"} if secure else {})
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -178,9 +160,7 @@ class Dashboard:
                     "back": _choose_back_link(http, status),
                     "unsent": getattr(http.state, "typed_text", ""),
                 }
-                response = render_html_response(
-                    "error.html", data, self._build_frame(http, title), status
-                )
+                response = render_html_response("error.html", data, self._build_frame(http, title), status)
         if prefixed:
             add_prefix(response, self.cookies.prefix)
         for name, value in self._headers.items():
@@ -191,9 +171,7 @@ class Dashboard:
         host = _HOST_HEADER_PATTERN.fullmatch(http.headers.get("host", "").lower())
         path = http.scope["path"]
         if not host or (host[1] or host[2]) not in self._allowed_hosts:
-            return PlainTextResponse(
-                f"To use this address, the operator must set {URL_VARIABLE}.\n", 421
-            )
+            return PlainTextResponse(f"To use this address, the operator must set {URL_VARIABLE}.\n", 421)
         if http.method == "POST":
             return await self._handle_post(http)
         if http.method not in ("GET", "HEAD"):
@@ -226,29 +204,19 @@ class Dashboard:
         is_live = is_live and page.live_while(data)
         if "hx-request" in http.headers and not is_live:
             return Response(headers={"hx-refresh": "true"})
-        frame = replace(
-            frame, version=version, read_at=read_at, incomplete=incomplete, live=is_live
-        )
+        frame = replace(frame, version=version, read_at=read_at, incomplete=incomplete, live=is_live)
         if "hx-request" in http.headers or not (confirmation := self.cookies.read(http, "done")):
             return render_html_response(page.template, data, frame)
-        response = render_html_response(
-            page.template, data, replace(frame, confirmation=confirmation[0])
-        )
+        response = render_html_response(page.template, data, replace(frame, confirmation=confirmation[0]))
         return self.cookies.set(response, "done", "")
 
     def _sign_in_with_key(self, http: Http) -> Response:
         """Exchange the operator's key in the URL for a cookie, and redirect to the URL without the key."""
         if not is_equal_constant_time(http.query_params["key"], self.settings.key):
             raise _SignInRequired(_NEEDS_KEY_TEXT)
-        other_query = urlencode(
-            [pair for pair in http.query_params.multi_items() if pair[0] != "key"]
-        )
-        return_path = sanitize_redirect_path(
-            f"{quote(http.scope['path'])}?{other_query}".removesuffix("?")
-        )
-        response = start_session(
-            http, self.cookies, DASHBOARD_OPERATOR, return_path, host=http.url.hostname
-        )
+        other_query = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
+        return_path = sanitize_redirect_path(f"{quote(http.scope['path'])}?{other_query}".removesuffix("?"))
+        response = start_session(http, self.cookies, DASHBOARD_OPERATOR, return_path, host=http.url.hostname)
         if http.url.port and not self.settings.url:  # A proxy may have rewritten the port.
             # Python's cookie jars then send it to no other port (RFC 2965). Browsers and curl ignore this.
             response.headers["set-cookie"] += f"; Port={http.url.port}"
@@ -276,9 +244,7 @@ class Dashboard:
         for page in self.pages:
             pattern, _, convertors = compile_path(page.path)
             if match := pattern.fullmatch(path):
-                return page, {
-                    name: convertor.convert(match[name]) for name, convertor in convertors.items()
-                }
+                return page, {name: convertor.convert(match[name]) for name, convertor in convertors.items()}
         raise NotFound
 
     def _may_open_page(self, page: Page, session: SignInSession | None) -> bool:
@@ -316,19 +282,13 @@ class Dashboard:
         form = await _read_form(http)
         is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if not is_cross_site:  # An error page gives it back, also if the sign-in has ended.
-            http.state.typed_text = (
-                form.get("text") or join_typed_remarks(form) or format_for_copying(form)
-            )
+            http.state.typed_text = form.get("text") or join_typed_remarks(form) or format_for_copying(form)
         if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:
                 raise self._build_sign_in_error()
             raise Forbidden(message("This dashboard is read-only."))
-        if is_cross_site or not is_equal_constant_time(
-            form.pop("csrf", ""), self.cookies.build_csrf_token(session.id)
-        ):
-            raise Forbidden(
-                message("This form is out of date. Go back, reload the page, and try again.")
-            )
+        if is_cross_site or not is_equal_constant_time(form.pop("csrf", ""), self.cookies.build_csrf_token(session.id)):
+            raise Forbidden(message("This form is out of date. Go back, reload the page, and try again."))
         if http.scope["path"] == "/sign-out":
             self.cookies.revoke_session(session)
             kind = "local" if self.cookies.read(http, "local") else "user"
@@ -339,17 +299,11 @@ class Dashboard:
             self.parts.get_shared(PageCache).require_current_state()
             if isinstance(outcome, FormPage):
                 return self._render_form_page(http, outcome)
-            confirmation = (
-                outcome.text
-                if isinstance(outcome, FormNotice)
-                else CONFIRMATIONS.get(http.scope["path"])
-            )
+            confirmation = outcome.text if isinstance(outcome, FormNotice) else CONFIRMATIONS.get(http.scope["path"])
             next_path = outcome.path if isinstance(outcome, FormNotice) else outcome
             response = RedirectResponse(next_path or _get_referrer_path(http), 303)
             if confirmation:
-                self.cookies.set(
-                    response, "done", self.cookies.build_signed_value("done", confirmation)
-                )
+                self.cookies.set(response, "done", self.cookies.build_signed_value("done", confirmation))
             return response
         page, request = self._authorize_request(http)
         if page.action is None:
@@ -366,14 +320,8 @@ class Dashboard:
     def _build_frame(self, http: Http, title: str) -> PageFrame:
         session = self.cookies.read_session(http)
         path = http.scope["path"]
-        current_url = (
-            _get_referrer_path(http) if http.method == "POST" else _append_request_query(http, path)
-        )
-        menu = [
-            page
-            for page in self.pages
-            if page.menu is not None and self._may_open_page(page, session)
-        ]
+        current_url = _get_referrer_path(http) if http.method == "POST" else _append_request_query(http, path)
+        menu = [page for page in self.pages if page.menu is not None and self._may_open_page(page, session)]
         return PageFrame(
             title,
             path,
@@ -403,10 +351,7 @@ def _choose_back_link(http: Http, status: int) -> str:
 
     After a mistake in a typed query, the link leads to the same page without the query.
     """
-    if (
-        http.headers.get("sec-fetch-site", "same-origin") == "same-origin"
-        and _get_referrer_path(http) != "/"
-    ):
+    if http.headers.get("sec-fetch-site", "same-origin") == "same-origin" and _get_referrer_path(http) != "/":
         return _get_referrer_path(http)
     is_query_mistake = http.method == "GET" and status == 400 and http.query_params
     return sanitize_redirect_path(quote(http.scope["path"])) if is_query_mistake else "/"
@@ -450,8 +395,4 @@ def _describe_error(error: Exception) -> tuple[int, str, str]:
             )
         case _:
             structlog.get_logger().error("dashboard: a bug in a page", exc_info=error)
-            return (
-                500,
-                message("A bug in ecos"),
-                message("Tell the operator: the details are in the output of ecos."),
-            )
+            return (500, message("A bug in ecos"), message("Tell the operator: the details are in the output of ecos."))

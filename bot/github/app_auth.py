@@ -86,10 +86,7 @@ def load_private_key(pem: str, variable: str = "ECOS_PRIVATE_KEY") -> RSAPrivate
     try:
         key = load_pem_private_key(unfolded.encode(), password=None)
     except (ValueError, TypeError, UnsupportedAlgorithm):
-        flaw = next(
-            (flaw for pattern, flaw in _KEY_FLAWS if re.search(pattern, unfolded)),
-            _DEFAULT_KEY_FLAW,
-        )
+        flaw = next((flaw for pattern, flaw in _KEY_FLAWS if re.search(pattern, unfolded)), _DEFAULT_KEY_FLAW)
         raise Misconfigured(f"{variable} {flaw}: give the .pem file that GitHub made") from None
     if not isinstance(key, RSAPrivateKey):
         raise Misconfigured(f"{variable} is no RSA key: give the .pem file that GitHub made")
@@ -119,20 +116,14 @@ class UserAuth:
     """
 
     def __init__(
-        self,
-        token: BearerToken,
-        source: str,
-        read: Callable[[], BearerToken | None],
-        now: Callable[[], Instant],
+        self, token: BearerToken, source: str, read: Callable[[], BearerToken | None], now: Callable[[], Instant]
     ) -> None:
         self.token = token
         self.source = source
         self._read_token = read
         self._now = now
         remedy = "run `gh auth login`" if source == "gh" else "a new one needs a restart"
-        self.refusal_message = (
-            f"the token from {source} {TOKEN_REFUSED_PHRASE} and may have expired: {remedy}"
-        )
+        self.refusal_message = f"the token from {source} {TOKEN_REFUSED_PHRASE} and may have expired: {remedy}"
         self._last_read_at = Instant(0)
         self._read_lock = asyncio.Lock()
 
@@ -143,10 +134,7 @@ class UserAuth:
         Concurrent callers share one read.
         """
         async with self._read_lock:
-            if (
-                self.token is refused
-                and abs(self._now() - self._last_read_at) >= TOKEN_REREAD_INTERVAL
-            ):
+            if self.token is refused and abs(self._now() - self._last_read_at) >= TOKEN_REREAD_INTERVAL:
                 self._last_read_at = self._now()
                 with suppress(Misconfigured):
                     current = await asyncio.to_thread(self._read_token)
@@ -161,9 +149,7 @@ class AppAuth:
     App's ``key`` passes a relay in its place, which has another process make the App's calls.
     """
 
-    def __init__(
-        self, app_id: str, key: RSAPrivateKey | AppCallSender, now: Callable[[], Instant]
-    ) -> None:
+    def __init__(self, app_id: str, key: RSAPrivateKey | AppCallSender, now: Callable[[], Instant]) -> None:
         self._app_id = app_id
         self._key = key if isinstance(key, RSAPrivateKey) else None
         self.relay: AppCallSender | None = None if isinstance(key, RSAPrivateKey) else key
@@ -243,19 +229,13 @@ class AppAuth:
         self._clock_skew_ms = 0
         self._jwt = None
 
-    async def _fetch_token(
-        self, installation: InstallationId, exchange: AppCallSender
-    ) -> BearerToken | Outcome:
+    async def _fetch_token(self, installation: InstallationId, exchange: AppCallSender) -> BearerToken | Outcome:
         """Request a new token of ``installation`` and cache it, or return the outcome that explains why there
         is none.
         """
-        outcome = await exchange(
-            Call(None, "POST", f"/app/installations/{installation}/access_tokens")
-        )
+        outcome = await exchange(Call(None, "POST", f"/app/installations/{installation}/access_tokens"))
         match outcome:
-            case GitHubAnswer(status=201, body={"token": str(value)}) if _is_valid_bearer_token(
-                value
-            ):
+            case GitHubAnswer(status=201, body={"token": str(value)}) if _is_valid_bearer_token(value):
                 until = self._compute_token_expiry(outcome.body.get("expires_at"))
                 token = BearerToken(value, until, self._now())
                 self._tokens[installation] = token
@@ -280,11 +260,7 @@ class AppAuth:
         """
         now = self._now()
         try:
-            local_expiry = (
-                to_instant(parse_shape(expires_at, datetime, "a token"))
-                - self._clock_skew_ms
-                - TOKEN_MARGIN
-            )
+            local_expiry = to_instant(parse_shape(expires_at, datetime, "a token")) - self._clock_skew_ms - TOKEN_MARGIN
         except Outage:
             local_expiry = now
         return Instant(min(max(local_expiry, now + TOKEN_MARGIN), now + MAX_TOKEN_LIFETIME))

@@ -94,8 +94,6 @@ def read_missing_grants(outcome: Outcome) -> MissingAppPermissions:
     """
     grant = parse_answer(outcome, InstallationGrant, "an installation")
     return MissingAppPermissions(
-        tuple(
-            f"{name}: {PERMISSIONS[name]}" for name in find_missing_permissions(grant.permissions)
-        ),
+        tuple(f"{name}: {PERMISSIONS[name]}" for name in find_missing_permissions(grant.permissions)),
         tuple(event for event in EVENTS if event not in (grant.events or ())),
     )

@@ -22,13 +22,7 @@ from bot.github.objects import (
     to_instant,
 )
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
-from bot.github.reader import (
-    RestIssue,
-    build_repository_path,
-    has_no_list,
-    parse_answer,
-    require_answer,
-)
+from bot.github.reader import RestIssue, build_repository_path, has_no_list, parse_answer, require_answer
 from bot.record.snapshots import Verdict
 from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
@@ -164,9 +158,7 @@ class ListEndpoint(Generic[T]):
         Its URL never changes, so its ETag stays valid until the list changes.
         """
         query = (*self.query, ("per_page", str(self.size)))
-        return Call(
-            installation, "GET", f"{build_repository_path(repo)}/{self.path}", query, etag=""
-        )
+        return Call(installation, "GET", f"{build_repository_path(repo)}/{self.path}", query, etag="")
 
     def parse_page(self, outcome: Outcome) -> list[ListEntry[T]]:
         """Return the entries of one page, or none if the repository has no such list.
@@ -178,26 +170,18 @@ class ListEndpoint(Generic[T]):
 
 ITEMS = ListEndpoint("issues", "issues", ChangedItem, (("state", "all"), *_RECENTLY_UPDATED_FIRST))
 COMMENTS = ListEndpoint("comments", "issues/comments", ChangedComment, _RECENTLY_UPDATED_FIRST)
-LINE_COMMENTS = ListEndpoint(
-    "review comments", "pulls/comments", ChangedComment, _RECENTLY_UPDATED_FIRST
-)
+LINE_COMMENTS = ListEndpoint("review comments", "pulls/comments", ChangedComment, _RECENTLY_UPDATED_FIRST)
 EVENTS = ListEndpoint("issue events", "issues/events", IssueEvent)
 
 
-def parse_entries(
-    outcome: Outcome, shape: type[T], subject: str, within: str = ""
-) -> list[ListEntry[T]]:
+def parse_entries(outcome: Outcome, shape: type[T], subject: str, within: str = "") -> list[ListEntry[T]]:
     """Parse the entries of one page as ``shape``, or return none if there is no such list. Raises Outage.
 
     An entry of another shape is left out, so that it does not hide the others.
     """
     if has_no_list(outcome, subject):
         return []
-    body = (
-        parse_answer(outcome, Json, subject).get(within)
-        if within
-        else parse_answer(outcome, object, subject)
-    )
+    body = parse_answer(outcome, Json, subject).get(within) if within else parse_answer(outcome, object, subject)
     page = []
     for entry in parse_shape(body, list[Json], subject):
         try:
@@ -260,9 +244,7 @@ def read_editors(outcome: Outcome) -> dict[str, LastEdit | None]:
         case GitHubAnswer(status=200, body={"data": {"nodes": list(nodes)}}):
             texts = parse_shape(nodes, list[_EditedText | None], "editors")
             return {text.id: _convert_last_edit(text) for text in texts if text is not None}
-        case GitHubAnswer(status=200, body={"errors": list(errors)}) if any(
-            map(_is_temporary_graphql_error, errors)
-        ):
+        case GitHubAnswer(status=200, body={"errors": list(errors)}) if any(map(_is_temporary_graphql_error, errors)):
             raise Outage("GitHub's GraphQL API failed when asked for editors")
         case _:
             return {}

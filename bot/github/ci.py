@@ -208,24 +208,14 @@ def build_check_runs_endpoint(commit: str) -> ListEndpoint[Check]:
     name of a branch.
     """
     return ListEndpoint(
-        name="check runs",
-        path=f"commits/{commit}/check-runs",
-        shape=Check,
-        query=(),
-        within="check_runs",
-        size=100,
+        name="check runs", path=f"commits/{commit}/check-runs", shape=Check, query=(), within="check_runs", size=100
     )
 
 
 def build_statuses_endpoint(commit: str) -> ListEndpoint[Status]:
     """Describe the list that has the newest commit status of each context on ``commit``."""
     return ListEndpoint(
-        name="commit statuses",
-        path=f"commits/{commit}/status",
-        shape=Status,
-        query=(),
-        within="statuses",
-        size=100,
+        name="commit statuses", path=f"commits/{commit}/status", shape=Status, query=(), within="statuses", size=100
     )
 
 
@@ -233,12 +223,7 @@ def build_commit_workflow_runs_endpoint(commit: str) -> ListEndpoint[WorkflowRun
     """Describe the list of the workflow runs on ``commit``, including those that have not ended."""
     query = (("head_sha", commit),)
     return ListEndpoint(
-        name="workflow runs",
-        path="actions/runs",
-        shape=WorkflowRun,
-        query=query,
-        within="workflow_runs",
-        size=100,
+        name="workflow runs", path="actions/runs", shape=WorkflowRun, query=query, within="workflow_runs", size=100
     )
 
 
@@ -248,29 +233,17 @@ def build_branch_workflow_runs_endpoint(branch: str) -> ListEndpoint[WorkflowRun
     """
     query = (("branch", branch), ("status", "completed"))
     return ListEndpoint(
-        name="workflow runs",
-        path="actions/runs",
-        shape=WorkflowRun,
-        query=query,
-        within="workflow_runs",
-        size=100,
+        name="workflow runs", path="actions/runs", shape=WorkflowRun, query=query, within="workflow_runs", size=100
     )
 
 
 def build_jobs_endpoint(workflow_run_id: int) -> ListEndpoint[WorkflowJob]:
     """Describe the list of the jobs in the newest attempt of a workflow run."""
     return ListEndpoint(
-        name="jobs",
-        path=f"actions/runs/{workflow_run_id}/jobs",
-        shape=WorkflowJob,
-        query=(),
-        within="jobs",
-        size=100,
+        name="jobs", path=f"actions/runs/{workflow_run_id}/jobs", shape=WorkflowJob, query=(), within="jobs", size=100
     )
 
 
 def build_annotations_endpoint(check_run_id: int) -> ListEndpoint[CheckAnnotation]:
     """Describe the list of the annotations of a check run."""
-    return ListEndpoint(
-        "annotations", f"check-runs/{check_run_id}/annotations", CheckAnnotation, size=100
-    )
+    return ListEndpoint("annotations", f"check-runs/{check_run_id}/annotations", CheckAnnotation, size=100)

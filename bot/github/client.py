@@ -24,15 +24,7 @@ from bot.github.app_auth import (
 from bot.github.etags import CachedResponse, EtagCache
 from bot.github.evidence.log_download import download_log
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
-from bot.github.port import (
-    GRAPHQL_PATH,
-    NOT_MODIFIED_HEADER,
-    Call,
-    GitHubAnswer,
-    NoAnswer,
-    NoToken,
-    Outcome,
-)
+from bot.github.port import GRAPHQL_PATH, NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.system.network.clients import create_client
 from bot.system.network.failures import describe_connection_error
 
@@ -76,9 +68,7 @@ class _SendProgress:
         """
         self.timeout.reschedule(None)
         async with lock:
-            self.timeout.reschedule(
-                asyncio.get_running_loop().time() + LARGE_RESPONSE_TIMEOUT_SECONDS
-            )
+            self.timeout.reschedule(asyncio.get_running_loop().time() + LARGE_RESPONSE_TIMEOUT_SECONDS)
             yield
 
 
@@ -98,12 +88,7 @@ class HttpGitHub:
     """
 
     def __init__(
-        self,
-        base_url: str,
-        auth: AppAuth | UserAuth | BearerToken,
-        *,
-        timeout: float = 10.0,
-        user_agent: str = "ecos",
+        self, base_url: str, auth: AppAuth | UserAuth | BearerToken, *, timeout: float = 10.0, user_agent: str = "ecos"
     ) -> None:
         self._base_url = base_url.rstrip("/")
         self._url = httpx.URL(self._base_url)
@@ -129,10 +114,7 @@ class HttpGitHub:
         return self
 
     async def __aexit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        traceback: TracebackType | None,
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         if isinstance(self._auth, AppAuth):
             await self._auth.cancel_token_requests()
@@ -161,9 +143,7 @@ class HttpGitHub:
         progress = _SendProgress(asyncio.timeout(self._timeout))
         with suppress(TimeoutError):
             async with progress.timeout:
-                await self._send_following_redirects(
-                    Call(None, "GET", "/rate_limit"), ANONYMOUS, progress
-                )
+                await self._send_following_redirects(Call(None, "GET", "/rate_limit"), ANONYMOUS, progress)
 
     async def _send_authenticated(self, call: Call, progress: _SendProgress) -> Outcome:
         """Send ``call`` with the right credentials: a fixed token, the user's, the App's JWT or an
@@ -215,9 +195,7 @@ class HttpGitHub:
                 outcome = await self._send_following_redirects(call, auth.token, progress)
         return NoAnswer(auth.refusal_message, sent=False) if _is_unauthorized(outcome) else outcome
 
-    async def _send_following_redirects(
-        self, call: Call, token: BearerToken, progress: _SendProgress
-    ) -> Outcome:
+    async def _send_following_redirects(self, call: Call, token: BearerToken, progress: _SendProgress) -> Outcome:
         """Send ``call`` with ``token``. A read follows redirects to the new place of a transferred issue or a
         renamed repository.
         """
@@ -235,9 +213,7 @@ class HttpGitHub:
             url = redirect_url
         return NoAnswer("too many redirects", sent=False)
 
-    def _find_redirect_target(
-        self, call: Call, url: httpx.URL, outcome: Outcome
-    ) -> httpx.URL | None:
+    def _find_redirect_target(self, call: Call, url: httpx.URL, outcome: Outcome) -> httpx.URL | None:
         """Return the target of a redirect if ecos may follow it, or None. The token must not reach another server."""
         if call.is_write or not isinstance(outcome, GitHubAnswer) or _find_log_link(call, outcome):
             return None
@@ -298,13 +274,9 @@ class HttpGitHub:
             return NoAnswer(str(veto), sent=False)
         # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
         except (httpx.RequestError, httpx.InvalidURL, OSError) as error:
-            return NoAnswer(
-                describe_connection_error(error), sent=not isinstance(error, _ERRORS_BEFORE_SENDING)
-            )
+            return NoAnswer(describe_connection_error(error), sent=not isinstance(error, _ERRORS_BEFORE_SENDING))
 
-    async def _read_response(
-        self, response: httpx.Response, progress: _SendProgress
-    ) -> _RawResponse:
+    async def _read_response(self, response: httpx.Response, progress: _SendProgress) -> _RawResponse:
         """Read the whole body of ``response``, or return no body if it is longer than any answer that ecos asks for."""
         headers = {name.lower(): value for name, value in response.headers.items()}
         self.on_date_header(headers.get("date"))
@@ -316,9 +288,7 @@ class HttpGitHub:
                 content += chunk
                 if len(content) > LARGE_RESPONSE_BYTES and not is_large:
                     is_large = True
-                    await stack.enter_async_context(
-                        progress.hold_large_response_lock(self._large_response_lock)
-                    )
+                    await stack.enter_async_context(progress.hold_large_response_lock(self._large_response_lock))
                 if len(content) > MAX_RESPONSE_BYTES:
                     return _RawResponse(response.status_code, headers, None)
         return _RawResponse(response.status_code, headers, bytes(content))

@@ -108,9 +108,7 @@ class FeedbackReader:
     async def _fetch_line_comments(self) -> list[LineComment]:
         path = f"pulls/{self.ref.number}/comments"
         order = (("sort", "created"), ("direction", "desc"))
-        return await self.fetch_list(
-            ListEndpoint("line comments", path, LineComment, order, size=100)
-        )
+        return await self.fetch_list(ListEndpoint("line comments", path, LineComment, order, size=100))
 
     async def fetch_unresolved_line_comments(self) -> list[LineComment]:
         """Fetch the comments on lines of the diff that are not resolved.
@@ -131,12 +129,8 @@ class FeedbackReader:
         """Fetch the node ids of the resolved comments in the pull request that has the given comment. Raises Outage."""
         body = {"query": REVIEW_THREADS_QUERY, "variables": {"id": comment_node_id}}
         match await self.send(Call(self.installation, "POST", GRAPHQL_PATH, body=body)):
-            case GitHubAnswer(
-                body={"data": {"node": {"pullRequest": {"reviewThreads": {"nodes": nodes}}}}}
-            ):
-                threads = filter(
-                    None, parse_shape(nodes, list[_ReviewThread | None], "review threads")
-                )
+            case GitHubAnswer(body={"data": {"node": {"pullRequest": {"reviewThreads": {"nodes": nodes}}}}}):
+                threads = filter(None, parse_shape(nodes, list[_ReviewThread | None], "review threads"))
                 resolved = (thread.comments.nodes for thread in threads if thread.is_resolved)
                 return {node.id for comments in resolved for node in comments if node}
             case _:
@@ -148,9 +142,7 @@ class FeedbackReader:
 
     async def fetch_list(self, endpoint: ListEndpoint[T]) -> list[T]:
         """Fetch up to ``MAX_PAGES`` pages of a list, and record in ``missing`` if the result is incomplete."""
-        call: Call | None = replace(
-            endpoint.build_call(self.installation, self.ref.repo), etag=None
-        )
+        call: Call | None = replace(endpoint.build_call(self.installation, self.ref.repo), etag=None)
         entries = list[T]()
         name = endpoint.name.replace(" ", "_")
         try:

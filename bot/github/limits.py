@@ -99,9 +99,7 @@ def read_primary_limit(answer: GitHubAnswer, now: Instant) -> tuple[int, int, In
     return None if left is None or limit is None or reset is None else (left, limit, reset)
 
 
-def find_reset_if_nearly_exhausted(
-    answer: GitHubAnswer, share: int, now: Instant
-) -> Instant | None:
+def find_reset_if_nearly_exhausted(answer: GitHubAnswer, share: int, now: Instant) -> Instant | None:
     """Return when the primary rate limit is reset if less than one part in ``share`` of it is left, and
     otherwise None.
     """

@@ -85,12 +85,7 @@ def build_items_call(installation: InstallationId, repo: RepoName, state: str = 
 
 def build_recently_closed_call(installation: InstallationId, repo: RepoName, count: int) -> Call:
     """Build the request for the ``count`` closed items of a repository that changed last."""
-    query = (
-        ("state", "closed"),
-        ("sort", "updated"),
-        ("direction", "desc"),
-        ("per_page", str(count)),
-    )
+    query = (("state", "closed"), ("sort", "updated"), ("direction", "desc"), ("per_page", str(count)))
     return Call(installation, "GET", f"{build_repository_path(repo)}/issues", query)
 
 
@@ -126,13 +121,9 @@ def read_cross_references(outcome: Outcome) -> tuple[FetchedItem, ...]:
     Raises Outage, and in particular NotOffered if GitHub does not show the timeline.
     """
     events = _parse_page(outcome, list[dict[str, object]], "a timeline")
-    raw_sources = [
-        event.get("source") for event in events if event.get("event") == "cross-referenced"
-    ]
+    raw_sources = [event.get("source") for event in events if event.get("event") == "cross-referenced"]
     sources = parse_shape(raw_sources, list[_CrossReferenceSource | None], "a timeline")
-    return tuple(
-        reader.convert_issue(source.issue) for source in sources if source and source.issue
-    )
+    return tuple(reader.convert_issue(source.issue) for source in sources if source and source.issue)
 
 
 async def fetch_all_pages(
@@ -166,9 +157,7 @@ def build_repository_comments_call(installation: InstallationId, repo: RepoName)
 
     https://docs.github.com/rest/issues/comments#list-issue-comments-for-a-repository
     """
-    return Call(
-        installation, "GET", f"{build_repository_path(repo)}/issues/comments", _OLDEST_FIRST
-    )
+    return Call(installation, "GET", f"{build_repository_path(repo)}/issues/comments", _OLDEST_FIRST)
 
 
 def read_comments(outcome: Outcome) -> tuple[FetchedComment, ...]:
@@ -177,9 +166,7 @@ def read_comments(outcome: Outcome) -> tuple[FetchedComment, ...]:
     Raises Outage, and in particular NotOffered if GitHub does not show the list.
     """
     page = _parse_page(outcome, list[_ThreadComment], "comments")
-    return tuple(
-        _convert_comment(comment, CommentKind.COMMENT, comment.issue_url) for comment in page
-    )
+    return tuple(_convert_comment(comment, CommentKind.COMMENT, comment.issue_url) for comment in page)
 
 
 def build_review_comments_call(installation: InstallationId, repo: RepoName) -> Call:
@@ -221,9 +208,7 @@ def read_pull_heads(outcome: Outcome) -> tuple[FetchedPullHead, ...]:
     Raises Outage, and in particular NotOffered if GitHub does not show the list.
     """
     return tuple(
-        FetchedPullHead(
-            pull.number, pull.head.sha, to_instant(pull.updated_at), pull.extract_branches()
-        )
+        FetchedPullHead(pull.number, pull.head.sha, to_instant(pull.updated_at), pull.extract_branches())
         for pull in _parse_page(outcome, list[OpenPull], "pull requests")
     )
 

@@ -13,18 +13,14 @@ _RELATION_ENDPOINTS: Mapping[Relation, tuple[str, tuple[tuple[str, str], ...]]] 
 }
 
 
-def build_related_items_call(
-    installation: InstallationId, source: IssueRef, relation: Relation
-) -> Call:
+def build_related_items_call(installation: InstallationId, source: IssueRef, relation: Relation) -> Call:
     """Build the request for the items to which ``source`` has the ``relation`` on GitHub itself."""
     subpath, query = _RELATION_ENDPOINTS[relation]
     path = f"{build_repository_path(source.repo)}/issues/{source.number}/{subpath}"
     return Call(installation, "GET", path, query)
 
 
-async def has_native_relation(
-    send: Callable[[Call], Awaitable[Outcome]], first: Call, target: IssueRef
-) -> bool:
+async def has_native_relation(send: Callable[[Call], Awaitable[Outcome]], first: Call, target: IssueRef) -> bool:
     """Fetch the pages of the list that ``first`` asks for, and return whether ``target`` is on one of them.
 
     Raises Outage if GitHub gives no usable answer.
@@ -43,10 +39,7 @@ def is_target_on_page(outcome: Outcome, target: IssueRef) -> bool:
     usable answer.
     """
     target_key = (target.repo.casefold(), target.number)
-    return any(
-        (item.repository.casefold(), item.number) == target_key
-        for item in read_related_items(outcome)
-    )
+    return any((item.repository.casefold(), item.number) == target_key for item in read_related_items(outcome))
 
 
 def read_related_items(outcome: Outcome) -> list[FetchedItem]:
@@ -54,10 +47,6 @@ def read_related_items(outcome: Outcome) -> list[FetchedItem]:
     gives no usable answer.
     """
     outcomes: list[Outcome] = [outcome]
-    if (
-        isinstance(outcome, GitHubAnswer)
-        and outcome.status == 200
-        and isinstance(outcome.body, list)
-    ):
+    if isinstance(outcome, GitHubAnswer) and outcome.status == 200 and isinstance(outcome.body, list):
         outcomes = [GitHubAnswer(200, body=entry) for entry in outcome.body]
     return [item for item in map(read_item, outcomes) if item is not None]

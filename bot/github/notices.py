@@ -75,27 +75,15 @@ class ApiWarningTracker:
 
         Once a call of that feature has succeeded, a 404 means that the item is missing and not the feature.
         """
-        feature = next(
-            (
-                name
-                for name, path in _OPTIONAL_FEATURES
-                if path.search(f"{call.method} {call.path}")
-            ),
-            None,
-        )
-        if (
-            feature is None
-            or feature in self._settled_topics
-            or not isinstance(outcome, GitHubAnswer)
-        ):
+        feature = next((name for name, path in _OPTIONAL_FEATURES if path.search(f"{call.method} {call.path}")), None)
+        if feature is None or feature in self._settled_topics or not isinstance(outcome, GitHubAnswer):
             return
         if outcome.status < 300:
             self._settled_topics.add(feature)
             self.record_availability(feature, None)
         elif outcome.status == 404 and not _links_to_endpoint_docs(outcome):
             self.record_availability(
-                feature,
-                "GitHub answered 404: this server lacks them, or one item or comment is gone",
+                feature, "GitHub answered 404: this server lacks them, or one item or comment is gone"
             )
 
 

@@ -19,17 +19,7 @@ from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, Repositor
 from bot.text.pull_names import find_issue_number_in_branch
 from bot.text.section import strip_sections
 from bot.text.skills import build_assignee_and_label_marks
-from bot.vocabulary import (
-    Instant,
-    IssueId,
-    ItemKind,
-    ItemState,
-    RepoId,
-    RepoName,
-    TextId,
-    UserId,
-    Visibility,
-)
+from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId, RepoName, TextId, UserId, Visibility
 
 T = TypeVar("T")
 _ID_RANGE = msgspec.Meta(ge=1, le=2**63 - 1)
@@ -67,9 +57,7 @@ def parse_shape(body: object, shape: type[T], subject: str) -> T:
     except msgspec.ValidationError as error:
         raise build_unexpected_answer_error(subject, str(error)) from None
     except UnicodeEncodeError:
-        raise build_unexpected_answer_error(
-            subject, "a key or a time has a lone surrogate"
-        ) from None
+        raise build_unexpected_answer_error(subject, "a key or a time has a lone surrogate") from None
 
 
 def build_unexpected_answer_error(subject: str, flaw: str) -> Outage:
@@ -80,11 +68,7 @@ def to_instant(moment: datetime) -> Instant:
     """Convert a datetime to milliseconds since the epoch. A time without a zone is taken to be in UTC."""
     since_epoch = (moment if moment.tzinfo else moment.replace(tzinfo=UTC)) - _EPOCH
     # Adding its fields is faster than dividing by a timedelta.
-    return Instant(
-        since_epoch.days * 86_400_000
-        + since_epoch.seconds * 1000
-        + since_epoch.microseconds // 1000
-    )
+    return Instant(since_epoch.days * 86_400_000 + since_epoch.seconds * 1000 + since_epoch.microseconds // 1000)
 
 
 class ObjectWithId(GitHubShape):
@@ -151,9 +135,7 @@ def resolve_visibility(visibility_name: str | None, private: bool | None) -> Vis
     ``PUBLIC`` unless ``private`` is true, since recorded ``privatized`` events still say ``public``. Without
     a name, the result is ``PUBLIC`` only if ``private`` is ``False``.
     """
-    if not private and (
-        visibility_name == "public" or (visibility_name is None and private is False)
-    ):
+    if not private and (visibility_name == "public" or (visibility_name is None and private is False)):
         return Visibility.PUBLIC
     return Visibility.INTERNAL if visibility_name == "internal" else Visibility.PRIVATE
 
@@ -226,9 +208,7 @@ class GitHubItem(GitHubShape):
     pull_request: Merge | None = None
     draft: object = None
 
-    def to_fetched_item(
-        self, repository: RepoName, deleted: Actor, kind: ItemKind | None = None
-    ) -> FetchedItem:
+    def to_fetched_item(self, repository: RepoName, deleted: Actor, kind: ItemKind | None = None) -> FetchedItem:
         """Convert this JSON object to a ``FetchedItem`` of ``repository``. ``deleted`` stands for an author
         whose account is gone.
 
@@ -270,9 +250,7 @@ class IssueWithLabels(GitHubItem):
     def extract_marks(self) -> Marks:
         """Return the item's ``Marks``, which are derived from its assignees, labels, state reason and title."""
         logins = [user.login for user in self.assignees or () if user and user.login]
-        return build_assignee_and_label_marks(
-            logins, extract_label_names(self.labels), self.state_reason, self.title
-        )
+        return build_assignee_and_label_marks(logins, extract_label_names(self.labels), self.state_reason, self.title)
 
 
 class BranchRepository(ObjectWithId):
@@ -342,6 +320,4 @@ class GitHubInstallation(ObjectWithId):
     @property
     def changed_at(self) -> Instant:
         updated = self.updated_at
-        return (
-            to_instant(updated) if isinstance(updated, datetime) else Instant((updated or 0) * 1000)
-        )
+        return to_instant(updated) if isinstance(updated, datetime) else Instant((updated or 0) * 1000)

@@ -115,19 +115,13 @@ class Pacer:
         usage = self._get_or_create_usage(call.installation)
         limits = self._limits
         speed = self._compute_speed(usage, now)
-        share = (
-            speed * (FOREGROUND_RESERVE_DIVISOR - 1) / FOREGROUND_RESERVE_DIVISOR
-            if background
-            else 1
-        )
+        share = speed * (FOREGROUND_RESERVE_DIVISOR - 1) / FOREGROUND_RESERVE_DIVISOR if background else 1
         max_response_time = limits.response_time
         if background and not call.is_write:
             max_response_time = Duration(round(limits.background_response_time * speed))
         waits = [
             usage.blocked_until,
-            usage.points.find_spend_time(
-                get_point_cost(call), round(limits.points_per_minute * share), now
-            ),
+            usage.points.find_spend_time(get_point_cost(call), round(limits.points_per_minute * share), now),
             usage.response_times.find_send_time(max_response_time, now),
         ]
         if background:
@@ -187,9 +181,7 @@ class Pacer:
             gap = round(self._limits.write_gap / self._compute_speed(usage, sent_at))
             usage.rested_at = Instant(max(usage.rested_at, sent_at) + gap)
 
-    def restore_write_history(
-        self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant
-    ) -> None:
+    def restore_write_history(self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant) -> None:
         """Replace the counted writes of content by those in ``written``, which any replica may have made before."""
         limits = self._limits
         times = list[tuple[Instant, InstallationId]]()
@@ -198,9 +190,7 @@ class Pacer:
             usage.content = SlidingWindow(limits.hour)
             usage.rested_at = _LONG_AGO
             times += (
-                (min(written_at, now), installation)
-                for written_at in dates
-                if is_recent(written_at, now, limits.hour)
+                (min(written_at, now), installation) for written_at in dates if is_recent(written_at, now, limits.hour)
             )
         for written_at, installation in sorted(times):
             usage = self._get_or_create_usage(installation)
@@ -229,8 +219,7 @@ class Pacer:
             usage.blocked_until = Instant(max(usage.blocked_until, until))
         if outcome.headers.get("x-ratelimit-resource", "core") == "core":
             usage.background_from = (
-                find_reset_if_nearly_exhausted(outcome, FOREGROUND_RESERVE_DIVISOR, now)
-                or usage.background_from
+                find_reset_if_nearly_exhausted(outcome, FOREGROUND_RESERVE_DIVISOR, now) or usage.background_from
             )
             usage.requests = read_primary_limit(outcome, now) or usage.requests
 
@@ -274,8 +263,6 @@ class Pacer:
             # Calls that name no installation share the user's response times too.
             if limits.shared and self._usages:
                 response_times = next(iter(self._usages.values())).response_times
-            usage = _InstallationUsage(
-                SlidingWindow(limits.minute), SlidingWindow(limits.hour), response_times
-            )
+            usage = _InstallationUsage(SlidingWindow(limits.minute), SlidingWindow(limits.hour), response_times)
             self._usages[installation] = usage
         return usage

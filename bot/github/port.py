@@ -33,9 +33,7 @@ class Call:
     """The body, which is sent as JSON."""
     imports: RepoName | None = None
     """The repository of whose large import this call reads a page, if it does. A worker may make such a call."""
-    veto: Callable[[], Awaitable[str | None]] | None = field(
-        default=None, compare=False, repr=False
-    )
+    veto: Callable[[], Awaitable[str | None]] | None = field(default=None, compare=False, repr=False)
     """A function that returns why the call must not be sent any more, if so. A client that waits before it
     sends asks it after each wait.
     """

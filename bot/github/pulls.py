@@ -17,18 +17,14 @@ MAX_SIDE_BRANCHES = 10
 Send = Callable[[Call], Awaitable[Outcome]]
 
 
-async def fetch_pull_branches(
-    send: Send, installation: InstallationId, ref: IssueRef
-) -> Branches | None:
+async def fetch_pull_branches(send: Send, installation: InstallationId, ref: IssueRef) -> Branches | None:
     """Fetch the branches of a pull request. For a merged one, also find out where later merges have carried its change.
 
     Return None if GitHub does not show the pull request. Raises Outage.
     """
     path = f"{build_repository_path(ref.repo)}/pulls"
     subject = "a pull request"
-    pull = parse_if_present(
-        await send(Call(installation, "GET", f"{path}/{ref.number}")), Pull, subject
-    )
+    pull = parse_if_present(await send(Call(installation, "GET", f"{path}/{ref.number}")), Pull, subject)
     if pull is None or pull.base is None or (branches := pull.extract_branches()) is None:
         return None
     branches_to_visit = [pull.base.ref] if pull.merged_at else []
@@ -36,9 +32,7 @@ async def fetch_pull_branches(
         if not branches.base:
             break
         query = (("state", "closed"), ("head", f"{ref.repo.owner}:{branch}"), ("per_page", "100"))
-        closed = parse_answer(
-            await send(Call(installation, "GET", path, query)), list[Pull], subject
-        )
+        closed = parse_answer(await send(Call(installation, "GET", path, query)), list[Pull], subject)
         merges = [
             (merge, closed_pull.base.ref)
             for closed_pull in closed

@@ -34,15 +34,7 @@ from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection, is_selected
-from bot.vocabulary import (
-    PERMISSIONS_BY_ROLE_NAME,
-    InstallationId,
-    Instant,
-    IssueRef,
-    Permission,
-    RepoName,
-    UserId,
-)
+from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, InstallationId, Instant, IssueRef, Permission, RepoName, UserId
 
 T = TypeVar("T")
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
@@ -239,11 +231,7 @@ def build_user_call(installation: InstallationId, login: str) -> Call:
 
 def read_user(outcome: Outcome) -> Actor | None:
     answer = require_answer(outcome, "a user")
-    return (
-        None
-        if answer.status in (404, 410)
-        else to_actor(parse_answer(answer, GitHubAccount, "a user"))
-    )
+    return None if answer.status in (404, 410) else to_actor(parse_answer(answer, GitHubAccount, "a user"))
 
 
 def build_installations_call() -> Call:
@@ -256,12 +244,7 @@ def build_installations_call() -> Call:
 
 def read_installations(outcome: Outcome) -> tuple[FetchedInstallation, ...]:
     """Return the installations of one page. :func:`build_next_page_call` leads to the next page."""
-    return tuple(
-        map(
-            _convert_installation,
-            parse_answer(outcome, list[GitHubInstallation], "the list of accounts"),
-        )
-    )
+    return tuple(map(_convert_installation, parse_answer(outcome, list[GitHubInstallation], "the list of accounts")))
 
 
 def build_installation_repositories_call(installation: InstallationId) -> Call:
@@ -272,9 +255,7 @@ def build_installation_repositories_call(installation: InstallationId) -> Call:
     return Call(installation, "GET", "/installation/repositories", _PAGE_SIZE_QUERY)
 
 
-def read_repositories(
-    outcome: Outcome, selection: RepositorySelection | None = None
-) -> tuple[RepositorySnapshot, ...]:
+def read_repositories(outcome: Outcome, selection: RepositorySelection | None = None) -> tuple[RepositorySnapshot, ...]:
     """Return the repositories of one page that ``selection`` includes. :func:`build_next_page_call` leads to
     the next page.
     """
@@ -389,20 +370,14 @@ def parse_answer(outcome: Outcome, shape: type[T], subject: str) -> T:
 
     Raises Outage, and in particular NotOffered if GitHub does not show the subject.
     """
-    return parse_shape(
-        require_success(require_answer(outcome, subject), subject).body, shape, subject
-    )
+    return parse_shape(require_success(require_answer(outcome, subject), subject).body, shape, subject)
 
 
 def parse_if_present(outcome: Outcome, shape: type[T], subject: str) -> T | None:
     """Parse the body of GitHub's answer about ``subject`` as ``shape``, or return None if GitHub does not
     show it. Raises Outage.
     """
-    return (
-        None
-        if require_answer(outcome, subject).status in ABSENT_STATUSES
-        else parse_answer(outcome, shape, subject)
-    )
+    return None if require_answer(outcome, subject).status in ABSENT_STATUSES else parse_answer(outcome, shape, subject)
 
 
 def _convert_installation(installation: GitHubInstallation) -> FetchedInstallation:

@@ -70,11 +70,7 @@ class DeliveryWindow:
 
         If our clock is ahead, it must not skip deliveries that GitHub has not sent yet.
         """
-        return (
-            self.before
-            if github_now is None
-            else min(self.before, Instant(github_now - self.grace))
-        )
+        return self.before if github_now is None else min(self.before, Instant(github_now - self.grace))
 
     def starts_after(self, moment: Instant) -> bool:
         """Return whether the window, with its start rounded down to a whole second, begins after ``moment``."""
@@ -92,9 +88,7 @@ class MissedDeliveryReport:
 
 
 async def find_missed_deliveries(
-    window: DeliveryWindow,
-    has_arrived: Callable[[DeliveryAttempt], bool],
-    send: Callable[[Call], Awaitable[Outcome]],
+    window: DeliveryWindow, has_arrived: Callable[[DeliveryAttempt], bool], send: Callable[[Call], Awaitable[Outcome]]
 ) -> MissedDeliveryReport | None:
     """Return the last attempt of each delivery in ``window`` that did not arrive, oldest first.
 
@@ -107,9 +101,7 @@ async def find_missed_deliveries(
     upto: Instant | None = None
     call: Call | None = build_delivery_attempts_call()
     while call is not None:
-        outcome, page = await _fetch_page_with_retry(
-            call, send, 1 if upto is None else MAX_TRIES_PER_PAGE
-        )
+        outcome, page = await _fetch_page_with_retry(call, send, 1 if upto is None else MAX_TRIES_PER_PAGE)
         if page is None:
             return None
         upto = window.compute_end(read_date_header(outcome)) if upto is None else upto
@@ -121,12 +113,9 @@ async def find_missed_deliveries(
         call = None if is_past_window else build_next_page_call(call, outcome)
     expected = [attempt for attempt in newest.values() if attempt.delivery not in ignored]
     end = window.before if upto is None else upto
-    sent = (
-        attempt for attempt in expected if not window.starts_after(attempt.at) and attempt.at < end
-    )
+    sent = (attempt for attempt in expected if not window.starts_after(attempt.at) and attempt.at < end)
     missing = sorted(
-        (attempt for attempt in sent if not has_arrived(attempt)),
-        key=lambda attempt: (attempt.at, attempt.id),
+        (attempt for attempt in sent if not has_arrived(attempt)), key=lambda attempt: (attempt.at, attempt.id)
     )
     awaited = (attempt for attempt in expected if attempt.at >= end and not has_arrived(attempt))
     return MissedDeliveryReport(tuple(missing), end, tuple(awaited))

@@ -23,9 +23,7 @@ TOKEN_EXPIRY_HEADER = "github-authentication-token-expiration"
 _ALLOWED_PATHS = frozenset(
     {USER_PATH, APP_PATH, WEBHOOK_CONFIG_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, DELIVERIES_PATH}
 )
-_ALLOWED_REPOSITORY_PATH = re.compile(
-    r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII
-)
+_ALLOWED_REPOSITORY_PATH = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII)
 
 _FORWARDED_HEADERS = ("date", SCOPES_HEADER, TOKEN_EXPIRY_HEADER)
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
@@ -38,14 +36,10 @@ def is_allowed_path(path: str) -> bool:
     https://docs.github.com/rest/apps, https://docs.github.com/rest/rate-limit,
     https://docs.github.com/rest/repos/rules
     """
-    return path in _ALLOWED_PATHS or (
-        _ALLOWED_REPOSITORY_PATH.fullmatch(path) is not None and ".." not in path
-    )
+    return path in _ALLOWED_PATHS or (_ALLOWED_REPOSITORY_PATH.fullmatch(path) is not None and ".." not in path)
 
 
-async def fetch_raw_answer(
-    github: GitHub, path: str, installation: int | None
-) -> Mapping[str, Any]:
+async def fetch_raw_answer(github: GitHub, path: str, installation: int | None) -> Mapping[str, Any]:
     """Request all pages of ``path`` and return the answer as JSON: ``status``, ``headers`` and ``body``, or a
     ``reason`` if there is none.
 

@@ -43,12 +43,7 @@ class UserTokenGitHub:
     reaches nothing, or lacks an organization's single sign-on, counts as refused, like an expired one.
     """
 
-    def __init__(
-        self,
-        github: GitHub,
-        owners: Callable[[State], Collection[str]],
-        state: Callable[[], State],
-    ) -> None:
+    def __init__(self, github: GitHub, owners: Callable[[State], Collection[str]], state: Callable[[], State]) -> None:
         self._github = github
         self._owners = owners
         self._state = state
@@ -106,16 +101,12 @@ class UserTokenGitHub:
             if login == own_login:
                 accounts.append(user)
                 continue
-            outcome = await self._github.send(
-                Call(None, "GET", f"/users/{quote_path_segment(login)}")
-            )
+            outcome = await self._github.send(Call(None, "GET", f"/users/{quote_path_segment(login)}"))
             if (account := _extract_json_object(outcome)) is not None:
                 accounts.append(account)
             elif not isinstance(outcome, GitHubAnswer) or outcome.status != 404:
                 return outcome
-        accounts_by_installation = {
-            make_token_installation_id(UserId(account["id"])): account for account in accounts
-        }
+        accounts_by_installation = {make_token_installation_id(UserId(account["id"])): account for account in accounts}
         if (own_installation := make_token_installation_id(UserId(user["id"]))) in self._accounts:
             accounts_by_installation[own_installation] = user
         self._user = user
@@ -123,10 +114,7 @@ class UserTokenGitHub:
         if not self._is_token_accepted and (refusal := await self._validate_token()):
             return refusal
         return GitHubAnswer(
-            200,
-            body=[
-                _build_fake_installation(account) for account in accounts_by_installation.values()
-            ],
+            200, body=[_build_fake_installation(account) for account in accounts_by_installation.values()]
         )
 
     async def _validate_token(self) -> NoAnswer | None:
@@ -137,8 +125,7 @@ class UserTokenGitHub:
         """
         try:
             is_useless = (
-                bool(self._list_served_repositories(self._accounts))
-                and not await self._can_push_to_any_repository()
+                bool(self._list_served_repositories(self._accounts)) and not await self._can_push_to_any_repository()
             )
         except Outage as outage:
             return NoAnswer(str(outage), sent=False)
@@ -152,24 +139,16 @@ class UserTokenGitHub:
             sent=False,
         )
 
-    def _list_served_repositories(
-        self, installations: Collection[InstallationId | None]
-    ) -> list[RepoName]:
+    def _list_served_repositories(self, installations: Collection[InstallationId | None]) -> list[RepoName]:
         """Return the repositories that ecos has in ``installations``, except those that the policy leaves out
         by now.
         """
         state = self._state()
         repositories = (
-            repository
-            for repository in state.repositories.values()
-            if repository.installation in installations
+            repository for repository in state.repositories.values() if repository.installation in installations
         )
         names = (repository.snapshot.name for repository in repositories)
-        return [
-            name
-            for name in names
-            if not is_repository_excluded_by_name(state.policy.selection, name)
-        ]
+        return [name for name in names if not is_repository_excluded_by_name(state.policy.selection, name)]
 
     async def _can_push_to_any_repository(self) -> bool:
         """Return whether the token may push to at least one repository of the served owners. Raises Outage."""
@@ -216,11 +195,7 @@ class UserTokenGitHub:
             path = "/user/repos"
             query["affiliation"] = "owner" if owner["id"] == self._user["id"] else "collaborator"
         outcome = await self._github.send(replace(call, path=path, query=(*query.items(),)))
-        if (
-            path != "/user/repos"
-            and _requires_sso(outcome)
-            and self._list_served_repositories([call.installation])
-        ):
+        if path != "/user/repos" and _requires_sso(outcome) and self._list_served_repositories([call.installation]):
             return self._build_sso_refusal(owner["login"])
         if not (isinstance(outcome, GitHubAnswer) and isinstance(outcome.body, list)):
             return outcome
@@ -257,9 +232,7 @@ class UserTokenGitHub:
         if (repository_json := _extract_json_object(outcome)) is None:
             return outcome
         owner = self._find_served_owner(repository_json)
-        return (
-            _NOT_FOUND if owner is None else GitHubAnswer(200, body=_build_fake_installation(owner))
-        )
+        return _NOT_FOUND if owner is None else GitHubAnswer(200, body=_build_fake_installation(owner))
 
     def _find_served_owner(self, repository: object) -> Json | None:
         """Return the account that owns ``repository`` if that repository is served, and otherwise None."""

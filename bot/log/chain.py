@@ -27,13 +27,7 @@ def hash_entry(previous: bytes, committed: CommittedEntry) -> bytes:
     kind = entry.kind.encode()
     key = entry.key.encode()
     fixed_fields = _FIXED_FIELDS.pack(
-        entry.index,
-        entry.term,
-        entry.recorded_at,
-        committed.first,
-        len(kind),
-        len(key),
-        len(entry.payload),
+        entry.index, entry.term, entry.recorded_at, committed.first, len(kind), len(key), len(entry.payload)
     )
     digest = _EMPTY_SHA256.copy()
     digest.update(b"".join((previous, fixed_fields, kind, key, entry.payload)))
@@ -66,12 +60,7 @@ def build_committed_entries(
             if is_first:
                 updated_first_times[cause] = time
         entry = Entry(
-            index=slot.index,
-            term=slot.term,
-            kind=slot.kind,
-            key=slot.key,
-            payload=slot.payload,
-            recorded_at=time,
+            index=slot.index, term=slot.term, kind=slot.kind, key=slot.key, payload=slot.payload, recorded_at=time
         )
         committed = CommittedEntry(entry, is_first)
         digest = hash_entry(digest, committed)

@@ -29,9 +29,7 @@ class Checkpointer:
     After an error, the thread calls ``on_failure`` once with that error and ends.
     """
 
-    def __init__(
-        self, db: apsw.Connection, guard: FileGuard, on_failure: Callable[[Exception], None]
-    ) -> None:
+    def __init__(self, db: apsw.Connection, guard: FileGuard, on_failure: Callable[[Exception], None]) -> None:
         """Start the thread. The checkpointer takes ownership of ``db``, and closes it at the end."""
         self._db = db
         self._guard = guard
@@ -102,9 +100,7 @@ class Checkpointer:
             if self._closing:
                 return
             try:
-                self._try_checkpoint(
-                    _TRUNCATE if self._needs_truncation else apsw.SQLITE_CHECKPOINT_PASSIVE
-                )
+                self._try_checkpoint(_TRUNCATE if self._needs_truncation else apsw.SQLITE_CHECKPOINT_PASSIVE)
             except Exception as error:  # noqa: BLE001 - the thread ends here; the ledger reports the error
                 self._on_failure(error)
                 return

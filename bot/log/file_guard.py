@@ -58,13 +58,8 @@ class FileGuard:
         self._file_path = str(path.absolute())
         self._wal_path = f"{path.resolve()}-wal"
         file_stat = _stat_or_none(self._file_path)
-        self._original_file_ids = (
-            _get_file_id(file_stat),
-            _get_file_id(_stat_or_none(self._wal_path)),
-        )
-        self._last_size_and_mtime: list[int] | None = _get_size_and_mtime(
-            file_stat
-        )  # None during a checkpoint
+        self._original_file_ids = (_get_file_id(file_stat), _get_file_id(_stat_or_none(self._wal_path)))
+        self._last_size_and_mtime: list[int] | None = _get_size_and_mtime(file_stat)  # None during a checkpoint
 
     def check(self) -> None:
         """Raise LedgerLost if the ledger's files were deleted, replaced or overwritten.
@@ -73,10 +68,7 @@ class FileGuard:
         """
         last_size_and_mtime = self._last_size_and_mtime
         file_stat = _stat_or_none(self._file_path)
-        if (
-            _get_file_id(file_stat),
-            _get_file_id(_stat_or_none(self._wal_path)),
-        ) != self._original_file_ids:
+        if (_get_file_id(file_stat), _get_file_id(_stat_or_none(self._wal_path))) != self._original_file_ids:
             raise self._record_loss(self._describe_missing_file())
         if (
             last_size_and_mtime is None
@@ -107,20 +99,14 @@ class FileGuard:
 
     def rescue_ledger(self, db: apsw.Connection) -> None:
         """Save a copy of what ``db`` has committed, if its files were unlinked. Call it before ``db`` is closed."""
-        if (
-            not self._is_file_replaced
-            and _get_file_id(_stat_or_none(self._wal_path)) == self._original_file_ids[1]
-        ):
+        if not self._is_file_replaced and _get_file_id(_stat_or_none(self._wal_path)) == self._original_file_ids[1]:
             return
         copy_path = get_rescue_path(self._path)
         try:
             if self._is_file_replaced and copy_path.parent.is_dir():
                 copy_path.unlink(missing_ok=True)
                 ensure_private_file(copy_path)
-                with (
-                    closing(apsw.Connection(str(copy_path))) as target,
-                    target.backup("main", db, "main") as backup,
-                ):
+                with closing(apsw.Connection(str(copy_path))) as target, target.backup("main", db, "main") as backup:
                     backup.step()
             # SQLite would apply a write-ahead log that is left to whatever file is at the path.
             db.wal_checkpoint(mode=apsw.SQLITE_CHECKPOINT_TRUNCATE)
@@ -161,14 +147,8 @@ class FileGuard:
         head = self._get_head()
         try:
             with closing(open_reader(self._path, self._vfs)) as db:
-                has_same_head = (
-                    not head.index or db.execute(_SELECT_ENTRY_HASH, (head.index,)).get == head.hash
-                )
-                return bool(
-                    has_same_head
-                    and db.execute(_SELECT_HAS_NO_GAPS).get
-                    and db.pragma("quick_check") == "ok"
-                )
+                has_same_head = not head.index or db.execute(_SELECT_ENTRY_HASH, (head.index,)).get == head.hash
+                return bool(has_same_head and db.execute(_SELECT_HAS_NO_GAPS).get and db.pragma("quick_check") == "ok")
         except (apsw.Error, Misconfigured):
             return False
 

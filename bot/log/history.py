@@ -145,9 +145,7 @@ class HistoryReader(Protocol):
         A page has at most ``limit`` entries, and about a megabyte of payloads.
         """
 
-    def read(
-        self, after: Index = START_INDEX, limit: int | None = None
-    ) -> Iterator[CommittedEntry]:
+    def read(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[CommittedEntry]:
         """Iterate over the committed entries after the index ``after``, reading them page by page."""
 
     def read_rows(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[EntryRow]:
@@ -179,9 +177,7 @@ class HistoryReader(Protocol):
     def find_stored_comments(self, item: IssueId) -> frozenset[CommentId]:
         """Return the ids of the comments on ``item`` of which a text is stored."""
 
-    def search_texts(
-        self, words: Sequence[str], after: Index, upto: Index
-    ) -> tuple[tuple[TextId, Index], ...]:
+    def search_texts(self, words: Sequence[str], after: Index, upto: Index) -> tuple[tuple[TextId, Index], ...]:
         """Return the id and the entry index of each text that contains one of ``words``, in the order of the log.
 
         The search ignores case for A to Z. It covers the texts that were stored with an entry after ``after``
@@ -247,15 +243,11 @@ def validate_write(change: Change, head: CommittedHead, tip: LogTip, vote: Vote)
     last_index = tip.index
     if change.cut_after is not None:
         if not head.index <= change.cut_after <= last_index:
-            raise BrokenInvariant(
-                f"cut after {change.cut_after}: {head.index} is committed, {last_index} is the last"
-            )
+            raise BrokenInvariant(f"cut after {change.cut_after}: {head.index} is committed, {last_index} is the last")
         last_index = change.cut_after
     for slot in change.slots:
         if slot.index != last_index + 1:
             raise BrokenInvariant(f"slot {slot.index} appended after {last_index}")
         last_index = slot.index
     if change.commit_to is not None and not head.index <= change.commit_to <= last_index:
-        raise BrokenInvariant(
-            f"commit to {change.commit_to}: {head.index} is committed, {last_index} is the last"
-        )
+        raise BrokenInvariant(f"commit to {change.commit_to}: {head.index} is committed, {last_index} is the last")

@@ -35,13 +35,7 @@ from bot.log.history import (
 )
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.log.reader import LedgerReader
-from bot.log.schema import (
-    WriterLock,
-    close_connection,
-    describe_read_error,
-    open_checkpoint_connection,
-    open_writer,
-)
+from bot.log.schema import WriterLock, close_connection, describe_read_error, open_checkpoint_connection, open_writer
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, TextId
 
@@ -146,15 +140,9 @@ class Ledger(LedgerReader):
             self._restart_wal_if_large()
             kept_count = None if change.cut_after is None else change.cut_after - self._head.index
             slots = [*self._uncommitted_slots[:kept_count], *change.slots]
-            slots_to_commit = (
-                [] if change.commit_to is None else slots[: change.commit_to - self._head.index]
-            )
+            slots_to_commit = [] if change.commit_to is None else slots[: change.commit_to - self._head.index]
             hashed_entries, erased_texts = self._prepare_commit(slots_to_commit)
-            must_sync = (
-                change.sync
-                or erased_texts
-                or any(slot.kind == MEMBERSHIP_CHANGED for slot in slots_to_commit)
-            )
+            must_sync = change.sync or erased_texts or any(slot.kind == MEMBERSHIP_CHANGED for slot in slots_to_commit)
             with self._open_transaction(sync=bool(must_sync)):
                 self._execute_change(change, hashed_entries, erased_texts)
             self._uncommitted_slots = slots[len(slots_to_commit) :]
@@ -232,9 +220,7 @@ class Ledger(LedgerReader):
         if erased_texts:
             tables.erase_texts(self._db, erased_texts)
 
-    def _prepare_commit(
-        self, slots: Sequence[LogSlot]
-    ) -> tuple[tables.HashedEntries, list[TextId]]:
+    def _prepare_commit(self, slots: Sequence[LogSlot]) -> tuple[tables.HashedEntries, list[TextId]]:
         """Return the committed entries for ``slots`` with their hashes, and the texts that they erase. It
         writes nothing.
         """
@@ -246,9 +232,7 @@ class Ledger(LedgerReader):
                 self._head, slots, tables.read_first_times(self._db, keys), self._once_kinds
             )
             return hashed_entries, [
-                text
-                for committed, _ in hashed_entries
-                for text in self._find_erased_texts(committed.entry)
+                text for committed, _ in hashed_entries for text in self._find_erased_texts(committed.entry)
             ]
         except Exception as error:  # noqa: BLE001 - any error must stop the ledger
             self._roll_back_and_stop(error)

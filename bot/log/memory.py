@@ -34,9 +34,7 @@ class MemoryHistory:
 
     is_durable = False
 
-    def __init__(
-        self, once_kinds: Iterable[str] = (), erases: ErasedTextFinder = find_no_erased_texts
-    ) -> None:
+    def __init__(self, once_kinds: Iterable[str] = (), erases: ErasedTextFinder = find_no_erased_texts) -> None:
         self._once_kinds = frozenset(once_kinds)
         self._find_erased_texts = erases
         self._slots: list[LogSlot] = []
@@ -87,9 +85,7 @@ class MemoryHistory:
         return tuple(committed for committed, _ in hashed_entries)
 
     def read_records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
-        return sorted(
-            record for record in self._records.get(kind, {}).items() if record[0] > after
-        )[:limit]
+        return sorted(record for record in self._records.get(kind, {}).items() if record[0] > after)[:limit]
 
     def _store_record(self, kind: str, number: int, value: bytes | None) -> None:
         """Store a PBFT record, or delete it if ``value`` is None."""
@@ -102,9 +98,7 @@ class MemoryHistory:
     def _delete_slots_after(self, after: Index) -> None:
         del self._slots[after:]
         self._texts = {
-            stored_id: text_and_index
-            for stored_id, text_and_index in self._texts.items()
-            if text_and_index[1] <= after
+            stored_id: text_and_index for stored_id, text_and_index in self._texts.items() if text_and_index[1] <= after
         }
 
     def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[LogSlot, ...]:
@@ -119,9 +113,7 @@ class MemoryHistory:
     def read_page(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[CommittedEntry, ...]:
         return tuple(committed for committed, _ in self._hashed_entries[after : after + limit])
 
-    def read(
-        self, after: Index = START_INDEX, limit: int | None = None
-    ) -> Iterator[CommittedEntry]:
+    def read(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[CommittedEntry]:
         end = len(self._hashed_entries) if limit is None else after + limit
         yield from (committed for committed, _ in self._hashed_entries[after:end])
 
@@ -129,17 +121,11 @@ class MemoryHistory:
         return map(CommittedEntry.to_row, self.read(after, limit))
 
     def get_entry(self, index: Index) -> CommittedEntry | None:
-        return (
-            self._hashed_entries[index - 1][0] if 1 <= index <= len(self._hashed_entries) else None
-        )
+        return self._hashed_entries[index - 1][0] if 1 <= index <= len(self._hashed_entries) else None
 
     def find_entries_by_key(self, key: str) -> tuple[CommittedEntry, ...]:
         candidates = map(self.get_entry, sorted(self._indexes_by_key.get(key, ())))
-        return tuple(
-            committed
-            for committed in candidates
-            if committed is not None and committed.entry.key == key
-        )
+        return tuple(committed for committed in candidates if committed is not None and committed.entry.key == key)
 
     def find_index_at_time(self, instant: Instant) -> Index:
         return Index(sum(committed.entry.recorded_at <= instant for committed in self.read()))
@@ -148,11 +134,7 @@ class MemoryHistory:
         return self.get_texts([text_id]).get(text_id)
 
     def get_texts(self, ids: Iterable[TextId]) -> dict[TextId, str]:
-        return {
-            stored_id: self._texts[stored_id][0].content
-            for stored_id in ids
-            if stored_id in self._texts
-        }
+        return {stored_id: self._texts[stored_id][0].content for stored_id in ids if stored_id in self._texts}
 
     def find_texts_at_place(self, place: Place, upto: Index, limit: int) -> tuple[TextId, ...]:
         text_ids = (
@@ -165,13 +147,12 @@ class MemoryHistory:
     def find_stored_comments(self, item: IssueId) -> frozenset[CommentId]:
         item_place = Place(item.repo, item.number)
         places = (text.place for text, _ in self._texts.values())
-        return frozenset(
-            place.comment for place in places if place and item_place.contains(place)
-        ) - {0, CREW_COMMENT_ID}
+        return frozenset(place.comment for place in places if place and item_place.contains(place)) - {
+            0,
+            CREW_COMMENT_ID,
+        }
 
-    def search_texts(
-        self, words: Sequence[str], after: Index, upto: Index
-    ) -> tuple[tuple[TextId, Index], ...]:
+    def search_texts(self, words: Sequence[str], after: Index, upto: Index) -> tuple[tuple[TextId, Index], ...]:
         matches = (
             (index, stored_id)
             for stored_id, (text, index) in self._texts.items()
@@ -185,11 +166,7 @@ class MemoryHistory:
             del self._snapshots[old]
 
     def get_latest_snapshot(self, fold_version: int) -> StoredSnapshot | None:
-        candidates = [
-            snapshot
-            for snapshot in self._snapshots.values()
-            if snapshot.fold_version == fold_version
-        ]
+        candidates = [snapshot for snapshot in self._snapshots.values() if snapshot.fold_version == fold_version]
         return max(candidates, key=lambda snapshot: snapshot.index, default=None)
 
     def verify(self) -> LogCheck:

@@ -17,14 +17,7 @@ from typing import Any, Self
 import apsw
 
 from bot.log.chain import verify_chain
-from bot.log.history import (
-    ENTRIES_PER_PAGE,
-    START_INDEX,
-    CommittedHead,
-    LogCheck,
-    LogTip,
-    StoredSnapshot,
-)
+from bot.log.history import ENTRIES_PER_PAGE, START_INDEX, CommittedHead, LogCheck, LogTip, StoredSnapshot
 from bot.log.jsonl_export import encode_line
 from bot.log.schema import close_connection, open_reader
 from bot.log.tables import Row
@@ -44,9 +37,7 @@ _SELECT_HASHES = "SELECT hash FROM entries WHERE hash IS NOT NULL AND idx > ? OR
 _SELECT_ENTRY = _SELECT_COMMITTED_WHERE + "idx = ?"
 _SELECT_BY_KEY = _SELECT_COMMITTED_WHERE + "key = ? ORDER BY idx"
 _SELECT_NEWEST_OF_KIND = _SELECT_COMMITTED_WHERE + "kind = ? ORDER BY idx DESC LIMIT 1"
-_SELECT_HEAD = (
-    "SELECT idx, hash, recorded_at FROM entries WHERE hash IS NOT NULL ORDER BY idx DESC LIMIT 1"
-)
+_SELECT_HEAD = "SELECT idx, hash, recorded_at FROM entries WHERE hash IS NOT NULL ORDER BY idx DESC LIMIT 1"
 _SELECT_TEXT = "SELECT content FROM texts WHERE id = ?"
 _SELECT_TEXTS_BY_IDS = """SELECT json_group_object(id, hex(content)) FROM texts
     WHERE id IN (SELECT value FROM json_each(?))"""
@@ -55,9 +46,7 @@ _SELECT_COMMENT_IDS = "SELECT DISTINCT comment FROM texts WHERE repo = ? AND num
 _SELECT_TEXT_IDS_OF_ENTRY = "SELECT id FROM texts WHERE idx = ?"
 _SELECT_TEXT_IDS_IN_RANGE = "SELECT id, idx FROM texts WHERE idx > ? AND idx <= ? AND"
 _CONTENT_LIKE_CONDITION = "CAST(content AS TEXT) LIKE ? ESCAPE '!'"
-_SELECT_TEXT_PAGE = (
-    "SELECT rowid, id, salt, content, idx FROM texts WHERE rowid > ? ORDER BY rowid LIMIT ?"
-)
+_SELECT_TEXT_PAGE = "SELECT rowid, id, salt, content, idx FROM texts WHERE rowid > ? ORDER BY rowid LIMIT ?"
 _SELECT_LATEST_SNAPSHOT = """SELECT idx, fold_version, state_hash, blob FROM snapshots
     WHERE fold_version = ? ORDER BY idx DESC LIMIT 1"""
 
@@ -101,14 +90,7 @@ class LedgerReader:
             for index, term, kind, key, payload, recorded_at, first in islice(rows, limit):
                 page.append(
                     CommittedEntry(
-                        Entry(
-                            index=index,
-                            term=term,
-                            kind=kind,
-                            key=key,
-                            payload=payload,
-                            recorded_at=recorded_at,
-                        ),
+                        Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at),
                         first == 1,
                     )
                 )
@@ -117,9 +99,7 @@ class LedgerReader:
                     break
         return tuple(page)
 
-    def read(
-        self, after: Index = START_INDEX, limit: int | None = None
-    ) -> Iterator[CommittedEntry]:
+    def read(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[CommittedEntry]:
         return map(_parse_entry_row, self.read_rows(after, limit))
 
     def read_rows(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[EntryRow]:
@@ -188,13 +168,9 @@ class LedgerReader:
 
     def find_stored_comments(self, item: IssueId) -> frozenset[CommentId]:
         rows = self._fetch_all(_SELECT_COMMENT_IDS, (item.repo, item.number))
-        return frozenset(
-            CommentId(comment) for (comment,) in rows if comment not in (0, CREW_COMMENT_ID)
-        )
+        return frozenset(CommentId(comment) for (comment,) in rows if comment not in (0, CREW_COMMENT_ID))
 
-    def search_texts(
-        self, words: Sequence[str], after: Index, upto: Index
-    ) -> tuple[tuple[TextId, Index], ...]:
+    def search_texts(self, words: Sequence[str], after: Index, upto: Index) -> tuple[tuple[TextId, Index], ...]:
         if not words:
             return ()
         condition = " OR ".join([_CONTENT_LIKE_CONDITION] * len(words))
@@ -206,10 +182,7 @@ class LedgerReader:
 
     def find_texts_of_entry(self, index: Index) -> tuple[TextId, ...]:
         """Return the ids of the texts that were stored with the entry at ``index`` and still exist."""
-        return tuple(
-            TextId(stored_id)
-            for (stored_id,) in self._fetch_all(_SELECT_TEXT_IDS_OF_ENTRY, (index,))
-        )
+        return tuple(TextId(stored_id) for (stored_id,) in self._fetch_all(_SELECT_TEXT_IDS_OF_ENTRY, (index,)))
 
     def get_latest_snapshot(self, fold_version: int) -> StoredSnapshot | None:
         row = self._fetch_one(_SELECT_LATEST_SNAPSHOT, (fold_version,))
@@ -297,6 +270,5 @@ def _build_like_pattern(word: str) -> str:
 def _parse_entry_row(row: EntryRow) -> CommittedEntry:
     index, term, kind, key, payload, recorded_at, first = row
     return CommittedEntry(
-        Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at),
-        first == 1,
+        Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at), first == 1
     )

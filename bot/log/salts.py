@@ -21,9 +21,7 @@ def generate_salt() -> bytes:
     """Return a new salt for a text. Each call gets its own random bytes, in any thread or forked process."""
     while True:
         try:
-            random_part = (
-                _unused_random_parts.pop()
-            )  # no check before it: another thread could take the last
+            random_part = _unused_random_parts.pop()  # no check before it: another thread could take the last
         except IndexError:
             _unused_random_parts.extend(_RANDOM_BLOCK.unpack(os.urandom(_RANDOM_BLOCK.size)))
         else:

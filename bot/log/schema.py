@@ -58,9 +58,7 @@ class WriterLock:
         try:
             self._lock = FileLock(ledger.with_name(ledger.name + ".lock"))
         except BlockingIOError as error:
-            raise Misconfigured(
-                f"{ledger}: another ecos is writing this ledger; stop it first"
-            ) from error
+            raise Misconfigured(f"{ledger}: another ecos is writing this ledger; stop it first") from error
         except OSError as error:
             raise Misconfigured(
                 f"{ledger}: cannot be written here ({error.strerror}): name another folder in ECOS_DATA_DIR"
@@ -197,9 +195,7 @@ def _make_files_private(path: Path) -> None:
 
 def _connect(path: Path | str, flags: int, vfs: str | None) -> apsw.Connection:
     try:
-        db = apsw.Connection(
-            str(path), flags=flags, vfs=vfs, statementcachesize=_STATEMENT_CACHE_SIZE
-        )
+        db = apsw.Connection(str(path), flags=flags, vfs=vfs, statementcachesize=_STATEMENT_CACHE_SIZE)
     except apsw.Error as error:
         raise Misconfigured(f"{path}: cannot be opened: {error}") from error
     db.set_busy_timeout(_DEFAULT_BUSY_TIMEOUT_MS)

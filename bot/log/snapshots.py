@@ -26,10 +26,7 @@ class SnapshotSaver:
     """Saves a snapshot of the state to the ledger from time to time."""
 
     def __init__(
-        self,
-        ledger: Ledger,
-        state: Callable[[], State],
-        snapshot_of: Callable[[State], StoredSnapshot | None],
+        self, ledger: Ledger, state: Callable[[], State], snapshot_of: Callable[[State], StoredSnapshot | None]
     ) -> None:
         self._ledger = ledger
         self._state = state
@@ -43,9 +40,7 @@ class SnapshotSaver:
             await asyncio.sleep(CHECK_INTERVAL_SECONDS)
             if self._state().applied - self._saved_index >= ENTRIES_PER_SNAPSHOT:
                 await self.save()
-                await asyncio.sleep(
-                    CHECK_INTERVAL_SECONDS * SKIPPED_CHECKS_PER_CPU_SECOND * self._cpu_seconds
-                )
+                await asyncio.sleep(CHECK_INTERVAL_SECONDS * SKIPPED_CHECKS_PER_CPU_SECOND * self._cpu_seconds)
 
     async def save(self) -> None:
         """Save a snapshot of the state if it has changed since the last one. Raises Outage."""

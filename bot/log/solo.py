@@ -34,9 +34,7 @@ class SoloLog:
 
     @property
     def guarantees(self) -> LogGuarantees:
-        return LogGuarantees(
-            self._history.is_durable, replicas=1, tolerated_crashes=0, byzantine=False
-        )
+        return LogGuarantees(self._history.is_durable, replicas=1, tolerated_crashes=0, byzantine=False)
 
     async def claim_leadership(self) -> Fence:
         self._tail.raise_if_stopped()
@@ -103,12 +101,7 @@ class SoloLog:
         self._writer.join()
 
     def _submit_proposals(
-        self,
-        writer: GroupCommitWriter,
-        proposals: tuple[Proposal, ...],
-        size: int,
-        *,
-        starts_term: bool = False,
+        self, writer: GroupCommitWriter, proposals: tuple[Proposal, ...], size: int, *, starts_term: bool = False
     ) -> "asyncio.Future[tuple[Receipt, ...]]":
         """Pass ``proposals`` to the writer, and return a future for their receipts."""
         answer: asyncio.Future[tuple[Receipt, ...]] = writer.loop.create_future()
@@ -116,17 +109,13 @@ class SoloLog:
         writer.submit(AppendRequest(proposals, size, answer, starts_term))
         return answer
 
-    def _on_group_written(
-        self, group: Sequence[AppendRequest], committed: tuple[CommittedEntry, ...]
-    ) -> None:
+    def _on_group_written(self, group: Sequence[AppendRequest], committed: tuple[CommittedEntry, ...]) -> None:
         """Give the callers of a written group their receipts, and pass its entries to the readers that follow
         the log.
         """
         self._tail.add_entries(committed)
         new_entries = committed[-sum([len(request.proposals) for request in group]) :]
-        receipts = tuple(
-            [Receipt(new_entry.entry.index, new_entry.entry.term) for new_entry in new_entries]
-        )
+        receipts = tuple([Receipt(new_entry.entry.index, new_entry.entry.term) for new_entry in new_entries])
         end = 0
         for request in group:
             start = end

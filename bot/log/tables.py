@@ -76,9 +76,7 @@ _SELECT_TEXTS_IN_RANGE = """SELECT idx, id, salt, content, repo, number, comment
 _CREATE_RECORDS_TABLE = """CREATE TABLE IF NOT EXISTS records
     (kind TEXT NOT NULL, number INTEGER NOT NULL, value BLOB NOT NULL, PRIMARY KEY (kind, number)) STRICT"""
 """Creates the table of PBFT records. Only a member of a PBFT group has it, so other ledgers keep their schema."""
-_SELECT_RECORDS = (
-    "SELECT number, value FROM records WHERE kind = ? AND number > ? ORDER BY number LIMIT ?"
-)
+_SELECT_RECORDS = "SELECT number, value FROM records WHERE kind = ? AND number > ? ORDER BY number LIMIT ?"
 _PUT_RECORDS = "INSERT OR REPLACE INTO records VALUES {}"
 _DELETE_RECORD = "DELETE FROM records WHERE kind = ? AND number = ?"
 
@@ -98,9 +96,7 @@ def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[LogSlot, 
                 break
         texts = db.execute(_SELECT_TEXTS_IN_RANGE, (after, after + len(slots))).fetchall()
     for index, text_rows in groupby(texts, itemgetter(0)):
-        slots[index] = replace(
-            slots[index], texts=tuple(parse_text_row(row[1:]) for row in text_rows)
-        )
+        slots[index] = replace(slots[index], texts=tuple(parse_text_row(row[1:]) for row in text_rows))
     return tuple(slots.values())
 
 
@@ -119,9 +115,7 @@ def delete_slots_after(db: apsw.Connection, after: Index) -> None:
     db.execute("DELETE FROM texts WHERE idx > ?", (after,))
 
 
-def store_slots(
-    db: apsw.Connection, slots: Sequence[LogSlot], hashed_entries: HashedEntries
-) -> None:
+def store_slots(db: apsw.Connection, slots: Sequence[LogSlot], hashed_entries: HashedEntries) -> None:
     """Insert ``slots``, and mark ``hashed_entries`` as committed, whether they are among these slots or older."""
     commit_columns = {
         committed.entry.index: (committed.entry.recorded_at, committed.first, digest)
@@ -130,15 +124,9 @@ def store_slots(
     entries: list[Row] = []
     for slot in slots:
         leading_columns = (slot.index, slot.term, slot.kind, slot.key, slot.stamped_at)
-        entries.append(
-            leading_columns
-            + commit_columns.pop(slot.index, (None, None, None))
-            + (slot.mark, slot.payload)
-        )
+        entries.append(leading_columns + commit_columns.pop(slot.index, (None, None, None)) + (slot.mark, slot.payload))
     texts = [build_text_row(text, slot.index) for slot in slots for text in slot.texts]
-    _execute_for_rows(
-        db, _COMMIT_ENTRIES, [(index, *columns) for index, columns in commit_columns.items()]
-    )
+    _execute_for_rows(db, _COMMIT_ENTRIES, [(index, *columns) for index, columns in commit_columns.items()])
     _execute_for_rows(db, _INSERT_ENTRIES, entries)
     _execute_for_rows(db, _INSERT_TEXTS, texts)
 
@@ -175,10 +163,7 @@ def _build_statements(sql: str, rows: list[Row]) -> Iterator[tuple[str, Row]]:
     """Split ``rows`` into chunks, and yield the SQL and the flat parameters for each chunk."""
     for start in range(0, len(rows), _ROWS_PER_STATEMENT):
         chunk = rows[start : start + _ROWS_PER_STATEMENT]
-        yield (
-            _insert_placeholders(sql, len(chunk), len(chunk[0])),
-            tuple(chain.from_iterable(chunk)),
-        )
+        yield (_insert_placeholders(sql, len(chunk), len(chunk[0])), tuple(chain.from_iterable(chunk)))
 
 
 @cache

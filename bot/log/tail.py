@@ -28,9 +28,7 @@ class RecentEntryCache:
 
     def add(self, chunk: tuple[CommittedEntry, ...]) -> None:
         """Cache ``chunk``, which must begin right after ``head_index`` and must not be empty."""
-        size = sum(
-            [len(committed.entry.payload) for committed in chunk]
-        ) + _ENTRY_OVERHEAD_BYTES * len(chunk)
+        size = sum([len(committed.entry.payload) for committed in chunk]) + _ENTRY_OVERHEAD_BYTES * len(chunk)
         self._chunks.append((size, chunk))
         self._cached_bytes += size
         while self._cached_bytes > MAX_CACHE_BYTES:

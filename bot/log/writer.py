@@ -57,11 +57,7 @@ class GroupCommitWriter:
     """
 
     def __init__(
-        self,
-        history: History,
-        replica: ReplicaId,
-        now: Callable[[], Instant],
-        callbacks: WriterCallbacks,
+        self, history: History, replica: ReplicaId, now: Callable[[], Instant], callbacks: WriterCallbacks
     ) -> None:
         self._history = history
         self._replica = replica
@@ -109,10 +105,7 @@ class GroupCommitWriter:
         next round.
         """
         self._idle_rounds += 1
-        if (
-            self._idle_rounds >= IDLE_ROUNDS_BEFORE_FLUSH
-            or len(self._collected_requests) >= REQUESTS_BEFORE_FLUSH
-        ):
+        if self._idle_rounds >= IDLE_ROUNDS_BEFORE_FLUSH or len(self._collected_requests) >= REQUESTS_BEFORE_FLUSH:
             self._flush_to_thread()
         else:
             self.loop.call_soon(self._flush_when_idle)
@@ -147,9 +140,7 @@ class GroupCommitWriter:
             request = self._unwritten_requests[0]
             size += request.size
             count += len(request.proposals)
-            if group and (
-                size > MAX_BATCH_BYTES or count > MAX_PROPOSALS_PER_SYNC or request.claims
-            ):
+            if group and (size > MAX_BATCH_BYTES or count > MAX_PROPOSALS_PER_SYNC or request.claims):
                 break
             group.append(self._unwritten_requests.popleft())
             if request.claims:
@@ -186,6 +177,4 @@ class GroupCommitWriter:
             )
             for offset, proposal in enumerate(proposals, 1)
         ]
-        return self._history.write(
-            Change(vote if starts_term else None, slots=slots, commit_to=slots[-1].index)
-        )
+        return self._history.write(Change(vote if starts_term else None, slots=slots, commit_to=slots[-1].index))

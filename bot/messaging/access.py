@@ -13,11 +13,7 @@ from bot.messaging.label_names import LabelNameCache
 from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import (
-    find_agent_by_name,
-    find_agent_repositories,
-    find_consenting_user,
-)
+from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories, find_consenting_user
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
@@ -49,11 +45,7 @@ class RepositoryAccess:
     """
 
     def __init__(
-        self,
-        state: Callable[[], State],
-        github: GitHub,
-        now: Callable[[], Instant],
-        cache_ttl: Duration | None = None,
+        self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant], cache_ttl: Duration | None = None
     ) -> None:
         self.state = state
         self.github = github
@@ -62,13 +54,9 @@ class RepositoryAccess:
         self._cache_ttl = cache_ttl or ROLE_CACHE_TTL_MS
         self._request_semaphore = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
         self._role_cache: dict[tuple[UserId, RepoId], _CachedRole] = {}
-        self._request_locks: defaultdict[tuple[UserId, RepoId], asyncio.Lock] = defaultdict(
-            asyncio.Lock
-        )
+        self._request_locks: defaultdict[tuple[UserId, RepoId], asyncio.Lock] = defaultdict(asyncio.Lock)
 
-    async def filter_visible(
-        self, grant: ApiTokenGrant, repos: Iterable[RepoId]
-    ) -> frozenset[RepoId]:
+    async def filter_visible(self, grant: ApiTokenGrant, repos: Iterable[RepoId]) -> frozenset[RepoId]:
         """Return those of ``repos`` that the holder of ``grant`` may see."""
         if grant.agent:
             roles = await self.fetch_agent_roles(grant, repos)
@@ -88,14 +76,10 @@ class RepositoryAccess:
             raise UserMistake(f"the agent {name} is not registered any more: see `ecos agent list`")
         user = find_consenting_user(agent, state)
         if agent.user and user is None:
-            raise UserMistake(
-                f"{agent.user} has to comment `/ecos agent {name}` on any issue first"
-            )
+            raise UserMistake(f"{agent.user} has to comment `/ecos agent {name}` on any issue first")
         return agent, user
 
-    async def fetch_agent_roles(
-        self, grant: ApiTokenGrant, repos: Iterable[RepoId]
-    ) -> dict[RepoId, Permission]:
+    async def fetch_agent_roles(self, grant: ApiTokenGrant, repos: Iterable[RepoId]) -> dict[RepoId, Permission]:
         """Return the permission that an agent has in each of ``repos``.
 
         In its own repositories the agent has its user's role, or triage if it has no user. It may read all
@@ -103,29 +87,17 @@ class RepositoryAccess:
         """
         (agent, user) = self.get_agent_and_user(grant)
         state = self.state()
-        repositories = {
-            repo: repository for repo in repos if (repository := state.repositories.get(repo))
-        }
-        repositories = {
-            repo: repository
-            for repo, repository in repositories.items()
-            if not repository.is_out_of_reach
-        }
+        repositories = {repo: repository for repo in repos if (repository := state.repositories.get(repo))}
+        repositories = {repo: repository for repo, repository in repositories.items() if not repository.is_out_of_reach}
         if grant.only:  # What the agent reads may end up in a pull request for its issue.
             repositories = {
-                repo: repositories[repo]
-                for repo in repositories
-                if may_readers_know(state, repo, grant.only.repo)
+                repo: repositories[repo] for repo in repositories if may_readers_know(state, repo, grant.only.repo)
             }
         own_repos = [*find_agent_repositories(agent, state).intersection(repositories)]
         roles = dict.fromkeys(own_repos, Permission.TRIAGE)
         if user is not None:
             await asyncio.gather(
-                *(
-                    self.fetch_role(user, repo)
-                    for repo in own_repos
-                    if not self._get_cached_role(user, repo)
-                )
+                *(self.fetch_role(user, repo) for repo in own_repos if not self._get_cached_role(user, repo))
             )
             roles = {repo: await self.fetch_role(user, repo) for repo in own_repos}
         for repo, repository in repositories.items():
@@ -144,29 +116,19 @@ class RepositoryAccess:
         visible = await self.filter_visible(grant, self.state().repositories)
         folded_name = name.casefold()
         current, former = (
-            visible
-            & {
-                repo
-                for repo_name, repo in table.items()
-                if folded_name in (str(repo_name), repo_name.name)
-            }
+            visible & {repo for repo_name, repo in table.items() if folded_name in (str(repo_name), repo_name.name)}
             for table in (self.state().names, self.state().former)
         )
         matches = current or former
         if len(matches) != 1:
             problem = "several repositories" if matches else "no repository"
-            raise UserMistake(
-                f"ecos knows {problem} {quote_for_error(name)}: write OWNER/NAME as on GitHub"
-            )
+            raise UserMistake(f"ecos knows {problem} {quote_for_error(name)}: write OWNER/NAME as on GitHub")
         return min(matches)
 
     async def fetch_user(self, login: str) -> Actor:
         """Look up the GitHub user with this login. Raises UserMistake if there is none."""
         state = self.state()
-        installation = next(
-            (candidate for candidate in state.installations if not state.is_suspended(candidate)),
-            None,
-        )
+        installation = next((candidate for candidate in state.installations if not state.is_suspended(candidate)), None)
         if installation is None:
             raise UserMistake("ecos cannot look up users before the App is installed")
         user = reader.read_user(await self.github.send(reader.build_user_call(installation, login)))
@@ -184,12 +146,8 @@ class RepositoryAccess:
         cached = self._get_cached_role(user, repo)
         if cached is None:
             async with self._request_locks[key], self._request_semaphore:
-                last_permission = (
-                    self._role_cache[key].permission if key in self._role_cache else None
-                )
-                cached = self._get_cached_role(user, repo) or await self._request_role(
-                    user, repo, last_permission
-                )
+                last_permission = self._role_cache[key].permission if key in self._role_cache else None
+                cached = self._get_cached_role(user, repo) or await self._request_role(user, repo, last_permission)
                 self._role_cache[key] = cached
         if cached.permission is None or not (cached.sure or cached.permission is Permission.NONE):
             raise Outage(f"GitHub does not say at present what {user.login} may see")
@@ -198,9 +156,7 @@ class RepositoryAccess:
     def _get_cached_role(self, user: Actor, repo: RepoId) -> _CachedRole | None:
         """Return the cached role of ``user`` in ``repo``, or None if there is none or it has expired."""
         cached = self._role_cache.get((user.id, repo))
-        is_fresh = cached and 0 <= self._now() - cached.at < (
-            self._cache_ttl if cached.sure else RETRY_DELAY_MS
-        )
+        is_fresh = cached and 0 <= self._now() - cached.at < (self._cache_ttl if cached.sure else RETRY_DELAY_MS)
         return cached if is_fresh else None
 
     async def _can_see(self, grant: ApiTokenGrant, repo: RepoId) -> bool:
@@ -215,14 +171,9 @@ class RepositoryAccess:
             return may_readers_know(state, repo, grant.repository)
         if repository.snapshot.visibility is Visibility.PUBLIC:
             return True
-        return (
-            grant.user is not None
-            and await self.fetch_role(grant.user, repo) is not Permission.NONE
-        )
+        return grant.user is not None and await self.fetch_role(grant.user, repo) is not Permission.NONE
 
-    async def _request_role(
-        self, user: Actor, repo: RepoId, last_permission: Permission | None
-    ) -> _CachedRole:
+    async def _request_role(self, user: Actor, repo: RepoId, last_permission: Permission | None) -> _CachedRole:
         """Ask GitHub for the role of ``user`` in ``repo``, and fall back to ``last_permission`` if it does
         not answer.
         """
@@ -230,9 +181,7 @@ class RepositoryAccess:
         now = self._now()
         if repository is None or repository.installation is None or repository.is_out_of_reach:
             return _CachedRole(Permission.NONE, now)
-        call = reader.build_permission_call(
-            repository.installation, repository.snapshot.name, user.login
-        )
+        call = reader.build_permission_call(repository.installation, repository.snapshot.name, user.login)
         try:
             return _CachedRole(reader.read_permission(await self.github.send(call), user.id), now)
         except reader.NotOffered:  # as in a suspended installation, which must not stop all readers

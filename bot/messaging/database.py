@@ -33,9 +33,7 @@ class LazyDatabase:
         try:
             return (self._db or self._open_connection()).execute(sql, values).fetchall()
         except (apsw.CorruptError, apsw.NotADBError, apsw.SQLError) as error:
-            raise Outage(
-                f"{self._path} is damaged ({error}): stop ecos and {self._advice}"
-            ) from error
+            raise Outage(f"{self._path} is damaged ({error}): stop ecos and {self._advice}") from error
         except (apsw.Error, OSError) as error:
             raise Outage(f"{self._path} cannot be used: {error}") from error
 

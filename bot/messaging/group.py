@@ -30,8 +30,7 @@ MAJORITY_CHECK_SECONDS = 2.0
 OPTIONAL_CATCH_UP_SECONDS = 1.0
 """How long a request that needs no majority waits for one."""
 NO_MAJORITY_MESSAGE = (
-    "this member of ecos reaches no majority of its group, or still copies the log: "
-    "try again, or ask another member"
+    "this member of ecos reaches no majority of its group, or still copies the log: try again, or ask another member"
 )
 LEADER_CHANGE_MESSAGE = "the group of ecos is changing its leader: try again"
 
@@ -159,10 +158,7 @@ class ReplicaGroup:
                 params = _decode_json(params_type, body)
             except Outage:
                 if sender not in warned_senders:
-                    _log.warning(
-                        "a member is another version of ecos: finish the upgrade",
-                        member=sender.name,
-                    )
+                    _log.warning("a member is another version of ecos: finish the upgrade", member=sender.name)
                 warned_senders.add(sender)
             else:
                 function(params)

@@ -43,9 +43,7 @@ class _RepositoryLabels:
 class LabelNameCache:
     """Translates the label digests of issues into names, which it fetches from GitHub and caches."""
 
-    def __init__(
-        self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant]
-    ) -> None:
+    def __init__(self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant]) -> None:
         self._state = state
         self._github = github
         self._now = now
@@ -64,13 +62,7 @@ class LabelNameCache:
             names = await self._resolve_digests(item, digests)
         if names is None:
             return None
-        return sorted(
-            {
-                strip_invisible_characters(name)
-                for name in names
-                if hash_label_as_skill(name) in digests
-            }
-        )
+        return sorted({strip_invisible_characters(name) for name in names if hash_label_as_skill(name) in digests})
 
     async def _resolve_digests(self, item: IssueId, digests: tuple[str, ...]) -> list[str] | None:
         """Return label names for ``digests`` from the repository's labels, or from the issue's own if that is
@@ -88,9 +80,7 @@ class LabelNameCache:
             return [cached.names_by_digest[digest][0] for digest in digests]
         # A label is new, or two have one digest, such as `rust` and `area/rust`.
         if (key := (item.number, digests)) not in cached.names_by_issue:
-            cached.names_by_issue[key] = await self._request_label_names(
-                item.repo, f"issues/{item.number}/labels"
-            )
+            cached.names_by_issue[key] = await self._request_label_names(item.repo, f"issues/{item.number}/labels")
         return cached.names_by_issue[key]
 
     async def _request_label_names(self, repo: RepoId, path: str) -> list[str] | None:
@@ -104,9 +94,7 @@ class LabelNameCache:
         call = Call(repository.installation, "GET", path, (("per_page", "100"),))
         try:
             labels = await listing.fetch_all_pages(
-                self._github.send,
-                call,
-                lambda page: reader.parse_answer(page, list[_LabelWithName], "labels"),
+                self._github.send, call, lambda page: reader.parse_answer(page, list[_LabelWithName], "labels")
             )
         except Outage:
             return None

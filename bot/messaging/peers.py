@@ -27,9 +27,7 @@ class Removed(Misconfigured):
     """Raised when this member has been removed from its group."""
 
     def __init__(self, name: str) -> None:
-        super().__init__(
-            f"{name} was removed from the group: to join again, it needs new files from `ecos group add`"
-        )
+        super().__init__(f"{name} was removed from the group: to join again, it needs new files from `ecos group add`")
 
 
 MessageHandler = Callable[[MemberIdentity, bytes], None]
@@ -78,9 +76,7 @@ class Peers(Protocol):
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         """Call ``handler`` whenever the last connection to a member has closed, or has been silent for seconds."""
 
-    def update_connections_and_revocations(
-        self, addresses: Mapping[str, str], revoked: Collection[str]
-    ) -> None:
+    def update_connections_and_revocations(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
         """Keep a connection to each member in ``addresses``, and refuse certificates whose serials are in
         ``revoked``.
         """

@@ -62,23 +62,17 @@ class MessagingService(Collector):
     ) -> None:
         self.bus = bus
         self.feed = EventFeed(
-            dependencies.history,
-            EventStore(get_events_path(folder), dependencies.history),
-            access.state,
+            dependencies.history, EventStore(get_events_path(folder), dependencies.history), access.state
         )
         self.access = access
         self.group = group = ReplicaGroup(self.feed.news)
         self.tokens = TokenManager(dependencies.history, dependencies.log, group, access.state)
         self.dispatchers = {
-            queue_name: JobDispatcher(
-                JobQueue(bus, queue_name, dependencies.now, queue_limits), group
-            )
+            queue_name: JobDispatcher(JobQueue(bus, queue_name, dependencies.now, queue_limits), group)
             for queue_name in QUEUES
         }
         self.board = JobBoard(self.dispatchers, group)
-        self.delete_unused_topic = group.register_leader_call(
-            "topics.delete", str, Nothing, self._delete_unused_topic
-        )
+        self.delete_unused_topic = group.register_leader_call("topics.delete", str, Nothing, self._delete_unused_topic)
         """Makes the leader delete the topic of a name that no token has. It raises Outage."""
         self.fault: str | None = None
         self._is_bus_shared = not isinstance(bus, SqliteBus)
@@ -102,10 +96,7 @@ class MessagingService(Collector):
             self.feed.news.notify_all()  # open streams check their tokens
 
     def start(
-        self,
-        performers: Mapping[str, JobPerformer],
-        local_queues: tuple[str, ...],
-        **extra_parts: RestartablePart,
+        self, performers: Mapping[str, JobPerformer], local_queues: tuple[str, ...], **extra_parts: RestartablePart
     ) -> None:
         """Start the workers, the dispatchers, the event feed and ``extra_parts`` under the supervisor.
 
@@ -116,9 +107,7 @@ class MessagingService(Collector):
         worker_name = view.peers.me.name if view else LOCAL_WORKER_NAME
         for name in performers.keys() & local_queues:
             for slot in range(JOBS_PER_QUEUE):
-                worker = JobWorker(
-                    worker_name, InProcessJobSource(self.board, name), performers[name]
-                )
+                worker = JobWorker(worker_name, InProcessJobSource(self.board, name), performers[name])
                 self._start_part(f"worker {slot + 1} for {name}", worker)
         for name, dispatcher in self.dispatchers.items():
             self._start_part(f"queue {name}", dispatcher)
@@ -139,17 +128,10 @@ class MessagingService(Collector):
             await self._reconcile_relays()
             for name, dispatcher in self.dispatchers.items():
                 dispatcher.on_leader_change()
-                if (
-                    group.is_follower and not self._is_bus_shared
-                ):  # the leader has queues of its own
-                    await self.bus.compare_and_swap_queue(
-                        name, await self.bus.load_queue(name), b""
-                    )
+                if group.is_follower and not self._is_bus_shared:  # the leader has queues of its own
+                    await self.bus.compare_and_swap_queue(name, await self.bus.load_queue(name), b"")
             self.fault = None
-            while (seen_notifications, role) == (
-                notifier.notification_count,
-                (group.is_leader, group.is_follower),
-            ):
+            while (seen_notifications, role) == (notifier.notification_count, (group.is_leader, group.is_follower)):
                 await notifier.wait(seen_notifications, LEADER_POLL_SECONDS if group.view else None)
 
     def _list_grants_to_publish(self) -> set[ApiTokenGrant]:
@@ -171,8 +153,7 @@ class MessagingService(Collector):
             for grant in grants - self._published_grants:
                 reader = EventReader(self.feed, self.access, grant)
                 self._start_part(
-                    get_topic_name(grant),
-                    EventRelay(reader, self.bus, partial(self._confirm_publisher, grant)),
+                    get_topic_name(grant), EventRelay(reader, self.bus, partial(self._confirm_publisher, grant))
                 )
             self._published_grants = grants
 
@@ -205,10 +186,7 @@ class MessagingService(Collector):
             "bus": "Redis" if self._is_bus_shared else "SQLite",
             "faults": {name: part.fault for name, part in self._parts.items() if part.fault},
             "jobs": {
-                name: {
-                    state: sum(job.state is state for job in dispatcher.cached_jobs)
-                    for state in JobState
-                }
+                name: {state: sum(job.state is state for job in dispatcher.cached_jobs) for state in JobState}
                 for name, dispatcher in self.dispatchers.items()
             },
         }
@@ -221,9 +199,7 @@ class MessagingService(Collector):
             for state, count in counts.items():
                 jobs.add_metric([name, state], count)
         yield jobs
-        yield GaugeMetricFamily(
-            "ecos_messaging_faults", "Topics and queues that do not work.", len(report["faults"])
-        )
+        yield GaugeMetricFamily("ecos_messaging_faults", "Topics and queues that do not work.", len(report["faults"]))
 
     def _start_part(self, name: str, part: RestartablePart) -> None:
         self._parts[name] = part

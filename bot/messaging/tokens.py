@@ -81,11 +81,7 @@ class TokenManager(GrantIndex):
     """Creates and revokes tokens through the log, and authenticates requests."""
 
     def __init__(
-        self,
-        history: HistoryReader,
-        log: Log,
-        group: ReplicaGroup,
-        state: Callable[[], State] = State,
+        self, history: HistoryReader, log: Log, group: ReplicaGroup, state: Callable[[], State] = State
     ) -> None:
         super().__init__(history)
         self.group = group
@@ -108,41 +104,31 @@ class TokenManager(GrantIndex):
             if grant.name == name:
                 await self._commit_change(ApiTokenAddedOrRevoked(digest, None))
                 return grant
-        raise UserMistake(
-            f"there is no token {quote_for_error(name)}; `ecos token list` shows them"
-        )
+        raise UserMistake(f"there is no token {quote_for_error(name)}; `ecos token list` shows them")
 
     def find_grant(self, token: str) -> ApiTokenGrant | None:
         """Return the grant of the secret ``token``, or None. An instance name after a dot is ignored."""
         return self._grants_by_digest.get(hash_token(token.partition(".")[0]))
 
-    def authenticate(
-        self, request: Request, from_terminal: Callable[[Request], bool]
-    ) -> ApiTokenGrant:
+    def authenticate(self, request: Request, from_terminal: Callable[[Request], bool]) -> ApiTokenGrant:
         """Return the grant of whoever sent ``request``. Raises Refused.
 
         An agent names its instance as ``TOKEN.NAME``, or in a header.
         """
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer":
-            raise BodyRefused(
-                401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token"
-            )
+            raise BodyRefused(401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token")
         grant = self.find_grant(token.strip())
         if grant is None and (run_grant := self._find_agent_run_grant(token.strip())):
             return run_grant
         if grant is None and not from_terminal(request):
-            raise BodyRefused(
-                401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
-            )
+            raise BodyRefused(401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one")
         if grant is None or not grant.agent:
             return grant or OPERATOR_GRANT
         _, dot, name = token.strip().partition(".")
         instance = name if dot else request.headers.get(INSTANCE_HEADER, "")
         if instance and not CLIENT_NAME_PATTERN.fullmatch(instance):
-            raise BodyRefused(
-                400, f"{quote_for_error(instance)} is no name for an instance: {CLIENT_NAME_ADVICE}"
-            )
+            raise BodyRefused(400, f"{quote_for_error(instance)} is no name for an instance: {CLIENT_NAME_ADVICE}")
         return replace(grant, instance=instance)
 
     def _find_agent_run_grant(self, token: str) -> ApiTokenGrant | None:
@@ -154,9 +140,7 @@ class TokenManager(GrantIndex):
         for profile, account in PROFILE_ACCOUNTS.of(self._state()).items():
             for booking in account.running:
                 if booking.digest == digest:
-                    return ApiTokenGrant(
-                        profile, agent=True, instance=booking.slot, only=booking.item
-                    )
+                    return ApiTokenGrant(profile, agent=True, instance=booking.slot, only=booking.item)
         return None
 
     async def _commit_change(self, change: ApiTokenAddedOrRevoked) -> None:
@@ -186,11 +170,7 @@ def read_token_file(folder: Path) -> dict[str, ApiTokenGrant]:
     """
     path = get_token_hashes_path(folder)
     try:
-        return (
-            codec.decode_document(dict[str, ApiTokenGrant], path.read_bytes())
-            if path.exists()
-            else {}
-        )
+        return codec.decode_document(dict[str, ApiTokenGrant], path.read_bytes()) if path.exists() else {}
     except (BrokenInvariant, OSError) as error:
         reason = getattr(error, "strerror", "it is not as ecos wrote it")
         raise Misconfigured(

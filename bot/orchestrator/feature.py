@@ -113,37 +113,23 @@ class Feature:
 def register_feature_rows(features: Sequence[Feature]) -> None:
     """Fill the core's registries with the definitions of ``features``, replacing those of an earlier call."""
     ALL_KINDS.set_feature_rows(CLASS_BY_KIND)
-    FEATURE_TABLE_NAMES.set_feature_rows(
-        table.name for feature in features for table in feature.tables
-    )
+    FEATURE_TABLE_NAMES.set_feature_rows(table.name for feature in features for table in feature.tables)
     COMMANDS.set_feature_rows(row for feature in features for row in feature.commands)
-    COMMAND_HANDLERS.set_feature_rows(
-        row for feature in features for row in feature.command_handlers
-    )
+    COMMAND_HANDLERS.set_feature_rows(row for feature in features for row in feature.command_handlers)
     LINK_GUARDS.set_feature_rows(row for feature in features for row in feature.link_guards)
     FOLDS.set_feature_rows(row for feature in features for row in feature.folds)
     FEATURE_TABLES.set_feature_rows(row for feature in features for row in feature.tables)
     SILENCE_TABLES.set_feature_rows(row for feature in features for row in feature.mute_tables)
     ADOPTION_TABLES.set_feature_rows(row for feature in features for row in feature.adoption_tables)
-    MESSAGE_RENDERERS.set_feature_rows(
-        row for feature in features for row in feature.message_renderers
-    )
-    LOG_DESCRIPTIONS.set_feature_rows(
-        row for feature in features for row in feature.log_descriptions
-    )
+    MESSAGE_RENDERERS.set_feature_rows(row for feature in features for row in feature.message_renderers)
+    LOG_DESCRIPTIONS.set_feature_rows(row for feature in features for row in feature.log_descriptions)
     WHY_EXPLAINERS.set_feature_rows(row for feature in features for row in feature.item_explainers)
     HISTORY_TRACERS.set_feature_rows(row for feature in features for row in feature.history_tracers)
-    ADOPTION_PREVIEWS.set_feature_rows(
-        row for feature in features for row in feature.adoption_previews
-    )
+    ADOPTION_PREVIEWS.set_feature_rows(row for feature in features for row in feature.adoption_previews)
     UNDO_HANDLERS.set_feature_rows(row for feature in features for row in feature.undo_handlers)
     WRITE_KINDS.set_feature_rows(row for feature in features for row in feature.write_kinds)
-    MAINTAINED_ASPECTS.set_feature_rows(
-        row for feature in features for row in feature.maintained_aspects
-    )
-    RECEIPT_HANDLERS.set_feature_rows(
-        row for feature in features for row in feature.receipt_handlers
-    )
+    MAINTAINED_ASPECTS.set_feature_rows(row for feature in features for row in feature.maintained_aspects)
+    RECEIPT_HANDLERS.set_feature_rows(row for feature in features for row in feature.receipt_handlers)
     RULES.set_feature_rows(row for feature in features for row in feature.rules)
     DECISION_NEEDS.set_feature_rows(row for feature in features for row in feature.decision_inputs)
     WORKERS.set_feature_rows(row for feature in features for row in feature.workers)

@@ -51,9 +51,7 @@ class _SurveyRequester:
     wait for.
     """
 
-    def __init__(
-        self, context: WorkerContext, _: GatherDependencies, survey_worker: SurveyWorker
-    ) -> None:
+    def __init__(self, context: WorkerContext, _: GatherDependencies, survey_worker: SurveyWorker) -> None:
         self._context = context
         self._survey_worker = survey_worker
 
@@ -63,11 +61,7 @@ class _SurveyRequester:
     def enqueue_cause(self, cause: str) -> None:
         """Request a survey if ``cause`` comes from an installation that is not known yet."""
         inbound = self._context.inbounds.get(cause)
-        if (
-            inbound
-            and not isinstance(inbound, InstallationChanged)
-            and (source := get_inbound_source(inbound))
-        ):
+        if inbound and not isinstance(inbound, InstallationChanged) and (source := get_inbound_source(inbound)):
             self._survey_worker.request_survey_if_unknown(source.installation)
 
 
@@ -78,12 +72,7 @@ class Leader:
     """
 
     def __init__(
-        self,
-        context: WorkerContext,
-        dependencies: GatherDependencies,
-        inbox: WebhookInbox,
-        *,
-        decides: bool = True,
+        self, context: WorkerContext, dependencies: GatherDependencies, inbox: WebhookInbox, *, decides: bool = True
     ) -> None:
         self._decides = decides
         self._context = context
@@ -118,9 +107,7 @@ class Leader:
         )
         self._reconcile_worker = ReconcileWorker(context, self._inbox)
         surviving_workers = {
-            type(worker): worker
-            for worker in self._feature_workers
-            if worker.persistent and not persistent
+            type(worker): worker for worker in self._feature_workers if worker.persistent and not persistent
         }
         self._feature_workers = tuple(
             surviving_workers.get(type(worker), worker) for worker in self._create_feature_workers()
@@ -135,17 +122,10 @@ class Leader:
         context.unknown_rights = find_repos_with_unknown_rights(context.state)
         context.is_upgrading = lacks_plan_entries(context.history, context.state)
         reconcile_workers = (self._reconcile_worker,) if context.limits.has_webhooks else ()
-        for worker in (
-            self._import_worker,
-            self._action_worker,
-            *reconcile_workers,
-            EraseWorker(context),
-        ):
+        for worker in (self._import_worker, self._action_worker, *reconcile_workers, EraseWorker(context)):
             context.scheduler.start(worker.run())
         for feature_worker in self._feature_workers:
-            context.scheduler.start(
-                run_with_restarts(context, type(feature_worker).__name__, feature_worker.run)
-            )
+            context.scheduler.start(run_with_restarts(context, type(feature_worker).__name__, feature_worker.run))
         self._propose_sweeps()
 
     def cancel_delegated_work(self) -> None:

@@ -41,9 +41,7 @@ class _SurveyGate:
 
     def __init__(self, context: WorkerContext) -> None:
         self.opened: Callable[[], None] = lambda: None
-        self.undecided_causes = {
-            cause for cause in context.inbounds if is_undecided_survey(cause, context.state)
-        }
+        self.undecided_causes = {cause for cause in context.inbounds if is_undecided_survey(cause, context.state)}
         """The causes that the survey made and that are not decided yet."""
         self._context = context
         self._is_awaited: dict[InstallationId, bool] = {}
@@ -91,9 +89,7 @@ class PbftPrimary:
         context = self._context
         context.reset_coroutines(persistent=persistent)
         self._survey_gate = _SurveyGate(context)
-        self._decision_worker = _PrimaryDecisionWorker(
-            context, self._dependencies, self._survey_gate
-        )
+        self._decision_worker = _PrimaryDecisionWorker(context, self._dependencies, self._survey_gate)
         context.scheduler.start(self._decision_worker.run())
 
     def cancel_delegated_work(self) -> None:
@@ -104,6 +100,4 @@ class PbftPrimary:
         if isinstance(payload, Received):
             self._decision_worker.enqueue_cause(key)
         elif isinstance(payload, Unparked):
-            self.start_workers(
-                persistent=True
-            )  # the others insist on the order of the log within a lane
+            self.start_workers(persistent=True)  # the others insist on the order of the log within a lane

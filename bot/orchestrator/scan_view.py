@@ -36,9 +36,7 @@ def build_scan_view(state: State) -> State:
     if not is_filled_by_scan(state):
         return state
     view = trust_unknown_writers(state)
-    detected_plans = sorted(
-        {*_detect_plans(build_work_for_readers(view, None))} - find_master_issues(view)
-    )
+    detected_plans = sorted({*_detect_plans(build_work_for_readers(view, None))} - find_master_issues(view))
     refs = filter(None, (get_issue_ref(view, item) for item in detected_plans))
     view.policy = replace(view.policy, masters=(*view.policy.masters, *refs))
     return view
@@ -66,9 +64,7 @@ def _detect_plans(work: WorkModel) -> Iterator[IssueId]:
     """
     state = work.state
     for repo, scan in SCANS.of(state).items():
-        scanned_alone = filter(
-            state.items.__contains__, (IssueId(repo, number) for number in scan.plans)
-        )
+        scanned_alone = filter(state.items.__contains__, (IssueId(repo, number) for number in scan.plans))
         yield from (
             issue
             for issue in scanned_alone
@@ -78,9 +74,7 @@ def _detect_plans(work: WorkModel) -> Iterator[IssueId]:
         )
     for item, snapshot in state.items.items():
         if snapshot.kind is ItemKind.ISSUE and (
-            has_epic_label(item, state)
-            or _has_parts(item, state)
-            or _lists_enough_items(item, work)
+            has_epic_label(item, state) or _has_parts(item, state) or _lists_enough_items(item, work)
         ):
             yield item
 
@@ -92,11 +86,7 @@ def _has_parts(item: IssueId, state: State) -> bool:
     :data:`MIN_ITEMS_OF_PLAN` of them are needed.
     """
     links = state.links_of.get(item, ())
-    parts = [
-        state.links[link]
-        for link in links
-        if link.relation is Relation.PART_OF and link.target == item
-    ]
+    parts = [state.links[link] for link in links if link.relation is Relation.PART_OF and link.target == item]
     return (
         any(part.native.is_made_by_others for part in parts)
         or sum(part.is_confirmed for part in parts) >= MIN_ITEMS_OF_PLAN
@@ -123,6 +113,5 @@ def _lists_enough_items(item: IssueId, work: WorkModel) -> bool:
         if entry.is_inferred:
             listed.difference_update(work.get_neighbours(item).needed_by.keys() & entry.items)
     return (
-        len(listed) >= MIN_ITEMS_OF_PLAN
-        and len(listed & work.get_neighbours(item).named.keys()) >= MIN_ITEMS_OF_PLAN
+        len(listed) >= MIN_ITEMS_OF_PLAN and len(listed & work.get_neighbours(item).named.keys()) >= MIN_ITEMS_OF_PLAN
     )

@@ -43,9 +43,7 @@ class Shell:
         self._leader = leader
         self._answer_futures: dict[str, asyncio.Future[tuple[Message, ...]]] = {}
         self._pending_leadership: tuple[Fence, Index] | None = None
-        context.on_clock_set_back = lambda: context.scheduler.call_soon(
-            self._restart_after_clock_set_back
-        )
+        context.on_clock_set_back = lambda: context.scheduler.call_soon(self._restart_after_clock_set_back)
 
     @property
     def is_leading(self) -> bool:
@@ -57,9 +55,7 @@ class Shell:
         """
         follow_task = asyncio.create_task(self._follow_log(after))
         try:
-            await asyncio.wait(
-                {follow_task, self._context.termination}, return_when=asyncio.FIRST_COMPLETED
-            )
+            await asyncio.wait({follow_task, self._context.termination}, return_when=asyncio.FIRST_COMPLETED)
             for future in (self._context.termination, follow_task):
                 if future.done():
                     future.result()
@@ -166,10 +162,7 @@ class Shell:
             future.set_result(messages)
 
     def _start_leading_if_caught_up(self) -> None:
-        if (
-            self._pending_leadership is not None
-            and self._context.state.applied >= self._pending_leadership[1]
-        ):
+        if self._pending_leadership is not None and self._context.state.applied >= self._pending_leadership[1]:
             (fence, _) = self._pending_leadership
             self._pending_leadership = None
             if self._logs:
@@ -177,9 +170,7 @@ class Shell:
             self._context.fence = fence
             self._context.load_past_writes()
             if self._context.contact.is_polling_only:
-                self._context.record_absence(
-                    find_last_active_time(self._context.history, self._context.now)
-                )
+                self._context.record_absence(find_last_active_time(self._context.history, self._context.now))
             self._leader.start_workers(persistent=True)
 
     def _restart_after_clock_set_back(self) -> None:

@@ -65,9 +65,7 @@ class DecisionVerifier:
     send: SendCalls
     """Sends calls to GitHub. It needs no pacer: the proposer's calls were paced, and these are the same."""
 
-    async def find_rejection_reason(
-        self, proposal: Proposal, payload: Decided | Parked
-    ) -> str | None:
+    async def find_rejection_reason(self, proposal: Proposal, payload: Decided | Parked) -> str | None:
         """Return why ``proposal``, which contains ``payload``, is wrong; ``None`` if this replica gets the
         same result.
         """
@@ -85,9 +83,7 @@ class DecisionVerifier:
         try:
             own_proposal = await self._decide_again(payload.cause, proposal, decided_at)
         except Outage as outage:
-            return (
-                None if self._may_park_for_outage(proposal, payload) else f"{UNCHECKED}: {outage}"
-            )
+            return None if self._may_park_for_outage(proposal, payload) else f"{UNCHECKED}: {outage}"
         if own_proposal is None or self._is_outdated(payload):  # it may have been decided meanwhile
             return OUTDATED
         return None if own_proposal == proposal else DIFFERENT
@@ -117,9 +113,7 @@ class DecisionVerifier:
         context = self.context
         state = self.context.state
         inbound = context.inbounds[cause]
-        if (source := get_inbound_source(inbound)) is None or isinstance(
-            inbound, InstallationChanged
-        ):
+        if (source := get_inbound_source(inbound)) is None or isinstance(inbound, InstallationChanged):
             return False
         if source.installation is not None and source.installation not in state.installations:
             received_at = get_entry_time(context.history, state.waiting[cause].received)
@@ -128,9 +122,7 @@ class DecisionVerifier:
         earlier = takewhile(cause.__ne__, context.inbounds)
         return any(is_undecided_survey(other, state) for other in earlier)
 
-    async def _decide_again(
-        self, cause: str, proposal: Proposal, decided_at: Instant
-    ) -> Proposal | None:
+    async def _decide_again(self, cause: str, proposal: Proposal, decided_at: Instant) -> Proposal | None:
         """Return what ``DecisionWorker`` would propose for ``cause``; ``None`` if it would gather again.
         Raises Outage.
         """
@@ -143,9 +135,7 @@ class DecisionVerifier:
             except Outage:
                 raise
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
-                return codec.encode_as_proposal(
-                    Parked(cause, describe_failure(error, GATHERING)), cause
-                )
+                return codec.encode_as_proposal(Parked(cause, describe_failure(error, GATHERING)), cause)
             self.around.app = dependencies.app
             state = self.context.state
             try:
@@ -154,14 +144,10 @@ class DecisionVerifier:
                 evolve.predict_written_keys(state, decided)
                 own_proposal = codec.encode_as_proposal(decided, cause, gathered.texts)
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
-                return codec.encode_as_proposal(
-                    Parked(cause, describe_failure(error, DECIDING)), cause
-                )
+                return codec.encode_as_proposal(Parked(cause, describe_failure(error, DECIDING)), cause)
             if len(own_proposal.payload) <= MAX_ENTRY_BYTES:
                 return own_proposal
-            max_targets = estimate_fitting_targets(
-                inbound, max_targets, gathered, len(own_proposal.payload)
-            )
+            max_targets = estimate_fitting_targets(inbound, max_targets, gathered, len(own_proposal.payload))
         return codec.encode_as_proposal(Parked(cause, TOO_LARGE_REASON), cause)
 
     def _may_park_for_outage(self, proposal: Proposal, payload: Decided | Parked) -> bool:
@@ -171,22 +157,11 @@ class DecisionVerifier:
         """
         context = self.context
         waiting = self.context.state.waiting.get(payload.cause)
-        if (
-            waiting is None
-            or not isinstance(payload, Parked)
-            or len(payload.reason) > MAX_REASON_LENGTH
-        ):
+        if waiting is None or not isinstance(payload, Parked) or len(payload.reason) > MAX_REASON_LENGTH:
             return False
         waited = context.now - get_entry_time(context.history, waiting.received)
-        is_well_formed = (
-            proposal == codec.encode_as_proposal(payload, payload.cause)
-            and payload.reason.isprintable()
-        )
-        return (
-            is_well_formed
-            and payload.reason.startswith(OUTAGE_REASON_PREFIX)
-            and waited >= context.limits.outage
-        )
+        is_well_formed = proposal == codec.encode_as_proposal(payload, payload.cause) and payload.reason.isprintable()
+        return is_well_formed and payload.reason.startswith(OUTAGE_REASON_PREFIX) and waited >= context.limits.outage
 
     def _is_outdated(self, payload: Decided | Parked) -> bool:
         """Return whether the decision would have no effect. Such a decision is rejected, since other parts of

@@ -105,12 +105,7 @@ MACHINE_FAULTS = BASE_FAULTS | {
 }
 """The failures that make one runner wait, in one repository or in all."""
 PROFILE_FAULTS = frozenset(
-    {
-        AgentAttemptEnding.AGENT_FAILED,
-        AgentAttemptEnding.SIGN_IN,
-        AgentAttemptEnding.QUOTA,
-        AgentAttemptEnding.SIGNING,
-    }
+    {AgentAttemptEnding.AGENT_FAILED, AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA, AgentAttemptEnding.SIGNING}
 )
 """The failures that pause the agent's profile."""
 NOT_STARTED_ENDINGS = MACHINE_FAULTS | PROFILE_FAULTS
@@ -118,7 +113,5 @@ NOT_STARTED_ENDINGS = MACHINE_FAULTS | PROFILE_FAULTS
 
 Only ``AGENT_FAILED`` counts against the attempts of the day.
 """
-INTERRUPTIONS = frozenset(
-    {AgentAttemptEnding.STOPPED, AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED}
-)
+INTERRUPTIONS = frozenset({AgentAttemptEnding.STOPPED, AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED})
 """The endings in which the work was interrupted. They do not count against the issue's attempts."""

@@ -19,14 +19,7 @@ from bot.record.entry import Entry, Proposal
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND, KIND_BY_CLASS
 from bot.record.observed import DecisionObservations
-from bot.record.payload import (
-    Decided,
-    Payload,
-    Read,
-    Received,
-    TermStarted,
-    TextsErased,
-)
+from bot.record.payload import Decided, Payload, Read, Received, TermStarted, TextsErased
 from bot.record.text import Text
 from bot.registry import cache_until_registries_change
 from bot.vocabulary import IssueId, ReplicaId, TextId
@@ -140,9 +133,7 @@ def decode(entry: Entry) -> Payload:
         return TermStarted(entry.term, ReplicaId(entry.key))
     try:
         is_current_decision = kind == _DECIDED_KIND and data.startswith(CURRENT_DECISION_PREFIX)
-        payload: Payload = (
-            _get_decoder(kind)(data) if is_current_decision else from_bytes(kind, data)
-        )
+        payload: Payload = _get_decoder(kind)(data) if is_current_decision else from_bytes(kind, data)
     except (msgspec.MsgspecError, ValueError) as error:
         raise BrokenInvariant(f"entry {entry.index} is no {entry.kind}: {error}") from error
     return payload
@@ -168,20 +159,14 @@ def to_bytes(record: Any) -> bytes:
 
 def from_bytes(kind: str, data: bytes) -> Any:
     """Decode the value of ``kind`` that :func:`to_bytes` encoded as ``data``."""
-    version = (
-        int(data[len(_VERSION_PREFIX) : data.index(b",")])
-        if data.startswith(_VERSION_PREFIX)
-        else 1
-    )
+    version = int(data[len(_VERSION_PREFIX) : data.index(b",")]) if data.startswith(_VERSION_PREFIX) else 1
     return _decode_versioned(kind, data, version)
 
 
 def tag_record(record: Any) -> KindTaggedJson:
     """Encode ``record`` together with its kind and version, so that it can be part of another document."""
     kind = get_kind_name(type(record))
-    return KindTaggedJson(
-        kind, msgspec.Raw(_encoder.encode(_to_wire(record))), upcasters.get_current_version(kind)
-    )
+    return KindTaggedJson(kind, msgspec.Raw(_encoder.encode(_to_wire(record))), upcasters.get_current_version(kind))
 
 
 def untag_record(tagged: KindTaggedJson) -> Any:
@@ -213,9 +198,7 @@ def decode_document(shape: type[DocumentT], data: bytes | msgspec.Raw) -> Docume
 def _decode_versioned(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
     """Decode ``data`` as a record of ``kind``, after converting it if it has an older ``version``."""
     decode_kind = _get_decoder(kind)
-    if version != upcasters.get_current_version(kind) and not upcasters.can_skip_upcast(
-        kind, version, bytes(data)
-    ):
+    if version != upcasters.get_current_version(kind) and not upcasters.can_skip_upcast(kind, version, bytes(data)):
         data = _encoder.encode(upcasters.upcast(kind, version, _decode_any(data)))
     return decode_kind(data)
 
@@ -270,9 +253,7 @@ def build_tagged_union() -> Any:
     Each struct is like :class:`KindTaggedJson`, but its ``data`` is decoded together with the document.
     """
     record_types = {
-        kind: CLASS_BY_KIND[kind]
-        for kind in ALL_KINDS.rows
-        if CLASS_BY_KIND[kind] not in get_args(Payload)
+        kind: CLASS_BY_KIND[kind] for kind in ALL_KINDS.rows if CLASS_BY_KIND[kind] not in get_args(Payload)
     }
     structs = tuple(
         _define_tagged_struct(kind, record_type)
@@ -289,9 +270,7 @@ def _define_tagged_struct(kind: str, record_type: type) -> type:
         return msgspec.defstruct(record_type.__name__, [("data", record_type)], gc=False, **options)
     shape, from_wire = _WIRE_FORMATS[record_type]
     options["namespace"] = {"data": property(lambda struct: from_wire(struct.wire))}
-    return msgspec.defstruct(
-        record_type.__name__, [("wire", shape)], rename={"wire": "data"}, **options
-    )
+    return msgspec.defstruct(record_type.__name__, [("wire", shape)], rename={"wire": "data"}, **options)
 
 
 unwrap_tagged = attrgetter("data")
@@ -324,11 +303,7 @@ def _to_wire(record: Any) -> Any:
             was_posted=record.was_posted,
             counted=record.counted,
         )
-    return (
-        TerminalCommandAnsweredWire(_tag_all(record.messages))
-        if shape is TerminalCommandAnswered
-        else record
-    )
+    return TerminalCommandAnsweredWire(_tag_all(record.messages)) if shape is TerminalCommandAnswered else record
 
 
 def _tag_all(records: Iterable[Any]) -> tuple[KindTaggedJson, ...]:

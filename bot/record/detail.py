@@ -67,9 +67,7 @@ class Details:
         if not self._details:
             return newer
         newer_types = {type(detail) for detail in newer}
-        return Details(
-            *(detail for detail in self._details if type(detail) not in newer_types), *newer
-        )
+        return Details(*(detail for detail in self._details if type(detail) not in newer_types), *newer)
 
     def __iter__(self) -> Iterator[FeatureDetail]:
         return iter(self._details)

@@ -133,10 +133,7 @@ class ModelUsage:
 
     def __add__(self, other: "ModelUsage") -> "ModelUsage":
         return ModelUsage(
-            self.calls + other.calls,
-            self.tokens + other.tokens,
-            self.millis + other.millis,
-            self.micros + other.micros,
+            self.calls + other.calls, self.tokens + other.tokens, self.millis + other.millis, self.micros + other.micros
         )
 
 

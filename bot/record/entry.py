@@ -49,15 +49,7 @@ class CommittedEntry:
     def to_row(self) -> "EntryRow":
         """Return the entry and ``first`` as one flat tuple."""
         entry = self.entry
-        return (
-            entry.index,
-            entry.term,
-            entry.kind,
-            entry.key,
-            entry.payload,
-            entry.recorded_at,
-            self.first,
-        )
+        return (entry.index, entry.term, entry.kind, entry.key, entry.payload, entry.recorded_at, self.first)
 
 
 EntryRow = tuple[Index, Term, str, str, bytes, Instant, int]

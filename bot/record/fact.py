@@ -6,17 +6,7 @@ from bot.record.kind import Fact as Fact  # noqa: PLC0414 modules import it from
 from bot.record.kind import kind
 from bot.record.link import Evidence, Origin, Provenance, StatedBlocker
 from bot.record.message import Message
-from bot.vocabulary import (
-    FOREVER,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    RepoId,
-    RepoName,
-    TextId,
-    UserId,
-)
+from bot.vocabulary import FOREVER, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 
 DELETED_TEXT_TIME = FOREVER
 """The timestamp that a deleted text gets, so that no older webhook brings it back."""

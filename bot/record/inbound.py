@@ -18,17 +18,7 @@ from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noq
 from bot.record.snapshots import RunSnapshot as RunSnapshot  # noqa: PLC0414
 from bot.record.snapshots import Source as Source  # noqa: PLC0414
 from bot.record.text import Span
-from bot.vocabulary import (
-    CommentId,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    RepoId,
-    RepoName,
-    TextId,
-    UserId,
-)
+from bot.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 
 
 @kind("work-failed")
@@ -379,10 +369,5 @@ class CrewOutputInbound(FeatureInbound):
 ImportInbound = PageListed | ImportEnded | TextRereadDue
 """The inbounds that an import makes."""
 Inbound = (
-    Webhook
-    | ImportInbound
-    | TerminalCommandSubmitted
-    | ItemRefreshSweepDue
-    | BackgroundWorkFailed
-    | FeatureInbound
+    Webhook | ImportInbound | TerminalCommandSubmitted | ItemRefreshSweepDue | BackgroundWorkFailed | FeatureInbound
 )

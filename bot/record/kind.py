@@ -30,9 +30,7 @@ def kind(name: str) -> Callable[[type[RecordT]], type[RecordT]]:
         if name in _class_by_kind:
             raise ValueError(f"{name!r} is the kind of {_class_by_kind[name].__name__} already")
         if record_type in _kind_by_class:
-            raise ValueError(
-                f"{record_type.__name__} is of the kind {_kind_by_class[record_type]!r} already"
-            )
+            raise ValueError(f"{record_type.__name__} is of the kind {_kind_by_class[record_type]!r} already")
         record_type = dataclass(frozen=True, slots=True)(record_type)
         _class_by_kind[name] = record_type
         _kind_by_class[record_type] = name

@@ -38,11 +38,7 @@ class GuessedRelation:
 
     def make_link(self, item: IssueId, mentioned: IssueId) -> Link:
         """Return the guessed link between ``item``, whose text has the mention, and the ``mentioned`` item."""
-        return (
-            Link(mentioned, self.relation, item)
-            if self.inverse
-            else Link(item, self.relation, mentioned)
-        )
+        return Link(mentioned, self.relation, item) if self.inverse else Link(item, self.relation, mentioned)
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,18 +17,7 @@ from bot.record.kind import kind
 from bot.record.observed import DecisionObservations
 from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place
-from bot.vocabulary import (
-    AttemptId,
-    CommentId,
-    DeliveryId,
-    Index,
-    Instant,
-    IssueId,
-    ReplicaId,
-    RepoId,
-    Term,
-    TextId,
-)
+from bot.vocabulary import AttemptId, CommentId, DeliveryId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 
 
 @kind("term-started")

@@ -132,14 +132,10 @@ def is_selected(selection: RepositorySelection | None, repository: RepositoryCan
         return True
     if any(_matches_pattern(pattern, repository.name) for pattern in selection.exclude):
         return False
-    matching = [
-        pattern for pattern in selection.names if _matches_pattern(pattern, repository.name)
-    ]
+    matching = [pattern for pattern in selection.names if _matches_pattern(pattern, repository.name)]
     if any("*" not in pattern and "?" not in pattern for pattern in matching):
         return True
-    if (repository.fork and not selection.forks) or (
-        repository.archived and not selection.archived
-    ):
+    if (repository.fork and not selection.forks) or (repository.archived and not selection.archived):
         return False
     has_topic = any(topic.casefold() in selection.topics for topic in repository.topics)
     return bool(matching) or has_topic or not (selection.names or selection.topics)

@@ -167,9 +167,7 @@ def clean_proof(proof: CommitProof, clean: Callable[[str], str] = str) -> Commit
     return replace(cleaned, test_output=clean_record(output, str, MAX_TEST_OUTPUT_CHARS))
 
 
-def clean_record(
-    record: RecordT, clean: Callable[[str], str], max_chars: int = MAX_PROOF_TEXT_CHARS
-) -> RecordT:
+def clean_record(record: RecordT, clean: Callable[[str], str], max_chars: int = MAX_PROOF_TEXT_CHARS) -> RecordT:
     """Return ``record`` with ``clean`` applied to each text in it, and with texts and lists cut to their limits."""
     cleaned: Any = record
     if type(record) is str:

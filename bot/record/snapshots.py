@@ -108,9 +108,7 @@ class Branches:
     @property
     def reached_side_branches(self) -> dict[str, Instant]:
         """The side branches that contain the pull request's change, each with the time since when."""
-        return (
-            {**dict(self.onward), self.base: self.merged_at} if self.base and self.merged_at else {}
-        )
+        return {**dict(self.onward), self.base: self.merged_at} if self.base and self.merged_at else {}
 
     def apply_later_merge(self, merge: "Branches") -> "Branches | None":
         """Return these branches after ``merge``, the merge of another pull request, has carried the change onward.
@@ -118,20 +116,14 @@ class Branches:
         Return ``None`` if that merge does not carry the change to a new branch.
         """
         reached_at = self.reached_side_branches.get(merge.head)
-        if (
-            reached_at is None
-            or reached_at > merge.merged_at
-            or merge.base in self.reached_side_branches
-        ):
+        if reached_at is None or reached_at > merge.merged_at or merge.base in self.reached_side_branches:
             return None
         if not merge.base:
             return replace(self, base="", onward=())
         return replace(self, onward=tuple(sorted((*self.onward, (merge.base, merge.merged_at)))))
 
     @classmethod
-    def from_names(
-        cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0
-    ) -> "Branches":
+    def from_names(cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0) -> "Branches":
         """Create the record from the plain names of the base and head branches."""
         return cls(_hash_branch_name(base), _hash_branch_name(head), merged_at, number=number)
 

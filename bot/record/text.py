@@ -60,9 +60,7 @@ def make_salted_text(content: str, salt: bytes, place: Place | None = None) -> T
 
     Lone surrogates are kept (``surrogatepass``), since GitHub's JSON may contain them.
     """
-    return Text(
-        compute_text_id(salt, content.encode("utf-8", "surrogatepass")), salt, content, place
-    )
+    return Text(compute_text_id(salt, content.encode("utf-8", "surrogatepass")), salt, content, place)
 
 
 def compute_text_id(salt: bytes, content: bytes) -> TextId:

@@ -13,9 +13,7 @@ Document = dict[str, Any]
 UpcastStep = Callable[[Document], Document]
 
 
-def _pop_fields_as_details(
-    document: Document, moved_fields: Mapping[str, tuple[str, str]]
-) -> Iterator[Document]:
+def _pop_fields_as_details(document: Document, moved_fields: Mapping[str, tuple[str, str]]) -> Iterator[Document]:
     """Remove fields that belonged to individual features from ``document``, and yield their values as details.
 
     ``moved_fields`` maps each old field to the kind of its detail and the name of that detail's only field.
@@ -28,11 +26,7 @@ def _pop_fields_as_details(
 
 def _upcast_done_v1(document: Document) -> Document:
     """Convert a ``done`` entry from version 1 to 2, which stores the fields of features as details."""
-    moved_fields = {
-        "mirror": ("mirror-ended", "end"),
-        "pin": ("pin-ended", "end"),
-        "section": ("section-ended", "end"),
-    }
+    moved_fields = {"mirror": ("mirror-ended", "end"), "pin": ("pin-ended", "end"), "section": ("section-ended", "end")}
     return document | {"details": [*_pop_fields_as_details(document, moved_fields)]}
 
 

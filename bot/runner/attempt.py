@@ -15,12 +15,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
 from bot.features.claims.tools.arguments import Context, ContextReport
 from bot.features.runs import arguments as runs
-from bot.record.clients import (
-    INTERRUPTIONS,
-    MACHINE_FAULTS,
-    NOT_STARTED_ENDINGS,
-    AgentAttemptEnding,
-)
+from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
@@ -29,12 +24,7 @@ from bot.runner.branch_lock import PlanBranchLock
 from bot.runner.claim import AttemptClaim
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.push_errors import (
-    ForeignCommitsConflict,
-    NeedsPerson,
-    PlanBranchConflict,
-    PullClosed,
-)
+from bot.runner.git.push_errors import ForeignCommitsConflict, NeedsPerson, PlanBranchConflict, PullClosed
 from bot.runner.git.workspace import Workspace
 from bot.runner.judge import WorkJudge
 from bot.runner.libraries.siblings import SiblingsUnavailable
@@ -87,11 +77,7 @@ class AttemptExecutor:
     """
 
     def __init__(
-        self,
-        parts: RunnerParts,
-        slot: int,
-        job: runs.RunnerJob,
-        resize: Callable[[int | None], None],
+        self, parts: RunnerParts, slot: int, job: runs.RunnerJob, resize: Callable[[int | None], None]
     ) -> None:
         self.job = job
         self.started_at = time.monotonic()
@@ -135,9 +121,7 @@ class AttemptExecutor:
                 await asyncio.sleep(0.05)
             with closing(lock), self.claim.transcript.follow_log():
                 result = await self._run_catching_errors()
-                result = result._replace(
-                    detail=self._parts.gather_secrets(self.job).mask(result.detail)
-                )
+                result = result._replace(detail=self._parts.gather_secrets(self.job).mask(result.detail))
                 # A failure to save must not hide a pull request, and the next stage reports it.
                 with suppress(OSError):
                     self._save_result(result)
@@ -150,11 +134,7 @@ class AttemptExecutor:
         try:
             return await self._run_stages()
         except tuple(_ENDINGS_BY_EXCEPTION) as error:
-            ending = next(
-                _ENDINGS_BY_EXCEPTION[kind]
-                for kind in _ENDINGS_BY_EXCEPTION
-                if isinstance(error, kind)
-            )
+            ending = next(_ENDINGS_BY_EXCEPTION[kind] for kind in _ENDINGS_BY_EXCEPTION if isinstance(error, kind))
             return AttemptResult(ending, str(error))
         except Outage as error:
             return AttemptResult(_OUTAGE_ENDINGS_BY_STAGE[self.claim.stage], str(error))
@@ -173,9 +153,7 @@ class AttemptExecutor:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
             saved.reviews = None
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
-        self._files.save_attempt(
-            replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None)
-        )
+        self._files.save_attempt(replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None))
 
     async def _run_stages(self) -> AttemptResult:
         """Prepare the workspace and run the agent, or skip the agent if the work only needs to be tested and pushed."""
@@ -192,14 +170,8 @@ class AttemptExecutor:
             if was_judging:
                 self.claim.stage = saved.stage
             elif self.claim.dollars_spent is None and job.dollars_left is not None:
-                return AttemptResult(
-                    AgentAttemptEnding.CRASHED, "its runner was killed, and the cost is not known"
-                )
-            unfinished = (
-                await self._detect_unfinished_work(workspace)
-                if saved.before and workspace.commit
-                else None
-            )
+                return AttemptResult(AgentAttemptEnding.CRASHED, "its runner was killed, and the cost is not known")
+            unfinished = await self._detect_unfinished_work(workspace) if saved.before and workspace.commit else None
             if unfinished and was_judging:
                 return unfinished
             conflicts = await self._prepare_workspace(workspace)
@@ -207,18 +179,11 @@ class AttemptExecutor:
                 detail = f"its agent will resolve the conflicts with {workspace.branch}"
                 return AttemptResult(AgentAttemptEnding.STOPPED, detail)
             if was_judging:
-                return await self._judge.judge_work(
-                    workspace, await context_task, passed_before=saved.stage == "push"
-                )
+                return await self._judge.judge_work(workspace, await context_task, passed_before=saved.stage == "push")
             if not conflicts and self._may_skip_agent(saved, workspace):
                 self._adopt_earlier_push(workspace)
-                result = await self._judge.judge_work(
-                    workspace, await context_task, passed_before=True
-                )
-                if result.ending not in (
-                    AgentAttemptEnding.TESTS_FAILED,
-                    AgentAttemptEnding.REFUSED,
-                ):
+                result = await self._judge.judge_work(workspace, await context_task, passed_before=True)
+                if result.ending not in (AgentAttemptEnding.TESTS_FAILED, AgentAttemptEnding.REFUSED):
                     return result
                 self._save_result(result)
             if not self.claim.has_allowance:
@@ -231,9 +196,7 @@ class AttemptExecutor:
                 if failure.ending in NOT_STARTED_ENDINGS:
                     return failure
                 self._save_result(failure)
-            return await self._run_agent_and_judge(
-                workspace, surroundings, await context_task, conflicts
-            )
+            return await self._run_agent_and_judge(workspace, surroundings, await context_task, conflicts)
         except PlanBranchConflict:
             if not job.turn:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
@@ -295,15 +258,11 @@ class AttemptExecutor:
             conflicts = await workspace.prepare()
         await self._check_joint_pull_not_rejected(workspace)
         if workspace.set_aside_location:
-            detail = (
-                f"Unpublished work on {self.job.item} is kept in {workspace.set_aside_location}"
-            )
+            detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside_location}"
             self.claim.report_event(RunnerEvent(event="notice", detail=detail))
         # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
         if workspace.branch != branch and not self.job.joint:
-            self._files.update_attempt(
-                failure="", output="", broke_off=False, text_digest="", misses_edit=False
-            )
+            self._files.update_attempt(failure="", output="", broke_off=False, text_digest="", misses_edit=False)
         return conflicts
 
     async def _check_joint_pull_not_rejected(self, workspace: Workspace) -> None:
@@ -312,9 +271,7 @@ class AttemptExecutor:
         The workspace is then on the next round's branch, which must wait for that person's answer.
         """
         number = self.job.joint.pull_request if self.job.joint else None
-        if number and await self._parts.pulls.was_closed_unmerged(
-            IssueRef(workspace.ref.repo, number)
-        ):
+        if number and await self._parts.pulls.was_closed_unmerged(IssueRef(workspace.ref.repo, number)):
             raise PullClosed("the pull request of its plan was closed meanwhile")
 
     async def _fetch_issue_context(self) -> ContextReport:
@@ -333,11 +290,7 @@ class AttemptExecutor:
         return self._parts.build_launch_job(self.job, workspace)
 
     async def _run_agent_and_judge(
-        self,
-        workspace: Workspace,
-        surroundings: Surroundings,
-        context: ContextReport,
-        conflicts: Sequence[str],
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
     ) -> AttemptResult:
         """Run the agent, then check, test and push its changes."""
         # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
@@ -348,9 +301,7 @@ class AttemptExecutor:
             return self.claim.stopped.result()
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
             return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
-        if await post_question(
-            self._parts, self.job, workspace, has_finished=agent_exit.kind == "exited"
-        ):
+        if await post_question(self._parts, self.job, workspace, has_finished=agent_exit.kind == "exited"):
             return AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
         if agent_exit.kind != "silent":
             self.claim.begin_stage("judge", "testing")
@@ -376,19 +327,11 @@ class AttemptExecutor:
             AgentAttemptEnding.NO_CHANGE,
             AgentAttemptEnding.TESTS_FAILED,
         ):
-            return AttemptResult(
-                AgentAttemptEnding.CRASHED,
-                f"{agent_exit.detail}, and {result.detail}",
-                result.output,
-            )
+            return AttemptResult(AgentAttemptEnding.CRASHED, f"{agent_exit.detail}, and {result.detail}", result.output)
         return result
 
     async def _run_agent(
-        self,
-        workspace: Workspace,
-        surroundings: Surroundings,
-        context: ContextReport,
-        conflicts: Sequence[str],
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
     ) -> supervise.ProgramEnding:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
@@ -444,9 +387,7 @@ class AttemptExecutor:
         That is also so if the agent reports no cost, since it is then charged the whole budget that the issue
         has left.
         """
-        return self.job.is_last or (
-            self.claim.dollars_spent is None and self.job.dollars_left is not None
-        )
+        return self.job.is_last or (self.claim.dollars_spent is None and self.job.dollars_left is not None)
 
     async def _detect_unfinished_work(self, workspace: Workspace) -> AttemptResult | None:
         """Record whether the last agent left its work unfinished, and return a result if the next attempt
@@ -456,14 +397,8 @@ class AttemptExecutor:
         """
         saved = self._files.read_saved_attempt()
         # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
-        has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(
-            saved.before
-        )
-        self._files.update_attempt(
-            before="", broke_off=bool(saved.error) if has_changed else saved.broke_off
-        )
+        has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(saved.before)
+        self._files.update_attempt(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
         if saved.error and has_changed and not self._is_last_attempt:
-            return AttemptResult(
-                AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished"
-            )
+            return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None

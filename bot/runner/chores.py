@@ -94,8 +94,6 @@ class ChoreWatcher:
             if not history.has_reported_outage:
                 history.has_reported_outage = True
                 detail = f"{chore.pull_request} waits: {error}. Trying again."
-                parts.report(
-                    RunnerEvent(event="notice", detail=parts.gather_secrets().mask(detail))
-                )
+                parts.report(RunnerEvent(event="notice", detail=parts.gather_secrets().mask(detail)))
         history.chore = chore
         history.tried_at = time.monotonic()

@@ -44,9 +44,7 @@ def _compute_earlier_usage(job: runs.RunnerJob, saved: SavedAttempt) -> tuple[fl
     if saved.token != job.token:
         return job.seconds, job.dollars
     dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
-    unsaved_seconds = (
-        HEARTBEAT_INTERVAL_SECONDS if saved.stage == "agent" else 0
-    )  # so even the shortest run is charged
+    unsaved_seconds = HEARTBEAT_INTERVAL_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
     return max(job.seconds, saved.seconds + unsaved_seconds), dollars
 
 
@@ -57,11 +55,7 @@ class AttemptClaim:
     """
 
     def __init__(
-        self,
-        parts: RunnerParts,
-        slot: int,
-        job: runs.RunnerJob,
-        resize: Callable[[int | None], None],
+        self, parts: RunnerParts, slot: int, job: runs.RunnerJob, resize: Callable[[int | None], None]
     ) -> None:
         self.job = job
         self.stage: Stage = "prepare"
@@ -81,9 +75,7 @@ class AttemptClaim:
         self._resize = resize
         self._secrets = parts.gather_secrets(job)
         self._files = parts.folder.get_issue_files(job.item)
-        self._seconds_before, self._dollars_before = _compute_earlier_usage(
-            job, self._files.read_saved_attempt()
-        )
+        self._seconds_before, self._dollars_before = _compute_earlier_usage(job, self._files.read_saved_attempt())
         self._has_agent_started = False
         self._seconds_left = job.seconds_left
         self._dollars_left = job.dollars_left
@@ -184,9 +176,7 @@ class AttemptClaim:
 
     def should_wait_for_cost(self) -> bool:
         """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""
-        return (
-            self.was_given_back and self.dollars_spent is None and self.job.dollars_left is not None
-        )
+        return self.was_given_back and self.dollars_spent is None and self.job.dollars_left is not None
 
     async def renew_forever(self) -> None:
         """Send heartbeats until cancelled, and stop the attempt if the claim cannot be renewed for too long."""
@@ -255,9 +245,7 @@ class AttemptClaim:
             text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
         stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest, push=push)
         if stale_reason and not self.stopped.done():
-            self.report_event(
-                RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}")
-            )
+            self.report_event(RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}"))
         while stale_reason and not self.stopped.done():
             await asyncio.sleep(STALE_POLL_INTERVAL_SECONDS)
             stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest)
@@ -293,16 +281,12 @@ class AttemptClaim:
         allowance = self.progress.most_dollars
         if self._has_agent_started and self.progress.dollars is None and allowance:
             self.progress.dollars = allowance
-            detail = (
-                f"The mend of {self.job.item} reported no cost, so ecos assumes ${allowance:.2f}"
-            )
+            detail = f"The mend of {self.job.item} reported no cost, so ecos assumes ${allowance:.2f}"
             self.report_event(RunnerEvent(event="notice", detail=detail))
         self.begin_stage("judge", "testing")
 
     def _save_progress(self) -> None:
-        dollars = (
-            None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
-        )
+        dollars = None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
         if dollars is None and self.activity == _MENDING and self.progress.most_dollars:
             dollars = (self._dollars_before or 0) + self.progress.most_dollars
         saved = replace(self._files.read_saved_attempt(), token=self.job.token, stage=self.stage)

@@ -93,9 +93,7 @@ class FolderCleaner:
                     await workspace.remove()
                     files.remove()
         if workspace.set_aside_location:
-            self._report_notice(
-                f"Unpublished work on {item} is kept in {workspace.set_aside_location}"
-            )
+            self._report_notice(f"Unpublished work on {item} is kept in {workspace.set_aside_location}")
 
     def _report_failure(self, item: str, error: Exception) -> None:
         if item not in self._items_not_removed:

@@ -5,12 +5,7 @@ from functools import partial
 from bot.errors import Outage
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, GitHub
-from bot.github.reader import (
-    build_next_page_call,
-    build_repository_path,
-    parse_answer,
-    require_answer,
-)
+from bot.github.reader import build_next_page_call, build_repository_path, parse_answer, require_answer
 from bot.runner.unclear_writes import send_write
 from bot.vocabulary import IssueRef
 
@@ -25,9 +20,7 @@ async def post_comment_once(github: GitHub, pull: IssueRef, body: str, mark: str
     if await is_posted():
         return
     path = f"{build_repository_path(pull.repo)}/issues/{pull.number}/comments"
-    if outcome := await send_write(
-        github, Call(None, "POST", path, body={"body": body}), is_posted
-    ):
+    if outcome := await send_write(github, Call(None, "POST", path, body={"body": body}), is_posted):
         answer = require_answer(outcome, f"a comment on {pull}")
         if answer.status != 201:
             raise Outage(f"GitHub refused a comment on {pull} with {answer.status}")

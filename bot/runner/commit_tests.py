@@ -49,9 +49,7 @@ class SuiteRun:
     @property
     def is_complete(self) -> bool:
         """Whether the tests have started, and have ended by themselves."""
-        return not self.failure or not (
-            self.failure.is_set_up or self.failure.ending.kind == "limit"
-        )
+        return not self.failure or not (self.failure.is_set_up or self.failure.ending.kind == "limit")
 
 
 async def run_set_up(job: launch.LaunchJob, surroundings: Surroundings) -> CommandFailure | None:
@@ -79,15 +77,11 @@ class CommitTester:
     files: IssueFiles
     log: Path
 
-    async def test_unless_passed(
-        self, target: CheckoutTarget, surroundings: Surroundings
-    ) -> CommandFailure | None:
+    async def test_unless_passed(self, target: CheckoutTarget, surroundings: Surroundings) -> CommandFailure | None:
         """Return the failure of :meth:`run_unless_passed`, if there is one."""
         return (await self.run_unless_passed(target, surroundings)).failure
 
-    async def run_unless_passed(
-        self, target: CheckoutTarget, surroundings: Surroundings
-    ) -> SuiteRun:
+    async def run_unless_passed(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun:
         """Run set-up and tests on ``target``, unless they have passed on the same files, base and siblings."""
         marker = await self._locate_pass_marker(target, surroundings)
         if run := _read_pass(marker):
@@ -99,15 +93,11 @@ class CommitTester:
             _remember_pass(marker, run)
         return run
 
-    async def recall_pass(
-        self, target: CheckoutTarget, surroundings: Surroundings
-    ) -> SuiteRun | None:
+    async def recall_pass(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun | None:
         """Return the run in which ``target`` has passed, if it is remembered."""
         return _read_pass(await self._locate_pass_marker(target, surroundings))
 
-    async def run(
-        self, target: CheckoutTarget, surroundings: Surroundings, *, with_tests: bool = True
-    ) -> SuiteRun:
+    async def run(self, target: CheckoutTarget, surroundings: Surroundings, *, with_tests: bool = True) -> SuiteRun:
         """Run the set-up on ``target``, and the tests if ``with_tests``."""
         async with self.check_out(target, surroundings) as (_, job):
             failure = await run_set_up(job, surroundings)
@@ -146,10 +136,7 @@ class CommitTester:
         conditions = (
             await clone.git("rev-parse", f"{target.commit}^{{tree}}"),
             target.base.commit,
-            [
-                (row.id, row.commit, row.stands_in_for)
-                for row in surroundings.list_sibling_commits()
-            ],
+            [(row.id, row.commit, row.stands_in_for) for row in surroundings.list_sibling_commits()],
             profile.setup_commands_for(repository),
             profile.link_commands_for(repository),
             profile.test_commands_for(repository),

@@ -35,9 +35,7 @@ class BotConnection:
         for client in self._clients.values():
             await client.aclose()
 
-    async def call(
-        self, operation: Operation[Params, Result], params: Params, token: str = ""
-    ) -> Result:
+    async def call(self, operation: Operation[Params, Result], params: Params, token: str = "") -> Result:
         """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``RpcCaller.call`` does."""
         try:
             result = await self._send(operation, params, token)
@@ -47,9 +45,7 @@ class BotConnection:
         self._track_outage(None)
         return result
 
-    async def call_with_retry(
-        self, operation: Operation[Params, Result], params: Params, token: str = ""
-    ) -> Result:
+    async def call_with_retry(self, operation: Operation[Params, Result], params: Params, token: str = "") -> Result:
         """Call ``operation``, and retry with exponential backoff until the bot answers."""
         failures = 0
         while True:
@@ -60,9 +56,7 @@ class BotConnection:
                 await asyncio.sleep(pause)
                 failures += 1
 
-    async def call_if_offered(
-        self, operation: Operation[Params, Result], params: Params
-    ) -> Result | None:
+    async def call_if_offered(self, operation: Operation[Params, Result], params: Params) -> Result | None:
         """Call ``operation`` with retries, or return ``None`` if the bot is too old for it.
 
         Any other refusal is raised as an Outage, so that it does not stop the runner's other work.
@@ -74,9 +68,7 @@ class BotConnection:
                 return None
             raise Outage(str(refusal)) from None
 
-    async def _send(
-        self, operation: Operation[Params, Result], params: Params, token: str
-    ) -> Result:
+    async def _send(self, operation: Operation[Params, Result], params: Params, token: str) -> Result:
         bot_address = self._find_address()
         self.url = bot_address.url
         address = BotAddress(bot_address.url, token or bot_address.token)

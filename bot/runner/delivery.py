@@ -8,12 +8,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import (
-    MAX_SUMMARY_CHARS,
-    MAX_TEST_COMMANDS,
-    PushedWork,
-    RunnerJob,
-)
+from bot.features.runs.arguments import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.record.proof import CommitProof, EarlierTestsCheck, ModelReview, clean_proof
 from bot.runner.agents.log import read_log_sources
@@ -66,11 +61,7 @@ def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
 
 
 async def open_or_update_pull(
-    parts: RunnerParts,
-    job: RunnerJob,
-    workspace: Workspace,
-    context: ContextReport,
-    evidence: WorkEvidence,
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport, evidence: WorkEvidence
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.
 
@@ -110,9 +101,7 @@ async def open_or_update_pull(
     return pull
 
 
-async def _describe_redone_work(
-    parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef
-) -> None:
+async def _describe_redone_work(parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef) -> None:
     """Let ``pull`` close the issue again, and report the new work, since the description is about the old."""
     description = await parts.pulls.read_description(pull)
     if (restored := restore_closing_line(description, job.number)) != description:

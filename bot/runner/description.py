@@ -11,13 +11,7 @@ from dataclasses import astuple, dataclass
 from bot.errors import Outage
 from bot.features.runs.arguments import JointBranchTarget, RunnerJob
 from bot.features.runs.pin_arguments import PinTarget
-from bot.features.runs.verdicts.rule import (
-    JudgedCommit,
-    Verdict,
-    add_commit,
-    judge_issue,
-    list_test_reasons,
-)
+from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, list_test_reasons
 from bot.features.runs.verdicts.wording import (
     WordedVerdict,
     word_review,
@@ -83,9 +77,7 @@ def has_news(job: RunnerJob, report: Report) -> bool:
 def is_worth_comment(job: RunnerJob, report: Report) -> bool:
     """Return whether a repair gets a comment."""
     # A comment counts as the answer to people's remarks, so a mere merge of the base gets none.
-    has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(
-        job, job.judged_commits
-    )
+    has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(job, job.judged_commits)
     has_caveat = report.broke_off or report.only_in_workspace
     has_words = report.summary or report.ignored or report.undone_edits
     return bool(has_words or has_caveat or has_new_doubt)
@@ -177,9 +169,7 @@ def render_update_comment(job: RunnerJob, report: Report) -> str:
     )
 
 
-def render_pull_description(
-    job: RunnerJob, report: Report, issue: str = "", template: str = ""
-) -> str:
+def render_pull_description(job: RunnerJob, report: Report, issue: str = "", template: str = "") -> str:
     """Return the description of a new pull request. ``issue`` is the text of its issue."""
     texts = _get_texts(job)
     # GitHub knows its keywords only in English.
@@ -203,9 +193,7 @@ def render_pull_description(
 
 def render_joint_pull_title(job: RunnerJob, joint: JointBranchTarget) -> str:
     """Return the title of the joint pull request that collects the work on a plan's issues."""
-    line = (
-        " ".join(strip_invisible_characters(joint.title).split()) or _get_texts(job).joint_title()
-    )
+    line = " ".join(strip_invisible_characters(joint.title).split()) or _get_texts(job).joint_title()
     return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
@@ -231,27 +219,18 @@ def add_issue_section(description: str, job: RunnerJob, report: Report, issue: s
     mark = render_section_marker(job.number)
     if mark in description:
         return description
-    external_dependencies = (
-        item for item in job.depends_on if not item.startswith(f"{job.repository}#")
-    )
-    trailers = "\n".join(
-        (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies))
-    )
+    external_dependencies = (item for item in job.depends_on if not item.startswith(f"{job.repository}#"))
+    trailers = "\n".join((f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies)))
     ending = _join_blocks(mark, trailers)
     for section in _list_ever_shorter_sections(job, report, issue):
-        if _is_ending_readable(
-            ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)
-        ):
+        if _is_ending_readable(ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)):
             return _join_blocks(description, section, ending)
     return _add_ending(description, ending, job.item)
 
 
 def is_issue_described(description: str, issue: int) -> bool:
     """Return whether a joint pull request's description has a section for ``issue``, or a line that closes it."""
-    return (
-        render_section_marker(issue) in description
-        or f"Closes #{issue}" in description.splitlines()
-    )
+    return render_section_marker(issue) in description or f"Closes #{issue}" in description.splitlines()
 
 
 def add_closing_line(description: str, issue: int) -> str:
@@ -264,11 +243,7 @@ def add_closing_line(description: str, issue: int) -> str:
 def restore_closing_line(description: str, issue: int) -> str:
     """Return ``description`` with a line that closes ``issue``, even if a person has deleted it. Raises Outage."""
     line = f"Closes #{issue}"
-    return (
-        description
-        if line in description.splitlines()
-        else _add_ending(description, line, f"#{issue}")
-    )
+    return description if line in description.splitlines() else _add_ending(description, line, f"#{issue}")
 
 
 def _add_ending(description: str, ending: str, item: str) -> str:
@@ -320,17 +295,11 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
     language = Language(job.language)
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
     caveat = word_test_caveat(list_test_reasons(commits), language)
-    passed = (
-        texts.tests_passed_but(commit=report.commit[:7], caveat=caveat)
-        if caveat
-        else texts.tests_passed()
-    )
+    passed = texts.tests_passed_but(commit=report.commit[:7], caveat=caveat) if caveat else texts.tests_passed()
     review = render_remarks(word_review(commits[-1].review, language), length)
     return _join_blocks(
         render_report_marker(job, report),
-        render_verdict_block(
-            job.number, _judge_commits(job, job.number, commits), language, length
-        ),
+        render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),
         _render_quote(texts.decisions(), decisions, length),
         _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
@@ -356,9 +325,7 @@ def _render_pull_template(template: str, ending: str, length: int) -> str:
     ``ending``.
     """
     text = truncate_line(disarm_text(strip_hidden_text(template)).strip(), length)
-    if text and _parse_link_statements(_join_blocks(text, ending)) != _parse_link_statements(
-        ending
-    ):
+    if text and _parse_link_statements(_join_blocks(text, ending)) != _parse_link_statements(ending):
         return _render_quote("", text, length)
     return text
 
@@ -372,9 +339,7 @@ def _parse_link_statements(text: str) -> list[object]:
 
 def _render_code_list(introduction: str, entries: Sequence[str], length: int) -> str:
     """Return ``entries`` as code below their introduction, or nothing if there are none."""
-    text = "\n".join(
-        f"- {quote_as_code(disarm_words(entry), _MAX_LIST_ENTRY_LENGTH)}" for entry in entries
-    )
+    text = "\n".join(f"- {quote_as_code(disarm_words(entry), _MAX_LIST_ENTRY_LENGTH)}" for entry in entries)
     if len(text) > length:
         # A cut inside a line would leave its words outside of code.
         text = text[:length].rpartition("\n")[0] + "\n- …"

@@ -10,9 +10,7 @@ _MAX_DESCRIPTION_EDITS = 3
 """How often the runner tries an edit while others keep replacing the description."""
 
 
-async def edit_description(
-    pulls: PullRequestClient, pull: IssueRef, mend: Callable[[str], str]
-) -> None:
+async def edit_description(pulls: PullRequestClient, pull: IssueRef, mend: Callable[[str], str]) -> None:
     """Apply ``mend`` to the description of ``pull``, and repeat until the edit has survived. Raises Outage.
 
     The repetition is needed because GitHub has no conditional edit that fails if another edit came first.

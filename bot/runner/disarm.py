@@ -21,9 +21,7 @@ _TRIGGER_PATTERN = re.compile(
     """,
     re.IGNORECASE | re.VERBOSE | re.ASCII,
 )
-_SLASH_COMMAND_PATTERN = re.compile(
-    r"^[ \t]*/(?=[a-z])|(?<![\w.])/(?=ecos\b)", re.IGNORECASE | re.MULTILINE
-)
+_SLASH_COMMAND_PATTERN = re.compile(r"^[ \t]*/(?=[a-z])|(?<![\w.])/(?=ecos\b)", re.IGNORECASE | re.MULTILINE)
 """Matches the slash that begins a command, not only for ecos: other bots take commands in the same form."""
 _QUOTE_BREAKING_PATTERN = re.compile(r"<(?=[A-Za-z/!?])|\[(?=!)|(?<=\]):")
 """Matches the markup that is unsafe inside a block quote.
@@ -40,9 +38,7 @@ def disarm_words(words: str) -> str:
 
 def disarm_text(text: str) -> str:
     """Return ``text`` changed as by ``disarm_words``, and so that none of its lines is a command to a bot."""
-    return _SLASH_COMMAND_PATTERN.sub(
-        _replace_with_look_alike, "\n".join(disarm_words(text).splitlines())
-    )
+    return _SLASH_COMMAND_PATTERN.sub(_replace_with_look_alike, "\n".join(disarm_words(text).splitlines()))
 
 
 def quote_disarmed(text: str) -> str:

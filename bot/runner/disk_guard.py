@@ -10,13 +10,7 @@ from bot.runner.attempt import AttemptExecutor
 from bot.runner.cleaning import FolderCleaner
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
-from bot.system.disk import (
-    BYTES_PER_MB,
-    DISK_LOW_BYTES,
-    DiskSpace,
-    find_disk_shortage,
-    mentions_full_disk,
-)
+from bot.system.disk import BYTES_PER_MB, DISK_LOW_BYTES, DiskSpace, find_disk_shortage, mentions_full_disk
 from bot.system.tasks import cancel_and_wait
 
 CHECK_INTERVAL_SECONDS = 0.2
@@ -81,9 +75,7 @@ class DiskGuard:
             return self._blame_disk(attempt, result, shortage)
         return result
 
-    def _blame_disk(
-        self, attempt: AttemptExecutor, result: AttemptResult, shortage: DiskSpace
-    ) -> AttemptResult:
+    def _blame_disk(self, attempt: AttemptExecutor, result: AttemptResult, shortage: DiskSpace) -> AttemptResult:
         """Return the result of an attempt that ran out of room, and save whether its work still needs an agent.
 
         After such a fault the repository waits for a growing time, so work that fills the disk does not spin.
@@ -96,10 +88,6 @@ class DiskGuard:
         has_finished_work = bool(claim.unpublished_work_path) and not (saved.before or saved.error)
         if claim.stage == "push" or (claim.stage == "judge" and has_finished_work):
             with suppress(OSError):  # The next attempt then starts the agent again.
-                files.save_attempt(
-                    replace(saved, unpushed_turn=attempt.job.turn, failure=detail, output="")
-                )
-            return result._replace(
-                ending=AgentAttemptEnding.PUSH_FAILED, detail=detail, base=None, failed_command=None
-            )
+                files.save_attempt(replace(saved, unpushed_turn=attempt.job.turn, failure=detail, output=""))
+            return result._replace(ending=AgentAttemptEnding.PUSH_FAILED, detail=detail, base=None, failed_command=None)
         return AttemptResult(AgentAttemptEnding.CLONE_FAILED, detail)

@@ -239,10 +239,7 @@ class Folder:
 
     def list_issues_with_logs(self) -> list[str]:
         """Return the issues that have a log, each as ``owner/name#12``."""
-        names = (
-            _LOG_FILE_NAME_PATTERN.fullmatch(path.name)
-            for path in sorted(self.root.glob("logs/*.log"))
-        )
+        names = (_LOG_FILE_NAME_PATTERN.fullmatch(path.name) for path in sorted(self.root.glob("logs/*.log")))
         return [f"{name[1]}/{name[2]}#{name[3]}" for name in names if name]
 
     def remove_old_logs(self) -> None:

@@ -80,10 +80,7 @@ class RunnerGitHub:
             base_url=api_url,
             user_agent="ecos",
             async_transport=create_transport(self._url),
-            async_event_hooks={
-                "request": [self._authorize],
-                "response": [_repair_rate_limit_headers],
-            },
+            async_event_hooks={"request": [self._authorize], "response": [_repair_rate_limit_headers]},
             http_cache=False,
             throttler=self._throttler,
             auto_retry=self._decide_retry,
@@ -111,11 +108,7 @@ class RunnerGitHub:
         outcome = await self._send_request(call)
         if _is_unauthorized(outcome) and await self._auth.try_renew_token(token):
             outcome = await self._send_request(call)
-        return (
-            NoAnswer(self._auth.refusal_message, sent=False)
-            if _is_unauthorized(outcome)
-            else outcome
-        )
+        return NoAnswer(self._auth.refusal_message, sent=False) if _is_unauthorized(outcome) else outcome
 
     async def _send_request(self, call: Call) -> Outcome:
         try:
@@ -156,9 +149,7 @@ class RunnerGitHub:
         if isinstance(error, RateLimitExceeded):
             # githubkit would take 0 for a minute.
             seconds = min(max(error.retry_after.total_seconds(), 1), MAX_RATE_LIMIT_SECONDS)
-        elif isinstance(error, RequestFailed) and is_rate_limited(
-            self._parse_response(error.exc.response)
-        ):
+        elif isinstance(error, RequestFailed) and is_rate_limited(self._parse_response(error.exc.response)):
             seconds = DEFAULT_RATE_LIMIT_SECONDS  # githubkit knows a limit only by its headers
         else:
             return RetryOption(do_retry=False)

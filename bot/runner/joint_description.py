@@ -6,12 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import takewhile
 
-from bot.runner.description import (
-    add_closing_line,
-    add_issue_section,
-    is_issue_described,
-    render_section_marker,
-)
+from bot.runner.description import add_closing_line, add_issue_section, is_issue_described, render_section_marker
 from bot.runner.description_edits import edit_description
 from bot.runner.git.program import GitFailed
 from bot.runner.git.workspace import Workspace
@@ -37,9 +32,7 @@ class JoinedIssues:
     def add_missing_sections(self, description: str) -> str:
         for number, saved in self.reports.items():
             if saved:
-                description = add_issue_section(
-                    description, saved.job, saved.report, saved.issue_text
-                )
+                description = add_issue_section(description, saved.job, saved.report, saved.issue_text)
             else:
                 description = add_closing_line(description, number)
         return description
@@ -48,9 +41,7 @@ class JoinedIssues:
         """Add what the description of ``pull`` lacks. Raises Outage."""
         await edit_description(pulls, pull, self.add_missing_sections)
 
-    async def wait_for_previous_section(
-        self, pulls: PullRequestClient, workspace: Workspace
-    ) -> None:
+    async def wait_for_previous_section(self, pulls: PullRequestClient, workspace: Workspace) -> None:
         """Wait until the issue that another machine added just before this one is in the description.
 
         Of two edits at once, GitHub keeps only the later. So machines edit in the order of their commits.
@@ -93,9 +84,7 @@ def _strike_last_heading(text: str) -> str:
 
 async def read_joined_issues(parts: RunnerParts, workspace: Workspace) -> JoinedIssues:
     """Return the issues on the workspace's branch, with the reports that this machine has of their commits."""
-    return JoinedIssues(
-        {number: await _find_report(parts, workspace, number) for number in workspace.joined_issues}
-    )
+    return JoinedIssues({number: await _find_report(parts, workspace, number) for number in workspace.joined_issues})
 
 
 async def _find_report(parts: RunnerParts, workspace: Workspace, number: int) -> SavedReport | None:

@@ -10,13 +10,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
 from bot.runner.branch_lock import PlanBranchLock
 from bot.runner.claim import AttemptClaim
-from bot.runner.delivery import (
-    WorkEvidence,
-    build_commit_message,
-    describe_delivery,
-    keep_report,
-    open_or_update_pull,
-)
+from bot.runner.delivery import WorkEvidence, build_commit_message, describe_delivery, keep_report, open_or_update_pull
 from bot.runner.folder import Stage
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.push_errors import ContentRefused
@@ -41,11 +35,7 @@ class WorkJudge:
     """Checks, tests and publishes the work of one attempt."""
 
     def __init__(
-        self,
-        parts: RunnerParts,
-        claim: AttemptClaim,
-        tester: WorkTester,
-        branch_lock: PlanBranchLock,
+        self, parts: RunnerParts, claim: AttemptClaim, tester: WorkTester, branch_lock: PlanBranchLock
     ) -> None:
         self._parts = parts
         self._claim = claim
@@ -87,11 +77,7 @@ class WorkJudge:
                 changes = collected or await workspace.collect_changes()
                 collected = None
                 result = await self._judge_changes(
-                    workspace,
-                    context,
-                    changes,
-                    passed_before=passed_before,
-                    may_merge=may_merge,
+                    workspace, context, changes, passed_before=passed_before, may_merge=may_merge
                 )
                 if result:
                     return result
@@ -117,9 +103,7 @@ class WorkJudge:
         Return None if the work was mended or carried over to a newer tip of the branch, and must be judged again.
         """
         job = self._job
-        self._claim.unpublished_work_path = (
-            str(workspace.path) if changes.edited or changes.findings else ""
-        )
+        self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.findings else ""
         workspace.raise_for_findings(changes)
         is_idle = bool(job.turn) and not (changes.edited or passed_before)
         has_work = bool(changes.files)
@@ -139,12 +123,7 @@ class WorkJudge:
         return result._replace(broke_off=True) if result and is_published and is_idle else result
 
     async def _test_and_publish(
-        self,
-        workspace: Workspace,
-        changes: CheckedChanges,
-        context: ContextReport,
-        *,
-        is_idle: bool,
+        self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, is_idle: bool
     ) -> AttemptResult | None:
         """Build the commit, test it, have it reviewed and push it. Return None if the work must be judged again."""
         job = self._job
@@ -158,16 +137,12 @@ class WorkJudge:
             return None if await self._round.take_back(workspace, passed.detail) else passed
         self._round.keep_mend()
         if needs_only_tests:
-            detail = (
-                f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
-            )
+            detail = f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
             result: AttemptResult | None = AttemptResult(
                 AgentAttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request
             )
         else:
-            review = await self._reviewer.review_commit(
-                workspace, changes, context, commit=commit, passed=passed
-            )
+            review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
             if review and changes.edited and await self._round.is_due(review):
                 await self._branch_lock.release()
                 await self._round.run(workspace, surroundings, context, review)
@@ -178,19 +153,13 @@ class WorkJudge:
                 review=review,
                 merged_onto=workspace.head_commit if is_clean_merge else "",
             )
-            await self._confirm_push(
-                workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle
-            )
+            await self._confirm_push(workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle)
             own_commit = commit or workspace.published_commit
             keep_report(self._parts, job, workspace, context, evidence, commit=own_commit)
             result = await self._publish(workspace, changes, commit, context, evidence)
-        return result and result._replace(
-            passed=self._describe_pass(workspace, workspace.head_commit, passed)
-        )
+        return result and result._replace(passed=self._describe_pass(workspace, workspace.head_commit, passed))
 
-    def _describe_pass(
-        self, workspace: Workspace, commit: str, passed: PassedWork
-    ) -> PassedTests | None:
+    def _describe_pass(self, workspace: Workspace, commit: str, passed: PassedWork) -> PassedTests | None:
         if not self._parts.profile.test_commands_for(self._job.repository):
             return None
         return passed.surroundings.describe_pass(
@@ -221,9 +190,7 @@ class WorkJudge:
             broke_off=self._files.read_saved_attempt().broke_off,
             ignored=ignored,
             template="" if self._job.turn else await workspace.read_pull_template(),
-            stand_ins=tuple(
-                f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins
-            ),
+            stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
             only_in_workspace=passed.only_in_workspace,
             undone_edits=workspace.undone_edits,
             earlier_tests=passed.earlier_tests,
@@ -231,34 +198,21 @@ class WorkJudge:
         )
 
     async def _confirm_push(
-        self,
-        workspace: Workspace,
-        commit: str,
-        passed: PassedWork,
-        evidence: WorkEvidence,
-        *,
-        broke_off: bool,
+        self, workspace: Workspace, commit: str, passed: PassedWork, evidence: WorkEvidence, *, broke_off: bool
     ) -> None:
         """Make sure that the work is still wanted, and tell the bot of it. ``commit`` is empty if GitHub has it.
 
         The bot must know of the work before the push, since it may never hear how this attempt ends.
         """
         self._claim.begin_stage("push", "pushing")
-        work = describe_delivery(
-            self._parts, self._job, workspace, commit or workspace.published_commit, evidence
-        )
+        work = describe_delivery(self._parts, self._job, workspace, commit or workspace.published_commit, evidence)
         result = self._describe_pass(workspace, commit or workspace.head_commit, passed)
         await self._claim.ensure_still_valid(PlannedPush(work, result, broke_off))
         saved = self._files.read_saved_attempt()
         self._files.save_attempt(replace(saved, is_announced=self._job.takes_pushes))
 
     async def _publish(
-        self,
-        workspace: Workspace,
-        changes: CheckedChanges,
-        commit: str,
-        context: ContextReport,
-        evidence: WorkEvidence,
+        self, workspace: Workspace, changes: CheckedChanges, commit: str, context: ContextReport, evidence: WorkEvidence
     ) -> AttemptResult | None:
         """Push the changes, and open or update the pull request.
 
@@ -290,7 +244,5 @@ class WorkJudge:
             detail,
             pull_request=pull.number,
             broke_off=evidence.broke_off,
-            delivered=describe_delivery(
-                self._parts, self._job, workspace, workspace.published_commit, evidence
-            ),
+            delivered=describe_delivery(self._parts, self._job, workspace, workspace.published_commit, evidence),
         )

@@ -96,9 +96,7 @@ class _MergeTestRun:
         fetcher = SiblingFetcher(parts, job.repository, is_quiet=True)
         siblings = await fetcher.fetch(job.issues, only_merged=True)
         if not has_unmerged_dependencies:
-            siblings = drop_pinned_libraries(
-                siblings, job.pinned_libraries, parts.profile, job.repository
-            )
+            siblings = drop_pinned_libraries(siblings, job.pinned_libraries, parts.profile, job.repository)
         surroundings = await gather_surroundings(
             parts,
             job.repository,
@@ -123,21 +121,14 @@ class _MergeTestRun:
             return False
         fetcher = SiblingFetcher(self._parts, base.repository, is_quiet=True)
         siblings = [
-            replace(
-                sibling,
-                commit=await self._find_commit_before_plan(sibling.remote) or sibling.commit,
-            )
+            replace(sibling, commit=await self._find_commit_before_plan(sibling.remote) or sibling.commit)
             for sibling in await fetcher.fetch(base.issues, only_merged=True)
         ]
         if base.branch == base.remote.default_branch:
-            base = replace(
-                base, commit=await self._find_commit_before_plan(base.remote) or base.commit
-            )
+            base = replace(base, commit=await self._find_commit_before_plan(base.remote) or base.commit)
         log = self._tester.log
         add_to_log(log, "=== once more, without what is merged of the plan")
-        return not await run_checks_on_base(
-            self._parts, base, log, with_tests=True, siblings=siblings
-        )
+        return not await run_checks_on_base(self._parts, base, log, with_tests=True, siblings=siblings)
 
     async def _find_commit_before_plan(self, remote: RemoteRepository) -> str:
         """Return the commit that the plan was merged into, or "" if there is none or a force-push removed it."""

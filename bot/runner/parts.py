@@ -59,9 +59,7 @@ class RunnerParts:
         check_git_version()
         root = self.folder.root
         job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
-        first_commands = (
-            self.profile.setup[:1] or self.profile.test
-        )  # the set-up may install the others
+        first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
         for command in (job.build_agent_command(), *map(job.wrap_command, first_commands)):
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(command)

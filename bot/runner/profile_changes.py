@@ -8,12 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from bot.errors import Misconfigured, Outage
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    load_profile,
-    locate_accepted_tests,
-    locate_user_profiles,
-)
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, locate_accepted_tests, locate_user_profiles
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.system.file_changes import watch_files
 from bot.system.tasks import cancel_and_wait
@@ -75,9 +70,7 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
 
 
 def _list_watched_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:
-    return filter(
-        None, (file or locate_user_profiles(environment), locate_accepted_tests(environment))
-    )
+    return filter(None, (file or locate_user_profiles(environment), locate_accepted_tests(environment)))
 
 
 def _reload_profile(parts: RunnerParts, file: Path | None) -> AgentLaunchProfile:

@@ -63,15 +63,11 @@ async def check_agent(
     progress = supervise.ProgramProgress()
     try:
         program = job.resolve_program(job.build_agent_command())[0]
-        outcome = await trial.run_in_scratch_repository(
-            job, Git.from_user_environment(environment), progress
-        )
+        outcome = await trial.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
     except launch.CannotStart as error:
         return [ProfileFinding("program", "failed", str(error))]
     findings = [ProfileFinding("program", "ok", program)]
-    last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[
-        -_MAX_SHOWN_OUTPUT_LINES:
-    ]
+    last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[-_MAX_SHOWN_OUTPUT_LINES:]
     has_finished = outcome.ended.kind == "exited"
     if not (outcome.has_changes or (has_finished and progress.dollars)):
         remedy = _REMEDIES.get(outcome.ended.kind, _DEFAULT_REMEDY)
@@ -115,9 +111,7 @@ async def check_push_access(
         await BareClone(scratch, git, pulls.token).check_push_access(remote)
     except GitFailed as refusal:
         remedy = "The token needs the scope repo, or write access to Contents there."
-        return ProfileFinding(
-            "push", "failed", f"git cannot push to {repository}: {refusal}. {remedy}"
-        )
+        return ProfileFinding("push", "failed", f"git cannot push to {repository}: {refusal}. {remedy}")
     except Outage as error:
         return ProfileFinding("push", "failed", str(error))
     return ProfileFinding("push", "ok", f"the token may push to {repository}")

@@ -73,9 +73,7 @@ def _begins_with_title(description: str, title: str) -> bool:
     first_line = description.partition("\n")[0]
     heading = first_line.lstrip("#")
     # A plan's line may begin with its repository, as in "web: Show the total".
-    quoted_lines = (
-        words for span in first_line.split("`")[1::2] for words in (span, span.partition(": ")[2])
-    )
+    quoted_lines = (words for span in first_line.split("`")[1::2] for words in (span, span.partition(": ")[2]))
     return _normalize_words(title) in map(_normalize_words, (heading, *quoted_lines))
 
 

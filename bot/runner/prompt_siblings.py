@@ -13,9 +13,7 @@ _LINKED_RULE = """\
 ecos has linked it already: your commands and the tests use this code in place of the pinned `{package}`.
   Do not install or link it yourself, and leave its version in manifests, lock files and submodules as it is:
   ecos moves that pin after the merge."""
-_PATH_RULE = (
-    "Add no path to these folders to a manifest or lock file: no other checkout has them.\n"
-)
+_PATH_RULE = "Add no path to these folders to a manifest or lock file: no other checkout has them.\n"
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,8 +35,4 @@ def render_siblings_section(siblings: Sequence[SiblingNote]) -> str:
 def _describe_sibling(sibling: SiblingNote) -> str:
     content = "unmerged work" if sibling.is_unmerged else "its default branch"
     sentence = f"`../{sibling.name}` has {content} at commit {sibling.commit[:12]}."
-    return (
-        f"{sentence} {_LINKED_RULE.format(package=sibling.package)}"
-        if sibling.package
-        else sentence
-    )
+    return f"{sentence} {_LINKED_RULE.format(package=sibling.package)}" if sibling.package else sentence

@@ -9,9 +9,7 @@ from bot.runner.parts import RunnerParts
 from bot.vocabulary import IssueRef, RepoName
 
 
-async def fetch_pull_head(
-    parts: RunnerParts, job: Chore, issues: tuple[int, ...]
-) -> CheckoutTarget | None:
+async def fetch_pull_head(parts: RunnerParts, job: Chore, issues: tuple[int, ...]) -> CheckoutTarget | None:
     """Fetch the newest commit of the pull request. Return ``None`` if the runner must not push to its branch."""
     pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
     remote = await parts.pulls.fetch_repository(pull.repo)

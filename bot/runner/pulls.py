@@ -13,13 +13,7 @@ from bot.errors import Outage
 from bot.github.files.comparison import build_containment_call, read_containment
 from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
-from bot.github.reader import (
-    build_repository_path,
-    parse_answer,
-    parse_if_present,
-    read_item,
-    require_answer,
-)
+from bot.github.reader import build_repository_path, parse_answer, parse_if_present, read_item, require_answer
 from bot.runner.unclear_writes import send_write
 from bot.system.network.proxies import LOOPBACK_HOSTS
 from bot.vocabulary import IssueRef, RepoName
@@ -101,9 +95,7 @@ class PullRequestClient:
         outcome = await self.github.send(Call(None, "GET", build_repository_path(repo)))
         remote = parse_if_present(outcome, RemoteRepository, f"the repository {repo}")
         if remote is None:
-            raise UnreadableRepository(
-                f"cannot clone {repo}: it does not exist, or your token cannot read it"
-            )
+            raise UnreadableRepository(f"cannot clone {repo}: it does not exist, or your token cannot read it")
         if not _is_safe_clone_url(self.api_url, remote.clone_url):
             raise Outage(f"cannot clone {repo}: its address is not on the host of {self.api_url}")
         return remote
@@ -111,9 +103,7 @@ class PullRequestClient:
     async def find_last_pushed_repository(self) -> RepoName | None:
         """Find the user's own repository with the newest push that is not archived."""
         call = Call(None, "GET", "/user/repos", (("affiliation", "owner"), ("sort", "pushed")))
-        listed = parse_answer(
-            await self.github.send(call), list[_ListedRepository], "your repositories"
-        )
+        listed = parse_answer(await self.github.send(call), list[_ListedRepository], "your repositories")
         names = (repository.full_name for repository in listed if not repository.archived)
         return next((RepoName(*name.split("/")) for name in names), None)
 
@@ -142,13 +132,9 @@ class PullRequestClient:
         outcome = await self.github.send(Call(None, "POST", path, body={"labels": [label]}))
         answer = require_answer(outcome, subject)
         if answer.status != 200:
-            raise Outage(
-                f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
-            )
+            raise Outage(f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}")
 
-    async def find_or_open_pull(
-        self, ref: IssueRef, branch: str, title: str, body: str
-    ) -> PullRequest:
+    async def find_or_open_pull(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
         """Return the pull request of ``branch``, or open a draft if it has none.
 
         A pull request that a person has closed or merged is returned too, so that the work is not proposed
@@ -167,15 +153,10 @@ class PullRequestClient:
             isinstance(outcome, GitHubAnswer)
             and "draft pull requests are not" in _extract_error_message(outcome).lower()
         ):
-            outcome = await send_write(
-                self.github, Call(None, "POST", path, body=payload), find_pull
-            )
+            outcome = await send_write(self.github, Call(None, "POST", path, body=payload), find_pull)
         if isinstance(outcome, GitHubAnswer) and outcome.status == 201:
             return PullRequest(
-                parse_shape(outcome.body, _PullResponse, subject).number,
-                "open",
-                created=True,
-                base=base,
+                parse_shape(outcome.body, _PullResponse, subject).number, "open", created=True, base=base
             )
         # The answer may have been lost, or an earlier request arrived late. GitHub allows one for each branch.
         if existing := await find_pull():
@@ -183,9 +164,7 @@ class PullRequestClient:
         if outcome is None:
             raise Outage(f"GitHub no longer shows {subject}")
         answer = require_answer(outcome, subject)
-        raise Outage(
-            f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
-        )
+        raise Outage(f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}")
 
     async def _fetch_pull(self, pull: IssueRef) -> _SinglePullResponse | None:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
@@ -216,9 +195,7 @@ class PullRequestClient:
             self._merge_commits[pull] = shown.merge_commit_sha
         return self._merge_commits[pull]
 
-    async def find_open_branches(
-        self, pull: IssueRef, remote: RemoteRepository
-    ) -> PullBranches | None:
+    async def find_open_branches(self, pull: IssueRef, remote: RemoteRepository) -> PullBranches | None:
         """Return the branches of ``pull``, or ``None`` if it has ended or does not come from ``remote`` itself."""
         shown = await self._fetch_pull(pull)
         if shown is None or shown.state != "open" or shown.head is None:
@@ -228,9 +205,7 @@ class PullRequestClient:
 
     async def read_description(self, pull: IssueRef) -> str:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
-        return (
-            parse_answer(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
-        )
+        return parse_answer(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
 
     async def write_description(self, pull: IssueRef, body: str, old_body: str) -> None:
         """Replace the description ``old_body``. Read it again afterwards, since another edit may have won."""
@@ -240,46 +215,32 @@ class PullRequestClient:
 
         path = f"{build_repository_path(pull.repo)}/issues/{pull.number}"
         subject = f"the description of {pull}"
-        outcome = await send_write(
-            self.github, Call(None, "PATCH", path, body={"body": body}), has_changed
-        )
+        outcome = await send_write(self.github, Call(None, "PATCH", path, body={"body": body}), has_changed)
         if outcome is None:
             return
         answer = require_answer(outcome, subject)
         if answer.status != 200:
-            raise Outage(
-                f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
-            )
+            raise Outage(f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}")
 
     async def find_branch_pull(self, repo: RepoName, branch: str) -> PullRequest | None:
         """Return the open pull request of ``branch``, or else its newest one, or None if it has none."""
         query = (("head", f"{repo.owner}:{branch}"), ("state", "all"), ("per_page", "100"))
         call = Call(None, "GET", f"{build_repository_path(repo)}/pulls", query)
-        pulls = parse_answer(
-            await self.github.send(call), list[_PullResponse], f"the pull requests of {repo}"
-        )
-        pull = max(
-            pulls, key=lambda candidate: (candidate.state == "open", candidate.number), default=None
-        )
+        pulls = parse_answer(await self.github.send(call), list[_PullResponse], f"the pull requests of {repo}")
+        pull = max(pulls, key=lambda candidate: (candidate.state == "open", candidate.number), default=None)
         if pull is None:
             return None
         if pull.state == "open":
             return PullRequest(pull.number, "open", base=pull.base.ref)
-        return PullRequest(
-            pull.number, "merged" if pull.merged_at else "closed", base=pull.base.ref
-        )
+        return PullRequest(pull.number, "merged" if pull.merged_at else "closed", base=pull.base.ref)
 
 
 def _extract_error_message(answer: GitHubAnswer) -> str:
     """Return GitHub's error message from ``answer``, together with its messages about single fields."""
     body = answer.body if isinstance(answer.body, dict) else {}
     errors = body["errors"] if isinstance(body.get("errors"), list) else []
-    messages = (
-        error.get("message") if isinstance(error, dict) else error for error in (body, *errors)
-    )
-    return "; ".join(" ".join(message.split()) for message in messages if isinstance(message, str))[
-        :300
-    ]
+    messages = (error.get("message") if isinstance(error, dict) else error for error in (body, *errors))
+    return "; ".join(" ".join(message.split()) for message in messages if isinstance(message, str))[:300]
 
 
 def _is_safe_clone_url(api_url: str, clone_url: str) -> bool:

@@ -15,14 +15,10 @@ from bot.runner.parts import RunnerParts
 from bot.runner.prompt import QUESTION_PREFIX
 from bot.text.agent_reports import find_no_change_report, says_no_change_is_needed
 
-_QUESTION_PATTERN = re.compile(
-    rf"[#*`\s]*{QUESTION_PREFIX.rstrip(':')}\s?:[*`]*\s*(\S.*)", re.DOTALL
-)
+_QUESTION_PATTERN = re.compile(rf"[#*`\s]*{QUESTION_PREFIX.rstrip(':')}\s?:[*`]*\s*(\S.*)", re.DOTALL)
 
 
-async def _find_question(
-    summary: str, job: RunnerJob, workspace: Workspace, *, has_finished: bool
-) -> str:
+async def _find_question(summary: str, job: RunnerJob, workspace: Workspace, *, has_finished: bool) -> str:
     """Return the part of ``summary`` that a person must answer or confirm, or nothing."""
     match = _QUESTION_PATTERN.match(summary)
     if match and not says_no_change_is_needed(match[1]):
@@ -37,9 +33,7 @@ async def _find_question(
     return "" if has_work else report
 
 
-async def post_question(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, *, has_finished: bool
-) -> bool:
+async def post_question(parts: RunnerParts, job: RunnerJob, workspace: Workspace, *, has_finished: bool) -> bool:
     """Post the question in the agent's summary, if it has one, and return whether it was posted.
 
     Only an agent that ``has_finished`` without an error can report that no change is needed.
@@ -52,9 +46,7 @@ async def post_question(
     try:
         outcome = await parts.bot.call_with_retry(ASK, Ask(job.item, question), job.issue_token)
     except (Misconfigured, UserMistake) as refusal:
-        add_to_log(
-            parts.folder.get_issue_files(job.item).log, f"The question was not posted: {refusal}"
-        )
+        add_to_log(parts.folder.get_issue_files(job.item).log, f"The question was not posted: {refusal}")
         return False
     if outcome["ok"] and says_no_change_is_needed(words):
         # Most likely no agent comes back. If this fails, the packages go once the issue is closed.

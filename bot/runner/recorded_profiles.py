@@ -7,9 +7,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.folder import Folder
 
 
-def load_recorded_profile(
-    name: str, folder: Folder, environment: Mapping[str, str]
-) -> AgentLaunchProfile | None:
+def load_recorded_profile(name: str, folder: Folder, environment: Mapping[str, str]) -> AgentLaunchProfile | None:
     """Load a profile from the file that its last runner read, or return None if none has run in ``folder``.
 
     A profile of that name from another file may lack the user's wrapper. Raises Misconfigured.
@@ -21,7 +19,5 @@ def load_recorded_profile(
         raise Misconfigured(f"{source.path}, which had the profile {name}, cannot be read again")
     profile = load_profile(name, source.path, environment)
     if source.has_wrapper and not profile.has_wrapper:
-        raise Misconfigured(
-            f"{name} has lost its wrapper: restore it, or restart its runner to run without one"
-        )
+        raise Misconfigured(f"{name} has lost its wrapper: restore it, or restart its runner to run without one")
     return profile

@@ -30,12 +30,7 @@ from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pull_head import fetch_pull_head
 from bot.system.terminal import shell_join
-from bot.text.issue_commits import (
-    DROP_TRAILER,
-    BranchCommit,
-    find_issue_commits,
-    list_commits_in_effect,
-)
+from bot.text.issue_commits import DROP_TRAILER, BranchCommit, find_issue_commits, list_commits_in_effect
 from bot.vocabulary import IssueRef, Language, RepoName
 
 
@@ -73,9 +68,7 @@ class _RevertRun:
         head = self._head
         issue = self._job.issue
         workspaces = self._parts.workspaces
-        commits = await list_commits_to_revert(
-            self._clone.git, head.commit, head.base.commit, issue
-        )
+        commits = await list_commits_to_revert(self._clone.git, head.commit, head.base.commit, issue)
         await self._refuse_mixed_work(commits)
         if not commits:
             return head.commit
@@ -99,9 +92,7 @@ class _RevertRun:
         head = self._head
         git = self._clone.git
         merges = await git("rev-list", "--merges", head.commit, f"^{head.base.commit}")
-        commits = list_commits_in_effect(
-            await read_branch_commits(git, head.commit, head.base.commit)
-        )
+        commits = list_commits_in_effect(await read_branch_commits(git, head.commit, head.base.commit))
         return all(
             commit.list_issues() == [self._job.issue]
             or commit.list_issues(DROP_TRAILER)
@@ -161,10 +152,7 @@ class _RevertRun:
         """Mend the description, test what is left at ``commit``, and report that the work is out."""
         base = self._head.base.commit
         strike = partial(
-            strike_issue_section,
-            issue=self._job.issue,
-            commit=commit,
-            language=Language(self._job.language),
+            strike_issue_section, issue=self._job.issue, commit=commit, language=Language(self._job.language)
         )
         await edit_description(self._parts.pulls, self._pull, strike)
         issues = tuple(find_issue_commits(await read_branch_commits(self._clone.git, commit, base)))
@@ -182,21 +170,15 @@ class _RevertRun:
             return None
         try:
             siblings = await SiblingFetcher(parts, base.repository, is_quiet=True).fetch(issues)
-            surroundings = await gather_surroundings(
-                parts, base.repository, base.remote, commit, siblings
-            )
-            failure = await self._tester.test_unless_passed(
-                replace(self._head, commit=commit), surroundings
-            )
+            surroundings = await gather_surroundings(parts, base.repository, base.remote, commit, siblings)
+            failure = await self._tester.test_unless_passed(replace(self._head, commit=commit), surroundings)
         except (CannotStart, SiblingsUnavailable) as error:
             add_to_log(self._tester.log, str(error))
             return None
         self._tell_user(f"{'fails' if failure else 'passes'} its tests without #{self._job.issue}.")
         return None if failure else surroundings.describe_pass(commit, base.commit)
 
-    async def _report(
-        self, outcome: RevertOutcome, head: str, passed: PassedTests | None = None
-    ) -> None:
+    async def _report(self, outcome: RevertOutcome, head: str, passed: PassedTests | None = None) -> None:
         job = self._job
         profile = self._parts.profile
         report = ReportRevert(

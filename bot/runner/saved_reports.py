@@ -69,9 +69,7 @@ async def post_report(
         await edit_description(parts.pulls, pull, partial(update_verdicts, job, report))
     if is_worth_comment(job, report):
         comment = render_update_comment(job, report)
-        await post_comment_once(
-            parts.pulls.github, pull, comment, render_report_marker(job, report)
-        )
+        await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))
     remove_file(locate_report(parts.folder, job.item, job.turn))
 
 

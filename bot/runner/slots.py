@@ -106,9 +106,7 @@ class AgentRunner:
     def change_profile(self, profile: AgentLaunchProfile, work_request: runs.Next) -> None:
         """Use ``profile``, and the skills and limits of ``work_request``, from the next attempt on."""
         self._parts = dataclasses.replace(self._parts, profile=profile)
-        self._work_request = replace(
-            self._work_request, skills=work_request.skills, limits=work_request.limits
-        )
+        self._work_request = replace(self._work_request, skills=work_request.skills, limits=work_request.limits)
         self._base_watch.change_profile(profile)
         self._dollar_warning = build_dollar_limit_warning(profile)
 
@@ -134,10 +132,7 @@ class AgentRunner:
             await self._shut_down_slots()
         finally:
             await cancel_and_wait(
-                *side_tasks,
-                removal_task,
-                *self._tasks.values(),
-                repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS,
+                *side_tasks, removal_task, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
             )
         if self._error:
             raise self._error
@@ -232,10 +227,7 @@ class AgentRunner:
         while True:
             profile = self._parts.profile
             offer = OfferMergeTests(
-                profile.name,
-                self._work_request.runner,
-                profile.list_test_patterns(),
-                profile.has_wrapper,
+                profile.name, self._work_request.runner, profile.list_test_patterns(), profile.has_wrapper
             )
             if offer != offered:
                 with suppress(Outage):  # The slots report it if the bot refuses the runner.
@@ -248,9 +240,7 @@ class AgentRunner:
         """Do the readings of the profile beside the slots, since a person waits for each."""
         while True:
             with suppress(Outage):  # The slots report it.
-                chores = await self._parts.bot.call_if_offered(
-                    CHORES, ListChores(self._parts.profile.name)
-                )
+                chores = await self._parts.bot.call_if_offered(CHORES, ListChores(self._parts.profile.name))
                 readings = chores.readings if chores else ()
                 for reading in readings:
                     try:
@@ -284,9 +274,7 @@ class AgentRunner:
         request = self._work_request
         if not (request.issue or self._disk_guard.lacks_room):
             with suppress(Outage, OSError):  # The slots report a bot or a folder that fails.
-                return await try_plan_review(
-                    self._parts, request.plan, waits_for_checks=not self._once
-                )
+                return await try_plan_review(self._parts, request.plan, waits_for_checks=not self._once)
         return PlanReviewOffer()
 
     async def _withdraw_offer(self) -> None:
@@ -329,13 +317,7 @@ class AgentRunner:
             self._last_idle_reason = answer.reason
             self._parts.report(RunnerEvent(event="idle", detail=answer.message))
         if is_finished:
-            self.fault_count += answer.reason in (
-                "backoff",
-                "paused",
-                "stale",
-                "stands-back",
-                _DISK_REASON,
-            )
+            self.fault_count += answer.reason in ("backoff", "paused", "stale", "stands-back", _DISK_REASON)
             self._stopping.set()
 
     async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
@@ -343,9 +325,7 @@ class AgentRunner:
             self._warn_of_dollar_limit()
         profile = self._parts.profile
         self._warn_of_missing_tests(job.repository)
-        attempt = self.attempts[slot] = AttemptExecutor(
-            self._parts, slot, job, self._set_slot_count
-        )
+        attempt = self.attempts[slot] = AttemptExecutor(self._parts, slot, job, self._set_slot_count)
         self._last_idle_reason = ""
         result = _RUNNER_STOPPED_RESULT
         try:
@@ -397,9 +377,7 @@ class AgentRunner:
         """Send a last request for ``slot`` that accepts no new work, and give back an issue that the slot had
         claimed.
         """
-        last_request = replace(
-            self._work_request, slot=slot, limits=replace(self._work_request.limits, slots=0)
-        )
+        last_request = replace(self._work_request, slot=slot, limits=replace(self._work_request.limits, slots=0))
         with suppress(Outage):  # The outage was reported already, and a claim expires by itself.
             if job := (await self._parts.bot.call(NEXT, last_request)).job:
                 await self._run_attempt(slot, job)
@@ -442,13 +420,9 @@ class AgentRunner:
 
     def _warn_of_missing_tests(self, repository: str) -> None:
         """Warn once that the work in ``repository`` is not tested, if the profile has no test command for it."""
-        if repository not in self._repositories_without_tests and self._parts.profile.lacks_tests(
-            repository
-        ):
+        if repository not in self._repositories_without_tests and self._parts.profile.lacks_tests(repository):
             self._repositories_without_tests.add(repository)
-            self._report_notice(
-                f"{repository} has no test command: `ecos run tests {repository}` proposes one"
-            )
+            self._report_notice(f"{repository} has no test command: `ecos run tests {repository}` proposes one")
 
     def _report_notice(self, detail: str) -> None:
         self._parts.report(RunnerEvent(event="notice", detail=detail))

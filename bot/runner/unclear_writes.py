@@ -11,9 +11,7 @@ SETTLE_PAUSES_SECONDS = (0.0, 1, 2, 3, 4, 5, 5)
 MAX_SENDS = 2
 
 
-async def send_write(
-    github: GitHub, call: Call, has_taken_effect: Callable[[], Awaitable[object]]
-) -> Outcome | None:
+async def send_write(github: GitHub, call: Call, has_taken_effect: Callable[[], Awaitable[object]]) -> Outcome | None:
     """Send ``call``, and return its outcome, or ``None`` if it has taken effect although GitHub did not say so.
 
     An unanswered write is not repeated at once: it could then be done twice, or undo a later edit. Raises Outage.

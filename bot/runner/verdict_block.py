@@ -30,19 +30,14 @@ def render_verdict_block(
     for reason in verdict.reasons:
         details = render_remarks(reason.details, length // len(verdict.reasons))
         rows.append(f"- {reason.words}\n{indent(details, '  ')}".rstrip())
-    blocks = [
-        str(texts.verdict_heading(words=verdict.words)),
-        _cut_between_lines("\n".join(rows), length),
-    ]
+    blocks = [str(texts.verdict_heading(words=verdict.words)), _cut_between_lines("\n".join(rows), length)]
     if verdict.result is Verdict.NOTHING_FOUND:
         blocks.append(str(texts.verdict_scope(issue=issue)))
     text = "\n\n".join(blocks)
     return f"{_render_opening_mark(issue)}\n\n{text}\n\n{render_agent_mark(hash_text(text))}"
 
 
-def replace_verdict_block(
-    description: str, issue: int, verdict: WordedVerdict, language: Language
-) -> str:
+def replace_verdict_block(description: str, issue: int, verdict: WordedVerdict, language: Language) -> str:
     """Return ``description`` with the new verdict on ``issue``, unless a person has edited or removed the old one."""
     opening = re.escape(_render_opening_mark(issue))
     pattern = rf"^{opening}(?P<text>.*?)^{render_agent_mark('(?P<digest>[0-9a-f]+)')}"

@@ -8,13 +8,7 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.claim import AttemptClaim
-from bot.runner.commit_tests import (
-    CommandFailure,
-    CommitTester,
-    SuiteRun,
-    run_set_up,
-    run_test_commands,
-)
+from bot.runner.commit_tests import CommandFailure, CommitTester, SuiteRun, run_set_up, run_test_commands
 from bot.runner.earlier_tests.runs import ExtraRuns
 from bot.runner.earlier_tests.work_check import WorkChecker
 from bot.runner.git.fresh_checkout import CheckoutTarget
@@ -56,11 +50,7 @@ class WorkTester:
         """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""
         siblings = await self._siblings.fetch(workspace.issues)
         surroundings = await gather_surroundings(
-            self._parts,
-            self._job.repository,
-            workspace.remote,
-            workspace.commit_to_set_up,
-            siblings,
+            self._parts, self._job.repository, workspace.remote, workspace.commit_to_set_up, siblings
         )
         await workspace.place_siblings(siblings, [row.sibling for row in surroundings.stand_ins])
         return surroundings
@@ -68,9 +58,7 @@ class WorkTester:
     def build_launch_job(self, workspace: Workspace, surroundings: Surroundings) -> LaunchJob:
         return surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
 
-    async def set_up_workspace(
-        self, workspace: Workspace, surroundings: Surroundings
-    ) -> AttemptResult | None:
+    async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
         """Run the set-up and link the stand-ins if that is due. Return a result only if that fails."""
         job = self.build_launch_job(workspace, surroundings)
         await workspace.write_dependency_files(surroundings.served_copies, job.link.files)
@@ -94,9 +82,7 @@ class WorkTester:
         if not (profile.setup_commands_for(repository) or profile.test_commands_for(repository)):
             return PassedWork(surroundings)
         base = self._blame.get_base(workspace)
-        target = CheckoutTarget(
-            name_test_checkout(self._job.number), workspace.branch, commit, base
-        )
+        target = CheckoutTarget(name_test_checkout(self._job.number), workspace.branch, commit, base)
         extra_runs = ExtraRuns(self._commit_tester, target, surroundings, workspace)
         run = await self._commit_tester.run_unless_passed(target, surroundings)
         failure = run.failure
@@ -132,9 +118,7 @@ class WorkTester:
         check = await self._check_earlier_tests(run, extra_runs)
         if check and check.changed_files and not check.agent_reason:
             summary = self._parts.get_agent_summary(self._job)
-            check = replace(
-                check, agent_reason=summary.read_reason_for_changed_tests(self._job.turn)
-            )
+            check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._job.turn))
         return PassedWork(
             extra_runs.surroundings,
             only_in_workspace=extra_runs.workspace_job is not None,
@@ -142,9 +126,7 @@ class WorkTester:
             test_output=run.output,
         )
 
-    async def _check_earlier_tests(
-        self, run: SuiteRun, extra_runs: ExtraRuns
-    ) -> EarlierTestsCheck | None:
+    async def _check_earlier_tests(self, run: SuiteRun, extra_runs: ExtraRuns) -> EarlierTestsCheck | None:
         job = self._job
         workspace = extra_runs.workspace
         if not self._parts.profile.test_commands_for(job.repository):

@@ -56,9 +56,7 @@ def list_backlogs(
 
     A newer update replaces a failing one, so the time of the first failure is tracked separately.
     """
-    groups: dict[tuple[BacklogKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(
-        list
-    )
+    groups: dict[tuple[BacklogKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(list)
     first_failures: dict[tuple[BacklogKind, InstallationId | None], Instant] = {}
     for cause, waiting in state.waiting.items():
         if waiting.parked is None and is_cause_out_of_reach(waiting, state):
@@ -67,9 +65,7 @@ def list_backlogs(
         groups[kind, _get_installation(state, waiting.repo)].append((waiting.received, cause))
     for repo, since in state.imports.items():
         if format_import_name(repo) not in excluded and not state.is_out_of_reach(repo):
-            groups[BacklogKind.IMPORTS, _get_installation(state, repo)].append(
-                (since, format_import_name(repo))
-            )
+            groups[BacklogKind.IMPORTS, _get_installation(state, repo)].append((since, format_import_name(repo)))
     for action, pending in state.outbox.items():
         if (
             pending.settle_at is not None
@@ -87,10 +83,7 @@ def list_backlogs(
             kind,
             installation,
             tuple(work for _, work in sorted(pending_work)),
-            min(
-                get_entry_time(min(pending_work)[0]),
-                first_failures.get((kind, installation), state.recorded_at),
-            ),
+            min(get_entry_time(min(pending_work)[0]), first_failures.get((kind, installation), state.recorded_at)),
         )
         for (kind, installation), pending_work in sorted(
             groups.items(), key=lambda group: (kind_order.index(group[0][0]), min(group[1]))

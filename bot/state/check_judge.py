@@ -86,9 +86,7 @@ class CheckReport:
         return CheckOutcome.MISSING if self.missing else CheckOutcome.PASSED
 
 
-def judge_checks(
-    results: Sequence[CheckResult], expected: Iterable[CheckResult] = ()
-) -> CheckReport:
+def judge_checks(results: Sequence[CheckResult], expected: Iterable[CheckResult] = ()) -> CheckReport:
     """Judge a commit that has ``results``, and on which each of the ``expected`` checks must run."""
 
     def select(*outcomes: CheckOutcome) -> tuple[CheckResult, ...]:
@@ -117,18 +115,12 @@ def list_required_checks(names: Iterable[str], results: Sequence[CheckResult]) -
 
     GitHub takes a skipped check as passed. So does ecos, unless it was skipped on a draft.
     """
-    not_needed = {
-        check.key
-        for check in results
-        if check.outcome is CheckOutcome.SKIPPED and not check.on_draft
-    }
+    not_needed = {check.key for check in results if check.outcome is CheckOutcome.SKIPPED and not check.on_draft}
     required = (CheckResult(make_check_key(name), name, CheckOutcome.MISSING) for name in names)
     return [check for check in required if check.key not in not_needed]
 
 
-def list_usual_checks(
-    history: Sequence[Sequence[CheckResult]], results: Sequence[CheckResult]
-) -> list[CheckResult]:
+def list_usual_checks(history: Sequence[Sequence[CheckResult]], results: Sequence[CheckResult]) -> list[CheckResult]:
     """List the checks that ran on all commits of ``history``, which are the heads of recent pull requests.
 
     A check that never runs on drafts stays usual although a draft skipped it. If no check is usual and none of
@@ -144,9 +136,7 @@ def list_usual_checks(
     return usual if usual or _find_keys_that_ran(results) else earlier
 
 
-def may_lack_usual_check(
-    history: Sequence[Sequence[CheckResult]], results: Sequence[CheckResult]
-) -> bool:
+def may_lack_usual_check(history: Sequence[Sequence[CheckResult]], results: Sequence[CheckResult]) -> bool:
     """Return whether ``results`` may lack a usual check, if ``history`` is only the first part of the history."""
     ran = _find_keys_that_ran(results)
     if not (history and ran):

@@ -28,9 +28,7 @@ def make_successor_function(state: State, relation: Relation) -> SuccessorFuncti
     def find_successors(item: IssueId) -> Iterator[IssueId]:
         links = state.links_of.get(item, ())
         # the links are sorted, and an item may be the target of far more links than it is the source of
-        for link in islice(
-            links, bisect_left(links, Link(item, relation, _SMALLEST_ITEM_ID)), None
-        ):
+        for link in islice(links, bisect_left(links, Link(item, relation, _SMALLEST_ITEM_ID)), None):
             if (link.source, link.relation) != (item, relation):
                 return
             if state.links[link].is_confirmed:
@@ -73,15 +71,12 @@ def find_cycles(starts: Iterable[IssueId], get_successors: SuccessorFunction) ->
             yield path
 
 
-def _find_shortest_cycle(
-    item: IssueId, edges: dict[IssueId, tuple[IssueId, ...]]
-) -> Iterator[ItemPath]:
+def _find_shortest_cycle(item: IssueId, edges: dict[IssueId, tuple[IssueId, ...]]) -> Iterator[ItemPath]:
     """Yield the shortest cycle through ``item``, or nothing if the item is in no cycle."""
     paths_back = [
         path_back
         for target in edges[item]
-        if (path_back := _find_shortest_path(target, item, lambda current: edges.get(current, ())))
-        is not None
+        if (path_back := _find_shortest_path(target, item, lambda current: edges.get(current, ()))) is not None
     ]
     if paths_back:
         yield (item, *min(paths_back, key=lambda path: (len(path), path)))
@@ -101,9 +96,7 @@ def _collect_reachable_edges(
     return edges
 
 
-def _prune_dead_ends(
-    edges: dict[IssueId, tuple[IssueId, ...]],
-) -> dict[IssueId, tuple[IssueId, ...]]:
+def _prune_dead_ends(edges: dict[IssueId, tuple[IssueId, ...]]) -> dict[IssueId, tuple[IssueId, ...]]:
     """Return ``edges`` without the items that lead into no cycle."""
     predecessors: dict[IssueId, list[IssueId]] = {item: [] for item in edges}
     remaining_edge_counts = {item: len(targets) for item, targets in edges.items()}
@@ -125,9 +118,7 @@ def _prune_dead_ends(
     }
 
 
-def _find_shortest_path(
-    start: IssueId, goal: IssueId, get_successors: SuccessorFunction
-) -> ItemPath | None:
+def _find_shortest_path(start: IssueId, goal: IssueId, get_successors: SuccessorFunction) -> ItemPath | None:
     """Return the shortest path from ``start`` to ``goal``, or None if there is none."""
     came_from: dict[IssueId, IssueId | None] = {start: None}
     queue = deque([start])

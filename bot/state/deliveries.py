@@ -53,9 +53,7 @@ def find_start_of_lost_deliveries(state: State, now: Instant) -> Instant | None:
     """
     oldest_redeliverable = now - get_redelivery_window(state)
     reconciled_until = state.reconciled or now
-    expired_times = [
-        missed.at for missed in state.missed.values() if missed.at < oldest_redeliverable
-    ]
+    expired_times = [missed.at for missed in state.missed.values() if missed.at < oldest_redeliverable]
     if (
         reconciled_until >= oldest_redeliverable
         and min(expired_times, default=oldest_redeliverable) >= oldest_redeliverable - DAY
@@ -64,9 +62,7 @@ def find_start_of_lost_deliveries(state: State, now: Instant) -> Instant | None:
     return Instant(min((reconciled_until, *expired_times)) - MAX_WEBHOOK_DELAY)
 
 
-def apply_reconciliation(
-    branch: State, reconciled: WebhookDeliveriesReconciled, key: str, index: Index
-) -> None:
+def apply_reconciliation(branch: State, reconciled: WebhookDeliveriesReconciled, key: str, index: Index) -> None:
     """Record that all deliveries before ``reconciled.upto`` have arrived or are noted as missed.
 
     If some are lost for good, drop those that GitHub cannot send again, and import the changes since then.
@@ -78,16 +74,12 @@ def apply_reconciliation(
     if reconciled.lost is None:
         return
     oldest_redeliverable = upto - get_redelivery_window(branch)
-    for cause in [
-        cause for cause, missed in branch.missed.items() if missed.at < oldest_redeliverable
-    ]:
+    for cause in [cause for cause, missed in branch.missed.items() if missed.at < oldest_redeliverable]:
         branch.missed = branch.missed.delete(cause)
     schedule_reimports(branch, reconciled.lost, index)
 
 
-def schedule_reimports(
-    branch: State, since: Instant, index: Index, installation: InstallationId | None = None
-) -> None:
+def schedule_reimports(branch: State, since: Instant, index: Index, installation: InstallationId | None = None) -> None:
     """Schedule an import of what changed after ``since``, in the repositories of ``installation`` or in all of them.
 
     An import that has not read everything yet begins again.

@@ -83,9 +83,7 @@ def is_uneventful(payload: Payload | None) -> bool:
     return type(payload) is Received
 
 
-def build_transition(
-    before: State, after: State, payload: Payload | None
-) -> StateTransition | None:
+def build_transition(before: State, after: State, payload: Payload | None) -> StateTransition | None:
     """Return the ``StateTransition`` for a log entry, or None if the entry cannot lead to events."""
     if isinstance(payload, Done) and payload.action in before.outbox:
         return StateTransition(before, after, payload, _find_changed_links(before, after, payload))

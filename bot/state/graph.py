@@ -51,9 +51,7 @@ def _collect_proofs_by_link(
     )
     for evidence in new_statement.evidence:
         link_proofs = proofs.setdefault(evidence.link, [])
-        proof = Proof(
-            origin, evidence.words, new_statement.provenance, new_statement.at, evidence.either
-        )
+        proof = Proof(origin, evidence.words, new_statement.provenance, new_statement.at, evidence.either)
         if proof not in link_proofs:
             link_proofs.append(proof)
     return proofs
@@ -70,9 +68,7 @@ def replace_inferred_links(branch: State, fact: LinksInferred, index: Index) -> 
     """Replace the proofs that were inferred from the title and the branch name of a pull request."""
     # These proofs can share the description's origin, since no link that it states is also inferred.
     origin = Origin(fact.pull)
-    proofs: dict[Link, list[Proof]] = {
-        link: [] for link, _ in find_inferred_proofs(branch, fact.pull)
-    }
+    proofs: dict[Link, list[Proof]] = {link: [] for link, _ in find_inferred_proofs(branch, fact.pull)}
     for inference in fact.inferences:
         proof = Proof(origin, inference.words, fact.provenance, fact.at, clue=inference.clue)
         proofs.setdefault(inference.link, []).append(proof)
@@ -90,9 +86,7 @@ def declare_link(branch: State, link: Link, declaration: Declaration, index: Ind
     """Record that a command made ``link``, and clear everything by which people had overruled it."""
     record = branch.links.get(link, EMPTY_LINK_RECORD)
     native = replace(record.native, declined=None)
-    declared_record = replace(
-        record, declaration=declaration, declined=(), native=native, unlabelled=None
-    )
+    declared_record = replace(record, declaration=declaration, declined=(), native=native, unlabelled=None)
     store_link_record(branch, link, record, declared_record, index)
 
 
@@ -120,9 +114,7 @@ def record_native_relation(branch: State, link: Link, native: Native, index: Ind
     store_link_record(branch, link, record, replace(record, native=native, unlabelled=None), index)
 
 
-def record_native_relation_removed(
-    branch: State, link: Link, removed_at: Instant, index: Index
-) -> None:
+def record_native_relation_removed(branch: State, link: Link, removed_at: Instant, index: Index) -> None:
     """Record that a person removed GitHub's own relation for ``link``.
 
     The texts that prove the link now do not bring the relation back.
@@ -132,9 +124,7 @@ def record_native_relation_removed(
     store_link_record(branch, link, record, replace(record, native=native), index)
 
 
-def record_mirror_outcome(
-    branch: State, link: Link, outcome: MirrorEnd, index: Index, refusal: str = ""
-) -> None:
+def record_mirror_outcome(branch: State, link: Link, outcome: MirrorEnd, index: Index, refusal: str = "") -> None:
     """Store the outcome of ecos's attempt to mirror ``link`` on GitHub. The outcome ``GONE`` clears the stored one."""
     record = branch.links.get(link, EMPTY_LINK_RECORD)
     made_at = branch.recorded_at if outcome is MirrorEnd.MADE else Instant(0)
@@ -159,9 +149,7 @@ def record_label_undone(branch: State, link: Link, index: Index) -> None:
     Only another text or a command brings the label back.
     """
     record = branch.links.get(link, EMPTY_LINK_RECORD)
-    store_link_record(
-        branch, link, record, replace(record, unlabelled=_list_proving_texts(record)), index
-    )
+    store_link_record(branch, link, record, replace(record, unlabelled=_list_proving_texts(record)), index)
 
 
 def remove_item(branch: State, item: IssueId, index: Index) -> None:
@@ -211,13 +199,9 @@ def record_body_edit(branch: State, new_edit: ItemBodyTextSeen, index: Index) ->
     """
     edits = sorted((*branch.bodies.get(new_edit.item, ()), new_edit), key=attrgetter("at"))
     edits_by_people = [edit for edit in edits if not edit.ours][-MAX_BODY_EDITS_KEPT:]
-    edits_by_ecos = [edit for edit in edits if edit.ours and not edit.planned][
-        -MAX_BODY_EDITS_KEPT:
-    ]
+    edits_by_ecos = [edit for edit in edits if edit.ours and not edit.planned][-MAX_BODY_EDITS_KEPT:]
     planned_edits = [edit for edit in edits if edit.planned][-1:]
-    branch.bodies = branch.bodies.set(
-        new_edit.item, (*edits_by_people, *edits_by_ecos, *planned_edits)
-    )
+    branch.bodies = branch.bodies.set(new_edit.item, (*edits_by_people, *edits_by_ecos, *planned_edits))
     bump_item_version(branch, new_edit.item, index)
 
 
@@ -261,9 +245,7 @@ def bump_version(branch: State, key: str, index: Index) -> None:
     branch.versions = branch.versions.set(key, index)
 
 
-def _replace_proofs(
-    branch: State, link: Link, origin: Origin, new_proofs: list[Proof], index: Index
-) -> None:
+def _replace_proofs(branch: State, link: Link, origin: Origin, new_proofs: list[Proof], index: Index) -> None:
     """Replace the proofs of ``link`` that come from the text at ``origin`` with ``new_proofs``.
 
     A text stays declined or vouched for as long as it proves the link.
@@ -304,9 +286,7 @@ def narrow_vouch_to_proofs(vouch: Vouch, proofs: tuple[Proof, ...]) -> Vouch | N
     return replace(vouch, texts=texts) if texts else None
 
 
-def filter_proving_texts(
-    texts: tuple[TextId, ...], proofs: tuple[Proof, ...]
-) -> tuple[TextId, ...]:
+def filter_proving_texts(texts: tuple[TextId, ...], proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
     """Return those of ``texts`` that occur in ``proofs``."""
     if not texts:
         return ()
@@ -319,17 +299,13 @@ def _list_proving_texts(record: LinkRecord) -> tuple[TextId, ...]:
     return tuple(sorted({proof.words.text for proof in record.proofs}))
 
 
-def store_link_record(
-    branch: State, link: Link, old_record: LinkRecord, record: LinkRecord, index: Index
-) -> None:
+def store_link_record(branch: State, link: Link, old_record: LinkRecord, record: LinkRecord, index: Index) -> None:
     """Replace the record of ``link``, and update the lists of links at both of its ends.
 
     The link is deleted if ``record`` has no proof, no declaration and nothing about GitHub's own relation.
     """
     was_stored = old_record is not EMPTY_LINK_RECORD
-    should_store = (
-        bool(record.proofs) or record.declaration is not None or record.native != NO_NATIVE_RELATION
-    )
+    should_store = bool(record.proofs) or record.declaration is not None or record.native != NO_NATIVE_RELATION
     if should_store:
         branch.links = branch.links.set(link, record)
     elif was_stored:
@@ -361,9 +337,7 @@ def _update_link_index(branch: State, end: IssueId, link: Link, should_list: boo
         branch.links_of = branch.links_of.set(end, (*links[:position], link, *links[position:]))
     elif links == (link,):
         branch.links_of = branch.links_of.delete(end)
-    elif links[position : position + 1] == (
-        link,
-    ):  # a slice does not list all links of the other end
+    elif links[position : position + 1] == (link,):  # a slice does not list all links of the other end
         branch.links_of = branch.links_of.set(end, (*links[:position], *links[position + 1 :]))
 
 
@@ -373,9 +347,7 @@ def _drop_evidence(branch: State, origin: Origin, link: Link) -> None:
     if statement is None:
         return  # Every proof has a statement, but a slice lacks the statements of other items.
     remaining_evidence = tuple(evidence for evidence in statement.evidence if evidence.link != link)
-    branch.statements = branch.statements.set(
-        origin, replace(statement, evidence=remaining_evidence)
-    )
+    branch.statements = branch.statements.set(origin, replace(statement, evidence=remaining_evidence))
 
 
 def _delete_if_present(table: Table[Key, Value], key: Key) -> Table[Key, Value]:

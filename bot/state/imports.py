@@ -93,9 +93,7 @@ def list_obsolete_installations(state: State, *, as_user: bool) -> list[Installa
     These are the installations of a scan and, if the server runs as an App and not ``as_user``, those of a
     token.
     """
-    return sorted(
-        filter(is_scan_installation if as_user else is_synthetic_installation, state.installations)
-    )
+    return sorted(filter(is_scan_installation if as_user else is_synthetic_installation, state.installations))
 
 
 def is_filled_by_scan(state: State) -> bool:
@@ -106,11 +104,7 @@ def is_filled_by_scan(state: State) -> bool:
 def find_repos_with_unknown_rights(state: State) -> set[RepoId]:
     """Return the repositories that have texts whose writers' rights a scan could not fetch."""
     statements = state.statements.items() if SCANS.of(state) else ()
-    return {
-        origin.item.repo
-        for origin, statement in statements
-        if statement.provenance.right is Permission.UNKNOWN
-    }
+    return {origin.item.repo for origin, statement in statements if statement.provenance.right is Permission.UNKNOWN}
 
 
 def find_repos_in_first_import(state: State) -> Iterator[RepoId]:
@@ -123,11 +117,7 @@ def find_repos_in_first_import(state: State) -> Iterator[RepoId]:
 def get_import_progress(state: State, repo: RepoId) -> ImportProgress | None:
     """Return the progress of the running import of ``repo``, or None if there is none or it has read no page yet."""
     import_progress = IMPORT_PROGRESS.of(state).get(repo)
-    return (
-        import_progress
-        if import_progress is not None and import_progress.since == state.imports.get(repo)
-        else None
-    )
+    return import_progress if import_progress is not None and import_progress.since == state.imports.get(repo) else None
 
 
 def get_items_known_until(state: State, repo: RepoId) -> Instant:

@@ -49,7 +49,4 @@ def maintains_part_of_body(item: IssueId, state: State) -> bool:
 def find_maintained_comment(item: IssueId, state: State) -> CommentId | None:
     """Return the id of the comment that ecos keeps up to date at ``item``, or None if there is none."""
     written_aspects = (state.own.get((item, aspect)) for aspect in get_maintained_aspects())
-    return next(
-        (written.comment for written in written_aspects if written and written.comment is not None),
-        None,
-    )
+    return next((written.comment for written in written_aspects if written and written.comment is not None), None)

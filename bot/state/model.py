@@ -32,18 +32,7 @@ from bot.state.pending import (
     WrittenAspect,
 )
 from bot.state.table import Table, TransientTable
-from bot.vocabulary import (
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    Permission,
-    RepoId,
-    RepoName,
-    Term,
-    TextId,
-    UserId,
-)
+from bot.vocabulary import Index, InstallationId, Instant, IssueId, Permission, RepoId, RepoName, Term, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,10 +196,7 @@ class LinkRecord:
 
     def is_confirmed_by_text(self, origin: Origin) -> bool:
         """Return whether the text at ``origin`` confirms the link."""
-        return any(
-            proof.origin == origin and self._is_confirming_proof(proof)
-            for proof in self.active_proofs
-        )
+        return any(proof.origin == origin and self._is_confirming_proof(proof) for proof in self.active_proofs)
 
     @property
     def is_confirmed_by_text_or_command(self) -> bool:
@@ -220,9 +206,7 @@ class LinkRecord:
         """
         overruled_texts = self.native.declined
         if overruled_texts is None:
-            return self.declaration is not None or any(
-                map(self._is_confirming_proof, self.active_proofs)
-            )
+            return self.declaration is not None or any(map(self._is_confirming_proof, self.active_proofs))
         return self._is_confirmed_by_other_text(overruled_texts)
 
     @property
@@ -236,30 +220,20 @@ class LinkRecord:
     def is_inferred(self) -> bool:
         """Whether only the title or the branch of a pull request supports the link."""
         proofs = self.confirming_proofs or self.active_proofs
-        return (
-            not self.is_declared_or_native and bool(proofs) and all(proof.clue for proof in proofs)
-        )
+        return not self.is_declared_or_native and bool(proofs) and all(proof.clue for proof in proofs)
 
     @property
     def is_alternative(self) -> bool:
         """Whether the link is only stated as one of several alternatives."""
         proofs = self.confirming_proofs or self.active_proofs
-        return (
-            not self.is_declared_or_native
-            and bool(proofs)
-            and all(proof.either for proof in proofs)
-        )
+        return not self.is_declared_or_native and bool(proofs) and all(proof.either for proof in proofs)
 
     @property
     def may_cause_blocked_label(self) -> bool:
         """Whether the link may cause the "blocked" label. Once a person has undone the label, a new text must
         confirm it.
         """
-        return (
-            self.is_confirmed
-            if self.unlabelled is None
-            else self._is_confirmed_by_other_text(self.unlabelled)
-        )
+        return self.is_confirmed if self.unlabelled is None else self._is_confirmed_by_other_text(self.unlabelled)
 
     @property
     def was_undone_on_github(self) -> bool:
@@ -274,8 +248,7 @@ class LinkRecord:
     def _is_confirmed_by_other_text(self, excluded_texts: tuple[TextId, ...]) -> bool:
         """Return whether a text other than ``excluded_texts`` confirms the link."""
         return any(
-            self._is_confirming_proof(proof) and proof.words.text not in excluded_texts
-            for proof in self.active_proofs
+            self._is_confirming_proof(proof) and proof.words.text not in excluded_texts for proof in self.active_proofs
         )
 
     def _is_confirming_proof(self, proof: Proof) -> bool:
@@ -472,7 +445,5 @@ class State:
 
 
 STATE_FIELD_NAMES = tuple(state_field.name for state_field in fields(State))
-STATE_TABLE_NAMES = tuple(
-    state_field.name for state_field in fields(State) if state_field.default_factory is Map
-)
+STATE_TABLE_NAMES = tuple(state_field.name for state_field in fields(State) if state_field.default_factory is Map)
 """The names of the fields of ``State`` that are tables."""

@@ -48,7 +48,5 @@ class Native:
 
 
 NO_NATIVE_RELATION = Native()
-MIRROR_FAILURES = frozenset(
-    {MirrorEnd.OTHER_PARENT, MirrorEnd.REFUSED, MirrorEnd.CIRCLE, MirrorEnd.FULL}
-)
+MIRROR_FAILURES = frozenset({MirrorEnd.OTHER_PARENT, MirrorEnd.REFUSED, MirrorEnd.CIRCLE, MirrorEnd.FULL})
 """The outcomes of an attempt which mean that ecos could not make the relation on GitHub."""

@@ -57,9 +57,7 @@ def is_cause_out_of_reach(waiting: WaitingCause, state: State) -> bool:
     return waiting.repo is not None and state.is_out_of_reach(waiting.repo)
 
 
-def apply_reach_change(
-    branch: State, fact: RepositoryAccessChanged, index: Index, now: Instant
-) -> None:
+def apply_reach_change(branch: State, fact: RepositoryAccessChanged, index: Index, now: Instant) -> None:
     """Record that a repository has gone out of reach, or has returned.
 
     After its return, polling must go back to the time at which it had stopped there.

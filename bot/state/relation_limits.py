@@ -35,19 +35,12 @@ def count_free_slots(link: Link, end: IssueId, state: State) -> int:
     The count is based on the relations that ecos knows, without ``link`` itself.
     """
     limit = MAX_RELATIONS_PER_ISSUE[link.relation]
-    native_relations = (
-        state.links[other_link].native for other_link in _find_links_sharing_limit(link, end, state)
-    )
+    native_relations = (state.links[other_link].native for other_link in _find_links_sharing_limit(link, end, state))
     # An item may have thousands of links, so stop reading them at the limit.
     return limit - sum(
         1
         for _ in islice(
-            (
-                native
-                for native in native_relations
-                if native.is_made_by_ecos or native.is_made_by_others
-            ),
-            limit,
+            (native for native in native_relations if native.is_made_by_ecos or native.is_made_by_others), limit
         )
     )
 
@@ -70,9 +63,7 @@ def _find_links_sharing_limit(link: Link, end: IssueId, state: State) -> Iterato
     """Yield the other links at the item ``end`` that have the same relation and direction as ``link``."""
     is_outward = end == link.source
     same_relation_links = (
-        other_link
-        for other_link in state.links_of.get(end, ())
-        if other_link.relation is link.relation
+        other_link for other_link in state.links_of.get(end, ()) if other_link.relation is link.relation
     )
     return (
         other_link

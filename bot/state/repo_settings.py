@@ -49,11 +49,7 @@ def resolve_settings(state: State, repository: RepositorySnapshot | None) -> Rep
         tuple(row for layer in reversed(layers) for row in layer.words),
         next((layer.blocked_label for layer in layers if layer.blocked_label is not None), None),
         next(
-            (
-                file_settings.language
-                for file_settings in files
-                if file_settings.language is not None
-            ),
+            (file_settings.language for file_settings in files if file_settings.language is not None),
             state.policy.language,
         ),
     )
@@ -62,9 +58,7 @@ def resolve_settings(state: State, repository: RepositorySnapshot | None) -> Rep
 def get_blocked_label(state: State, repo: RepoId) -> str | None:
     """Return the label that marks items in ``repo`` that wait for an open item, or None if no label is configured."""
     repository = state.repositories.get(repo)
-    return (
-        None if repository is None else resolve_settings(state, repository.snapshot).blocked_label
-    )
+    return None if repository is None else resolve_settings(state, repository.snapshot).blocked_label
 
 
 def get_check_level(state: State, repo: RepoId) -> CheckLevel:
@@ -131,9 +125,7 @@ def list_configured_masters(state: State) -> Iterator[IssueId]:
     for place in sorted(place for place, file in state.files.items() if file.settings.masters):
         for ref in state.files[place].settings.masters:
             repository = state.resolve_repository_name(ref.repo)
-            if repository is not None and place in dict(
-                _list_config_files(state, repository.snapshot)
-            ):
+            if repository is not None and place in dict(_list_config_files(state, repository.snapshot)):
                 yield IssueId(repository.snapshot.id, ref.number)
 
 
@@ -144,9 +136,7 @@ def list_all_aliases(state: State) -> Iterator[Alias]:
         yield from file.settings.aliases
 
 
-def list_overriding_aliases(
-    state: State, repository: RepositorySnapshot, kind: FileKind
-) -> Iterator[Alias]:
+def list_overriding_aliases(state: State, repository: RepositorySnapshot, kind: FileKind) -> Iterator[Alias]:
     """Yield the aliases that take precedence in ``repository`` over those in its configuration file of ``kind``."""
     yield from state.policy.aliases
     for place, file in _list_config_files(state, repository):

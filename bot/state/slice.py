@@ -69,9 +69,7 @@ class Slice(State):
         self.whole = whole
         self.included_items = items
         if items is not None:
-            self.__dict__.update(
-                zip(_UNRESTRICTED_FIELDS, _get_unrestricted_fields(whole), strict=True)
-            )
+            self.__dict__.update(zip(_UNRESTRICTED_FIELDS, _get_unrestricted_fields(whole), strict=True))
 
     def create_branch(self) -> State:
         copy = Slice(self.whole if self.included_items is None else self, None)
@@ -97,9 +95,7 @@ class _LazyField:
         return value
 
 
-def _narrow_by_origin(
-    state: State, table: Table[Origin, Value], items: ItemSet
-) -> TableView[Origin, Value]:
+def _narrow_by_origin(state: State, table: Table[Origin, Value], items: ItemSet) -> TableView[Origin, Value]:
     """Return a view of the rows of ``table`` that belong to the texts of ``items``."""
     return TableView(
         table,
@@ -132,9 +128,7 @@ def _narrow_retained_links(state: State, items: ItemSet) -> TableView[Link, Link
     )
 
 
-def _narrow_written_aspects(
-    state: State, items: ItemSet
-) -> TableView[tuple[IssueId, Aspect], WrittenAspect]:
+def _narrow_written_aspects(state: State, items: ItemSet) -> TableView[tuple[IssueId, Aspect], WrittenAspect]:
     """Return a view of the comments, labels and sections that ecos keeps up to date at ``items``."""
     return TableView(
         state.own,
@@ -148,9 +142,7 @@ def _build_field_narrowers() -> dict[str, FieldNarrower]:
 
     A field that is neither named here nor in ``_UNRESTRICTED_FIELDS`` is empty in a slice.
     """
-    narrowers: dict[str, FieldNarrower] = {
-        name: partial(_get_empty_field, name) for name in STATE_FIELD_NAMES
-    }
+    narrowers: dict[str, FieldNarrower] = {name: partial(_get_empty_field, name) for name in STATE_FIELD_NAMES}
     for name in (
         *("items", "moved", "since", "turned", "origins_of", "links_of", "replies", "limited"),
         *("spoken", "heads", "headed", "mistaken", "refused", "restores", "bodies"),

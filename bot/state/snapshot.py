@@ -25,15 +25,7 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place
 from bot.state.fold.evolve import FOLD_VERSION
-from bot.state.model import (
-    STATE_FIELD_NAMES,
-    STATE_TABLE_NAMES,
-    Account,
-    LinkRecord,
-    Repository,
-    State,
-    Statement,
-)
+from bot.state.model import STATE_FIELD_NAMES, STATE_TABLE_NAMES, Account, LinkRecord, Repository, State, Statement
 from bot.state.pending import (
     ActionRefusal,
     DueErasure,
@@ -45,17 +37,7 @@ from bot.state.pending import (
 )
 from bot.state.table import Key, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
-from bot.vocabulary import (
-    CommentId,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    RepoId,
-    RepoName,
-    StateHash,
-    Term,
-)
+from bot.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, StateHash, Term
 
 Pairs: TypeAlias = tuple[tuple[Key, Value], ...]
 """The form of a map in a snapshot: its key-value pairs, sorted by key."""
@@ -149,16 +131,10 @@ class _VersionedState:
 
 def serialize_state(state: State) -> bytes:
     """Return the canonical bytes of ``state``."""
-    values: dict[str, Any] = {
-        name: _to_sorted_pairs(getattr(state, name)) for name in STATE_FIELD_NAMES
-    }
-    values["outbox"] = tuple(
-        (key, _encode_pending_action(pending)) for key, pending in values["outbox"]
-    )
+    values: dict[str, Any] = {name: _to_sorted_pairs(getattr(state, name)) for name in STATE_FIELD_NAMES}
+    values["outbox"] = tuple((key, _encode_pending_action(pending)) for key, pending in values["outbox"])
     values["tables"] = tuple(
-        codec.tag_document(name, _to_sorted_pairs(table))
-        for name, table in sorted(state.tables.items())
-        if table
+        codec.tag_document(name, _to_sorted_pairs(table)) for name, table in sorted(state.tables.items()) if table
     )
     return codec.encode_document(_VersionedState(FOLD_VERSION, _StoredState(**values)))
 
@@ -170,17 +146,11 @@ def deserialize_state(data: bytes) -> State:
     """
     snapshot = codec.decode_document(_VersionedState, data)
     if snapshot.fold_version != FOLD_VERSION:
-        raise BrokenInvariant(
-            f"a snapshot of fold version {snapshot.fold_version} where {FOLD_VERSION} is needed"
-        )
+        raise BrokenInvariant(f"a snapshot of fold version {snapshot.fold_version} where {FOLD_VERSION} is needed")
     values: dict[str, Any] = {name: getattr(snapshot.state, name) for name in STATE_FIELD_NAMES}
-    values["outbox"] = tuple(
-        (key, _decode_pending_action(stored)) for key, stored in values["outbox"]
-    )
+    values["outbox"] = tuple((key, _decode_pending_action(stored)) for key, stored in values["outbox"])
     values |= {name: Map(values[name]) for name in STATE_TABLE_NAMES}
-    values["tables"] = _decode_feature_tables(
-        {table.kind: table for table in snapshot.state.tables}
-    )
+    values["tables"] = _decode_feature_tables({table.kind: table for table in snapshot.state.tables})
     return State(**values)
 
 
@@ -201,9 +171,7 @@ def _decode_feature_tables(saved: Mapping[str, KindTaggedJson]) -> Map[str, Map[
     """
     return Map(
         {
-            table.name: Map(_decode_table_rows(table, saved[table.name]))
-            if table.name in saved
-            else Map()
+            table.name: Map(_decode_table_rows(table, saved[table.name])) if table.name in saved else Map()
             for table in FEATURE_TABLES.rows
         }
     )

@@ -40,10 +40,7 @@ class TableView(Mapping[Key, Value], Generic[Key, Value]):
     __slots__ = ("_keys", "_sees", "_whole", "_written")
 
     def __init__(
-        self,
-        whole: Mapping[Key, Value],
-        sees: Callable[[Key], bool],
-        keys: Callable[[], Iterable[Key]],
+        self, whole: Mapping[Key, Value], sees: Callable[[Key], bool], keys: Callable[[], Iterable[Key]]
     ) -> None:
         self._whole = whole
         self._sees = sees
@@ -117,9 +114,7 @@ class TableSubset(dict[Key, Value]):
         return TableView(self, self.__contains__, self._keys.__iter__)
 
 
-def build_table_subset(
-    table: Mapping[Key, Value], keys: Collection[Key]
-) -> TableSubset[Key, Value]:
+def build_table_subset(table: Mapping[Key, Value], keys: Collection[Key]) -> TableSubset[Key, Value]:
     """Return a copy of the rows of ``table`` that have one of ``keys``."""
     subset: TableSubset[Key, Value] = TableSubset()
     subset._keys = keys  # noqa: SLF001 saves the call of an ``__init__``
@@ -157,6 +152,4 @@ class TransientTable(dict[Key, Value]):
         return self
 
 
-Table: TypeAlias = (
-    Map[Key, Value] | TransientTable[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]
-)
+Table: TypeAlias = Map[Key, Value] | TransientTable[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]

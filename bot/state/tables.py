@@ -100,9 +100,7 @@ class FeatureTable(Generic[Key, Value]):
 
     def _bump_row_version(self, branch: State, key: Key, value: Value | None, index: Index) -> None:
         """Record that the log entry ``index`` changed the version key under which decisions read this row."""
-        version_key = (
-            keys.REPOSITORIES if self.whole else keys.make_item_key(self.get_row_item(key, value))
-        )
+        version_key = keys.REPOSITORIES if self.whole else keys.make_item_key(self.get_row_item(key, value))
         branch.versions = branch.versions.set(version_key, index)
 
 
@@ -134,9 +132,7 @@ class SlicedFeatureTables(Mapping[str, Table[Any, Any]]):
             return self._written[name]
         part = self._parts.get(name)
         if part is None:
-            part = self._parts[name] = _narrow_table_to_items(
-                _get_tables_by_name()[name], self._state, self._items
-            )
+            part = self._parts[name] = _narrow_table_to_items(_get_tables_by_name()[name], self._state, self._items)
         return part
 
     def __iter__(self) -> Iterator[str]:
@@ -156,9 +152,7 @@ class SlicedFeatureTables(Mapping[str, Table[Any, Any]]):
         return copy
 
 
-def _narrow_table_to_items(
-    table: FeatureTable[Any, Any], state: State, items: Collection[IssueId]
-) -> Table[Any, Any]:
+def _narrow_table_to_items(table: FeatureTable[Any, Any], state: State, items: Collection[IssueId]) -> Table[Any, Any]:
     """Return the rows of ``table`` that a decision about ``items`` may read."""
     all_rows = table.of(state)
     if table.whole:
@@ -175,16 +169,10 @@ def _narrow_table_to_items(
 def find_items_in_feature_tables(state: State) -> set[IssueId]:
     """Return the items that own a row in any feature table, not counting the ``whole`` tables."""
     per_item_tables = (table for table in FEATURE_TABLES.rows if not table.whole)
-    return {
-        table.get_row_item(key, value)
-        for table in per_item_tables
-        for key, value in table.of(state).items()
-    }
+    return {table.get_row_item(key, value) for table in per_item_tables for key, value in table.of(state).items()}
 
 
-def update_references_after_transfer(
-    branch: State, item: IssueId, new_item: IssueId, index: Index
-) -> None:
+def update_references_after_transfer(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
     """Update the values in feature tables that refer to ``item``, which was transferred and is now ``new_item``."""
     for table in FEATURE_TABLES.rows:
         if (update_value := table.moved) is not None:
@@ -193,9 +181,7 @@ def update_references_after_transfer(
                     table.put(branch, key, new_value, index)
 
 
-def carry_rows_after_transfer(
-    branch: State, item: IssueId, new_item: IssueId, index: Index
-) -> None:
+def carry_rows_after_transfer(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
     """Give the rows of the transferred ``item`` to ``new_item``, in the feature tables that have a
     ``carried`` function.
     """
@@ -205,9 +191,7 @@ def carry_rows_after_transfer(
             table.put(branch, new_item, table.carried(rows[item], rows.get(new_item)), index)
 
 
-def move_installation_rows(
-    branch: State, old: InstallationId, new: InstallationId, index: Index
-) -> None:
+def move_installation_rows(branch: State, old: InstallationId, new: InstallationId, index: Index) -> None:
     """Move the rows of the installation ``old`` to ``new``, in the feature tables whose keys are installations."""
     for table in FEATURE_TABLES.rows:
         if table.key is InstallationId and old in table.of(branch):

@@ -139,13 +139,9 @@ def build_overview(state: State) -> StateOverview:
     parked_count = sum(waiting.parked is not None for waiting in state.waiting.values())
     repositories = state.repositories.items()
     installed = {
-        repo
-        for repo, repository in repositories
-        if repository.installation and not repository.is_out_of_reach
+        repo for repo, repository in repositories if repository.installation and not repository.is_out_of_reach
     }
-    action_counts = Counter(
-        codec.get_kind_name(type(pending.action)) for pending in state.outbox.values()
-    )
+    action_counts = Counter(codec.get_kind_name(type(pending.action)) for pending in state.outbox.values())
     return StateOverview(
         applied=state.applied,
         recorded_at=state.recorded_at,
@@ -160,9 +156,7 @@ def build_overview(state: State) -> StateOverview:
         parked=parked_count,
         outbox=tuple(sorted(action_counts.items())),
         saved=state.saved,
-        suspended=tuple(
-            sorted(account.login for account in state.installations.values() if account.suspended)
-        ),
+        suspended=tuple(sorted(account.login for account in state.installations.values() if account.suspended)),
         missed=tuple(sorted(state.missed)),
         installed=len(installed),
         imported=len(installed.difference(state.imports)),
@@ -170,9 +164,7 @@ def build_overview(state: State) -> StateOverview:
     )
 
 
-def build_item_status(
-    state: State, item: IssueId, item_by_cause: Mapping[str, IssueId]
-) -> ItemStatus:
+def build_item_status(state: State, item: IssueId, item_by_cause: Mapping[str, IssueId]) -> ItemStatus:
     """Return everything that ``ecos status`` shows about ``item``.
 
     ``item_by_cause`` gives the item that each waiting cause is about. It comes from the log, since the state
@@ -182,12 +174,8 @@ def build_item_status(
         item=item,
         ref=get_issue_ref(state, item),
         seen=state.items.get(item),
-        links=tuple(
-            _build_link_row(state, link, item) for link in state.list_links_in_effect(item)
-        ),
-        waiting=tuple(
-            row for row in list_waiting_causes(state) if item_by_cause.get(row.cause) == item
-        ),
+        links=tuple(_build_link_row(state, link, item) for link in state.list_links_in_effect(item)),
+        waiting=tuple(row for row in list_waiting_causes(state) if item_by_cause.get(row.cause) == item),
         pending=tuple(row for row in list_pending_actions(state) if row.item == item),
         comment=find_maintained_comment(item, state),
         changed=state.get_version(make_item_key(item)),
@@ -251,11 +239,7 @@ def _build_link_row(state: State, link: Link, item: IssueId) -> LinkRow:
 def _list_link_reasons(record: LinkRecord) -> tuple[LinkReason, ...]:
     """Return who states the link: first by command, then by vouching, then in texts that are not overruled."""
     declaration = record.declaration
-    declared = (
-        (LinkReason(declaration.provenance, declaration.origin, None),) if declaration else ()
-    )
-    proved = (
-        LinkReason(proof.provenance, proof.origin, proof.words) for proof in record.active_proofs
-    )
+    declared = (LinkReason(declaration.provenance, declaration.origin, None),) if declaration else ()
+    proved = (LinkReason(proof.provenance, proof.origin, proof.words) for proof in record.active_proofs)
     vouched = (LinkReason(record.vouched.provenance, None, None),) if record.vouched else ()
     return (*declared, *vouched, *proved)

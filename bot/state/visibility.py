@@ -70,9 +70,7 @@ def _can_all_readers_read(
 def _are_in_same_group(
     first: RepositorySnapshot, second: RepositorySnapshot, groups: Iterable[tuple[RepoName, ...]]
 ) -> bool:
-    return any(
-        is_in_trust_group(first, group) and is_in_trust_group(second, group) for group in groups
-    )
+    return any(is_in_trust_group(first, group) and is_in_trust_group(second, group) for group in groups)
 
 
 def _get_readers(
@@ -83,11 +81,7 @@ def _get_readers(
     if stored is None or repository.visibility is not Visibility.PRIVATE:
         return ()
     # `ecos init` reads them before there is a policy, and a scan writes nothing.
-    return (
-        stored.readers
-        if policy.trust_same_readers or is_scan_installation(stored.installation)
-        else ()
-    )
+    return stored.readers if policy.trust_same_readers or is_scan_installation(stored.installation) else ()
 
 
 def is_in_trust_group(repository: RepositorySnapshot, group: tuple[RepoName, ...]) -> bool:
@@ -118,9 +112,7 @@ def may_readers_know_if_reachable(state: State, repo: RepoId, reader_repo: RepoI
     reader_repository = state.repositories.get(reader_repo)
     if repository is None or reader_repository is None:
         return False
-    return may_name_repository(
-        repository.snapshot, reader_repository.snapshot, state.policy, state.repositories
-    )
+    return may_name_repository(repository.snapshot, reader_repository.snapshot, state.policy, state.repositories)
 
 
 def may_link_items(state: State, item: IssueId, other: IssueId) -> bool:

@@ -47,12 +47,8 @@ def has_windows_path(source: str, *, is_prose: bool) -> bool:
     For ``\n``, only the start of a path distinguishes it from a script such as ``cd x\nbuild.sh``. In
     prose, ``\n``, ``\r`` and ``\t`` are always taken to be the escapes that YAML reads them as.
     """
-    text = _INTENDED_ESCAPE_PATTERN.sub(
-        lambda escape: '"' if escape[0].endswith('"') else _DOUBLED_BACKSLASH, source
-    )
-    return "\\" in text and bool(
-        (_CERTAIN_PATH_PATTERN if is_prose else _LIKELY_PATH_PATTERN).search(text)
-    )
+    text = _INTENDED_ESCAPE_PATTERN.sub(lambda escape: '"' if escape[0].endswith('"') else _DOUBLED_BACKSLASH, source)
+    return "\\" in text and bool((_CERTAIN_PATH_PATTERN if is_prose else _LIKELY_PATH_PATTERN).search(text))
 
 
 def is_garbled(name: str) -> bool:

@@ -45,9 +45,7 @@ class CheckedClock:
         self._machine_clock = machine_clock
         self._monotonic_clock = monotonic_clock
         self._last_log_time = last_log_time
-        self._offset_ms = (
-            min(machine_clock(), last_log_time() or machine_clock()) - monotonic_clock()
-        )
+        self._offset_ms = min(machine_clock(), last_log_time() or machine_clock()) - monotonic_clock()
         """What to add to the monotonic clock to get this clock's own count of the time."""
         self._is_log_empty = last_log_time() is None
         self._has_github_answered = False
@@ -66,11 +64,7 @@ class CheckedClock:
         """Return the machine's time if it agrees with this clock's own count, and otherwise that count."""
         machine_time = self._machine_clock()
         counted_time = self._monotonic_clock() + self._offset_ms
-        return (
-            machine_time
-            if _are_within_tolerance(machine_time, counted_time)
-            else Instant(counted_time)
-        )
+        return machine_time if _are_within_tolerance(machine_time, counted_time) else Instant(counted_time)
 
     @property
     def machine_ahead_ms(self) -> int:
@@ -128,11 +122,7 @@ class CheckedClock:
 
         ``refuted`` is true if GitHub's last response differed from the machine's clock.
         """
-        return {
-            "now": self(),
-            "ahead": self.machine_ahead_ms,
-            "refuted": self._does_github_disagree,
-        }
+        return {"now": self(), "ahead": self.machine_ahead_ms, "refuted": self._does_github_disagree}
 
     def _adopt_log_time(self) -> None:
         """Move this clock on to the time of the log's last entry, but not beyond the machine's clock.

@@ -19,9 +19,7 @@ async def watch_files(list_files: Callable[[], Iterable[Path]]) -> AsyncIterator
     """
     previous = reported = None
     while True:
-        current = await asyncio.to_thread(
-            lambda: {path: _read_if_regular_file(path) for path in list_files()}
-        )
+        current = await asyncio.to_thread(lambda: {path: _read_if_regular_file(path) for path in list_files()})
         if current == previous and current != reported:
             reported = current
             yield

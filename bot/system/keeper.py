@@ -49,10 +49,7 @@ def kill_marked_processes(mark: str) -> None:
 def _read_proc_files(name: str) -> Iterator[tuple[int, bytes]]:
     """Yield the id of each process together with the content of its file ``/proc/PID/name``."""
     for pid in filter(str.isdigit, os.listdir("/proc")):  # noqa: PTH208 pathlib is slow to import
-        with (
-            suppress(OSError),
-            os.fdopen(os.open(f"/proc/{pid}/{name}", os.O_RDONLY), "rb") as file,
-        ):
+        with suppress(OSError), os.fdopen(os.open(f"/proc/{pid}/{name}", os.O_RDONLY), "rb") as file:
             yield int(pid), file.read()
 
 
@@ -146,9 +143,7 @@ def _run_keeper(control_socket: int, mark: str, command: list[str]) -> int:
         and program.exit_code is None
         and (kill_deadline is None or time.monotonic() < kill_deadline)
     ):
-        watched, timeout = (
-            ([signal_reader], 0.05) if kill_deadline else ([signal_reader, control_socket], None)
-        )
+        watched, timeout = ([signal_reader], 0.05) if kill_deadline else ([signal_reader, control_socket], None)
         ready = select.select(watched, [], [], timeout)[0]
         caught_signals = set(os.read(signal_reader, 4096)) if signal_reader in ready else set()
         if kill_deadline is None and (control_socket in ready or caught_signals - {signal.SIGCHLD}):

@@ -49,9 +49,7 @@ def find_command(name: str, folders: Sequence[str]) -> str | None:
     """
     suffixes = (".exe", ".com", ".cmd", ".bat") if WINDOWS else ()
     endings = ("",) if not WINDOWS or name.lower().endswith(suffixes) else suffixes
-    paths = (
-        Path(folder.strip('"'), name + ending) for folder in (*folders, "") for ending in endings
-    )
+    paths = (Path(folder.strip('"'), name + ending) for folder in (*folders, "") for ending in endings)
     return next((str(path) for path in paths if path.is_absolute() and shutil.which(path)), None)
 
 
@@ -89,10 +87,7 @@ def _find_user_folder(
 
     Only an absolute path counts. Raises OSError if neither variable has one.
     """
-    folders = (
-        Path(environment.get(xdg_variable, "")),
-        Path(environment.get(fallback_variable, ""), subfolder),
-    )
+    folders = (Path(environment.get(xdg_variable, "")), Path(environment.get(fallback_variable, ""), subfolder))
     for folder in folders:
         if folder.is_absolute():
             return folder
@@ -104,13 +99,8 @@ def create_home_folder(folder: Path) -> dict[str, str]:
     folder.mkdir()
     folders_by_variable = dict.fromkeys(("HOME", "TMPDIR"), folder)
     if WINDOWS:
-        app_data_folders = {
-            "APPDATA": folder / "AppData/Roaming",
-            "LOCALAPPDATA": folder / "AppData/Local",
-        }
+        app_data_folders = {"APPDATA": folder / "AppData/Roaming", "LOCALAPPDATA": folder / "AppData/Local"}
         for path in app_data_folders.values():
             path.mkdir(parents=True)
-        folders_by_variable |= app_data_folders | dict.fromkeys(
-            ("USERPROFILE", "TEMP", "TMP"), folder
-        )
+        folders_by_variable |= app_data_folders | dict.fromkeys(("USERPROFILE", "TEMP", "TMP"), folder)
     return {name: str(path) for name, path in folders_by_variable.items()}

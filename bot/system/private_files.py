@@ -38,9 +38,7 @@ def ensure_private_file(path: Path) -> None:
     """
     if not path.exists():
         with suppress(FileExistsError):  # another process was faster
-            os.close(
-                create_private_file(Path(os.path.realpath(path)) if path.is_symlink() else path)
-            )
+            os.close(create_private_file(Path(os.path.realpath(path)) if path.is_symlink() else path))
             return
     mode = path.stat().st_mode
     if stat.S_ISREG(mode) and is_exposed(path):
@@ -88,9 +86,7 @@ if sys.platform == "win32":
         return windows.has_rights_for_others(windows.READ_RIGHTS | windows.WRITE_RIGHTS, path)
 
     def was_made_private(path: Path) -> bool:
-        return not (
-            windows.has_inherited_rights(path) and windows.has_inherited_rights(path.parent)
-        )
+        return not (windows.has_inherited_rights(path) and windows.has_inherited_rights(path.parent))
 
     def is_writable_by_others(path: Path) -> bool:
         return windows.has_rights_for_others(windows.WRITE_RIGHTS, path)
@@ -142,9 +138,7 @@ else:
         user_id = ledger.stat().st_uid if ledger else os.geteuid()
         if status.st_uid == user_id:
             return format_restrict_command(key) if is_exposed(key) else None
-        chown_command = (
-            f"sudo chown {user_id} {shell_quote(str(key))} && sudo {format_restrict_command(key)}"
-        )
+        chown_command = f"sudo chown {user_id} {shell_quote(str(key))} && sudo {format_restrict_command(key)}"
         return chown_command if status.st_mode & 0o007 else None
 
     def format_run_as_owner_hint(path: Path) -> str:

@@ -85,15 +85,11 @@ class TaskSupervisor:
     def _on_essential_task_done(self, task: Task) -> None:
         if not task.cancelled() and (error := task.exception()) is not None:
             self._first_failed_task = self._first_failed_task or task
-            structlog.get_logger().error(
-                "stopped by an error", task=task.get_name(), error=repr(error)
-            )
+            structlog.get_logger().error("stopped by an error", task=task.get_name(), error=repr(error))
         self._essential_task_ended.set()
 
 
-async def run_and_record_fault(
-    name: str, part: RestartablePart, work: Callable[[], Awaitable[None]]
-) -> bool:
+async def run_and_record_fault(name: str, part: RestartablePart, work: Callable[[], Awaitable[None]]) -> bool:
     """Run ``work`` once for ``part``, and return whether it failed because of a bug.
 
     An error is not raised. It becomes the part's ``fault``, and is logged if it is new.

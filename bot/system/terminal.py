@@ -20,11 +20,7 @@ _PROGRAM_NAME_IN_HINT_PATTERN = re.compile(r"(?<=`)ecos(?= [a-z-])")
 
 def get_program_name() -> str:
     """Return the name with which this program was started: ``ecos`` or ``ecos-bot``."""
-    return (
-        ALTERNATIVE_PROGRAM_NAME
-        if Path(sys.argv[0]).stem.lower() == ALTERNATIVE_PROGRAM_NAME
-        else PROGRAM_NAME
-    )
+    return ALTERNATIVE_PROGRAM_NAME if Path(sys.argv[0]).stem.lower() == ALTERNATIVE_PROGRAM_NAME else PROGRAM_NAME
 
 
 def substitute_program_name(text: str) -> str:
@@ -37,9 +33,7 @@ def format_program_invocation() -> str:
     name = get_program_name()
     started_path = Path(sys.argv[0])
     found_on_path = shutil.which(name)
-    if started_path.stem.lower() != name or (
-        found_on_path and Path(found_on_path).parent == started_path.parent
-    ):
+    if started_path.stem.lower() != name or (found_on_path and Path(found_on_path).parent == started_path.parent):
         return name
     word = shell_quote(sys.argv[0])
     return f"& {word}" if WINDOWS and word != sys.argv[0] else word
@@ -92,9 +86,7 @@ def format_command_line(arguments: str, **variables: str) -> str:
 def format_set_variables(variables: Mapping[str, str]) -> str:
     """Return the shell command that sets the environment ``variables`` for the commands that follow it."""
     if WINDOWS:
-        return " ".join(
-            f"$env:{name}={_quote_for_powershell(text)};" for name, text in variables.items()
-        )
+        return " ".join(f"$env:{name}={_quote_for_powershell(text)};" for name, text in variables.items())
     words = " ".join(f"{name}={shell_quote(text)}" for name, text in variables.items())
     return words and f"export {words};"
 

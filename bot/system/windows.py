@@ -28,9 +28,7 @@ import win32security as security
 _TRUSTED_SIDS = frozenset(("S-1-5-18", "S-1-5-32-544", "S-1-3-0", "S-1-3-4"))
 """The ids of the trusted accounts: Windows and administrators, who are like root, and two for a file's owner."""
 READ_RIGHTS = ntsecuritycon.FILE_READ_DATA | win32con.GENERIC_READ
-WRITE_RIGHTS = (
-    ntsecuritycon.FILE_WRITE_DATA | ntsecuritycon.FILE_APPEND_DATA | win32con.GENERIC_WRITE
-)
+WRITE_RIGHTS = ntsecuritycon.FILE_WRITE_DATA | ntsecuritycon.FILE_APPEND_DATA | win32con.GENERIC_WRITE
 _FULL_CONTROL_RIGHTS = win32con.GENERIC_ALL | ntsecuritycon.WRITE_DAC | ntsecuritycon.WRITE_OWNER
 _PEER_GONE_ERROR_CODES = (59, 64, 1236, 10053, 10054)
 """The Windows error codes which mean that the other end of a connection has gone.
@@ -58,10 +56,7 @@ def _get_current_user_sid() -> Any:
 
 
 def _is_trusted_account(account: Any) -> bool:
-    return bool(
-        account == _get_current_user_sid()
-        or security.ConvertSidToStringSid(account) in _TRUSTED_SIDS
-    )
+    return bool(account == _get_current_user_sid() or security.ConvertSidToStringSid(account) in _TRUSTED_SIDS)
 
 
 def _build_private_security_descriptor(*, inherited: bool) -> Any:
@@ -82,22 +77,16 @@ def create_private(path: Path) -> int:
     attributes.SECURITY_DESCRIPTOR = _build_private_security_descriptor(inherited=False)
     attributes.bInheritHandle = False
     with _convert_to_os_error(path):
-        win32file.CreateFile(
-            str(path), win32con.GENERIC_WRITE, 0, attributes, win32con.CREATE_NEW, 0, None
-        ).Close()
+        win32file.CreateFile(str(path), win32con.GENERIC_WRITE, 0, attributes, win32con.CREATE_NEW, 0, None).Close()
     return os.open(path, os.O_WRONLY | os.O_BINARY)
 
 
 def restrict_access(path: Path) -> None:
     """Take away other users' access to ``path``."""
-    information_flags = (
-        security.DACL_SECURITY_INFORMATION | security.PROTECTED_DACL_SECURITY_INFORMATION
-    )
+    information_flags = security.DACL_SECURITY_INFORMATION | security.PROTECTED_DACL_SECURITY_INFORMATION
     with _convert_to_os_error(path):
         security.SetFileSecurity(
-            str(path),
-            information_flags,
-            _build_private_security_descriptor(inherited=path.is_dir()),
+            str(path), information_flags, _build_private_security_descriptor(inherited=path.is_dir())
         )
 
 
@@ -126,18 +115,14 @@ def has_rights_for_others(rights: int, path: Path) -> bool:
         and not flags & security.INHERIT_ONLY_ACE
         and mask & (rights | _FULL_CONTROL_RIGHTS)
         and not _is_trusted_account(account)
-        for (kind, flags), mask, *_, account in map(
-            access_list.GetAce, range(access_list.GetAceCount())
-        )
+        for (kind, flags), mask, *_, account in map(access_list.GetAce, range(access_list.GetAceCount()))
     )
 
 
 def has_inherited_rights(path: Path) -> bool:
     """Return whether the access list of ``path`` has an entry that is inherited from the folder above."""
     access_list = _read_security_descriptor(path).GetSecurityDescriptorDacl()
-    entries = (
-        map(access_list.GetAce, range(access_list.GetAceCount())) if access_list is not None else ()
-    )
+    entries = map(access_list.GetAce, range(access_list.GetAceCount())) if access_list is not None else ()
     return any(flags & security.INHERITED_ACE for (_, flags), *_ in entries)
 
 
@@ -154,9 +139,7 @@ class WindowsJobObject:
             self._job = win32job.CreateJobObject(None, "")
             kind = win32job.JobObjectExtendedLimitInformation
             limits = win32job.QueryInformationJobObject(self._job, kind)
-            limits["BasicLimitInformation"]["LimitFlags"] = (
-                win32job.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE
-            )
+            limits["BasicLimitInformation"]["LimitFlags"] = win32job.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE
             win32job.SetInformationJobObject(self._job, kind, limits)
             process = win32api.OpenProcess(win32con.PROCESS_ALL_ACCESS, False, pid)
             win32job.AssignProcessToJobObject(self._job, process)

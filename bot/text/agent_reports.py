@@ -11,12 +11,9 @@ DECISION_PREFIX = "DECISION:"
 OBJECTION_PREFIX = "OBJECTION:"
 CHANGED_TESTS_PREFIX = "CHANGED TESTS:"
 
-_NO_CHANGE_MARK = re.compile(
-    r"[#*_`\s]*(?:already done|d[ée]j[àa] fait)[*_`\s]*:[\W_]*[^\W_]", re.IGNORECASE
-)
+_NO_CHANGE_MARK = re.compile(r"[#*_`\s]*(?:already done|d[ée]j[àa] fait)[*_`\s]*:[\W_]*[^\W_]", re.IGNORECASE)
 _DECISION_LINE = re.compile(
-    r"[-+#*_`\s]*(?:[0-9]+[.)][*_`\s]+)?d[ée]cision(?: [0-9]+)?[*_`\s]*:(?:[*_`]+(?!\S))?(?P<words>.*)",
-    re.IGNORECASE,
+    r"[-+#*_`\s]*(?:[0-9]+[.)][*_`\s]+)?d[ée]cision(?: [0-9]+)?[*_`\s]*:(?:[*_`]+(?!\S))?(?P<words>.*)", re.IGNORECASE
 )
 _OBJECTION_PARAGRAPH = re.compile(
     r"^[-+#*_` \t]*(?:[0-9]+[.)][*_` ]+)?objections?(?: [0-9]+)?[*_` \xa0]*(?::(?:[*_`]+(?!\S))?|$)"
@@ -24,8 +21,7 @@ _OBJECTION_PARAGRAPH = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 _CHANGED_TESTS_MARK = re.compile(
-    r"[-+#*_`\s]*(?:changed tests?|tests? changed|tests? modifi[ée]s?)[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)",
-    re.IGNORECASE,
+    r"[-+#*_`\s]*(?:changed tests?|tests? changed|tests? modifi[ée]s?)[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)", re.IGNORECASE
 )
 
 

@@ -39,19 +39,14 @@ def find_command_prefix_length(row: str, slug: str) -> int | None:
     """Return the length of the ``/ecos`` or ``@slug`` that ``row`` begins with, or None if it does not
     address the bot.
     """
-    prefix = _SLASH_COMMAND.match(row) or re.match(
-        rf"@{re.escape(slug)}(?:\[bot\])?[:,]?(?=\s|$)", row, re.IGNORECASE
-    )
+    prefix = _SLASH_COMMAND.match(row) or re.match(rf"@{re.escape(slug)}(?:\[bot\])?[:,]?(?=\s|$)", row, re.IGNORECASE)
     return prefix.end() if prefix and row[: prefix.end()].isascii() else None
 
 
 def is_addressed_to_bot(row: str, slug: str) -> bool:
     """Return whether ``row`` addresses the bot once its hidden characters are removed."""
     may_address_bot = "/" in row or "@" in row  # most rows need no closer look
-    return (
-        may_address_bot
-        and find_command_prefix_length(strip_hidden_characters(row).strip(), slug) is not None
-    )
+    return may_address_bot and find_command_prefix_length(strip_hidden_characters(row).strip(), slug) is not None
 
 
 def find_line_bounds(source: str, offset: int) -> tuple[int, int]:

@@ -22,9 +22,7 @@ _SUSPECT_FILE_NAME = compile_lazily(
     re.IGNORECASE | re.VERBOSE,
 )
 """Matches files that often hold credentials. That is too uncertain to stop a push, but a model can do without them."""
-_EXAMPLE_FILE_NAME = compile_lazily(
-    r"(?:\b|_)(?:ex[ae]mple|sample|template|dist|defaults?)\b[^/]*$", re.IGNORECASE
-)
+_EXAMPLE_FILE_NAME = compile_lazily(r"(?:\b|_)(?:ex[ae]mple|sample|template|dist|defaults?)\b[^/]*$", re.IGNORECASE)
 _PRIVATE_KEY_HEADER = compile_lazily(r"\s*-----BEGIN [A-Z0-9 ]*PRIVATE KEY|PuTTY-User-Key-File-")
 _LITERAL_VALUE = compile_lazily(r"(?=.*[0-9])[^\s(\[{]+")
 """Matches a literal value, as in ``password = "h4x9…"``, but not code, as in ``token = read(file)``."""

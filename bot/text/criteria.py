@@ -97,11 +97,7 @@ def _read_entries(source: str) -> list[_Entry]:
         else:
             entries.append(_Entry(place, words))
         previous_end = line.end
-    return [
-        entry
-        for entry in entries
-        if not (entry.words.startswith("~~") or _LINK_OR_FOOTER.match(entry.words))
-    ]
+    return [entry for entry in entries if not (entry.words.startswith("~~") or _LINK_OR_FOOTER.match(entry.words))]
 
 
 def _keep_criteria(entries: list[_Entry]) -> Iterator[_Entry]:
@@ -113,14 +109,10 @@ def _keep_criteria(entries: list[_Entry]) -> Iterator[_Entry]:
 
 def _is_in_part_of_plan(entry: _Entry) -> bool:
     """Return whether ``entry`` stands under a task, story or phase, and not only under the plan's title."""
-    return any(
-        outer.level > 1 and outer.topic is not HeadingTopic.CRITERIA for outer in entry.place.above
-    )
+    return any(outer.level > 1 and outer.topic is not HeadingTopic.CRITERIA for outer in entry.place.above)
 
 
 def _is_task(entry: _Entry) -> bool:
     place = entry.place
     is_asked = place.topic is HeadingTopic.WORK or entry.label in ("", *_TASK_LABELS)
-    return place.is_list_entry and (
-        is_asked or (place.has_box and place.topic is HeadingTopic.OTHER)
-    )
+    return place.is_list_entry and (is_asked or (place.has_box and place.topic is HeadingTopic.OTHER))

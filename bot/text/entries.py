@@ -72,9 +72,7 @@ class OutlineEntry:
     def is_work(self) -> bool:
         """Whether the entry counts as work, at least in a master issue."""
         has_status = bool(self.stands) or self.ticked is not None
-        return self.counts is not WhereCountsAsWork.NOWHERE and (
-            has_status or self.goal or self.step or self.unknown
-        )
+        return self.counts is not WhereCountsAsWork.NOWHERE and (has_status or self.goal or self.step or self.unknown)
 
 
 OrderNode = int | ItemMention

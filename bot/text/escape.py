@@ -45,9 +45,7 @@ def escape_for_github(words: str) -> str:
 
     https://docs.github.com/get-started/writing-on-github/working-with-advanced-formatting/writing-mathematical-expressions
     """
-    return _AUTOLINK_TRIGGER.sub(r"\1<!-- -->", escape_markdown(words)).replace(
-        "$", "<span>$</span>"
-    )
+    return _AUTOLINK_TRIGGER.sub(r"\1<!-- -->", escape_markdown(words)).replace("$", "<span>$</span>")
 
 
 def unescape_github_text(text: str) -> str:

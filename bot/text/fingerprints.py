@@ -15,9 +15,7 @@ Fingerprint = tuple[str, int, str]
 def compute_secret_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
     """Return the fingerprints of the values that are neither too short nor too long, the shortest first."""
     values_by_length = sorted(
-        (len(value), value)
-        for value in values
-        if MIN_SECRET_CHARS <= len(value) <= MAX_SECRET_CHARS
+        (len(value), value) for value in values if MIN_SECRET_CHARS <= len(value) <= MAX_SECRET_CHARS
     )
     return tuple(
         (_hash_text(value[-MIN_SECRET_CHARS:]), length, _hash_text(value))
@@ -29,13 +27,9 @@ def find_secrets_by_fingerprint(text: str, fingerprints: Iterable[Fingerprint]) 
     """Yield the parts of ``text`` that have one of the fingerprints."""
     candidates_by_ending: dict[str, list[tuple[int, str]]] = {}
     for ending_hash, length, value_hash in fingerprints:
-        candidates_by_ending.setdefault(ending_hash, []).append(
-            (min(length, MAX_SECRET_CHARS), value_hash)
-        )
+        candidates_by_ending.setdefault(ending_hash, []).append((min(length, MAX_SECRET_CHARS), value_hash))
     for end in range(MIN_SECRET_CHARS, len(text) + 1):
-        for length, value_hash in candidates_by_ending.get(
-            _hash_text(text[end - MIN_SECRET_CHARS : end]), ()
-        ):
+        for length, value_hash in candidates_by_ending.get(_hash_text(text[end - MIN_SECRET_CHARS : end]), ()):
             value = text[max(0, end - length) : end]
             if _hash_text(value) == value_hash:
                 yield value

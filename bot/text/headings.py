@@ -44,14 +44,8 @@ def _compile_whole_word_alternatives(patterns: str) -> re.Pattern[str]:
 
 
 _TOPIC_PATTERNS = (
-    (
-        HeadingTopic.STUCK,
-        _compile_whole_word_alternatives(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$"),
-    ),
-    (
-        HeadingTopic.DIARY,
-        _compile_whole_word_alternatives(r"proof of life, preuves? de vie, journal de bord"),
-    ),
+    (HeadingTopic.STUCK, _compile_whole_word_alternatives(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
+    (HeadingTopic.DIARY, _compile_whole_word_alternatives(r"proof of life, preuves? de vie, journal de bord")),
     (
         HeadingTopic.CRITERIA,
         _compile_whole_word_alternatives(
@@ -92,10 +86,7 @@ _TOPIC_PATTERNS = (
             change ?log, release notes, what(s)? changed, journal des modifications"""
         ),
     ),
-    (
-        HeadingTopic.BLOCKERS,
-        _compile_whole_word_alternatives("blockers?, blocking issues, bloquants?"),
-    ),
+    (HeadingTopic.BLOCKERS, _compile_whole_word_alternatives("blockers?, blocking issues, bloquants?")),
     (
         HeadingTopic.WORK,
         _compile_whole_word_alternatives(
@@ -134,12 +125,10 @@ _MAX_LABEL_WORDS = 4
 
 _LEADING_NUMBER = compile_lazily(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
 _HEADING_OR_LABEL_LINE = compile_lazily(
-    rf"^(?:[#*_].{{1,{MAX_LABEL_CHARS}}}|.{{1,{MAX_LABEL_CHARS}}}(?::\s?|(?=\n[-=]{{3}})))$",
-    re.MULTILINE,
+    rf"^(?:[#*_].{{1,{MAX_LABEL_CHARS}}}|.{{1,{MAX_LABEL_CHARS}}}(?::\s?|(?=\n[-=]{{3}})))$", re.MULTILINE
 )
 _BOARD_COLUMN_HEADING = compile_lazily(
-    r"^[#*]+\W{0,9}(?:in progress|done|backlog|to ?do|ready|en cours|[àa] faire)\W{0,9}$",
-    re.IGNORECASE | re.MULTILINE,
+    r"^[#*]+\W{0,9}(?:in progress|done|backlog|to ?do|ready|en cours|[àa] faire)\W{0,9}$", re.IGNORECASE | re.MULTILINE
 )
 
 
@@ -166,9 +155,7 @@ def introduces_list_of_cited_items(line: str) -> bool:
     topic = classify_heading(line)
     if topic in (HeadingTopic.REMARKS, HeadingTopic.EXCLUDED):
         return len(line.split()) <= _MAX_LABEL_WORDS
-    return topic not in (HeadingTopic.WORK, HeadingTopic.PLAN) and bool(
-        _CITATION_WORDS.search(normalize_words(line))
-    )
+    return topic not in (HeadingTopic.WORK, HeadingTopic.PLAN) and bool(_CITATION_WORDS.search(normalize_words(line)))
 
 
 def has_status_board_headings(source: str) -> bool:

@@ -19,9 +19,7 @@ MAX_COMMENT_DELIMITERS = 400
 A text with more delimiters loses its comments even inside code.
 """
 
-_COMMENT_DELIMITER = compile_lazily(
-    r"(?P<empty><!---?>)|(?P<open><!--)|(?P<other><[!?][A-Za-z\[])|-->"
-)
+_COMMENT_DELIMITER = compile_lazily(r"(?P<empty><!---?>)|(?P<open><!--)|(?P<other><[!?][A-Za-z\[])|-->")
 _DELIMITER_INDEX = compile_lazily("\ue000([0-9]{1,4})\ue000")
 _LITERAL_TOKEN_TYPES = ("text", "code_inline", "code_block", "fence")
 _LINE_WITH_ENDING = compile_lazily(r"[^\r\n]*(?:\r\n?|\n)|[^\r\n]+")
@@ -32,22 +30,16 @@ _REGIONAL_FLAG_EMOJI = "|".join(
     "\U0001f3f4" + "".join(chr(0xE0000 + ord(letter)) for letter in f"{region}\x7f")
     for region in ("gbeng", "gbsct", "gbwls")
 )
-_TERMINAL_ESCAPE = compile_lazily(
-    r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))"
-)
+_TERMINAL_ESCAPE = compile_lazily(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))")
 _FLAG_OR_UNUSUAL_CHARACTER = compile_lazily(rf"{_REGIONAL_FLAG_EMOJI}|[^\t\n\r -~]")
 """Matches one of the three regional flags, or one character that is neither printable ASCII, a tab nor a line end.
 
 These three flags are the only emoji with tag characters, which can otherwise spell out any text.
 """
-_IGNORABLE_CHARACTER = compile_lazily(
-    "[\u17b4\u17b5\u180b-\u180f\u2065\ufff0-\ufff8\U000e0000-\U000e0fff]"
-)
+_IGNORABLE_CHARACTER = compile_lazily("[\u17b4\u17b5\u180b-\u180f\u2065\ufff0-\ufff8\U000e0000-\U000e0fff]")
 _VISIBLE_FORMAT_CHARACTERS = "\u0600\u0601\u0602\u0603\u0604\u0605\u06dd\u070f\u0890\u0891\u08e2"
 """Arabic and Syriac signs that Unicode classifies as format characters, although they are visible."""
-_EMOJI = compile_lazily(
-    "[\xa9\xae\u203c\u2049\u2122-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff]"
-)
+_EMOJI = compile_lazily("[\xa9\xae\u203c\u2049\u2122-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff]")
 _JOINING_SCRIPT_LETTER = compile_lazily("[\u0600-\u0dff\u1000-\u109f\u1780-\u17b3\u17b6-\u17ff]")
 """Matches a letter of a script whose spelling needs joiners: Arabic, Persian, and those of South and Southeast Asia."""
 
@@ -84,11 +76,7 @@ def strip_invisible_characters(source: str) -> str:
         if character in "\x85\u2028\u2029":
             return "\n"
         is_invisible = is_hidden_character(character) or _IGNORABLE_CHARACTER.match(character)
-        return (
-            character
-            if not is_invisible or _is_needed_by_emoji_or_script(source, match.start())
-            else ""
-        )
+        return character if not is_invisible or _is_needed_by_emoji_or_script(source, match.start()) else ""
 
     return _FLAG_OR_UNUSUAL_CHARACTER.sub(replace_if_invisible, source)
 
@@ -106,9 +94,7 @@ def _is_needed_by_emoji_or_script(source: str, offset: int) -> bool:
         base = source[offset - 2 : offset - 1] if before == "\ufe0f" else before
         return bool(_EMOJI.match(base) and _EMOJI.match(after))
     if character in "\u200e\u200f\u061c":
-        neighbours = (
-            neighbour for neighbour in before + after if not is_hidden_character(neighbour)
-        )
+        neighbours = (neighbour for neighbour in before + after if not is_hidden_character(neighbour))
         return any(unicodedata.bidirectional(neighbour) in ("R", "AL") for neighbour in neighbours)
     return False
 
@@ -122,14 +108,8 @@ def _strip_html_comments(source: str, *, keeps_lines: bool = False) -> str:
     if "<!" not in source and "<?" not in source:
         return source
     delimiters = [*_COMMENT_DELIMITER.finditer(source)]
-    literal_indices = (
-        _find_visible_comment_delimiters(source)
-        if len(delimiters) <= MAX_COMMENT_DELIMITERS
-        else set()
-    )
-    active_delimiters = (
-        delimiter for index, delimiter in enumerate(delimiters) if index not in literal_indices
-    )
+    literal_indices = _find_visible_comment_delimiters(source) if len(delimiters) <= MAX_COMMENT_DELIMITERS else set()
+    active_delimiters = (delimiter for index, delimiter in enumerate(delimiters) if index not in literal_indices)
     parts = list[str]()
     position = 0
     for delimiter in active_delimiters:
@@ -137,10 +117,7 @@ def _strip_html_comments(source: str, *, keeps_lines: bool = False) -> str:
             continue
         parts.append(source[position : delimiter.start()])
         if delimiter["open"]:
-            position = next(
-                (closing.end() for closing in active_delimiters if closing[0].endswith("-->")),
-                len(source),
-            )
+            position = next((closing.end() for closing in active_delimiters if closing[0].endswith("-->")), len(source))
         else:
             position = source.find(">", delimiter.start()) + 1 or len(source)
         if keeps_lines:
@@ -164,11 +141,7 @@ def _find_visible_comment_delimiters(source: str) -> set[int]:
     tokens = _get_markdown_parser().parse(
         _COMMENT_DELIMITER.sub(tag_delimiter_with_index, source.replace("\ue000", "\ue001"))
     )
-    return {
-        int(number)
-        for text in _list_text_and_code_contents(tokens)
-        for number in _DELIMITER_INDEX.findall(text)
-    }
+    return {int(number) for text in _list_text_and_code_contents(tokens) for number in _DELIMITER_INDEX.findall(text)}
 
 
 def _list_text_and_code_contents(tokens: list[Token]) -> Iterator[str]:

@@ -37,9 +37,7 @@ class BranchCommit:
         return [*dict.fromkeys(map(int, re.findall(pattern, self.body, re.MULTILINE)))]
 
 
-def find_issue_commits(
-    commits: Sequence[BranchCommit], removed: Collection[str] = ()
-) -> dict[int, list[str]]:
+def find_issue_commits(commits: Sequence[BranchCommit], removed: Collection[str] = ()) -> dict[int, list[str]]:
     """Map each issue that has work among ``commits`` to its commits that are in effect. All is oldest first.
 
     An issue's work stands and falls with its first commit, since later ones only repair it. A revert of a
@@ -83,10 +81,7 @@ def _find_undone(commits: Sequence[BranchCommit], targets: Mapping[str, Iterable
 
 
 def _map_reverts_to_targets(commits: Sequence[BranchCommit]) -> dict[str, list[str]]:
-    return {
-        commit.sha: _list_reverted_commits(commit, commits[:position])
-        for position, commit in enumerate(commits)
-    }
+    return {commit.sha: _list_reverted_commits(commit, commits[:position]) for position, commit in enumerate(commits)}
 
 
 def _list_reverted_commits(commit: BranchCommit, earlier: Sequence[BranchCommit]) -> list[str]:

@@ -23,24 +23,12 @@ from bot.text.sentences.closing_keywords import (
     has_closing_keyword_before_repository_alias,
     normalize_closing_keywords,
 )
-from bot.text.sentences.groups import (
-    ItemReferenceGroup,
-    LineWithItemGroups,
-    tokenize_line_and_group_items,
-)
+from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups, tokenize_line_and_group_items
 from bot.text.sentences.list_labels import ListLabelMeaning, ListLabelTracker
 from bot.text.sentences.lookalikes import ReferenceLikeness
 from bot.text.sentences.stacked_pulls import find_dependencies_in_pull_stacks
-from bot.text.sentences.statements import (
-    ItemGroupRelation,
-    follows_empty_checkbox,
-    parse_relation_for_each_item_group,
-)
-from bot.text.sentences.tables import (
-    TokenizedCell,
-    group_cells_into_tables,
-    parse_relations_of_table_cells,
-)
+from bot.text.sentences.statements import ItemGroupRelation, follows_empty_checkbox, parse_relation_for_each_item_group
+from bot.text.sentences.tables import TokenizedCell, group_cells_into_tables, parse_relations_of_table_cells
 from bot.text.sentences.trailers import (
     DependencyTrailer,
     find_line_trailers,
@@ -147,24 +135,15 @@ def read_links(
     that its author's notes count.
     """
     source = document.source
-    statements = [
-        *_read_links_in_lines(document.lines, source, grammar),
-        *_read_tasklist_dependencies(source, grammar),
-    ]
+    statements = [*_read_links_in_lines(document.lines, source, grammar), *_read_tasklist_dependencies(source, grammar)]
     if description and document.notes:
         statements = sorted(
-            (*statements, *_read_links_in_author_notes(document, grammar)),
-            key=lambda statement: statement.start,
+            (*statements, *_read_links_in_author_notes(document, grammar)), key=lambda statement: statement.start
         )
     links = (statement for statement in statements if isinstance(statement, LinkStatement))
-    unresolved = tuple(
-        statement for statement in statements if isinstance(statement, UnresolvedDependency)
-    )
+    unresolved = tuple(statement for statement in statements if isinstance(statement, UnresolvedDependency))
     return ParsedLinks(
-        _deduplicate_statements(
-            _discount_statements_of_plan_entries(links, outline) if outline else links
-        ),
-        unresolved,
+        _deduplicate_statements(_discount_statements_of_plan_entries(links, outline) if outline else links), unresolved
     )
 
 
@@ -197,9 +176,7 @@ def apply_github_closing_keywords(statements: Sequence[LinkStatement]) -> tuple[
     A dependency remains a dependency, as in ``Depends on the fix #5``.
     """
     return _deduplicate_statements(
-        adjusted
-        for statement in statements
-        for adjusted in _apply_github_closing_keyword(statement)
+        adjusted for statement in statements for adjusted in _apply_github_closing_keyword(statement)
     )
 
 
@@ -222,14 +199,7 @@ def _deduplicate_statements(statements: Iterator[LinkStatement]) -> tuple[LinkSt
     for statement in statements:
         target = statement.mention.to_target_key()
         certainty = _rank_certainty(statement)
-        key = (
-            statement.relation,
-            statement.inverse,
-            statement.keyword,
-            statement.guess,
-            statement.either,
-            target,
-        )
+        key = (statement.relation, statement.inverse, statement.keyword, statement.guess, statement.either, target)
         first_by_key.setdefault(key, (statement, target, certainty))
         if certainty >= highest_certainty.get(target, 0):
             highest_certainty[target] = certainty
@@ -253,10 +223,7 @@ def _read_links_in_author_notes(
     A note may still be somebody else's words, so it closes nothing.
     """
     for statement in _read_links_in_lines(document.notes, document.source, grammar):
-        if isinstance(statement, UnresolvedDependency) or statement.relation not in (
-            Relation.RELATES,
-            Relation.CLOSES,
-        ):
+        if isinstance(statement, UnresolvedDependency) or statement.relation not in (Relation.RELATES, Relation.CLOSES):
             yield statement
 
 
@@ -270,10 +237,7 @@ def _read_tasklist_dependencies(
     for start, end in blocks:
         block_lines = lines[bisect_left(starts, start) : bisect_left(starts, end)]
         for statement in _read_links_in_lines(block_lines, unfenced_source, grammar):
-            if (
-                isinstance(statement, UnresolvedDependency)
-                or statement.relation is Relation.DEPENDS_ON
-            ):
+            if isinstance(statement, UnresolvedDependency) or statement.relation is Relation.DEPENDS_ON:
                 yield statement
 
 
@@ -283,13 +247,9 @@ def _read_links_in_lines(
     """Yield the links and the unresolved dependencies that ``lines`` state."""
     label_tracker = ListLabelTracker(grammar)
     for is_table, adjacent_lines in groupby(lines, lambda line: line.block is BlockKind.CELL):
-        parsed_lines = [
-            tokenize_line_and_group_items(line, source, grammar) for line in adjacent_lines
-        ]
+        parsed_lines = [tokenize_line_and_group_items(line, source, grammar) for line in adjacent_lines]
         if is_table:
-            yield from _read_links_in_tables(
-                parsed_lines, source, grammar, label_tracker.get_current_label()
-            )
+            yield from _read_links_in_tables(parsed_lines, source, grammar, label_tracker.get_current_label())
             continue
         parsed_lines = join_wrapped_lines(parsed_lines, source, grammar)
         stack_statements = find_dependencies_in_pull_stacks(parsed_lines, source)
@@ -299,9 +259,7 @@ def _read_links_in_lines(
             if parsed_line.line.start in stack_statements:
                 for index, group in enumerate(parsed_line.groups):
                     stack_relation = None if index else stack_statements[parsed_line.line.start]
-                    yield from _build_links_for_item_group(
-                        parsed_line.line, group, ItemGroupRelation(stack_relation)
-                    )
+                    yield from _build_links_for_item_group(parsed_line.line, group, ItemGroupRelation(stack_relation))
             else:
                 labels = find_line_trailers(parsed_line.line, parsed_line.groups, source, grammar)
                 if not labels and parsed_line.line.start in entry_labels:
@@ -319,13 +277,9 @@ def _read_links_in_tables(
     cell_by_start = {parsed_cell.line.start: parsed_cell for parsed_cell in parsed_cells}
     labels_by_start = {
         row[1].start: [
-            *find_trailers_in_label_and_value_cells(
-                row[0], row[1], cell_by_start[row[1].start].groups, grammar
-            )
+            *find_trailers_in_label_and_value_cells(row[0], row[1], cell_by_start[row[1].start].groups, grammar)
         ]
-        for table in group_cells_into_tables(
-            [parsed_cell.line for parsed_cell in parsed_cells], source
-        )
+        for table in group_cells_into_tables([parsed_cell.line for parsed_cell in parsed_cells], source)
         for row in table
         if len(row) == 2 and (row is not table[0] or cell_by_start[row[1].start].groups)
         if row is table[0] or len(table[0]) <= 2
@@ -345,9 +299,7 @@ def _read_links_in_tables(
             yield from _read_links_in_one_line(parsed_cell, labels, context, source, grammar)
         else:
             for group in parsed_cell.groups:
-                yield from _build_links_for_item_group(
-                    parsed_cell.line, group, ItemGroupRelation(None)
-                )
+                yield from _build_links_for_item_group(parsed_cell.line, group, ItemGroupRelation(None))
 
 
 def _read_links_in_one_line(
@@ -362,25 +314,15 @@ def _read_links_in_one_line(
         statements = pull_statements = [
             *parse_relation_for_each_item_group(parsed_line, labels, list_label, source, grammar)
         ]
-        is_task = (
-            list_label is not None and parsed_line.line.depth > 0
-        )  # "TODO:" above "- fix gear#5"
+        is_task = list_label is not None and parsed_line.line.depth > 0  # "TODO:" above "- fix gear#5"
         has_keyword_before_alias = not is_task and any(
-            has_closing_keyword_before_repository_alias(parsed_line.line.text, group)
-            for group in parsed_line.groups
+            has_closing_keyword_before_repository_alias(parsed_line.line.text, group) for group in parsed_line.groups
         )
-        if (
-            has_keyword_before_alias
-            and (normalized_line := normalize_closing_keywords(parsed_line)) != parsed_line
-        ):
+        if has_keyword_before_alias and (normalized_line := normalize_closing_keywords(parsed_line)) != parsed_line:
             pull_statements = [
-                *parse_relation_for_each_item_group(
-                    normalized_line, labels, list_label, source, grammar
-                )
+                *parse_relation_for_each_item_group(normalized_line, labels, list_label, source, grammar)
             ]
-        for group, statement, pull_statement in zip(
-            parsed_line.groups, statements, pull_statements, strict=True
-        ):
+        for group, statement, pull_statement in zip(parsed_line.groups, statements, pull_statements, strict=True):
             yield from _build_links_for_item_group(
                 parsed_line.line, group, statement, closes=pull_statement.certainly_closes_items
             )
@@ -402,11 +344,7 @@ def _read_links_in_one_line(
 
 
 def _build_links_for_item_group(
-    line: VisibleLine,
-    group: ItemReferenceGroup,
-    statement: ItemGroupRelation,
-    *,
-    closes: bool = False,
+    line: VisibleLine, group: ItemReferenceGroup, statement: ItemGroupRelation, *, closes: bool = False
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield a link or an unresolved dependency for the members of one list of items, such as ``#3, #4 and #5``.
 
@@ -414,16 +352,10 @@ def _build_links_for_item_group(
     these items.
     """
     stated_relation = statement.stated
-    is_dependency = (
-        stated_relation is not None
-        and stated_relation.sure
-        and stated_relation.word == MEANS_DEPENDS_ON
-    )
+    is_dependency = stated_relation is not None and stated_relation.sure and stated_relation.word == MEANS_DEPENDS_ON
     alternatives_id = 0
     if is_dependency and group.choice:
-        alternatives_id = (
-            statement.either or line.to_source_span(group.begin, group.begin + 1)[0] + 1
-        )
+        alternatives_id = statement.either or line.to_source_span(group.begin, group.begin + 1)[0] + 1
     elif is_dependency and len(group.members) == 1:
         alternatives_id = statement.either
     closing = (
@@ -433,9 +365,7 @@ def _build_links_for_item_group(
     )
     for index, member in enumerate(group.members):
         if isinstance(member, MentionInLine):
-            link = _build_link_statement(
-                line, member, statement.get_relation_for_member(member), alternatives_id
-            )
+            link = _build_link_statement(line, member, statement.get_relation_for_member(member), alternatives_id)
             yield replace(link, keyword=not index, listed=index > 0) if closing else link
         elif is_dependency and member.likeness >= statement.least:
             yield UnresolvedDependency(*member.span, meant=member.meant, either=alternatives_id)
@@ -446,10 +376,7 @@ def _build_links_for_item_group(
 
 
 def _build_link_statement(
-    line: VisibleLine,
-    line_mention: MentionInLine,
-    stated_relation: StatedRelation | None,
-    alternatives_id: int,
+    line: VisibleLine, line_mention: MentionInLine, stated_relation: StatedRelation | None, alternatives_id: int
 ) -> LinkStatement:
     """Build the link for one mention from the relation that is stated about it. An uncertain relation becomes
     a guess.
@@ -461,15 +388,9 @@ def _build_link_statement(
     word = stated_relation.word
     if stated_relation.begin < line_mention.begin:
         begins_line = not line.text[: stated_relation.begin].strip(" \x02")
-        offset = (
-            line.start
-            if begins_line
-            else line.to_source_span(stated_relation.begin, stated_relation.begin + 1)[0]
-        )
+        offset = line.start if begins_line else line.to_source_span(stated_relation.begin, stated_relation.begin + 1)[0]
         start = offset if mention.end - offset <= MAX_EVIDENCE_CHARS else start
     end = min(mention.end, start + MAX_EVIDENCE_CHARS)
     if stated_relation.sure or word.relation is Relation.RELATES:
-        return LinkStatement(
-            word.relation, word.inverse, mention, start, end, either=alternatives_id
-        )
+        return LinkStatement(word.relation, word.inverse, mention, start, end, either=alternatives_id)
     return LinkStatement(Relation.RELATES, False, mention, start, end, guess=word)

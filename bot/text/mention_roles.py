@@ -35,23 +35,18 @@ class MentionRole(Enum):
 
 
 _OPTIONAL_ITEM_KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
-MENTION_SEPARATOR = compile_lazily(
-    r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE
-)
+MENTION_SEPARATOR = compile_lazily(r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE)
 """Matches what may stand between two mentions of one list, such as a comma or "and"."""
 _OR = compile_lazily(r"\b(?:or|ou)\b", re.IGNORECASE)
 _AND = compile_lazily(r"\b(?:and|et)\b|[&+]", re.IGNORECASE)
 _ENTRY_PREFIX = compile_lazily(
-    rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_OPTIONAL_ITEM_KIND}",
-    re.IGNORECASE,
+    rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_OPTIONAL_ITEM_KIND}", re.IGNORECASE
 )
 """Matches what may precede an item that still counts as the beginning of its entry, such as ``A1 (``."""
 _OPENING_BRACKET = compile_lazily(rf"[(\[]\s*{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
 _ONLY_PUNCTUATION_LEFT = compile_lazily(r"\W*\Z")
 _TRAILING_ITEM_KIND = compile_lazily(rf"\b{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
-_COMMENT_OR_DIFF_URL = compile_lazily(
-    r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])"
-)
+_COMMENT_OR_DIFF_URL = compile_lazily(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])")
 _WORDS_AFTER_SUBJECT = compile_lazily(
     r"['’]s\b|\s+(?:is|isn['’]t|has|was|did|does|shows|explains|est|a)\b", re.IGNORECASE
 )
@@ -59,16 +54,10 @@ _WORDS_AFTER_SUBJECT = compile_lazily(
 _SENTENCE_BREAK = compile_lazily(r"[.!?]\s+[A-Z]")
 _AFTER_WORD = compile_lazily(r"\b(?:after|once|apres|une fois)\Z")
 _BLOCKS_WORD = compile_lazily(r"\b(?:(?:un)?blocks|(?:de)?bloque)\Z")
-_NEGATED_CLAUSE = compile_lazily(
-    r"\b(?:not|never|ne)\b[^,;:.()]*\Z|n['’]t\b[^,;:.()]*\Z", re.IGNORECASE
-)
-_TRAILING_NEGATION = compile_lazily(
-    r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z"
-)
+_NEGATED_CLAUSE = compile_lazily(r"\b(?:not|never|ne)\b[^,;:.()]*\Z|n['’]t\b[^,;:.()]*\Z", re.IGNORECASE)
+_TRAILING_NEGATION = compile_lazily(r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z")
 _CONTRAST_PHRASE = compile_lazily(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
-_TRACKED_IN_PHRASE = compile_lazily(
-    r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z"
-)
+_TRACKED_IN_PHRASE = compile_lazily(r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z")
 _CITATION_PHRASE = compile_lazily(
     r"""\b(?:
         (?:see|cf\.?|voir)(?:\s[^\s;()]+){0,3}
@@ -89,9 +78,7 @@ _NON_WORK_RELATIONS = (Relation.USES, Relation.INTEGRATES, Relation.FEEDS)
 MentionWithRole = tuple[ItemMention, MentionRole]
 
 
-def find_mention_roles(
-    line: VisibleLine, source: str, grammar: GrammarSettings
-) -> Iterator[MentionWithRole]:
+def find_mention_roles(line: VisibleLine, source: str, grammar: GrammarSettings) -> Iterator[MentionWithRole]:
     """Yield each mention of ``line`` with its role. The mentions of one list, such as ``#3 and #4``, have the
     same role.
     """
@@ -135,18 +122,14 @@ def starts_with_relation_phrase(line: VisibleLine, source: str, grammar: Grammar
     return bool(_OPTIONAL_SELF_REFERENCE.fullmatch(" ".join(words[: -relation_match[1]])))
 
 
-def _follows_uses_integrates_or_feeds_label(
-    text: str, begin: int, grammar: GrammarSettings
-) -> bool:
+def _follows_uses_integrates_or_feeds_label(text: str, begin: int, grammar: GrammarSettings) -> bool:
     """Return whether all of ``text`` before ``begin`` is a label such as ``Uses:``, which introduces no work."""
     label, colon, rest = text[: min(begin, MAX_RELATION_WORD_CHARS)].partition(":")
     meaning = grammar.words.get(normalize_words(label)) if colon and not rest.strip() else None
     return meaning is not None and meaning.relation in _NON_WORK_RELATIONS
 
 
-def _group_adjacent_mentions(
-    line: VisibleLine, source: str, grammar: GrammarSettings
-) -> list[list[MentionInLine]]:
+def _group_adjacent_mentions(line: VisibleLine, source: str, grammar: GrammarSettings) -> list[list[MentionInLine]]:
     """Split the mentions of ``line`` into lists, such as ``#3, #4 and #5``."""
     groups: list[list[MentionInLine]] = []
     for line_mention in find_line_mentions(line, source, grammar):
@@ -162,31 +145,21 @@ def classify_mention_role(text: str, begin: int, end: int, grammar: GrammarSetti
     """Return the role of the mention, or list of mentions, at ``text[begin:end]``, judging by the words around it."""
     before = text[max(0, begin - MAX_RELATION_WORD_CHARS) : begin]
     after = text[end : end + MAX_RELATION_WORD_CHARS]
-    if (
-        role := _infer_role_from_preceding_words(_list_preceding_words(text, begin), grammar)
-    ) is not None:
+    if (role := _infer_role_from_preceding_words(_list_preceding_words(text, begin), grammar)) is not None:
         return role
     if _follows_uses_integrates_or_feeds_label(text, begin, grammar):
         return MentionRole.NOT_MEANT
-    if (
-        begin <= MAX_RELATION_WORD_CHARS
-        and _ENTRY_PREFIX.fullmatch(before)
-        and "\x01" not in before
-    ):
+    if begin <= MAX_RELATION_WORD_CHARS and _ENTRY_PREFIX.fullmatch(before) and "\x01" not in before:
         return MentionRole.FIRST
     if _WORDS_AFTER_SUBJECT.match(after) or _NEGATED_CLAUSE.search(before):
         return MentionRole.CITED
-    in_brackets = _OPENING_BRACKET.search(before) and after.lstrip().startswith(
-        (")", "]", ",", ";")
-    )
+    in_brackets = _OPENING_BRACKET.search(before) and after.lstrip().startswith((")", "]", ",", ";"))
     if in_brackets or _ONLY_PUNCTUATION_LEFT.match(after):
         return MentionRole.APART
     return MentionRole.CITED if _SENTENCE_BREAK.search(text, 0, begin) else MentionRole.IN_PROSE
 
 
-def _infer_role_from_preceding_words(
-    words: list[str], grammar: GrammarSettings
-) -> MentionRole | None:
+def _infer_role_from_preceding_words(words: list[str], grammar: GrammarSettings) -> MentionRole | None:
     """Return the role that the ``words`` before a mention give it, or None if they do not decide it."""
     phrase = " ".join(words)
     if (relation_match := _match_final_dependency_or_parent_phrase(words, grammar)) is not None:

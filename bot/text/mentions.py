@@ -88,9 +88,7 @@ _ITEM_URL = compile_lazily(
     rf"(?i:https?)://(?P<host>[^/\s@]+)/(?P<owner>{_OWNER})/(?P<repo>{_REPO})/(?:issues|pull)/"
     r"(?P<number>[1-9][0-9]{0,9})(?=[/?#]|$)"
 )
-_MENTION_HINT = compile_lazily(
-    r"#[1-9]|-(?<=[gG][hH]-)[1-9]|/(?:(?<=issues/)|(?<=pull/)|(?<=\\/))[1-9]|&(?:#|sol;)"
-)
+_MENTION_HINT = compile_lazily(r"#[1-9]|-(?<=[gG][hH]-)[1-9]|/(?:(?<=issues/)|(?<=pull/)|(?<=\\/))[1-9]|&(?:#|sol;)")
 """Matches a short part that every mention has: ``#1``, ``GH-1``, ``issues/1`` or ``pull/1``.
 
 In the address of a link, that part may also be written with an escape or an entity.
@@ -107,9 +105,7 @@ def count_possible_mentions(source: str) -> int:
     return len(_MENTION_HINT.findall(source))
 
 
-def find_line_mentions(
-    line: VisibleLine, source: str, grammar: GrammarSettings
-) -> list[MentionInLine]:
+def find_line_mentions(line: VisibleLine, source: str, grammar: GrammarSettings) -> list[MentionInLine]:
     """Return the mentions of one line in the order of the text. A link comes before the words of its label."""
     if not line.anchors:
         return [*_find_mentions_in_visible_text(line, source, grammar)]
@@ -117,14 +113,10 @@ def find_line_mentions(
     text_mentions: list[MentionInLine] = []
     link_index = 0
     for text_mention in _find_mentions_in_visible_text(line, source, grammar):
-        while (
-            link_index < len(link_mentions) and link_mentions[link_index].end <= text_mention.begin
-        ):
+        while link_index < len(link_mentions) and link_mentions[link_index].end <= text_mention.begin:
             link_index += 1
         link = link_mentions[link_index] if link_index < len(link_mentions) else None
-        repeats_link = (
-            link and link.begin < text_mention.end and _has_same_item_number(link, text_mention)
-        )
+        repeats_link = link and link.begin < text_mention.end and _has_same_item_number(link, text_mention)
         if not repeats_link and not _is_inside_link_label(line, text_mention):
             text_mentions.append(text_mention)
     return sorted([*link_mentions, *text_mentions], key=lambda line_mention: line_mention.begin)
@@ -132,15 +124,10 @@ def find_line_mentions(
 
 def _is_inside_link_label(line: VisibleLine, text_mention: MentionInLine) -> bool:
     """Return whether ``text_mention`` is inside the label of a link. A link mentions only its target."""
-    return any(
-        anchor.first <= text_mention.begin and text_mention.end <= anchor.last
-        for anchor in line.anchors
-    )
+    return any(anchor.first <= text_mention.begin and text_mention.end <= anchor.last for anchor in line.anchors)
 
 
-def parse_single_item_reference(
-    words: str, start: int, grammar: GrammarSettings
-) -> ItemMention | None:
+def parse_single_item_reference(words: str, start: int, grammar: GrammarSettings) -> ItemMention | None:
     """Parse ``words`` as exactly one mention, or return None if they are anything else.
 
     ``start`` is the offset of the words in the source.
@@ -160,21 +147,15 @@ def _has_same_item_number(link: MentionInLine, text_mention: MentionInLine) -> b
     return link.mention.number == text_mention.mention.number
 
 
-def _find_mentions_in_link_urls(
-    line: VisibleLine, grammar: GrammarSettings
-) -> Iterator[MentionInLine]:
+def _find_mentions_in_link_urls(line: VisibleLine, grammar: GrammarSettings) -> Iterator[MentionInLine]:
     """Yield a mention for each link of ``line`` that points to an item and has a visible label."""
     for anchor in line.anchors:
         item = _parse_item_url(anchor.href, 0, grammar)
         if item is not None and line.text[anchor.first : anchor.last].strip():
-            yield MentionInLine(
-                _build_mention(item, anchor.start, anchor.end), anchor.first, anchor.last
-            )
+            yield MentionInLine(_build_mention(item, anchor.start, anchor.end), anchor.first, anchor.last)
 
 
-def _find_mentions_in_visible_text(
-    line: VisibleLine, source: str, grammar: GrammarSettings
-) -> Iterator[MentionInLine]:
+def _find_mentions_in_visible_text(line: VisibleLine, source: str, grammar: GrammarSettings) -> Iterator[MentionInLine]:
     """Yield the mentions that are written in the visible text of ``line``, such as ``api#3`` or a bare URL."""
     if not _MENTION_HINT.search(line.text):
         return
@@ -184,18 +165,14 @@ def _find_mentions_in_visible_text(
             continue
         inline_code = line.read_inline_code(match.start(), source) if match["code"] else None
         raw_mention = _parse_mention_match(match, grammar, inline_code)
-        if raw_mention is not None and _is_mention_uninterrupted_by_markup(
-            line, match, raw_mention
-        ):
+        if raw_mention is not None and _is_mention_uninterrupted_by_markup(line, match, raw_mention):
             raw_mention = _infer_repository_from_preceding_words(line, source, grammar, raw_mention)
             if line.repository and raw_mention.repo is None:
                 owner, _, repo = line.repository.rpartition("/")
                 raw_mention = frozen.replace(raw_mention, owner=owner or None, repo=repo)
             previous_end = raw_mention.end
             yield MentionInLine(
-                _build_mention(
-                    raw_mention, *line.to_source_span(raw_mention.begin, raw_mention.end)
-                ),
+                _build_mention(raw_mention, *line.to_source_span(raw_mention.begin, raw_mention.end)),
                 raw_mention.begin,
                 raw_mention.end,
             )
@@ -214,9 +191,7 @@ def _infer_repository_from_preceding_words(
     match = _ALIAS_AND_KIND.search(text, max(0, begin - 140), begin)
     if match is None:
         return raw_mention
-    name = (
-        line.read_inline_code(match.start(), source) if match["name"] == "\x01" else match["name"]
-    )
+    name = line.read_inline_code(match.start(), source) if match["name"] == "\x01" else match["name"]
     if name.casefold() not in grammar.aliases:
         return raw_mention
     return frozen.replace(raw_mention, repo=name, begin=match.start())
@@ -262,16 +237,12 @@ def _parse_mention_match(
     return _MentionWithoutSourceSpan(owner, repo, number, begin, end)
 
 
-def _parse_item_url(
-    url: str, begin: int, grammar: GrammarSettings
-) -> _MentionWithoutSourceSpan | None:
+def _parse_item_url(url: str, begin: int, grammar: GrammarSettings) -> _MentionWithoutSourceSpan | None:
     """Return the issue or pull request that ``url`` points to, or None if it is no such URL on a known host."""
     match = _ITEM_URL.match(url)
     if match is None or match["host"].lower().removeprefix("redirect.") not in grammar.hosts:
         return None
-    return _MentionWithoutSourceSpan(
-        match["owner"], match["repo"], int(match["number"]), begin, begin + len(url)
-    )
+    return _MentionWithoutSourceSpan(match["owner"], match["repo"], int(match["number"]), begin, begin + len(url))
 
 
 def _build_mention(raw_mention: _MentionWithoutSourceSpan, start: int, end: int) -> ItemMention:

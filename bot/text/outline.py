@@ -14,11 +14,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.mentions import count_possible_mentions
-from bot.text.order.reader import (
-    find_mentions_in_order_statements,
-    may_state_work_order,
-    read_stated_work_order,
-)
+from bot.text.order.reader import find_mentions_in_order_statements, may_state_work_order, read_stated_work_order
 from bot.text.plan.reader import OutlineReader
 from bot.text.plan.steps import may_have_steps
 from bot.text.relations import GrammarSettings
@@ -44,9 +40,7 @@ def may_list_work(source: str) -> bool:
         return True
     if count_possible_mentions(source):
         return bool(_LIST_OR_TABLE_MARK.search(source) or may_state_work_order(source))
-    return bool(_LIST_OR_TABLE_MARK.search(source)) and headings.may_have_work_heading(
-        source[:MAX_SOURCE_CHARS]
-    )
+    return bool(_LIST_OR_TABLE_MARK.search(source)) and headings.may_have_work_heading(source[:MAX_SOURCE_CHARS])
 
 
 def read_outline_entries(
@@ -61,10 +55,7 @@ def read_outline_entries(
 
 def read_entry_texts(source: str, limit: int) -> dict[int, str]:
     """Return the words of each entry of ``source``, keyed by the entry's start offset."""
-    return {
-        entry.start: entry.words
-        for entry in read_outline_entries(parse_markdown(source), plain_grammar(), limit)
-    }
+    return {entry.start: entry.words for entry in read_outline_entries(parse_markdown(source), plain_grammar(), limit)}
 
 
 def read_outline(document: MarkdownDocument, grammar: GrammarSettings) -> PlanOutline:

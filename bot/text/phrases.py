@@ -27,10 +27,7 @@ PhraseRows = tuple[tuple[Relation, bool, str], ...]
 def _expand_phrase_patterns(phrases: str) -> Iterator[str]:
     """Yield every phrase that matches one of the comma-separated patterns."""
     for phrase in phrases.split(","):
-        choices = [
-            (*word.rstrip("?").split("|"), *([""] if word.endswith("?") else []))
-            for word in phrase.split()
-        ]
+        choices = [(*word.rstrip("?").split("|"), *([""] if word.endswith("?") else [])) for word in phrase.split()]
         for words in product(*choices):
             yield " ".join(filter(None, words))
 
@@ -136,16 +133,8 @@ RELATION_PHRASES = _build_phrase_table(
             False,
             "implements|implement, implementation of|de|du, implemente, met|mise en oeuvre de?|du?",
         ),
-        (
-            Relation.IMPLEMENTS,
-            True,
-            "implemented by|in, implemente|implementee par|dans, mis|mise en oeuvre par",
-        ),
-        (
-            Relation.USES,
-            False,
-            "uses|use|reuses|using, makes use of, utilise|utilisent, se sert de|du",
-        ),
+        (Relation.IMPLEMENTS, True, "implemented by|in, implemente|implementee par|dans, mis|mise en oeuvre par"),
+        (Relation.USES, False, "uses|use|reuses|using, makes use of, utilise|utilisent, se sert de|du"),
         (Relation.USES, True, "used by, utilise|utilisee par"),
         (Relation.INTEGRATES, False, "integrates|integrate with?, integration of|de|du, integre"),
         (Relation.INTEGRATES, True, "integrated by|in|into, integre|integree par"),

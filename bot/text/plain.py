@@ -20,9 +20,7 @@ def to_plain_line(words: str, limit: int) -> str:
     Runs of white space become one space. An unclosed comment extends to the end. Each comment becomes a
     space, so that the parts around it do not form a new comment.
     """
-    return truncate_line(
-        " ".join(_HTML_COMMENT.sub(" ", strip_hidden_characters(words)).split()), limit
-    )
+    return truncate_line(" ".join(_HTML_COMMENT.sub(" ", strip_hidden_characters(words)).split()), limit)
 
 
 def truncate_line(line: str, limit: int) -> str:

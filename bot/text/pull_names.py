@@ -15,9 +15,7 @@ _ISSUE_PREFIX_WITHOUT_HASH = compile_lazily(r"(?i)^(?:issue|ticket) (?=[0-9]+ ?[
 """Matches the start of a title such as "Issue 3: round totals", whose number has no ``#``."""
 _REVERT_PREFIX = compile_lazily(r"(?i)(?:\[[^]]*\]|\W)*revert(?:s|ed)?\b")
 _LIST_SEPARATOR = compile_lazily(r"(?i)(?:[\s,/&+]|\b(?:and|or|et|ou)\b)*")
-_FILLER_WORDS = compile_lazily(
-    r"(?i)\b(?:l['’]|(?:the|le|la|les|issues?|tickets?|bugs?|epic|also|aussi)\b)"
-)
+_FILLER_WORDS = compile_lazily(r"(?i)\b(?:l['’]|(?:the|le|la|les|issues?|tickets?|bugs?|epic|also|aussi)\b)")
 _WORK_PHRASE_BEFORE_MENTION = compile_lazily(
     r"""(?ix) \b
     (?: part(?:ie)? | step | [ée]tape | phase | half | rest | work | start | progress | travail | fix | solution
@@ -42,12 +40,8 @@ _CITATION_BEFORE_MENTION = compile_lazily(
 )
 _CITATION_AFTER_MENTION = compile_lazily(r"(?i)\s*follow[ -]?ups?\b")
 
-_BRANCH_NUMBER = compile_lazily(
-    r"(?i)(?:^|[/_#-])(?:issue|gh|bug|fix)?0*([1-9][0-9]{0,8})(?=$|[/_-])"
-)
-_EXPLICIT_ISSUE_NUMBER = compile_lazily(
-    r"(?i)(?:(?:^|[/_-])(?:issue|ticket|gh)[/_-]?|#)0*([1-9][0-9]{0,8})(?=$|[/_-])"
-)
+_BRANCH_NUMBER = compile_lazily(r"(?i)(?:^|[/_#-])(?:issue|gh|bug|fix)?0*([1-9][0-9]{0,8})(?=$|[/_-])")
+_EXPLICIT_ISSUE_NUMBER = compile_lazily(r"(?i)(?:(?:^|[/_-])(?:issue|ticket|gh)[/_-]?|#)0*([1-9][0-9]{0,8})(?=$|[/_-])")
 _DATE = compile_lazily(r"20[0-9]{2}[_-]?[01][0-9][_-]?[0-3][0-9](?![0-9])")
 _NON_ISSUE_NUMBER_PREFIX = compile_lazily(
     r"(?i)(?:^|[/_-])(?:phase|step|[ée]tape|part(?:ie)?|sprint|patch|v|version|revert|follow-?up|after)$"
@@ -63,9 +57,7 @@ def may_title_name_issue(title: str) -> bool:
 def find_issues_in_title(title: str, grammar: GrammarSettings) -> tuple[ItemMention, ...]:
     """Return the items that ``title`` names, except those that it only cites, as in "follow-up to #3"."""
     # The padding keeps the offsets of the title.
-    title = _ISSUE_PREFIX_WITHOUT_HASH.sub(
-        lambda words: "#".rjust(len(words[0]), ":"), title[:MAX_TITLE_CHARS]
-    )
+    title = _ISSUE_PREFIX_WITHOUT_HASH.sub(lambda words: "#".rjust(len(words[0]), ":"), title[:MAX_TITLE_CHARS])
     if not count_possible_mentions(title) or _REVERT_PREFIX.match(title):
         return ()
     claimed: list[ItemMention] = []
@@ -75,9 +67,7 @@ def find_issues_in_title(title: str, grammar: GrammarSettings) -> tuple[ItemMent
         mention = statement.mention
         before = _FILLER_WORDS.sub("", title[previous_end : mention.start])
         if not _LIST_SEPARATOR.fullmatch(before):  # In "after #3 and #4", "after" applies to both.
-            is_cited = bool(
-                _CITATION_BEFORE_MENTION.search(before)
-            ) and not _WORK_PHRASE_BEFORE_MENTION.search(before)
+            is_cited = bool(_CITATION_BEFORE_MENTION.search(before)) and not _WORK_PHRASE_BEFORE_MENTION.search(before)
         previous_end = mention.end
         if (
             not is_cited

@@ -85,8 +85,7 @@ _FULL_KEY_LINE = compile_lazily(r"[A-Za-z0-9+/=]{40,}")
 _LAST_KEY_LINE = compile_lazily(r"(?<![^\s:|])[A-Za-z0-9+/=]{4,}+$")
 _MAX_LINES_BETWEEN_KEY_LINES = 20
 _EXAMPLE_KEY_HINT = compile_lazily(
-    r"example|placeholder|your[_-]?(?:api|key|token)|x{8}|0{16}|_16C7e42F292c6912E7710c8",
-    re.IGNORECASE,
+    r"example|placeholder|your[_-]?(?:api|key|token)|x{8}|0{16}|_16C7e42F292c6912E7710c8", re.IGNORECASE
 )
 """Matches the signs that a key is only an example. The last alternative is from the token in GitHub's manual."""
 
@@ -112,9 +111,7 @@ class SecretScanner:
 
     def find(self, text: str) -> set[str]:
         """Return the secrets that occur in ``text``: the given values, and keys in well-known formats."""
-        return self.find_known_secret_values(text) | {
-            match[0] for match in _match_known_key_patterns(text)
-        }
+        return self.find_known_secret_values(text) | {match[0] for match in _match_known_key_patterns(text)}
 
     def mask(self, text: str, replacement: str = MASK) -> str:
         """Replace each secret in ``text`` with ``replacement``. Secrets that overlap are replaced as one."""
@@ -200,11 +197,7 @@ def _is_harmless_value(value: str) -> bool:
     """Return whether legitimate work may well contain ``value``, since it is short, a path, an example or
     only common words.
     """
-    if (
-        len(value) < MIN_SECRET_LENGTH
-        or _PATH_OR_REFERENCE.fullmatch(value)
-        or re.search("EXAMPLE(KEY)?$", value)
-    ):
+    if len(value) < MIN_SECRET_LENGTH or _PATH_OR_REFERENCE.fullmatch(value) or re.search("EXAMPLE(KEY)?$", value):
         return True
     words = re.split(r"[\W_]+", _FILLER_DIGITS.sub("", value.lower()))
     return all(map(_COMMON_WORD.fullmatch, words))
@@ -213,6 +206,4 @@ def _is_harmless_value(value: str) -> bool:
 def _match_known_key_patterns(text: str) -> Iterator[re.Match[str]]:
     """Yield the matches of private keys and of keys in well-known formats, except those that are examples."""
     for pattern in (*_KNOWN_KEY_PATTERNS, _PRIVATE_KEY):
-        yield from (
-            match for match in pattern.finditer(text) if not _EXAMPLE_KEY_HINT.search(match[0])
-        )
+        yield from (match for match in pattern.finditer(text) if not _EXAMPLE_KEY_HINT.search(match[0]))

@@ -27,8 +27,7 @@ MAX_MARKERS = 64
 """The maximum number of markers that are read in one body. No section is added to a body that would then have more."""
 
 _MARKER = compile_lazily(
-    r"^<!-- ecos:(section|end) ([a-z]+(?:-[a-z]+)*) ([0-9]{1,5}) ([0-9a-f]{20}) -->[ \t]*(?=\r?$)",
-    re.MULTILINE,
+    r"^<!-- ecos:(section|end) ([a-z]+(?:-[a-z]+)*) ([0-9]{1,5}) ([0-9a-f]{20}) -->[ \t]*(?=\r?$)", re.MULTILINE
 )
 _BLANK_LINE_SEPARATORS = ("\r\n\r\n", "\n\n")
 
@@ -97,9 +96,7 @@ def set_section(body: str | None, name: str, content: str | None) -> str:
     human_text = _remove_sections_from_body(body, all_sections)
     own_sections = [section for section in all_sections if section.name == name]
     new_token = None if content is None else _compute_name_line_count_and_digest(name, content)
-    body_without_copies = _remove_sections_from_body(
-        body, _find_redundant_section_copies(own_sections, new_token)
-    )
+    body_without_copies = _remove_sections_from_body(body, _find_redundant_section_copies(own_sections, new_token))
     if content is None:
         return (
             _remove_section_preserving_human_text(body_without_copies, own_sections[0], human_text)
@@ -141,9 +138,7 @@ def copy_sections_to_other_body(body: str, onto: str) -> str:
 def strip_sections(body: str | None) -> str:
     """Return what people wrote: ``body`` without ecos's sections and without the blank lines that set them apart."""
     body = body or ""
-    return (
-        _remove_sections_from_body(body, _parse_sections(body)) if _MARKER_PREFIX in body else body
-    )
+    return _remove_sections_from_body(body, _parse_sections(body)) if _MARKER_PREFIX in body else body
 
 
 def list_section_names(body: str) -> tuple[str, ...]:
@@ -194,9 +189,7 @@ def _find_markers(body: str) -> list[_SectionMarker]:
     ]
 
 
-def _read_unedited_section(
-    body: str, marker: _SectionMarker, earliest_start: int
-) -> _LocatedSection | None:
+def _read_unedited_section(body: str, marker: _SectionMarker, earliest_start: int) -> _LocatedSection | None:
     """Return the section that ``marker`` opens or closes, or None if any of its lines has changed.
 
     A section that would begin before ``earliest_start`` gives None too.
@@ -214,14 +207,10 @@ def _read_unedited_section(
         return None
     if marker.opens and (newline := body.find("\n", end)) >= 0:
         closing = _MARKER.match(body, newline + 1)
-        is_own_marker = (
-            closing is not None and closing[1] == "end" and closing[4] == expected_digest
-        )
+        is_own_marker = closing is not None and closing[1] == "end" and closing[4] == expected_digest
         if closing is not None and is_own_marker:
             end = closing.end()
-    return _LocatedSection(
-        start, end, marker.token, SectionContent(normalize_newlines(content), intact=True)
-    )
+    return _LocatedSection(start, end, marker.token, SectionContent(normalize_newlines(content), intact=True))
 
 
 def _read_edited_section(
@@ -246,12 +235,7 @@ def _pair_markers(
     marker: _SectionMarker, next_marker: _SectionMarker | None
 ) -> tuple[_SectionMarker, _SectionMarker] | None:
     """Return both markers if ``marker`` opens a section and ``next_marker`` closes the same one, and otherwise None."""
-    if (
-        next_marker is None
-        or not marker.opens
-        or next_marker.opens
-        or marker.token != next_marker.token
-    ):
+    if next_marker is None or not marker.opens or next_marker.opens or marker.token != next_marker.token:
         return None
     return marker, next_marker
 
@@ -302,15 +286,11 @@ def _find_redundant_section_copies(
     ``token`` describes.
     """
     return [
-        section
-        for section in sections[1:]
-        if section.standing.intact and section.token in (sections[0].token, token)
+        section for section in sections[1:] if section.standing.intact and section.token in (sections[0].token, token)
     ]
 
 
-def _remove_section_preserving_human_text(
-    body: str, section: _LocatedSection, human_text: str
-) -> str:
+def _remove_section_preserving_human_text(body: str, section: _LocatedSection, human_text: str) -> str:
     """Return ``body`` without ``section``, taking care that what people wrote stays the same.
 
     An empty section is left in its place if lone markers of other sections would otherwise enclose people's
@@ -331,9 +311,7 @@ def _remove_section_preserving_human_text(
     )
 
 
-def _try_section_in_each_position(
-    body: str, existing: _LocatedSection | None, section_text: str
-) -> Iterator[str]:
+def _try_section_in_each_position(body: str, existing: _LocatedSection | None, section_text: str) -> Iterator[str]:
     """Yield versions of ``body`` that contain ``section_text``, in order of preference.
 
     The text goes in place of ``existing``, then there after a blank line in case a block would swallow it,
@@ -369,9 +347,7 @@ def _render_section(name: str, content: str, newline: str) -> str:
     if _MARKER.search(content):
         raise SectionPlacementError("the text holds the marker of a section")
     if would_last_block_absorb_appended_comment(content, "\n"):
-        raise SectionPlacementError(
-            "the text ends in the middle of a code block or an HTML comment"
-        )
+        raise SectionPlacementError("the text ends in the middle of a code block or an HTML comment")
     token = " ".join(map(str, _compute_name_line_count_and_digest(name, content)))
     lines = (f"<!-- ecos:section {token} -->", content, f"<!-- ecos:end {token} -->")
     return "\n".join(lines).replace("\n", newline)

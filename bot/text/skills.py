@@ -10,9 +10,7 @@ from bot.record.snapshots import DEFAULT_PRIORITY, Marks
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.sentences.titles import is_dashboard_title, is_discussion_title
 
-_PRIORITY_LABEL = compile_lazily(
-    r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*"
-)
+_PRIORITY_LABEL = compile_lazily(r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*")
 _PRIORITY_WORDS = (
     ("p0", "critical", "urgent", "critique", "urgente"),
     ("p1", "high", "haute"),
@@ -28,14 +26,9 @@ def read_priority_from_labels(labels: Iterable[str]) -> int:
 
     It understands labels such as ``P1``, ``priority: high`` and ``low-priority``.
     """
-    matches = (
-        _PRIORITY_LABEL.fullmatch(label[:50].casefold()) for label in labels if not label.isdigit()
-    )
+    matches = (_PRIORITY_LABEL.fullmatch(label[:50].casefold()) for label in labels if not label.isdigit())
     words = (f"p{match[1]}" if match[1].isdigit() else match[1] for match in matches if match)
-    return min(
-        (_PRIORITY_BY_WORD[word] for word in words if word in _PRIORITY_BY_WORD),
-        default=DEFAULT_PRIORITY,
-    )
+    return min((_PRIORITY_BY_WORD[word] for word in words if word in _PRIORITY_BY_WORD), default=DEFAULT_PRIORITY)
 
 
 _SKILL_OR_AREA_PREFIX = compile_lazily(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")

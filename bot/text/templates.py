@@ -21,8 +21,7 @@ from bot.vocabulary import Language
 __all__ = ["Markdown", "MessageTemplates"]
 
 _SAFE_WITHOUT_ESCAPING = compile_lazily(
-    r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*",
-    re.IGNORECASE,
+    r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*", re.IGNORECASE
 )
 """Matches most names, numbers and times. Escaping them would only add characters that a terminal shows."""
 
@@ -74,10 +73,6 @@ def _escape_template_value(value: object) -> Markdown:
 
 # Escaping is on, so that macros return Markdown. _escape_template_value decides what is escaped, and how.
 _ENVIRONMENT = Environment(
-    autoescape=True,
-    finalize=_escape_template_value,
-    undefined=StrictUndefined,
-    trim_blocks=True,
-    lstrip_blocks=True,
+    autoescape=True, finalize=_escape_template_value, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True
 )
 _ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here

@@ -54,18 +54,13 @@ class TfidfIndex(Generic[Key]):
         Documents with equal scores keep the order of the index. Scores are between 0 and 1, and an identical
         text has 1.
         """
-        query_length = hypot(
-            *(frequency * self._compute_idf(term) for term, frequency in query.items())
-        )
+        query_length = hypot(*(frequency * self._compute_idf(term) for term, frequency in query.items()))
         dot_products: defaultdict[int, float] = defaultdict(float)
         for term, query_frequency in query.items():
             weight = query_frequency * self._compute_idf(term) ** 2 / query_length
             for row, frequency in self._list_postings(term):
                 dot_products[row] += weight * frequency
-        scores = {
-            row: round(dot_products[row] / self._vector_lengths[row], 6)
-            for row in sorted(dot_products)
-        }
+        scores = {row: round(dot_products[row] / self._vector_lengths[row], 6) for row in sorted(dot_products)}
         ranked_rows = sorted(scores, key=scores.__getitem__, reverse=True)
         return [(self._keys[row], scores[row]) for row in ranked_rows]
 

@@ -37,13 +37,9 @@ def _blocks_only_plan_entries(offset: int, source: str, outline: PlanOutline) ->
     if not position:
         return False
     entry = outline.entries[position - 1]
-    is_work = entry.counts is not WhereCountsAsWork.NOWHERE and bool(
-        entry.stands or entry.ticked is not None
-    )
+    is_work = entry.counts is not WhereCountsAsWork.NOWHERE and bool(entry.stands or entry.ticked is not None)
     if not is_work or offset < entry.end:
         return is_work
     # In a list of steps without items, such a line speaks of the issue.
-    lists_items = any(
-        other.stands and other.counts is not WhereCountsAsWork.NOWHERE for other in outline.entries
-    )
+    lists_items = any(other.stands and other.counts is not WhereCountsAsWork.NOWHERE for other in outline.entries)
     return lists_items and not _UNINDENTED_LINE.search(source, entry.end, offset + 1)

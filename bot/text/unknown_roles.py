@@ -11,21 +11,15 @@ _NAME_BEFORE_NUMBER = compile_lazily(r"\w#[0-9]")
 _UNKNOWN_REFERENCE = compile_lazily(r"(?!(?i:pr|issue|[cf])#)[\w./-]+#[0-9]+")
 
 
-def find_roles_of_unresolved_references(
-    line: VisibleLine, source: str, grammar: GrammarSettings
-) -> set[MentionRole]:
+def find_roles_of_unresolved_references(line: VisibleLine, source: str, grammar: GrammarSettings) -> set[MentionRole]:
     """Find the roles of references such as ``ap#1``, whose repository is mistyped or hidden."""
     found_roles = set[MentionRole]()
     if not _NAME_BEFORE_NUMBER.search(line.text):
         return found_roles
     group_begin = 0
     previous_end = None
-    for reference in merge_mentions_with_lookalikes(
-        line, source, grammar, find_line_mentions(line, source, grammar)
-    ):
-        if previous_end is None or not MENTION_SEPARATOR.fullmatch(
-            line.text[previous_end : reference.begin]
-        ):
+    for reference in merge_mentions_with_lookalikes(line, source, grammar, find_line_mentions(line, source, grammar)):
+        if previous_end is None or not MENTION_SEPARATOR.fullmatch(line.text[previous_end : reference.begin]):
             group_begin = reference.begin
         previous_end = reference.end
         words = line.text[reference.begin : reference.end]

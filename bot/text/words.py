@@ -12,9 +12,7 @@ from types import MappingProxyType
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words, strip_accents
 
-_URL_OR_MENTION = compile_lazily(
-    r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+", re.IGNORECASE
-)
+_URL_OR_MENTION = compile_lazily(r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+", re.IGNORECASE)
 _WORD = compile_lazily(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]+")
 """Matches one word. Chinese and Japanese have no spaces, so each of their characters counts as a word."""
 _IDENTIFIER_HINT = compile_lazily(r"[^\W_]_[^\W_]|[a-z][A-Z][a-z]")
@@ -93,9 +91,7 @@ def extract_keywords(words: str) -> list[str]:
     """
     if any(sign in words for sign in ("#", "@", "://", "www.")):
         words = _URL_OR_MENTION.sub(" ", words)
-    return [
-        *chain.from_iterable(map(_extract_token_keywords, _TOKEN.findall(strip_accents(words))))
-    ]
+    return [*chain.from_iterable(map(_extract_token_keywords, _TOKEN.findall(strip_accents(words))))]
 
 
 @lru_cache(maxsize=20_000)
@@ -104,9 +100,7 @@ def _extract_token_keywords(token: str) -> tuple[str, ...]:
     if _IDENTIFIER_HINT.search(token):
         parts.append("".join(parts))
     words = map(normalize_words, parts)
-    return tuple(
-        stem_word(word) for word in words if word and word not in STOP_WORDS and not word.isdigit()
-    )
+    return tuple(stem_word(word) for word in words if word and word not in STOP_WORDS and not word.isdigit())
 
 
 def stem_word(word: str) -> str:
@@ -116,7 +110,5 @@ def stem_word(word: str) -> str:
         if word.endswith(ending) and len(word) - len(ending) >= _MIN_STEM_LENGTH:
             root = word[: -len(ending)]
             # "status" loses its s as if it were a plural, so "statuses" must lose it too
-            return (
-                root.removesuffix("s") if len(root) > _MIN_STEM_LENGTH and ending != "s" else root
-            )
+            return root.removesuffix("s") if len(root) > _MIN_STEM_LENGTH and ending != "s" else root
     return word

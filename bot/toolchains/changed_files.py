@@ -5,9 +5,7 @@ from collections.abc import Callable
 from bot.toolchains.toolchain import ProjectFiles
 
 
-def accepts_each_change(
-    before: ProjectFiles, after: ProjectFiles, accepts: Callable[[str, str, str], bool]
-) -> bool:
+def accepts_each_change(before: ProjectFiles, after: ProjectFiles, accepts: Callable[[str, str, str], bool]) -> bool:
     """Return whether both have the same files and submodules, and ``accepts`` holds for each file that differs.
 
     ``accepts`` gets the file's path, its old text and its new text.
@@ -15,8 +13,5 @@ def accepts_each_change(
     return (
         before.texts.keys() == after.texts.keys()
         and before.submodules == after.submodules
-        and all(
-            old == after.texts[path] or accepts(path, old, after.texts[path])
-            for path, old in before.texts.items()
-        )
+        and all(old == after.texts[path] or accepts(path, old, after.texts[path]) for path, old in before.texts.items())
     )

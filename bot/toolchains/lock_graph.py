@@ -103,9 +103,7 @@ def _find_newly_required(
     return required
 
 
-def _follows_needed(
-    old: set[Dependency], new: set[Dependency], needed: Collection[LockedPackage]
-) -> bool:
+def _follows_needed(old: set[Dependency], new: set[Dependency], needed: Collection[LockedPackage]) -> bool:
     """Return whether a package keeps its dependencies, but for other versions that are among ``needed``."""
     old_packages = _group_by_name(old)
     new_packages = _group_by_name(new)

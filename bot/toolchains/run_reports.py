@@ -28,16 +28,12 @@ def shorten_output(output: str, command: Sequence[str]) -> str:
     return _READERS[name_program(command[0])].shorten_output(output)
 
 
-def read_test_output(
-    output: str, command: Sequence[str] = (), *, is_complete: bool = True
-) -> RunReport:
+def read_test_output(output: str, command: Sequence[str] = (), *, is_complete: bool = True) -> RunReport:
     """Return what the output of one test command says. Without ``is_complete``, it is only the output's end."""
     lines = _COLOUR.sub("", output).removeprefix("\ufeff").splitlines()
     text = "".join(f"{line[:_MAX_LINE_LENGTH].rstrip()}\n" for line in lines)
     programs = [word if word.startswith("-") else name_program(word) for word in command]
-    readers = [_READERS[program] for program in programs if program in _READERS][
-        :1
-    ] or _READERS.values()
+    readers = [_READERS[program] for program in programs if program in _READERS][:1] or _READERS.values()
     summaries: list[RunCounts | None] = []
     failing: list[str] = []
     for reader in readers:
@@ -50,9 +46,7 @@ def read_test_output(
     counts = summaries[0] if len(summaries) == 1 else None
     has_passed = counts is not None and counts.passed > 0 and counts.failed == 0
     return RunReport(
-        counts,
-        () if has_passed else tuple(dict.fromkeys(failing)),
-        misses_coverage=bool(_LOW_COVERAGE.search(text)),
+        counts, () if has_passed else tuple(dict.fromkeys(failing)), misses_coverage=bool(_LOW_COVERAGE.search(text))
     )
 
 
@@ -68,7 +62,5 @@ def add_reports(reports: Sequence[RunReport]) -> RunReport:
     # A command without numbers may be a linter, but it may also have run the only tests.
     is_known = total.passed + total.failed > 0 or 0 < len(known) == len(reports)
     return RunReport(
-        total if is_known else None,
-        failing,
-        misses_coverage=any(report.misses_coverage for report in reports[-1:]),
+        total if is_known else None, failing, misses_coverage=any(report.misses_coverage for report in reports[-1:])
     )

@@ -21,8 +21,7 @@ from bot.vocabulary import PinKind
 _MANIFEST = ".gitmodules"
 _UPDATE = ("git", "submodule", "update", "--init", "--recursive")
 _SETTING_PATTERN = re.compile(
-    r'\s*(?P<key>path|url)\s*=\s*(?:"(?P<quoted>[^"\\]*)"|(?P<plain>[^"\\#;]*))\s*(?:[#;].*)?',
-    re.IGNORECASE,
+    r'\s*(?P<key>path|url)\s*=\s*(?:"(?P<quoted>[^"\\]*)"|(?P<plain>[^"\\#;]*))\s*(?:[#;].*)?', re.IGNORECASE
 )
 _PATH_PATTERN = re.compile(r"\.?\w[\w .+@-]*(?:/\.?\w[\w .+@-]*)*")
 
@@ -63,9 +62,7 @@ class Submodules(Toolchain):
     def is_used(self, files: ProjectFiles) -> bool:
         return _MANIFEST in files.texts and bool(files.submodules)
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         return Proposal(setup=(_UPDATE,))
 
     def is_install_command(self, command: Command) -> bool:
@@ -81,26 +78,18 @@ class Submodules(Toolchain):
 
     def plan_link(self, request: LinkRequest) -> Link:
         # With the commit in the index, a later `git submodule update` keeps the link.
-        staging = [
-            _build_staging_command(stand_in.pin.package, stand_in.commit)
-            for stand_in in request.stand_ins
-        ]
+        staging = [_build_staging_command(stand_in.pin.package, stand_in.commit) for stand_in in request.stand_ins]
         paths = [stand_in.pin.package for stand_in in request.stand_ins]
         return Link(commands=(*staging, (*_UPDATE, "--checkout", "--force", "--", *paths)))
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
         return PinMove(commands=(_build_staging_command(pin.package, target),))
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return (
             before.texts == after.texts
             and before.submodules.keys() == after.submodules.keys()
-            and all(
-                path in packages or commit == after.submodules[path]
-                for path, commit in before.submodules.items()
-            )
+            and all(path in packages or commit == after.submodules[path] for path, commit in before.submodules.items())
         )
 
 

@@ -37,9 +37,7 @@ def is_install_command(command: Command) -> bool:
 
 def add_link_to_setup(setup: Sequence[Command], link: Link) -> tuple[Command, ...]:
     """Return the set-up commands with those of ``link`` after the last that installs packages, so before a build."""
-    installs = [
-        position for position, command in enumerate(setup, 1) if is_install_command(command)
-    ]
+    installs = [position for position, command in enumerate(setup, 1) if is_install_command(command)]
     position = max(installs, default=len(setup))
     commands = [link.replaced_setup.get(command, command) for command in setup]
     return (*commands[:position], *link.commands, *commands[position:])

@@ -122,9 +122,7 @@ class Toolchain(ABC):
         """Return whether the project with ``files`` uses this toolchain."""
 
     @abstractmethod
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         """Return commands that can work in a fresh checkout with the installed programs, if there are any."""
 
     @abstractmethod
@@ -144,9 +142,7 @@ class Toolchain(ABC):
         """Return what moves ``pin`` and its lower bound to ``target``, which is a version or a whole commit id."""
 
     @abstractmethod
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         """Return whether a commit changes nothing but the pins of ``packages``, and the lock entries that they need.
 
         Each package must come from the same source as before. ``before`` and ``after`` have only this

@@ -32,7 +32,6 @@ def list_members(files: ProjectFiles, manifest: str, patterns: Iterable[object])
 
 def _matches_folder(folder: str, patterns: Iterable[str]) -> bool:
     return any(
-        fnmatchcase(folder, pattern)
-        and ("**" in pattern or folder.count("/") == pattern.count("/"))
+        fnmatchcase(folder, pattern) and ("**" in pattern or folder.count("/") == pattern.count("/"))
         for pattern in patterns
     )

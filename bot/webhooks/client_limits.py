@@ -35,9 +35,7 @@ class ClientQuota:
     by_address: int
     """The limit for the clients of one address."""
 
-    def find_uses_over_limit(
-        self, new_use: ResourceUseT, uses: Collection[ResourceUseT]
-    ) -> list[ResourceUseT]:
+    def find_uses_over_limit(self, new_use: ResourceUseT, uses: Collection[ResourceUseT]) -> list[ResourceUseT]:
         """Return the group of ``uses`` that is over its limit: those with the address of ``new_use``, or else all.
 
         The list is empty if neither limit is exceeded.

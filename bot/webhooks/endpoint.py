@@ -111,9 +111,7 @@ class WebhookEndpoint:
         except Disconnected:
             return
         refused = isinstance(body, WebhookResponse)
-        response = (
-            body if isinstance(body, WebhookResponse) else await self.handle_request(headers, body)
-        )
+        response = body if isinstance(body, WebhookResponse) else await self.handle_request(headers, body)
         self.count(headers.get(b"x-github-event", b"").decode("latin-1"), response.outcome)
         await _send_response(send, response, close_connection=refused)
         if refused:
@@ -132,9 +130,7 @@ class WebhookEndpoint:
             return UNSIGNED
         settings = self.hook
         try:
-            return await read_body(
-                scope, receive, settings.body_limit, settings.body_timeout, self.memory
-            )
+            return await read_body(scope, receive, settings.body_limit, settings.body_timeout, self.memory)
         except BodyRefused as refusal:
             outcome = "no-memory" if refusal.status == 503 else "refused"
             return WebhookResponse(refusal.status, outcome, f"{refusal}\n")
@@ -152,16 +148,12 @@ class WebhookEndpoint:
 
     async def handle_request(self, headers: Mapping[bytes, bytes], body: bytes) -> WebhookResponse:
         """Check the signature and the headers of a fully read request, log its delivery, and return the response."""
-        if not has_valid_signature(
-            self.hook.secrets, body, headers.get(b"x-hub-signature-256", b"")
-        ):
+        if not has_valid_signature(self.hook.secrets, body, headers.get(b"x-hub-signature-256", b"")):
             return UNSIGNED
         event = headers.get(b"x-github-event", b"")
         delivery = headers.get(b"x-github-delivery", b"")
         if not (_EVENT_PATTERN.fullmatch(event) and _DELIVERY_PATTERN.fullmatch(delivery)):
-            return WebhookResponse(
-                400, "malformed", "X-GitHub-Event or X-GitHub-Delivery is missing or invalid\n"
-            )
+            return WebhookResponse(400, "malformed", "X-GitHub-Event or X-GitHub-Delivery is missing or invalid\n")
         guid = DeliveryId(delivery.decode())
         try:
             async with asyncio.timeout(self.hook.commit_timeout / 1000):
@@ -171,9 +163,7 @@ class WebhookEndpoint:
             _log.warning("delivery not committed", key=key, why=type(outage).__name__)
             return LOG_UNAVAILABLE
 
-    async def receive_delivery(
-        self, event: str, delivery: DeliveryId, body: bytes
-    ) -> WebhookResponse:
+    async def receive_delivery(self, event: str, delivery: DeliveryId, body: bytes) -> WebhookResponse:
         """Translate a delivery whose signature was verified, append it to the log, and return the response.
         Raises Outage.
         """

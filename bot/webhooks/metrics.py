@@ -54,16 +54,12 @@ class BacklogAndRefusalCollector(Collector):
 
     def collect(self) -> Iterator[Metric]:
         number = GaugeMetricFamily("ecos_waiting", "What waits, by kind.", labels=["what"])
-        age = GaugeMetricFamily(
-            "ecos_waiting_seconds", "For how long the oldest of each kind waits.", labels=["what"]
-        )
+        age = GaugeMetricFamily("ecos_waiting_seconds", "For how long the oldest of each kind waits.", labels=["what"])
         for backlog in self.waiting():
             number.add_metric([backlog.what], backlog.number)
             age.add_metric([backlog.what], backlog.seconds)
         refused = CounterMetricFamily(
-            "ecos_github_refused",
-            "Calls that GitHub refused or did not answer, by reason.",
-            labels=["call", "reason"],
+            "ecos_github_refused", "Calls that GitHub refused or did not answer, by reason.", labels=["call", "reason"]
         )
         for labels, count in self.refused().items():
             refused.add_metric(labels, count)
@@ -73,17 +69,12 @@ class BacklogAndRefusalCollector(Collector):
 class RequestMetrics:
     """The counters of webhooks and connections of one process, in the registry that its ``/metrics`` shows."""
 
-    def __init__(
-        self, registry: CollectorRegistry, now: Callable[[], float] = time.monotonic
-    ) -> None:
+    def __init__(self, registry: CollectorRegistry, now: Callable[[], float] = time.monotonic) -> None:
         self._now = now
         self._next_log_times = {"limit": now(), "signature": now()}
         self.signatures = SignatureCounts()
         self._connections = Counter(
-            "ecos_connections_refused",
-            "Connections that a limit closed, by reason.",
-            ["reason"],
-            registry=registry,
+            "ecos_connections_refused", "Connections that a limit closed, by reason.", ["reason"], registry=registry
         )
         self._webhooks = Counter(
             "ecos_webhooks",
@@ -91,9 +82,7 @@ class RequestMetrics:
             ["event", "outcome"],
             registry=registry,
         )
-        self._get_webhook_counter = cache(
-            self._webhooks.labels
-        )  # it checks the labels and takes a lock
+        self._get_webhook_counter = cache(self._webhooks.labels)  # it checks the labels and takes a lock
         self._missing_gauge = Gauge(
             "ecos_webhooks_missing",
             "Deliveries that GitHub lists as sent and that have not come; asked for again.",

@@ -66,11 +66,7 @@ UNLIMITED_MEMORY = BodyMemoryLimiter(ClientQuota(maxsize, maxsize))
 
 
 async def read_body(
-    scope: Scope,
-    receive: Receive,
-    limit: int,
-    timeout: Duration,
-    memory: BodyMemoryLimiter = UNLIMITED_MEMORY,
+    scope: Scope, receive: Receive, limit: int, timeout: Duration, memory: BodyMemoryLimiter = UNLIMITED_MEMORY
 ) -> bytes:
     """Read and return the whole body, which must be at most ``limit`` bytes and end within ``timeout`` of its
     first chunk.
@@ -84,9 +80,7 @@ async def read_body(
     if len(content_length) > 20 or int(content_length) > limit:
         raise BodyRefused(413, "the body is too large")
     chunk, has_more = await _receive_chunk(receive, limit)
-    if (
-        not has_more
-    ):  # as with most webhooks, for which a time limit would cost more than the reading
+    if not has_more:  # as with most webhooks, for which a time limit would cost more than the reading
         return chunk
     header_size = sum(len(name) + len(value) for name, value in scope["headers"])
     part = PartialBody(get_client_address(scope.get("client"), scope.get("server")), header_size)

@@ -62,8 +62,7 @@ def assess_plan_activity(plan: IssueId, work: WorkModel) -> PlanActivity:
     """
     items = _collect_items_that_show_plan_activity(plan, work)
     progressed_at = max(
-        (progress_time for item in items for progress_time in _find_progress_times(item, work)),
-        default=None,
+        (progress_time for item in items for progress_time in _find_progress_times(item, work)), default=None
     )
     snapshot = work.state.items[plan]
     own_progress = compute_progress(plan, work)
@@ -74,11 +73,7 @@ def assess_plan_activity(plan: IssueId, work: WorkModel) -> PlanActivity:
     idle_days = work.today - max(planned_at, progressed_at or 0) // DAY
     if not work.is_open(plan):
         liveness = PlanLiveness.CLOSED
-    elif not (
-        own_progress.total
-        or work.find_direct_dependencies(plan)
-        or work.find_reasons_against_closing(plan)
-    ):
+    elif not (own_progress.total or work.find_direct_dependencies(plan) or work.find_reasons_against_closing(plan)):
         liveness = PlanLiveness.EMPTY
     elif idle_days >= 7 * DORMANT_AFTER_WEEKS:
         liveness = PlanLiveness.DORMANT
@@ -93,12 +88,7 @@ def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: WorkModel
     That work is no longer in the plan, but it still shows how fast the plan advances.
     """
     dropped = (item for item in items if work.get_final_status(item) is Status.DROPPED)
-    return {
-        part
-        for item in dropped
-        for part in find_contained_work(item, work)
-        if not work.is_open(part)
-    }
+    return {part for item in dropped for part in find_contained_work(item, work) if not work.is_open(part)}
 
 
 def _collect_items_that_show_plan_activity(plan: IssueId, work: WorkModel) -> list[ItemSnapshot]:

@@ -14,14 +14,7 @@ from bot.work.changes import (
     get_state_parts_affecting_all_items,
 )
 from bot.work.plan import find_remaining_items
-from bot.work.ranking import (
-    ItemsByStatus,
-    RankedItem,
-    Ranker,
-    find_open_items,
-    group_by_status,
-    is_in_backlog,
-)
+from bot.work.ranking import ItemsByStatus, RankedItem, Ranker, find_open_items, group_by_status, is_in_backlog
 from bot.work.reasons import Status
 from bot.work.status import WorkModel
 
@@ -66,14 +59,10 @@ class StatusBoard:
             self._rebuild(work)
         elif changed_items := find_changed_items(touched_items, previous_work.state, state):
             work.take_over_neighbour_cache(
-                previous_work,
-                (item for item, affects_others in changed_items.items() if affects_others),
+                previous_work, (item for item, affects_others in changed_items.items() if affects_others)
             )
             self._update_items(
-                find_affected_items(
-                    changed_items, partial(compute_graph_fingerprint, work=previous_work), work
-                ),
-                work,
+                find_affected_items(changed_items, partial(compute_graph_fingerprint, work=previous_work), work), work
             )
         else:  # No status has changed, but the users of ``work`` also read other tables of its state.
             work.take_over_neighbour_cache(previous_work, ())
@@ -99,14 +88,10 @@ class StatusBoard:
                 self._groups_by_plan.clear()
             self._open_items_by_plan[plan] = find_remaining_items(plan, self.work)
         items = self._open_items_by_plan[plan]
-        ready = sorted(
-            (self._ranks[item] for item in items if item in self._ranks),
-            key=RankedItem.get_sort_key,
-        )
+        ready = sorted((self._ranks[item] for item in items if item in self._ranks), key=RankedItem.get_sort_key)
         others = (item for item in items if item not in self._ranks)
         return ItemsByStatus(
-            ready,
-            {item: self._other_statuses.get(item) or self.work.get_status(item) for item in others},
+            ready, {item: self._other_statuses.get(item) or self.work.get_status(item) for item in others}
         )
 
     def _rebuild(self, work: WorkModel) -> None:
@@ -122,9 +107,7 @@ class StatusBoard:
     def _update_items(self, affected_items: dict[IssueId, bool], work: WorkModel) -> None:
         """Recompute the status and rank of ``affected_items``, and of the items whose rank depends on them."""
         self._groups_by_plan.clear()
-        restructured_items = [
-            item for item, fingerprint_differs in affected_items.items() if fingerprint_differs
-        ]
+        restructured_items = [item for item, fingerprint_differs in affected_items.items() if fingerprint_differs]
         if restructured_items:
             self._open_items_by_plan.clear()
         ranker = Ranker(work)
@@ -136,9 +119,7 @@ class StatusBoard:
             self._other_statuses.pop(item, None)
             if (old_rank := self._ranks.pop(item, None)) is not None:
                 del self._ready_items[
-                    bisect_left(
-                        self._ready_items, old_rank.get_sort_key(), key=RankedItem.get_sort_key
-                    )
+                    bisect_left(self._ready_items, old_rank.get_sort_key(), key=RankedItem.get_sort_key)
                 ]
             if not is_in_backlog(item, work):
                 continue

@@ -72,9 +72,7 @@ def find_items_touched_by_log_entry(before: State, payload: Payload | None) -> I
     return () if pending is None else (pending.action.item,)
 
 
-def find_changed_items(
-    items: Iterable[IssueId], before: State, after: State
-) -> dict[IssueId, bool]:
+def find_changed_items(items: Iterable[IssueId], before: State, after: State) -> dict[IssueId, bool]:
     """Return those of ``items`` whose inputs to the model of work have changed, and both ends of their changed links.
 
     Each item maps to whether its change can affect other items. A changed claim, for example, cannot.
@@ -85,14 +83,9 @@ def find_changed_items(
         key = keys.make_item_key(item)
         if before.get_version(key) == after.get_version(key):
             continue
-        if _collect_inputs_affecting_others(item, before) != _collect_inputs_affecting_others(
-            item, after
-        ):
+        if _collect_inputs_affecting_others(item, before) != _collect_inputs_affecting_others(item, after):
             changed_items[item] = True
-        elif any(
-            table.of(before).get(item) != table.of(after).get(item)
-            for table in _TABLES_AFFECTING_ONLY_OWN_ITEM
-        ):
+        elif any(table.of(before).get(item) != table.of(after).get(item) for table in _TABLES_AFFECTING_ONLY_OWN_ITEM):
             changed_items.setdefault(item, False)
         if not have_links_changed:
             continue
@@ -143,42 +136,18 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
     neighbours = work.get_neighbours(item)
     snapshot = state.items.get(item)
     return (
-        snapshot
-        and (
-            snapshot.kind,
-            get_end_reason(item, state),
-            get_stored_marks(item, state).marks.priority,
-        ),
+        snapshot and (snapshot.kind, get_end_reason(item, state), get_stored_marks(item, state).marks.priority),
         snapshot and snapshot.is_open_pull and work.count_idle_days(item) < OUTSIDER_PULL_IDLE_DAYS,
-        (
-            work.resolve_duplicate(item),
-            get_end_reason(work.resolve_duplicate(item), state),
-            [*neighbours.originals],
-        ),
-        (
-            work.find_ancestors(item),
-            [*work.find_containing_items(item)],
-            work.find_dropped_ancestors(item),
-        ),
+        (work.resolve_duplicate(item), get_end_reason(work.resolve_duplicate(item), state), [*neighbours.originals]),
+        (work.find_ancestors(item), [*work.find_containing_items(item)], work.find_dropped_ancestors(item)),
         (
             work.find_predecessors_in_plan_order(item),
             [*work.find_stated_parents(item)],
             find_items_that_pull_solves_or_mentions(item, work),
         ),
-        (
-            work.find_stated_dependencies(item),
-            work.find_direct_dependencies(item),
-            work.find_unmet_dependencies(item),
-        ),
-        (
-            [*work.find_possibly_unresolved_blocker_references(item)],
-            work.list_unresolved_blocker_references(item),
-        ),
-        (
-            PLAN_ENTRIES.of(state).get(item),
-            work.list_plan_work_entries(item),
-            BRANCHES.of(state).get(item),
-        ),
+        (work.find_stated_dependencies(item), work.find_direct_dependencies(item), work.find_unmet_dependencies(item)),
+        ([*work.find_possibly_unresolved_blocker_references(item)], work.list_unresolved_blocker_references(item)),
+        (PLAN_ENTRIES.of(state).get(item), work.list_plan_work_entries(item), BRANCHES.of(state).get(item)),
         (work.find_blockers(item), _list_plans_whose_joint_run_contains_item(item, work)),
         (has_own_stop(item, state), find_stopped_plan(item, work)),
     )
@@ -193,9 +162,7 @@ def _list_plans_whose_joint_run_contains_item(item: IssueId, work: WorkModel) ->
 
 
 def find_affected_items(
-    changed_items: Mapping[IssueId, bool],
-    get_old_fingerprint: Callable[[IssueId], object],
-    work: WorkModel,
+    changed_items: Mapping[IssueId, bool], get_old_fingerprint: Callable[[IssueId], object], work: WorkModel
 ) -> dict[IssueId, bool]:
     """Return the items whose status may be different now that ``changed_items`` have changed.
 
@@ -207,9 +174,7 @@ def find_affected_items(
     to_visit = [item for item, affects_others in changed_items.items() if affects_others]
     while to_visit:
         if (item := to_visit.pop()) not in affected_items and work.sees(item.repo):
-            affected_items[item] = get_old_fingerprint(item) != compute_graph_fingerprint(
-                item, work
-            )
+            affected_items[item] = get_old_fingerprint(item) != compute_graph_fingerprint(item, work)
             if affected_items[item]:
                 to_visit += _find_directly_affected_items(item, work)
     return {item: False for item in changed_items if work.sees(item.repo)} | affected_items
@@ -227,12 +192,7 @@ def _find_directly_affected_items(item: IssueId, work: WorkModel) -> Iterator[Is
         neighbours.named_by,
     ):
         yield from ends
-    for ends in (
-        neighbours.originals,
-        neighbours.duplicates,
-        neighbours.closes,
-        neighbours.closed_by,
-    ):
+    for ends in (neighbours.originals, neighbours.duplicates, neighbours.closes, neighbours.closed_by):
         yield from ends
     if neighbours.duplicates:
         yield from work.list_parts_inheriting_blockers(item)

@@ -50,9 +50,7 @@ class WorkModelForClosing(Protocol):
     def find_open_child_work_items(self, item: IssueId) -> tuple[IssueId, ...]: ...
 
 
-def determine_how_pull_closes_issues(
-    pull: IssueId, work: WorkModelForClosing
-) -> dict[IssueId, IssueClosingOutcome]:
+def determine_how_pull_closes_issues(pull: IssueId, work: WorkModelForClosing) -> dict[IssueId, IssueClosingOutcome]:
     """Map each open issue that ``pull`` is meant to close to who closes it on merge, or to why it stays open.
 
     These are the issues that the description of ``pull`` closes, those whose claim holder named ``pull`` in
@@ -69,11 +67,7 @@ def determine_how_pull_closes_issues(
     stated_evidence = statement.evidence if statement else ()
     for evidence in stated_evidence:
         issue = evidence.link.target
-        if (
-            evidence.keyword is None
-            or evidence.link.source != pull
-            or not _is_visible_open_issue(issue, work)
-        ):
+        if evidence.keyword is None or evidence.link.source != pull or not _is_visible_open_issue(issue, work):
             continue
         if branches.base:
             closers[issue] = IssueClosingOutcome.SIDE_BRANCH
@@ -92,15 +86,11 @@ def determine_how_pull_closes_issues(
     closers = {
         issue: closer
         for issue, closer in closers.items()
-        if state.links[Link(pull, Relation.CLOSES, issue)].is_in_effect
-        and not is_work_removed(issue, pull, state)
+        if state.links[Link(pull, Relation.CLOSES, issue)].is_in_effect and not is_work_removed(issue, pull, state)
     }
     for issue in list_pull_members(pull, state):
         if _is_visible_open_issue(issue, work):
-            closers.setdefault(
-                issue,
-                IssueClosingOutcome.SIDE_BRANCH if branches.base else IssueClosingOutcome.ECOS,
-            )
+            closers.setdefault(issue, IssueClosingOutcome.SIDE_BRANCH if branches.base else IssueClosingOutcome.ECOS)
     return closers
 
 
@@ -118,30 +108,19 @@ def list_issues_pull_is_said_to_close(pull: IssueId, graph: Graph) -> list[Issue
     """
     neighbours = graph.get_neighbours(pull)
     unconfirmed_links = (link for link in neighbours.unconfirmed if link.source == pull)
-    issues = {
-        *neighbours.closes,
-        *(link.target for link in unconfirmed_links if link.relation is Relation.CLOSES),
-    }
+    issues = {*neighbours.closes, *(link.target for link in unconfirmed_links if link.relation is Relation.CLOSES)}
     return sorted(issue for issue in issues if not is_work_removed(issue, pull, graph.state))
 
 
-def determine_closer_without_github_keyword(
-    issue: IssueId, work: WorkModelForClosing
-) -> IssueClosingOutcome:
+def determine_closer_without_github_keyword(issue: IssueId, work: WorkModelForClosing) -> IssueClosingOutcome:
     """Return who closes ``issue`` if a description asks for that in words that GitHub does not recognize."""
     repository = work.state.repositories[issue.repo]
     if issue in work.masters or work.find_open_child_work_items(issue):
         return IssueClosingOutcome.PLAN
-    may_close = repository.installation is not None and should_close_issues(
-        work.state, repository.snapshot
-    )
+    may_close = repository.installation is not None and should_close_issues(work.state, repository.snapshot)
     return IssueClosingOutcome.ECOS if may_close else IssueClosingOutcome.WORDS
 
 
 def _is_visible_open_issue(item: IssueId, work: WorkModelForClosing) -> bool:
     snapshot = work.state.items.get(item) if work.sees(item.repo) else None
-    return (
-        snapshot is not None
-        and snapshot.kind is ItemKind.ISSUE
-        and snapshot.state is ItemState.OPEN
-    )
+    return snapshot is not None and snapshot.kind is ItemKind.ISSUE and snapshot.state is ItemState.OPEN

@@ -81,9 +81,7 @@ class DependencyGraph(Graph):
             return item
         current = item
         seen = {item}
-        while (originals := self.get_neighbours(current).originals) and is_dropped(
-            current, self.state
-        ):
+        while (originals := self.get_neighbours(current).originals) and is_dropped(current, self.state):
             current = min(originals)
             if current in seen:
                 return item
@@ -113,11 +111,7 @@ class DependencyGraph(Graph):
 
     def list_parts_inheriting_blockers(self, item: IssueId) -> list[IssueId]:
         """List the items that inherit blockers directly from ``item``: its parts, and the parts of its duplicates."""
-        return [
-            part
-            for parent in self.list_item_and_duplicates(item)
-            for part in self.find_parts(parent)
-        ]
+        return [part for parent in self.list_item_and_duplicates(item) for part in self.find_parts(parent)]
 
     def find_direct_dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
         """Return the direct dependencies of ``item``, whether or not they are done. A part never waits for
@@ -125,10 +119,7 @@ class DependencyGraph(Graph):
         """
         if (dependencies := self._dependencies.get(item)) is None:
             stated = self._build_dependencies_from_links(item, self.find_stated_dependencies(item))
-            dependencies = self._dependencies[item] = (
-                *stated,
-                *self._infer_dependencies_from_plan_order(item),
-            )
+            dependencies = self._dependencies[item] = (*stated, *self._infer_dependencies_from_plan_order(item))
         return dependencies
 
     def _infer_dependencies_from_plan_order(self, item: IssueId) -> Iterator[Dependency]:
@@ -180,17 +171,11 @@ class DependencyGraph(Graph):
         exempt_ancestors = self._find_ancestors_never_waited_for(item)
         dependencies = dict[IssueId, Dependency]()
         required = (
-            other
-            for other in stated_links
-            if not self._is_replaced_by_alternative(item, other, stated_links[other])
+            other for other in stated_links if not self._is_replaced_by_alternative(item, other, stated_links[other])
         )
         for named in sorted(required):
             target = self.resolve_duplicate(named)
-            if (
-                target != item
-                and target not in exempt_ancestors
-                and (named == target or target not in dependencies)
-            ):
+            if target != item and target not in exempt_ancestors and (named == target or target not in dependencies):
                 dependencies[target] = Dependency(item, target, named, stated_links[named])
         return tuple(dependencies.values())
 
@@ -204,12 +189,8 @@ class DependencyGraph(Graph):
             return self._has_done_alternative(link, item)
         for _, entry in self.find_plan_entries_naming_item(item):
             alternative_groups = (group for group in entry.alternatives if named in group)
-            alternatives = (
-                other for group in alternative_groups for other in group if self.sees(other.repo)
-            )
-            if named in entry.requires and not any(
-                map(self._is_item_or_its_original_done, alternatives)
-            ):
+            alternatives = (other for group in alternative_groups for other in group if self.sees(other.repo))
+            if named in entry.requires and not any(map(self._is_item_or_its_original_done, alternatives)):
                 return False
         direct_link = self.get_neighbours(item).needs.get(named)
         return (
@@ -229,18 +210,13 @@ class DependencyGraph(Graph):
             (proof.origin, proof.either)
             for other in self.state.links_of[item]
             if other.relation is link.relation and other.source == item
-            if self.sees(other.target.repo)
-            and is_done(self.resolve_duplicate(other.target), self.state)
+            if self.sees(other.target.repo) and is_done(self.resolve_duplicate(other.target), self.state)
             for proof in self.state.links[other].active_proofs
             if proof.either
         }
         proofs = (*record.confirming_proofs, *list_proofs_written_in_source_item(link, self.state))
-        has_alternative_everywhere = all(
-            (proof.origin, proof.either) in done_alternatives for proof in proofs
-        )
-        return has_alternative_everywhere and not is_done(
-            self.resolve_duplicate(link.target), self.state
-        )
+        has_alternative_everywhere = all((proof.origin, proof.either) in done_alternatives for proof in proofs)
+        return has_alternative_everywhere and not is_done(self.resolve_duplicate(link.target), self.state)
 
     def _find_ancestors_never_waited_for(self, item: IssueId) -> Collection[IssueId]:
         """Return the ancestors that ``item`` never waits for, even if a dependency on them is stated.
@@ -254,17 +230,13 @@ class DependencyGraph(Graph):
         snapshot = self.state.items.get(item)
         origin = Origin(item)
         if snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST:
-            parent_records = (
-                self.state.links[link] for link in self.get_neighbours(item).parents.values()
-            )
+            parent_records = (self.state.links[link] for link in self.get_neighbours(item).parents.values())
             return (
                 self.find_ancestors(item)
                 if any(record.is_confirmed_by_text(origin) for record in parent_records)
                 else ()
             )
-        inferred = super().find_ancestors(item).keys() - {
-            *find_reachable(item, self.find_stated_parents)
-        }
+        inferred = super().find_ancestors(item).keys() - {*find_reachable(item, self.find_stated_parents)}
         return self.find_ancestors(item).keys() - inferred
 
     def find_blockers(self, item: IssueId) -> tuple[Dependency, ...]:
@@ -289,17 +261,13 @@ class DependencyGraph(Graph):
             and not are_unresolved_references_in_text_waived(item, reference.origin, self.state)
         ]
 
-    def find_possibly_unresolved_blocker_references(
-        self, item: IssueId
-    ) -> Iterator[BlockerReference]:
+    def find_possibly_unresolved_blocker_references(self, item: IssueId) -> Iterator[BlockerReference]:
         """Yield the references to blockers of ``item`` and of its open ancestors that some viewer cannot resolve."""
         ancestors = filter(self.is_open, self.find_ancestors(item)) if self.is_linked(item) else ()
         for dependent in (item, *ancestors):
             if dependent not in self._references:
                 self._references[dependent] = tuple(
-                    read_possibly_unresolved_blocker_references(
-                        dependent, self, self._is_item_or_its_original_done
-                    )
+                    read_possibly_unresolved_blocker_references(dependent, self, self._is_item_or_its_original_done)
                 )
             yield from self._references[dependent]
 
@@ -337,9 +305,7 @@ class DependencyGraph(Graph):
         A stated dependency is preferred to one that follows from the order of a plan.
         """
         first_by_target: dict[IssueId, Dependency] = {}
-        stated_first = sorted(
-            self.find_own_and_inherited_dependencies(item), key=lambda path: bool(path.order)
-        )
+        stated_first = sorted(self.find_own_and_inherited_dependencies(item), key=lambda path: bool(path.order))
         for dependency in stated_first:
             first_by_target.setdefault(dependency.item, dependency)
         return [*first_by_target.values()]
@@ -349,10 +315,7 @@ class DependencyGraph(Graph):
         waiver = WAIVERS.of(self.state).get(item)
         if waiver is not None:
             since = self.state.links[dependency.link].began_at
-            if any(
-                waiver.covers_dependency(target, since)
-                for target in (dependency.item, dependency.named)
-            ):
+            if any(waiver.covers_dependency(target, since) for target in (dependency.item, dependency.named)):
                 return False
         return not self.is_dependency_met(item, dependency)
 
@@ -362,26 +325,19 @@ class DependencyGraph(Graph):
         """
         if dependency.item in list_dropped_bases(item, self.state):
             return True
-        return is_done(dependency.item, self.state) or contains_change_of(
-            item, dependency.item, self.state
-        )
+        return is_done(dependency.item, self.state) or contains_change_of(item, dependency.item, self.state)
 
     def list_item_and_duplicates(self, item: IssueId) -> Collection[IssueId]:
         """Return ``item`` together with the closed duplicates that resolve to it."""
         if not self.get_neighbours(item).duplicates:
             return (item,)
         duplicates = find_reachable(item, lambda current: self.get_neighbours(current).duplicates)
-        return (
-            item,
-            *(duplicate for duplicate in duplicates if self.resolve_duplicate(duplicate) == item),
-        )
+        return (item, *(duplicate for duplicate in duplicates if self.resolve_duplicate(duplicate) == item))
 
     def list_items_blocked_by(self, item: IssueId) -> list[IssueId]:
         """List the open items that ``item`` blocks, including the parts that inherit the blocker from them."""
         candidates = {
-            other
-            for alias in self.list_item_and_duplicates(item)
-            for other in self.find_possible_dependents(alias)
+            other for alias in self.list_item_and_duplicates(item) for other in self.find_possible_dependents(alias)
         }
         for candidate in [*candidates]:
             candidates.update(find_reachable(candidate, self.list_parts_inheriting_blockers))

@@ -16,22 +16,14 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
         if is_on_side_branch(item, state):
             return None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
-    return (
-        ReasonKind.NOT_PLANNED
-        if get_stored_marks(item, state).marks.not_planned
-        else ReasonKind.COMPLETED
-    )
+    return ReasonKind.NOT_PLANNED if get_stored_marks(item, state).marks.not_planned else ReasonKind.COMPLETED
 
 
 def is_done(item: IssueId, state: State) -> bool:
     """Return whether ``item`` was closed as completed, or was merged and is not just on a side branch."""
-    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[
-        reason
-    ] is Status.DONE
+    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is Status.DONE
 
 
 def is_dropped(item: IssueId, state: State) -> bool:
     """Return whether ``item`` was closed as not planned, as a duplicate, or without being merged."""
-    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[
-        reason
-    ] is Status.DROPPED
+    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is Status.DROPPED

@@ -42,17 +42,13 @@ class BlockingChange:
     """The item's other paths to blockers, each as its blocker and the further repositories that a viewer must see."""
     viewers: ViewerGroup
 
-    def compute_repo_groups_that_suppress_event(
-        self, *, same_blocker: bool = False
-    ) -> tuple[RepoSet, ...] | None:
+    def compute_repo_groups_that_suppress_event(self, *, same_blocker: bool = False) -> tuple[RepoSet, ...] | None:
         """Return the groups of repositories for an event's ``unless_all``, or None if no viewer would get the event.
 
         A viewer who sees another path to a blocker gets no event. With ``same_blocker``, only other paths to
         the same blocker count.
         """
-        groups = {
-            repos for blocker, repos in self.others if blocker == self.blocker or not same_blocker
-        }
+        groups = {repos for blocker, repos in self.others if blocker == self.blocker or not same_blocker}
         groups.update(self.viewers.unseen_repos_as_single_groups)
         return tuple(sorted(groups, key=sorted)) if all(groups) else None
 
@@ -92,9 +88,7 @@ class WorkTransition:
             for viewers in self._group_viewers(item):
                 yield from self._compare_blocker_paths(item, viewers)
 
-    def _compare_blocker_paths(
-        self, item: IssueId, viewers: ViewerGroup
-    ) -> Iterator[BlockingChange]:
+    def _compare_blocker_paths(self, item: IssueId, viewers: ViewerGroup) -> Iterator[BlockingChange]:
         """Yield the paths from ``item`` to its blockers that were added, and then those that were removed,
         for ``viewers``.
         """
@@ -105,10 +99,7 @@ class WorkTransition:
         for changed_paths in (after.keys() - before, before.keys() - after):
             for path in sorted(changed_paths):
                 required_repos = repos_by_path[path] | viewers.seen
-                others = tuple(
-                    (other[0], repos_by_path[other] - required_repos)
-                    for other in current_paths - {path}
-                )
+                others = tuple((other[0], repos_by_path[other] - required_repos) for other in current_paths - {path})
                 yield BlockingChange(
                     item=item,
                     blocker=path[0],
@@ -125,15 +116,10 @@ class WorkTransition:
         """
         for item in self.items:
             for viewers, excluding_groups in self._find_viewers_for_whom_item_is_ready(item):
-                for obstacle, repos in _list_obstacles_to_readiness(
-                    item, self.before, self.after, viewers
-                ):
+                for obstacle, repos in _list_obstacles_to_readiness(item, self.before, self.after, viewers):
                     if not any(group <= repos for group in excluding_groups):
                         yield BecameReady(
-                            item,
-                            obstacle,
-                            repos | viewers.seen,
-                            tuple(sorted(excluding_groups, key=sorted)),
+                            item, obstacle, repos | viewers.seen, tuple(sorted(excluding_groups, key=sorted))
                         )
                         excluding_groups.add(repos)
 
@@ -144,9 +130,7 @@ class WorkTransition:
         for viewers, excluding_groups in self._find_viewers_for_whom_item_is_ready(item):
             yield BecameReady(item, None, viewers.seen, tuple(sorted(excluding_groups, key=sorted)))
 
-    def _find_viewers_for_whom_item_is_ready(
-        self, item: IssueId
-    ) -> Iterator[tuple[ViewerGroup, set[RepoSet]]]:
+    def _find_viewers_for_whom_item_is_ready(self, item: IssueId) -> Iterator[tuple[ViewerGroup, set[RepoSet]]]:
         """Yield each group of viewers to whom ``item`` is ready after the entry, with the exceptions.
 
         The exceptions are groups of repositories. The item is not ready for a viewer who sees a whole such
@@ -156,18 +140,14 @@ class WorkTransition:
             return
         for viewers in self._group_viewers(item):
             excluding_groups = {
-                repos
-                for _, repos in _list_obstacles_to_readiness(item, self.after, self.before, viewers)
+                repos for _, repos in _list_obstacles_to_readiness(item, self.after, self.before, viewers)
             }
             if all(excluding_groups):
                 yield viewers, excluding_groups.union(viewers.unseen_repos_as_single_groups)
 
     def _group_viewers(self, item: IssueId) -> list[ViewerGroup]:
         """Group the viewers by which blocker references of ``item`` they can resolve, before and after the entry."""
-        return group_viewers(
-            _list_unwaived_references(item, self.before),
-            _list_unwaived_references(item, self.after),
-        )
+        return group_viewers(_list_unwaived_references(item, self.before), _list_unwaived_references(item, self.after))
 
 
 _LAST_TRANSITION_CACHE: list[tuple[StateTransition, WorkTransition]] = []
@@ -185,11 +165,7 @@ def compute_work_transition(step: StateTransition) -> WorkTransition:
             find_items_touched_by_log_entry(step.before, step.payload), step.before, step.after
         )
         items = dict(
-            sorted(
-                find_affected_items(
-                    changed_items, partial(compute_graph_fingerprint, work=before), after
-                ).items()
-            )
+            sorted(find_affected_items(changed_items, partial(compute_graph_fingerprint, work=before), after).items())
         )
         _LAST_TRANSITION_CACHE[:] = [(step, WorkTransition(before, after, items))]
     return _LAST_TRANSITION_CACHE[0][1]
@@ -210,20 +186,15 @@ def _list_obstacles_to_readiness(
             return [(None, frozenset())]
         if reason.why is ReasonKind.PARENT_DROPPED:
             obstacles += (
-                (ancestor, frozenset(_find_repos_up_to_ancestor(item, ancestor, work)))
-                for ancestor in reason.items
+                (ancestor, frozenset(_find_repos_up_to_ancestor(item, ancestor, work))) for ancestor in reason.items
             )
         elif STATUS_BY_REASON[reason.why] is not Status.BLOCKED:
             obstacles += ((named, frozenset({named.repo})) for named in reason.items)
     obstacles += (
-        (blocker, repos)
-        for (blocker, _), repos in _find_blocker_paths(item, work, other_work, viewers).items()
+        (blocker, repos) for (blocker, _), repos in _find_blocker_paths(item, work, other_work, viewers).items()
     )
     obstacles.sort(key=lambda pair: (pair[0], sorted(pair[1])))
-    return [
-        (None if named == item else named, repos - {item.repo} - viewers.seen)
-        for named, repos in obstacles
-    ]
+    return [(None if named == item else named, repos - {item.repo} - viewers.seen) for named, repos in obstacles]
 
 
 def _find_blocker_paths(
@@ -241,9 +212,7 @@ def _find_blocker_paths(
         if work.is_blocked_by(item, path)
     }
     for dependent, written_in in viewers.find_blocked_items(_list_unwaived_references(item, work)):
-        repos = frozenset(
-            (item.repo, written_in.repo, *_find_repos_up_to_ancestor(item, dependent, work))
-        )
+        repos = frozenset((item.repo, written_in.repo, *_find_repos_up_to_ancestor(item, dependent, work)))
         paths[written_in, Link(dependent, Relation.RELATES, written_in)] = repos
     return {path: repos for path, repos in paths.items() if repos.isdisjoint(viewers.unseen)}
 
@@ -272,9 +241,7 @@ def _find_parent_chain_repos_that_cancel_dependency(
             return
 
 
-def _find_repos_up_to_ancestor(
-    part: IssueId, ancestor: IssueId, work: WorkModel
-) -> Iterator[RepoId]:
+def _find_repos_up_to_ancestor(part: IssueId, ancestor: IssueId, work: WorkModel) -> Iterator[RepoId]:
     """Yield the repository of each ancestor on the chain from ``ancestor`` down to ``part``, excluding
     ``part`` itself.
     """
@@ -283,9 +250,7 @@ def _find_repos_up_to_ancestor(
         ancestor = work.find_ancestors(part)[ancestor]
 
 
-def _find_repos_on_dependency_path(
-    item: IssueId, dependency: Dependency, work: WorkModel
-) -> Iterator[RepoId]:
+def _find_repos_on_dependency_path(item: IssueId, dependency: Dependency, work: WorkModel) -> Iterator[RepoId]:
     """Yield the repositories of all items through which ``item`` has ``dependency``."""
     link = dependency.link
     yield from (end.repo for end in (item, dependency.item, link.source, link.target))

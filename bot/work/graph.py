@@ -70,9 +70,7 @@ class Graph:
         """Return the visible items that are linked to ``item``, grouped by relation. The result is cached."""
         if (neighbours := self._neighbours.get(item)) is None:
             links = self.state.links_of.get(item)
-            neighbours = self._neighbours[item] = (
-                self._read_neighbours(item, links) if links else _NO_NEIGHBOURS
-            )
+            neighbours = self._neighbours[item] = self._read_neighbours(item, links) if links else _NO_NEIGHBOURS
         return neighbours
 
     def is_linked(self, item: IssueId) -> bool:
@@ -102,9 +100,7 @@ class Graph:
             return neighbours.parents
         naming_plans = neighbours.named_by.items()
         listing_plans = {
-            plan: link
-            for plan, link in naming_plans
-            if item in self.get_plan_entry_listing(plan).requires
+            plan: link for plan, link in naming_plans if item in self.get_plan_entry_listing(plan).requires
         }
         return listing_plans | {**neighbours.parents}
 
@@ -163,10 +159,7 @@ class Graph:
     def find_stated_parents(self, item: IssueId) -> Iterator[IssueId]:
         """Yield the parents of ``item``, except those that are only inferred from a plan entry."""
         for parent in self.find_parents(item):
-            if (
-                parent in self.get_neighbours(item).parents
-                or item in self.get_plan_entry_listing(parent).stated
-            ):
+            if parent in self.get_neighbours(item).parents or item in self.get_plan_entry_listing(parent).stated:
                 yield parent
 
     def find_plan_entries_naming_item(self, item: IssueId) -> Iterator[tuple[IssueId, PlanEntry]]:
@@ -186,9 +179,7 @@ class Graph:
             if earlier_parts := sequence.predecessors.get(item):
                 # What is stated to wait for ``item`` cannot come before it, nor can what follows that.
                 later_parts = sequence.find_later_parts(self.find_stated_dependents(item))
-                predecessors.update(
-                    (part, earlier_parts[part]) for part in earlier_parts if part not in later_parts
-                )
+                predecessors.update((part, earlier_parts[part]) for part in earlier_parts if part not in later_parts)
         return predecessors
 
     def find_successors_in_plan_order(self, item: IssueId) -> Iterator[IssueId]:
@@ -209,28 +200,19 @@ class Graph:
         """Return the visible items that may have stated dependencies, or predecessors in a plan's order. It
         reads all links.
         """
-        candidates = {
-            link.source for link in self.state.links if link.relation is Relation.DEPENDS_ON
-        }
+        candidates = {link.source for link in self.state.links if link.relation is Relation.DEPENDS_ON}
         for plan, plan_entries in self._entries.items():
             candidates.update(self.find_parts(plan) if plan_entries.order else ())
-            candidates.update(
-                item for entry in plan_entries.entries if entry.requires for item in entry.items
-            )
+            candidates.update(item for entry in plan_entries.entries if entry.requires for item in entry.items)
         return {candidate for candidate in candidates if self.sees(candidate.repo)}
 
     def find_stated_dependents(self, item: IssueId) -> Collection[IssueId]:
         """Return the items that are stated to depend on ``item``, by links and by plan entries."""
         neighbours = self.get_neighbours(item)
         listed_dependents = (
-            self.get_plan_entry_listing(plan).required_by.get(item, ())
-            for plan in neighbours.named_by
+            self.get_plan_entry_listing(plan).required_by.get(item, ()) for plan in neighbours.named_by
         )
-        return (
-            {*neighbours.needed_by}.union(*listed_dependents)
-            if neighbours.named_by
-            else neighbours.needed_by
-        )
+        return {*neighbours.needed_by}.union(*listed_dependents) if neighbours.named_by else neighbours.needed_by
 
     def _read_neighbours(self, item: IssueId, links: Iterable[Link]) -> Neighbours:
         """Sort the visible other ends of the ``links`` of ``item`` into the fields of :class:`Neighbours`."""
@@ -250,9 +232,7 @@ class Graph:
             record = records[link]
             if link.relation is Relation.IMPLEMENTS:
                 if is_valid_implementation_link(link, self.state):
-                    neighbours_by_field["implements" if is_outward else "implemented_by"][other] = (
-                        link
-                    )
+                    neighbours_by_field["implements" if is_outward else "implemented_by"][other] = link
                 if record.is_inferred:
                     continue
             if has_pull_as_parent(link, self.state):
@@ -293,8 +273,7 @@ def list_proofs_written_in_source_item(link: Link, state: State) -> list[Proof]:
     return [
         proof
         for proof in state.links[link].active_proofs
-        if proof.origin.item == link.source
-        and (not proof.origin.comment or proof.provenance.by == author)
+        if proof.origin.item == link.source and (not proof.origin.comment or proof.provenance.by == author)
     ]
 
 

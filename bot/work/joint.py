@@ -31,15 +31,9 @@ def map_issues_to_joint_plans(work: WorkModel) -> dict[IssueId, IssueId]:
 
 def can_begin_in_joint_run(issue: IssueId, plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``issue`` is ready, or waits only for work that has already joined the joint run of ``plan``."""
-    if any(
-        reason.why not in (ReasonKind.WAITS, ReasonKind.ORDER)
-        for reason in work.explain_status(issue).reasons
-    ):
+    if any(reason.why not in (ReasonKind.WAITS, ReasonKind.ORDER) for reason in work.explain_status(issue).reasons):
         return False
-    return all(
-        work.is_work_on_joint_run_branches(blocker.item, plan)
-        for blocker in work.find_blockers(issue)
-    )
+    return all(work.is_work_on_joint_run_branches(blocker.item, plan) for blocker in work.find_blockers(issue))
 
 
 def list_unmerged_prerequisites(issue: IssueId, work: WorkModel) -> list[IssueId]:
@@ -50,18 +44,12 @@ def list_unmerged_prerequisites(issue: IssueId, work: WorkModel) -> list[IssueId
     direct = set(_find_awaited_pieces(issue, work))
     indirect = {
         piece
-        for unchanged in find_reachable(
-            issue, lambda later: _find_unchanged_dependencies(later, work)
-        )
+        for unchanged in find_reachable(issue, lambda later: _find_unchanged_dependencies(later, work))
         for piece in _find_awaited_pieces(unchanged, work)
     }
     plan = map_issues_to_joint_plans(work).get(issue) if indirect else None
-    joined = {
-        piece for piece in indirect if plan and work.is_work_on_joint_run_branches(piece, plan)
-    }
-    return sorted(
-        piece for piece in direct | joined if not find_unconfirmed_no_change(piece, work.state)
-    )
+    joined = {piece for piece in indirect if plan and work.is_work_on_joint_run_branches(piece, plan)}
+    return sorted(piece for piece in direct | joined if not find_unconfirmed_no_change(piece, work.state))
 
 
 def _find_awaited_pieces(issue: IssueId, work: WorkModel) -> Iterator[IssueId]:
@@ -73,10 +61,7 @@ def _find_awaited_pieces(issue: IssueId, work: WorkModel) -> Iterator[IssueId]:
 def _find_unchanged_dependencies(issue: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the dependencies of ``issue``, and their parts, that need no change, whether confirmed or not."""
     for dependency in work.find_own_and_inherited_dependencies(issue):
-        for piece in (
-            dependency.item,
-            *find_reachable(dependency.item, work.find_child_work_items),
-        ):
+        for piece in (dependency.item, *find_reachable(dependency.item, work.find_child_work_items)):
             questions = QUESTIONS.of(work.state).get(piece)
             if not questions or not questions[-1].unchanged_in:
                 continue

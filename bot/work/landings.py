@@ -7,9 +7,7 @@ from bot.vocabulary import IssueId
 from bot.work.status import WorkModel
 
 
-def is_landing_part_of(
-    pull: IssueId, landing: Landing, plans: Collection[IssueId], work: WorkModel
-) -> bool:
+def is_landing_part_of(pull: IssueId, landing: Landing, plans: Collection[IssueId], work: WorkModel) -> bool:
     parts = (pull, *work.get_neighbours(pull).closes)
     containers = {whole for part in parts for whole in work.find_containing_items(part)}
     return landing.plan in plans or not containers.isdisjoint(plans)

@@ -54,9 +54,7 @@ class Links(Protocol):
     def get_neighbours(self, item: IssueId) -> Neighbours: ...
 
 
-def build_plan_entry_listing(
-    plan: IssueId, graph: Links, *, as_master: bool = False
-) -> PlanEntryListing:
+def build_plan_entry_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> PlanEntryListing:
     """Read the entries of ``plan`` as they count for the viewer of ``graph``.
 
     With ``as_master``, read them as they will count once the plan is a master issue.
@@ -89,9 +87,7 @@ class _PlanEntryListingBuilder:
         counts_steps = has_steps and not self._tracks_work_in_separate_issues(unnamed_parts)
         for position, entry in enumerate(self._stored_entries.entries):
             if not entry.loose or as_master or self._plan in self._graph.masters:
-                counted_entry = (
-                    replace(entry, ticked=entry.finished) if entry.step and counts_steps else entry
-                )
+                counted_entry = replace(entry, ticked=entry.finished) if entry.step and counts_steps else entry
                 self._add_entry(position, counted_entry, unnamed_parts.get(position, []))
         return self._listing
 
@@ -123,11 +119,7 @@ class _PlanEntryListingBuilder:
         listing = self._listing
         named_items = self._neighbours.named
         items = [item for item in entry.items if self._is_listed_item_work_of_plan(item, entry)]
-        dependencies = {
-            item: named_items[item]
-            for item in entry.requires
-            if item in named_items and item not in items
-        }
+        dependencies = {item: named_items[item] for item in entry.requires if item in named_items and item not in items}
         for item in filter(named_items.__contains__, items):
             listing.requires.setdefault(item, {}).update(dependencies)
             for dependency in dependencies:
@@ -144,9 +136,7 @@ class _PlanEntryListingBuilder:
         listing.items_at[position] = counted_entry.items
         if counted_entry.items or counted_entry.ticked is not None or counted_entry.unresolved:
             listing.entries.append(counted_entry)
-        elif not (entry.items or entry.finished) and self._neighbours.parts.keys().isdisjoint(
-            entry.cites
-        ):
+        elif not (entry.items or entry.finished) and self._neighbours.parts.keys().isdisjoint(entry.cites):
             listing.goals.append(counted_entry)
 
     def _is_known_to_viewer(self, item: IssueId) -> bool:
@@ -167,20 +157,14 @@ class _PlanEntryListingBuilder:
             return parts_by_position
         entries = self._stored_entries.entries
         positions = {entry.start: position for position, entry in enumerate(entries)}
-        current_lines = (
-            filed_lines.lines
-            if filed_lines and filed_lines.text == self._stored_entries.text
-            else ()
-        )
+        current_lines = filed_lines.lines if filed_lines and filed_lines.text == self._stored_entries.text else ()
         for line in current_lines:
             if line.item and line.item in self._neighbours.parts and line.start in positions:
                 parts_by_position[positions[line.start]].append(line.item)
         filed_parts = {item for items in parts_by_position.values() for item in items}
         for position, part in matches:
             is_entry_free = (
-                position not in parts_by_position
-                and position < len(entries)
-                and not entries[position].items
+                position not in parts_by_position and position < len(entries) and not entries[position].items
             )
             if is_entry_free and part in self._neighbours.parts and part not in filed_parts:
                 parts_by_position[position].append(part)
@@ -200,10 +184,6 @@ class _PlanEntryListingBuilder:
             return False  # As a part it would not wait for the plan.
         if entry.is_inferred and entry.citing and item in neighbours.needs:
             return False  # As a part it would not hold up the other parts.
-        entries_of_item = (
-            PLAN_ENTRIES.of(self._graph.state).get(item) if item in neighbours.named_by else None
-        )
-        is_mutual = entries_of_item is not None and any(
-            self._plan in entry.items for entry in entries_of_item.entries
-        )
+        entries_of_item = PLAN_ENTRIES.of(self._graph.state).get(item) if item in neighbours.named_by else None
+        is_mutual = entries_of_item is not None and any(self._plan in entry.items for entry in entries_of_item.entries)
         return not is_mutual or self._plan in self._graph.masters

@@ -45,11 +45,7 @@ def is_bot_maintained_list(issue: IssueId, graph: Graph) -> bool:
     if get_stored_marks(issue, state).marks.list_title:
         author = state.items[issue].author
         is_ecos = state.app is not None and author.id == state.app.user
-        return (
-            is_unregistered_bot(author, issue.repo, state)
-            and not is_ecos
-            and not graph.find_containing_items(issue)
-        )
+        return is_unregistered_bot(author, issue.repo, state) and not is_ecos and not graph.find_containing_items(issue)
     stored_entries = PLAN_ENTRIES.of(state).get(issue)
     if (
         stored_entries is None
@@ -66,9 +62,7 @@ def is_list_of_unconfirmed_or_missing_items(issue: IssueId, graph: Graph) -> boo
     not found.
     """
     stored_entries = PLAN_ENTRIES.of(graph.state).get(issue)
-    entries = (
-        [entry for entry in stored_entries.entries if not entry.loose] if stored_entries else []
-    )
+    entries = [entry for entry in stored_entries.entries if not entry.loose] if stored_entries else []
     if not entries or graph.find_parts(issue):
         return False
     if any(entry.in_passing or not (entry.items or entry.unresolved) for entry in entries):
@@ -89,14 +83,11 @@ def is_finished_epic(issue: IssueId, graph: Graph, is_done: Callable[[IssueId], 
     state = graph.state
     listing = graph.get_plan_entry_listing(issue)
     if listing.goals or any(
-        entry.ticked is False and not entry.items and not entry.unresolved
-        for entry in listing.entries
+        entry.ticked is False and not entry.items and not entry.unresolved for entry in listing.entries
     ):
         return False
     parts = [
-        part
-        for part in graph.find_parts(issue)
-        if part in state.items and state.items[part].kind is ItemKind.ISSUE
+        part for part in graph.find_parts(issue) if part in state.items and state.items[part].kind is ItemKind.ISSUE
     ]
     if not any(map(is_done, parts)):
         return False

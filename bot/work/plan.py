@@ -110,9 +110,7 @@ def compute_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
 def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     """Build the result of :func:`compute_progress`, without using the cache."""
     entries = work.list_plan_work_entries(plan)
-    known_work_items = filter(
-        work.state.items.__contains__, sorted(work.find_child_work_items(plan))
-    )
+    known_work_items = filter(work.state.items.__contains__, sorted(work.find_child_work_items(plan)))
     originals = {item: work.resolve_duplicate(item) for item in known_work_items}
     pulls = {item for item in originals if is_pull_request(item, work)}
     issues = {*originals, *originals.values()} - pulls
@@ -121,25 +119,17 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     counted_items = {plan}
     for entry in entries:
         named_items = [item for item in entry.items if item in work.state.items]
-        items = tuple(
-            dict.fromkeys(
-                work.resolve_duplicate(item) for item in named_items if item not in solving_pulls
-            )
-        )
+        items = tuple(dict.fromkeys(work.resolve_duplicate(item) for item in named_items if item not in solving_pulls))
         if items:
             # One pull request may do what several entries ask for.
-            if not counted_items.issuperset(items) or all(
-                is_pull_request(item, work) for item in items
-            ):
+            if not counted_items.issuperset(items) or all(is_pull_request(item, work) for item in items):
                 pieces.append(Piece(items, combine_final_statuses(items, work), entry))
                 counted_items.update(items)
         elif not named_items and (entry.ticked is not None or entry.unresolved):
             pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
     solving_pulls |= pulls.intersection(item for entry in entries for item in entry.cites)
     # A pull request that names several of the issues delivers them, although it may not close them.
-    solving_pulls.update(
-        pull for pull in pulls if len(issues & _find_mentioned_items(pull, work)) > 1
-    )
+    solving_pulls.update(pull for pull in pulls if len(issues & _find_mentioned_items(pull, work)) > 1)
     for item, original in originals.items():
         if original not in counted_items and item not in solving_pulls:
             pieces.append(Piece((original,), work.get_final_status(original)))
@@ -169,16 +159,12 @@ def _has_sub_issues(plan: IssueId, work: WorkModel) -> bool:
     )
 
 
-def _find_pulls_that_solve_issues(
-    pulls: set[IssueId], issues: set[IssueId], work: WorkModel
-) -> set[IssueId]:
+def _find_pulls_that_solve_issues(pulls: set[IssueId], issues: set[IssueId], work: WorkModel) -> set[IssueId]:
     """Return the ``pulls`` that close or implement one of ``issues``, and so form a single piece with that issue."""
     return {
         pull
         for pull in pulls
-        if not issues.isdisjoint(
-            (*work.get_neighbours(pull).closes, *work.get_neighbours(pull).implements)
-        )
+        if not issues.isdisjoint((*work.get_neighbours(pull).closes, *work.get_neighbours(pull).implements))
     }
 
 
@@ -201,11 +187,7 @@ def _find_mentioned_items(pull: IssueId, work: WorkModel) -> set[IssueId]:
     statement = work.state.statements.get(Origin(pull))
     stated_evidence = statement.evidence if statement else ()
     links = (evidence.link for evidence in stated_evidence)
-    return {
-        link.target
-        for link in links
-        if link.relation is Relation.RELATES and work.sees(link.target.repo)
-    }
+    return {link.target for link in links if link.relation is Relation.RELATES and work.sees(link.target.repo)}
 
 
 def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId]:
@@ -217,11 +199,7 @@ def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId
     parents: dict[IssueId, IssueId] = {}
     queue = [plan]
     for parent in queue:
-        piece_items = (
-            piece_item
-            for piece in compute_progress(parent, work).pieces
-            for piece_item in piece.items
-        )
+        piece_items = (piece_item for piece in compute_progress(parent, work).pieces for piece_item in piece.items)
         for item in (*piece_items, *filter(work.is_open, work.find_child_work_items(parent))):
             if item != plan and item not in parents:
                 parents[item] = parent
@@ -232,9 +210,7 @@ def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId
 
 def has_own_work_items(item: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` has work items of its own that it brings into a plan. A dropped item brings none."""
-    return (
-        bool(work.find_child_work_items(item)) and work.get_final_status(item) is not Status.DROPPED
-    )
+    return bool(work.find_child_work_items(item)) and work.get_final_status(item) is not Status.DROPPED
 
 
 def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
@@ -247,9 +223,7 @@ def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
             return
         if work.find_child_work_items(item):
             yield from compute_progress(item, work).items
-        yield from (
-            blocker.item for blocker in work.find_blockers(item) if work.is_open(blocker.item)
-        )
+        yield from (blocker.item for blocker in work.find_blockers(item) if work.is_open(blocker.item))
         if item != plan and not work.is_open(item):
             return
         for entry in work.list_plan_work_entries(item):
@@ -268,9 +242,7 @@ def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId,
     )
     return {
         containing_plan: [
-            task
-            for task in compute_progress(containing_plan, work).tasks_without_issue
-            if not task.ticked
+            task for task in compute_progress(containing_plan, work).tasks_without_issue if not task.ticked
         ]
         for containing_plan in (plan, *sub_plans)
     }
@@ -293,9 +265,7 @@ def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
 def list_entries_keeping_plan_open(plan: IssueId, work: WorkModel) -> list[PlanEntry]:
     """List the entries that keep ``plan`` open besides its work: unticked criteria, goals, and unresolved entries."""
     listing = work.get_plan_entry_listing(plan)
-    criteria = (
-        criterion for criterion in compute_progress(plan, work).criteria if not criterion.ticked
-    )
+    criteria = (criterion for criterion in compute_progress(plan, work).criteria if not criterion.ticked)
     unresolved = (entry for entry in listing.entries if entry.unresolved)
     return [*criteria, *listing.goals, *unresolved]
 
@@ -317,11 +287,7 @@ def is_finished_plan(item: IssueId, work: WorkModel) -> bool:
 
     People are told that it can be closed, in place of that status.
     """
-    return (
-        item in work.masters
-        and work.get_status(item) is Status.IN_PROGRESS
-        and can_be_closed(item, work)
-    )
+    return item in work.masters and work.get_status(item) is Status.IN_PROGRESS and can_be_closed(item, work)
 
 
 def combine_final_statuses(items: tuple[IssueId, ...], work: WorkModel) -> Status | None:

@@ -58,16 +58,11 @@ def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:
         )
         if link != inferred_link and link in state.links
     )
-    return any(
-        state.links[link].is_confirmed and not has_pull_as_parent(link, state)
-        for link in other_links
-    )
+    return any(state.links[link].is_confirmed and not has_pull_as_parent(link, state) for link in other_links)
 
 
 def _are_pull_and_issue(pull: IssueId, issue: IssueId, state: State) -> bool:
-    return _has_item_kind(pull, ItemKind.PULL_REQUEST, state) and _has_item_kind(
-        issue, ItemKind.ISSUE, state
-    )
+    return _has_item_kind(pull, ItemKind.PULL_REQUEST, state) and _has_item_kind(issue, ItemKind.ISSUE, state)
 
 
 def _has_item_kind(item: IssueId, kind: ItemKind, state: State) -> bool:

@@ -111,8 +111,7 @@ class ItemFilter:
             return groups
         ready = [rank for rank in groups.ready if self.matches(rank.item, state)]
         return ItemsByStatus(
-            ready,
-            {item: status for item, status in groups.others.items() if self.matches(item, state)},
+            ready, {item: status for item, status in groups.others.items() if self.matches(item, state)}
         )
 
 
@@ -129,9 +128,7 @@ class Ranker:
     def __init__(self, work: WorkModel) -> None:
         self._work = work
         dependents = self._list_blocked_items = cache(work.list_items_blocked_by)
-        self._list_waiting_items = cache(
-            lambda item: (*dependents(item), *work.list_open_containing_items(item))
-        )
+        self._list_waiting_items = cache(lambda item: (*dependents(item), *work.list_open_containing_items(item)))
         self._low_links: dict[IssueId, int] = {}
         self._propagated_urgency: dict[IssueId, tuple[int, _PathToMaster | None]] = {}
 
@@ -142,15 +139,11 @@ class Ranker:
         priority = get_stored_marks(item, state).marks.priority
         path_to_master = None
         if item in state.links_of:
-            for component in find_strongly_connected_components(
-                (item,), self._list_waiting_items, self._low_links
-            ):
+            for component in find_strongly_connected_components((item,), self._list_waiting_items, self._low_links):
                 self._propagate_urgency(component)
             inherited_priority, path_to_master = self._propagated_urgency[item]
             priority = inherited_priority if inherited_priority < DEFAULT_PRIORITY else priority
-            blocked_count = len(
-                [*islice(find_reachable(item, self._list_blocked_items), MAX_COUNTED_DEPENDENTS)]
-            )
+            blocked_count = len([*islice(find_reachable(item, self._list_blocked_items), MAX_COUNTED_DEPENDENTS)])
         idle = self._work.count_idle_days(item) > IDLE_AFTER_DAYS
         path, plan = path_to_master or (0, None)
         return RankedItem(
@@ -171,17 +164,11 @@ class Ranker:
         work = self._work
         propagated = self._propagated_urgency
         inherited_by_item = {
-            item: [
-                propagated[waiting]
-                for waiting in self._list_waiting_items(item)
-                if waiting in propagated
-            ]
+            item: [propagated[waiting] for waiting in self._list_waiting_items(item) if waiting in propagated]
             for item in component
         }
         own_priorities = (get_stored_marks(item, work.state).marks.priority for item in component)
-        inherited_priorities = (
-            priority for urgencies in inherited_by_item.values() for priority, _ in urgencies
-        )
+        inherited_priorities = (priority for urgencies in inherited_by_item.values() for priority, _ in urgencies)
         top_priority = min([*own_priorities, *inherited_priorities])
         for item, urgencies in inherited_by_item.items():
             paths = [(path[0] + 1, path[1]) for _, path in urgencies if path]
@@ -195,9 +182,7 @@ def is_in_backlog(item: IssueId, work: WorkModel) -> bool:
     That is so for a visible, workable issue that is neither a master issue nor the thread of a digest.
     """
     is_special = item in work.masters or item in DIGEST_DUE_TIMES.of(work.state)
-    return (
-        not is_special and is_open_issue_in_served_repo(item, work.state) and work.sees(item.repo)
-    )
+    return not is_special and is_open_issue_in_served_repo(item, work.state) and work.sees(item.repo)
 
 
 def find_open_items(work: WorkModel, plan: IssueId | None = None) -> Iterable[IssueId]:
@@ -207,9 +192,7 @@ def find_open_items(work: WorkModel, plan: IssueId | None = None) -> Iterable[Is
     return (item for item in work.state.items if is_in_backlog(item, work))
 
 
-def prefilter_by_status(
-    status: Status, items: Iterable[ItemSnapshot], work: WorkModel
-) -> Iterable[ItemSnapshot]:
+def prefilter_by_status(status: Status, items: Iterable[ItemSnapshot], work: WorkModel) -> Iterable[ItemSnapshot]:
     """Return ``items`` without most of those that cannot have ``status``.
 
     This is much faster than computing the status of each item, but the result may still contain items with
@@ -229,22 +212,16 @@ def prefilter_by_status(
         linked = state.include_unreachable_repos().links_of
         return (item for item in items if item.id in linked or item.id in items_with_references)
     # Without links and rows in these tables, an issue in a usual repository is ready or done.
-    special_items = {*state.links_of, *work.masters}.union(
-        *(table.of(state) for table in WORK_MODEL_TABLES)
-    )
+    special_items = {*state.links_of, *work.masters}.union(*(table.of(state) for table in WORK_MODEL_TABLES))
     repositories = state.repositories.items()
     usual_repos = {
-        repo
-        for repo, repository in repositories
-        if repository.installation and not repository.snapshot.archived
+        repo for repo, repository in repositories if repository.installation and not repository.snapshot.archived
     }
     issue_kind = ItemKind.ISSUE
     return (
         item
         for item in items
-        if item.kind is not issue_kind
-        or item.id in special_items
-        or item.id.repo not in usual_repos
+        if item.kind is not issue_kind or item.id in special_items or item.id.repo not in usual_repos
     )
 
 

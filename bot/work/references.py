@@ -77,9 +77,7 @@ def _find_stated_blockers(
             # An item of another repository could be hidden, and must then look like a missing one.
             if required.repo == plan.repo:
                 alternative_groups = (group for group in entry.alternatives if required in group)
-                targets += (
-                    other for group in alternative_groups for other in group if is_done(other)
-                )
+                targets += (other for group in alternative_groups for other in group if is_done(other))
             yield Origin(plan), words, targets
 
 
@@ -99,8 +97,7 @@ def _find_blocker_targets(
     for blocker in statement.blockers:
         yield (
             blocker.words,
-            targets_by_offset.get(blocker.evidence_end, [])
-            + done_alternatives.get(blocker.either, []),
+            targets_by_offset.get(blocker.evidence_end, []) + done_alternatives.get(blocker.either, []),
         )
 
 
@@ -115,9 +112,7 @@ def build_reasons_for_unresolved_references(
     """Yield one status reason for each issue whose texts block ``item`` with unresolved ``references``."""
     quotes_by_source: dict[tuple[IssueId, IssueId], list[Span]] = {}
     for reference in references:
-        quotes_by_source.setdefault((reference.of, reference.origin.item), []).append(
-            reference.words
-        )
+        quotes_by_source.setdefault((reference.of, reference.origin.item), []).append(reference.words)
     for (dependent, written_in), quotes in quotes_by_source.items():
         yield StatusReason(
             ReasonKind.UNRESOLVED,

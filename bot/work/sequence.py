@@ -74,14 +74,10 @@ def build_order_of_plan_parts(plan: IssueId, graph: GraphForPlanOrder) -> PlanSe
         words = Span(stored_entries.text, ordering.start, ordering.end)
         later_nodes = dict.fromkeys(_list_items_or_entry_positions(ordering.later, listing))
         earlier_nodes = {
-            node: words
-            for node in _list_items_or_entry_positions(ordering.earlier, listing)
-            if node not in later_nodes
+            node: words for node in _list_items_or_entry_positions(ordering.earlier, listing) if node not in later_nodes
         }
         entries = (
-            stored_entries.entries[position]
-            for position in ordering.earlier.entries
-            if position in listing.items_at
+            stored_entries.entries[position] for position in ordering.earlier.entries if position in listing.items_at
         )
         other_repos = {
             repo: words
@@ -102,18 +98,14 @@ def build_order_of_plan_parts(plan: IssueId, graph: GraphForPlanOrder) -> PlanSe
     return sequence
 
 
-def _list_items_or_entry_positions(
-    step: PlanOrderingSide, listing: PlanEntryListing
-) -> Iterator[OrderNode]:
+def _list_items_or_entry_positions(step: PlanOrderingSide, listing: PlanEntryListing) -> Iterator[OrderNode]:
     """Yield the items of ``step`` and of its entries. An entry without items is represented by its position."""
     yield from step.items
     for position in step.entries:
         yield from listing.items_at.get(position) or (position,)
 
 
-def _list_repos_of_unticked_entry(
-    entry: PlanEntry, listing: PlanEntryListing
-) -> Iterator[RepoId | None]:
+def _list_repos_of_unticked_entry(entry: PlanEntry, listing: PlanEntryListing) -> Iterator[RepoId | None]:
     """Yield the repository of each item of an unticked ``entry``, or None for an item that was not found."""
     if entry.ticked:
         return
@@ -151,6 +143,4 @@ def _find_earlier_parts(
         if isinstance(node, IssueId) and node in parts:
             yield node, words
         else:
-            to_visit += (
-                (earlier, words) for earlier in earlier_by_node.get(node, ()) if earlier not in seen
-            )
+            to_visit += ((earlier, words) for earlier in earlier_by_node.get(node, ()) if earlier not in seen)

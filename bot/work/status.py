@@ -11,11 +11,7 @@ from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.claims import ClaimStage, find_pull_that_lost_work, get_stored_marks
-from bot.state.feature_tables.holds import (
-    find_open_question,
-    find_unconfirmed_no_change,
-    list_excess_release_times,
-)
+from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     find_first_member,
@@ -46,21 +42,14 @@ OUTSIDER_PULL_IDLE_DAYS = 14
 
 
 _READY = ExplainedStatus(Status.READY)
-_REASON_PRECEDENCE = {
-    reason_kind: position for position, reason_kind in enumerate(STATUS_BY_REASON)
-}
+_REASON_PRECEDENCE = {reason_kind: position for position, reason_kind in enumerate(STATUS_BY_REASON)}
 
 
 def is_open_issue_in_served_repo(item: IssueId, state: State) -> bool:
     """Return whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
     snapshot = state.items.get(item)
     repository = state.repositories.get(item.repo)
-    if (
-        snapshot is None
-        or repository is None
-        or repository.installation is None
-        or repository.snapshot.archived
-    ):
+    if snapshot is None or repository is None or repository.installation is None or repository.snapshot.archived:
         return False
     return snapshot.kind is ItemKind.ISSUE and snapshot.state is ItemState.OPEN
 
@@ -99,9 +88,7 @@ class WorkModel(DependencyGraph):
     def _unreachable_repos(self) -> frozenset[RepoId]:
         """The repositories that the viewer does not see only because they are out of the token's reach."""
         unreachable = find_unreachable_repos(self.state.include_unreachable_repos())
-        return frozenset(
-            repo for repo in unreachable if self._would_see(repo) and not self.sees(repo)
-        )
+        return frozenset(repo for repo in unreachable if self._would_see(repo) and not self.sees(repo))
 
     @cached_property
     def _model_with_unreachable_repos(self) -> "WorkModel":
@@ -111,9 +98,7 @@ class WorkModel(DependencyGraph):
         sees = self.sees
         unreachable = self._unreachable_repos
         wider_state = self.state.include_unreachable_repos()
-        return WorkModel(
-            wider_state, lambda repo: repo in unreachable or sees(repo), self._now, self._would_see
-        )
+        return WorkModel(wider_state, lambda repo: repo in unreachable or sees(repo), self._now, self._would_see)
 
     @property
     def items_read_so_far(self) -> Collection[IssueId]:
@@ -133,10 +118,7 @@ class WorkModel(DependencyGraph):
         if not self._unreachable_repos:
             return references
         unresolved_anyway = {
-            reference.words
-            for reference in self._model_with_unreachable_repos.list_unresolved_blocker_references(
-                item
-            )
+            reference.words for reference in self._model_with_unreachable_repos.list_unresolved_blocker_references(item)
         }
         return [reference for reference in references if reference.words in unresolved_anyway]
 
@@ -185,10 +167,7 @@ class WorkModel(DependencyGraph):
 
         checked = []
         for needed in chain((item,), find_reachable(item, list_unchecked_needs)):
-            if not (
-                self._is_on_joint_branch(needed, plan)
-                or self._is_sub_plan_without_own_tasks(needed)
-            ):
+            if not (self._is_on_joint_branch(needed, plan) or self._is_sub_plan_without_own_tasks(needed)):
                 has_joined[item, plan] = False
                 return False
             checked.append((needed, plan))
@@ -205,11 +184,7 @@ class WorkModel(DependencyGraph):
 
     def _list_open_child_work_without_joint_pulls(self, item: IssueId) -> list[IssueId]:
         """List the open work of ``item``, without the pull requests of joint runs."""
-        return [
-            part
-            for part in self.find_open_child_work_items(item)
-            if not list_pull_members(part, self.state)
-        ]
+        return [part for part in self.find_open_child_work_items(item) if not list_pull_members(part, self.state)]
 
     def _list_unmet_dependencies_and_open_child_work(self, item: IssueId) -> list[IssueId]:
         """List the items that must be finished before ``item``: its unmet dependencies and its open issues."""
@@ -244,20 +219,10 @@ class WorkModel(DependencyGraph):
 
     def _is_sub_plan_without_own_tasks(self, item: IssueId) -> bool:
         """Return whether ``item`` is an open sub-plan whose work consists only of other items."""
-        if (
-            not self.is_open(item)
-            or not self.find_child_work_items(item)
-            or item in JOINT_RUN_MEMBERS.of(self.state)
-        ):
+        if not self.is_open(item) or not self.find_child_work_items(item) or item in JOINT_RUN_MEMBERS.of(self.state):
             return False
-        has_tasks = any(
-            entry.ticked is False and not entry.items for entry in self.list_plan_work_entries(item)
-        )
-        if (
-            has_tasks
-            or self.list_unresolved_blocker_references(item)
-            or self.has_open_work_in_unreachable_repos(item)
-        ):
+        has_tasks = any(entry.ticked is False and not entry.items for entry in self.list_plan_work_entries(item))
+        if has_tasks or self.list_unresolved_blocker_references(item) or self.has_open_work_in_unreachable_repos(item):
             return False
         if item in self.masters or self.find_open_child_work_items(item):
             return True
@@ -282,9 +247,7 @@ class WorkModel(DependencyGraph):
 
     def has_open_work_in_unreachable_repos(self, item: IssueId) -> bool:
         """Return whether ``item`` has open work that is hidden while a repository is out of reach."""
-        return bool(
-            self._unreachable_repos
-        ) and self._model_with_unreachable_repos.find_open_child_work_items(
+        return bool(self._unreachable_repos) and self._model_with_unreachable_repos.find_open_child_work_items(
             item
         ) != self.find_open_child_work_items(item)
 
@@ -292,9 +255,7 @@ class WorkModel(DependencyGraph):
         """Return whether ``pull`` has an unmet dependency that is hidden while a repository is out of reach."""
         if not self._unreachable_repos:
             return False
-        visible_dependencies = {
-            dependency.item for dependency, _ in self.find_merge_dependencies(pull)
-        }
+        visible_dependencies = {dependency.item for dependency, _ in self.find_merge_dependencies(pull)}
         hidden_dependencies = (
             dependency
             for dependency, _ in self._model_with_unreachable_repos.find_merge_dependencies(pull)
@@ -305,9 +266,7 @@ class WorkModel(DependencyGraph):
             for dependency in hidden_dependencies
         )
 
-    def _waits_for_unreachable_item(
-        self, item: IssueId, visible_reasons: list[StatusReason]
-    ) -> bool:
+    def _waits_for_unreachable_item(self, item: IssueId, visible_reasons: list[StatusReason]) -> bool:
         """Return whether ``item`` waits for something in a repository that is out of reach.
 
         That is so if a blocker there blocks it, or if it only seems ready or finished because a part or the
@@ -320,9 +279,7 @@ class WorkModel(DependencyGraph):
             reason.why is not ReasonKind.PARTS_DONE
             for reason in self._model_with_unreachable_repos.explain_status(item).reasons
         )
-        return bool(self.list_blockers_in_unreachable_repos(item)) or (
-            seems_free and any(has_other_reason)
-        )
+        return bool(self.list_blockers_in_unreachable_repos(item)) or (seems_free and any(has_other_reason))
 
     def get_status(self, item: IssueId) -> Status:
         """Return the status of ``item``, such as ready, blocked or done."""
@@ -331,15 +288,8 @@ class WorkModel(DependencyGraph):
     def explain_status(self, item: IssueId) -> ExplainedStatus:
         """Return the status of ``item`` together with all reasons for it. The result is cached."""
         if (explained := self._explained_statuses.get(item)) is None:
-            reasons = tuple(
-                sorted(
-                    self._find_status_reasons(item),
-                    key=lambda reason: _REASON_PRECEDENCE[reason.why],
-                )
-            )
-            explained = (
-                ExplainedStatus(STATUS_BY_REASON[reasons[0].why], reasons) if reasons else _READY
-            )
+            reasons = tuple(sorted(self._find_status_reasons(item), key=lambda reason: _REASON_PRECEDENCE[reason.why]))
+            explained = ExplainedStatus(STATUS_BY_REASON[reasons[0].why], reasons) if reasons else _READY
             self._explained_statuses[item] = explained
         return explained
 
@@ -347,11 +297,7 @@ class WorkModel(DependencyGraph):
         """Yield all reasons why ``item`` is not ready, in no particular order."""
         original = self.resolve_duplicate(item)
         if (end_reason := get_end_reason(item, self.state)) is not None:
-            yield (
-                StatusReason(end_reason)
-                if original == item
-                else StatusReason(ReasonKind.REPLACED, (original,))
-            )
+            yield (StatusReason(end_reason) if original == item else StatusReason(ReasonKind.REPLACED, (original,)))
         elif item not in self.state.items:
             yield StatusReason(ReasonKind.UPSTREAM)
         elif not self.is_open(item):
@@ -360,9 +306,7 @@ class WorkModel(DependencyGraph):
             visible_reasons = [
                 *self._find_hold_reasons(item),
                 *(self._find_blocked_reasons(item) if self.is_linked(item) else ()),
-                *build_reasons_for_unresolved_references(
-                    item, self.list_unresolved_blocker_references(item)
-                ),
+                *build_reasons_for_unresolved_references(item, self.list_unresolved_blocker_references(item)),
                 *self._find_in_progress_reasons(item),
             ]
             yield from visible_reasons
@@ -390,23 +334,17 @@ class WorkModel(DependencyGraph):
             yield StatusReason(ReasonKind.GIVEN_BACK)
         if has_own_stop(item, self.state):
             yield StatusReason(ReasonKind.STOPPED)
-        if self.state.items[item].kind is ItemKind.ISSUE and (
-            plan := find_stopped_plan(item, self)
-        ):
+        if self.state.items[item].kind is ItemKind.ISSUE and (plan := find_stopped_plan(item, self)):
             yield StatusReason(ReasonKind.STOPPED, (plan,))
         if questioned_issue := self._find_joint_run_issue_to_restart_first(item):
             yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
         if pull := find_pull_that_lost_work(item, self.state):
             yield StatusReason(ReasonKind.WORK_REMOVED, (pull,))
-        yield from (
-            StatusReason(ReasonKind.LABEL, label=label) for label in self._find_hold_labels(item)
-        )
+        yield from (StatusReason(ReasonKind.LABEL, label=label) for label in self._find_hold_labels(item))
         if self.is_linked(item):
             originals = sorted(self.get_neighbours(item).originals)
             if remaining_originals := tuple(
-                original
-                for original in originals
-                if self._takes_precedence_over_duplicate(original, item)
+                original for original in originals if self._takes_precedence_over_duplicate(original, item)
             ):
                 yield StatusReason(ReasonKind.DUPLICATE, remaining_originals)
             if dropped_ancestors := self.find_dropped_ancestors(item):
@@ -417,11 +355,7 @@ class WorkModel(DependencyGraph):
     def _find_joint_run_issue_to_restart_first(self, item: IssueId) -> IssueId | None:
         """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
         member = JOINT_RUN_MEMBERS.of(self.state).get(item)
-        if (
-            member is None
-            or member.pull is None
-            or self.get_final_status(member.pull) is not Status.DROPPED
-        ):
+        if member is None or member.pull is None or self.get_final_status(member.pull) is not Status.DROPPED:
             return None
         first_member = find_first_member(member.pull, self.state)
         if first_member is None or first_member == item:
@@ -433,16 +367,8 @@ class WorkModel(DependencyGraph):
         """Yield the reasons why ``item`` is blocked, one for each group of blockers of the same kind and source."""
         groups: dict[tuple[ReasonKind, IssueId, IssueId | None], list[Dependency]] = {}
         for blocker in self.find_blockers(item):
-            reason_kind = (
-                ReasonKind.WAITS_FOR_DROPPED
-                if is_dropped(blocker.item, self.state)
-                else ReasonKind.WAITS
-            )
-            key = (
-                ReasonKind.ORDER if blocker.order else reason_kind,
-                blocker.of,
-                blocker.stating_plan,
-            )
+            reason_kind = ReasonKind.WAITS_FOR_DROPPED if is_dropped(blocker.item, self.state) else ReasonKind.WAITS
+            key = (ReasonKind.ORDER if blocker.order else reason_kind, blocker.of, blocker.stating_plan)
             groups.setdefault(key, []).append(blocker)
         for (reason_kind, dependent, plan), blockers in groups.items():
             yield StatusReason(
@@ -464,9 +390,7 @@ class WorkModel(DependencyGraph):
             yield StatusReason(ReasonKind.STANDING_LIST)
         elif no_work.is_list_of_unconfirmed_or_missing_items(issue, self):
             yield StatusReason(ReasonKind.BARE_LIST)
-        elif self.is_linked(issue) and no_work.is_finished_epic(
-            issue, self, self._is_item_or_its_original_done
-        ):
+        elif self.is_linked(issue) and no_work.is_finished_epic(issue, self, self._is_item_or_its_original_done):
             yield StatusReason(ReasonKind.PARTS_DONE)
         elif pulls := self._find_merged_implementations(issue):
             yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls)
@@ -480,18 +404,14 @@ class WorkModel(DependencyGraph):
         if (taken_by := find_taken_reason(item, state)) is not None:
             is_in_review = taken_by.stage in (ClaimStage.IN_REVIEW, ClaimStage.MERGED)
             pull = (taken_by.pull,) if taken_by.pull and self.sees(taken_by.pull.repo) else ()
-            yield StatusReason(
-                ReasonKind.HAS_PULL if is_in_review else ReasonKind.TAKEN, pull, taken=taken_by
-            )
+            yield StatusReason(ReasonKind.HAS_PULL if is_in_review else ReasonKind.TAKEN, pull, taken=taken_by)
         if (
             is_linked
             and not (taken_by and taken_by.pull)
             and (pulls := tuple(self._find_unclaimed_closing_pulls(item)))
         ):
             yield StatusReason(ReasonKind.HAS_PULL, pulls)
-        if is_linked and (
-            pulls := self._find_implementing_pulls(item, taken_by.pull if taken_by else None)
-        ):
+        if is_linked and (pulls := self._find_implementing_pulls(item, taken_by.pull if taken_by else None)):
             yield StatusReason(ReasonKind.IMPLEMENTED, pulls)
         if is_linked and (parts := self.find_open_child_work_items(item)):
             yield StatusReason(ReasonKind.OPEN_PARTS, parts)
@@ -539,36 +459,25 @@ class WorkModel(DependencyGraph):
             return False
         is_mutual = item in self.get_neighbours(original).originals and self.is_open(original)
         get_creation_key = attrgetter("created_at", "id")
-        return not is_mutual or get_creation_key(self.state.items[original]) < get_creation_key(
-            self.state.items[item]
-        )
+        return not is_mutual or get_creation_key(self.state.items[original]) < get_creation_key(self.state.items[item])
 
     def _find_unclaimed_closing_pulls(self, item: IssueId) -> Iterator[IssueId]:
         """Yield the open pull requests that close ``item`` but hold no claim on it: those of outsiders, and
         private ones.
         """
         neighbours = self.get_neighbours(item)
-        unconfirmed_links = (
-            link for link in neighbours.unconfirmed if link.relation is Relation.CLOSES
-        )
+        unconfirmed_links = (link for link in neighbours.unconfirmed if link.relation is Relation.CLOSES)
         for pull in sorted(
-            {
-                *neighbours.closed_by,
-                *(link.source for link in unconfirmed_links if link.target == item),
-            }
+            {*neighbours.closed_by, *(link.source for link in unconfirmed_links if link.target == item)}
         ):
             if is_work_removed(item, pull, self.state):
                 continue
             snapshot = self.state.items.get(pull)
-            still_counts = (
-                pull in neighbours.closed_by or self.count_idle_days(pull) < OUTSIDER_PULL_IDLE_DAYS
-            )
+            still_counts = pull in neighbours.closed_by or self.count_idle_days(pull) < OUTSIDER_PULL_IDLE_DAYS
             if snapshot is not None and snapshot.is_open_pull and still_counts:
                 yield pull
 
-    def _find_implementing_pulls(
-        self, item: IssueId, claimed_pull: IssueId | None
-    ) -> tuple[IssueId, ...]:
+    def _find_implementing_pulls(self, item: IssueId, claimed_pull: IssueId | None) -> tuple[IssueId, ...]:
         """Return the open pull requests that implement ``item``, except those that another status reason
         already names.
         """
@@ -583,9 +492,7 @@ class WorkModel(DependencyGraph):
         They do not count while somebody has taken the issue, or another pull request is open for it.
         """
         state = self.state
-        pulls = (
-            self.get_neighbours(issue).implemented_by if self.is_linked(issue) else NO_LINKED_ITEMS
-        )
+        pulls = self.get_neighbours(issue).implemented_by if self.is_linked(issue) else NO_LINKED_ITEMS
         if not pulls or find_taken_reason(issue, state) or any(map(self.is_open, pulls)):
             return ()
         opened_at = state.since.get(issue, 0)
@@ -612,12 +519,9 @@ class WorkModel(DependencyGraph):
         if not dropped:
             return ()
         wanted_ancestors = find_reachable(
-            item,
-            lambda part: (parent for parent in self.find_parents(part) if not is_given_up(parent)),
+            item, lambda part: (parent for parent in self.find_parents(part) if not is_given_up(parent))
         )
-        return (
-            () if any(not self.find_parents(ancestor) for ancestor in wanted_ancestors) else dropped
-        )
+        return () if any(not self.find_parents(ancestor) for ancestor in wanted_ancestors) else dropped
 
     def find_merge_dependencies(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
         """Yield the dependencies that must be met before ``pull`` is merged, whether or not they are done.
@@ -629,15 +533,11 @@ class WorkModel(DependencyGraph):
         neighbours = self.get_neighbours(pull)
         unconfirmed_links = [link for link in neighbours.unconfirmed if link.source == pull]
         issues_to_close = {
-            issue
-            for issue, closer in determine_how_pull_closes_issues(pull, self).items()
-            if closer.closes_issue
+            issue for issue, closer in determine_how_pull_closes_issues(pull, self).items() if closer.closes_issue
         }
         for issue in list_issues_pull_is_said_to_close(pull, self):
             dependencies = [
-                dependency
-                for dependency in self._list_merge_gating_dependencies(issue)
-                if dependency.item != pull
+                dependency for dependency in self._list_merge_gating_dependencies(issue) if dependency.item != pull
             ]
             if find_joined_pull(issue, self.state) == pull:
                 # A sub-plan cannot be closed before the merge that finishes its work.
@@ -646,11 +546,7 @@ class WorkModel(DependencyGraph):
                     for dependency in dependencies
                     if not issues_to_close.issuperset(self.list_leaf_items(dependency.item))
                 ]
-            yield from (
-                (dependency, issue)
-                for dependency in dependencies
-                if dependency.item not in issues_to_close
-            )
+            yield from ((dependency, issue) for dependency in dependencies if dependency.item not in issues_to_close)
         unconfirmed_dependencies = {
             link.target: link for link in unconfirmed_links if link.relation is Relation.DEPENDS_ON
         }
@@ -667,25 +563,15 @@ class WorkModel(DependencyGraph):
         """List the own and inherited dependencies of ``item`` that can hold up a merge: all but those from a
         plan's order.
         """
-        return [
-            dependency
-            for dependency in self._list_distinct_dependencies(item)
-            if not dependency.order
-        ]
+        return [dependency for dependency in self._list_distinct_dependencies(item) if not dependency.order]
 
     def list_unresolved_merge_blocker_references(self, pull: IssueId) -> list[BlockerReference]:
         """List the unresolved references to blockers of ``pull`` and of the issues that it closes, waived or not."""
         items = (pull, *list_issues_pull_is_said_to_close(pull, self))
         references = dict.fromkeys(
-            reference
-            for item in items
-            for reference in self.find_possibly_unresolved_blocker_references(item)
+            reference for item in items for reference in self.find_possibly_unresolved_blocker_references(item)
         )
-        return [
-            reference
-            for reference in references
-            if reference.is_unresolved(self.sees) and not reference.by_order
-        ]
+        return [reference for reference in references if reference.is_unresolved(self.sees) and not reference.by_order]
 
     def _is_stated_by_other_than_pull_author(self, dependency: Dependency) -> bool:
         """Return whether somebody other than the pull request's author states ``dependency``, outside the
@@ -714,17 +600,13 @@ class WorkModel(DependencyGraph):
             for work_item in work_items
             if work_item in parts or not (work_item in dependents or work_item in peers)
         )
-        return tuple(
-            sorted(filter(self.is_open, {*map(self.resolve_duplicate, own_work)} - {item}))
-        )
+        return tuple(sorted(filter(self.is_open, {*map(self.resolve_duplicate, own_work)} - {item})))
 
     def list_awaited_items(self, item: IssueId) -> list[IssueId]:
         """List the open items that must end before the open ``item`` can: its blockers and its work."""
         if not self.is_open(item):
             return []
-        blockers = (
-            blocker.item for blocker in self.find_blockers(item) if self.is_open(blocker.item)
-        )
+        blockers = (blocker.item for blocker in self.find_blockers(item) if self.is_open(blocker.item))
         return [*dict.fromkeys((*blockers, *self.find_open_child_work_items(item)))]
 
     def list_open_containing_items(self, item: IssueId) -> list[IssueId]:
@@ -752,17 +634,13 @@ class WorkModel(DependencyGraph):
             ReasonKind.UNRESOLVED,
             ReasonKind.OPEN_PARTS,
         )
-        reasons = tuple(
-            reason for reason in self.explain_status(item).reasons if reason.why in preventing_kinds
-        )
+        reasons = tuple(reason for reason in self.explain_status(item).reasons if reason.why in preventing_kinds)
         if not reasons and self.has_open_work_in_unreachable_repos(item):
             return (StatusReason(ReasonKind.UNRESOLVED),)
         return reasons
 
 
-def build_work_for_readers(
-    state: State, reader_repo: RepoId | None, now: Instant | None = None
-) -> WorkModel:
+def build_work_for_readers(state: State, reader_repo: RepoId | None, now: Instant | None = None) -> WorkModel:
     """Build the model of work as the readers of the repository ``reader_repo`` may see it.
 
     If ``reader_repo`` is None, the model has everything, even the repositories that are out of reach.
@@ -770,6 +648,4 @@ def build_work_for_readers(
     if reader_repo is None:
         return WorkModel(state, state.repositories.__contains__, now)
     sees = cache(lambda repo: may_readers_know(state, repo, reader_repo))
-    return WorkModel(
-        state, sees, now, lambda repo: may_readers_know_if_reachable(state, repo, reader_repo)
-    )
+    return WorkModel(state, sees, now, lambda repo: may_readers_know_if_reachable(state, repo, reader_repo))

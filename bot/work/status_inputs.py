@@ -27,74 +27,39 @@ def find_items_to_read_for_status(item: IssueId, state: State) -> Iterator[Issue
         yield from (link.target for link in links if has_pull_as_parent(link, state))
         yield from work.get_neighbours(related).named_by
         for named in islice(
-            chain(
-                work.find_stated_dependencies(related),
-                _find_predecessors_past_dropped(related, work),
-            ),
+            chain(work.find_stated_dependencies(related), _find_predecessors_past_dropped(related, work)),
             MAX_DEPENDENCIES_READ,
         ):
-            for target in (
-                named,
-                *find_reachable(named, lambda duplicate: work.get_neighbours(duplicate).originals),
-            ):
-                yield from (
-                    target,
-                    *work.find_ancestors(target),
-                    *work.get_neighbours(target).named_by,
-                )
-        yield from find_reachable(
-            related, lambda duplicate: work.get_neighbours(duplicate).originals
-        )
+            for target in (named, *find_reachable(named, lambda duplicate: work.get_neighbours(duplicate).originals)):
+                yield from (target, *work.find_ancestors(target), *work.get_neighbours(target).named_by)
+        yield from find_reachable(related, lambda duplicate: work.get_neighbours(duplicate).originals)
     yield from filter(None, (find_stopped_plan(item, work),))
     neighbours = work.get_neighbours(item)
-    yield from (
-        *neighbours.closed_by,
-        *(link.source for link in neighbours.unconfirmed[:MAX_DEPENDENCIES_READ]),
-    )
+    yield from (*neighbours.closed_by, *(link.source for link in neighbours.unconfirmed[:MAX_DEPENDENCIES_READ]))
     open_pulls = [*filter(work.is_open, neighbours.implemented_by)]
     yield from islice(open_pulls or neighbours.implemented_by, MAX_DEPENDENCIES_READ)
-    open_parts = (
-        part
-        for part in work.find_child_work_items(item)
-        if work.is_open(work.resolve_duplicate(part))
-    )
+    open_parts = (part for part in work.find_child_work_items(item) if work.is_open(work.resolve_duplicate(part)))
     # Without open work, the parts that are done tell whether it is a finished epic.
     deciding_parts: Iterable[IssueId] = (
         open_parts if work.find_open_child_work_items(item) else work.find_child_work_items(item)
     )
     for related in islice(deciding_parts, MAX_DEPENDENCIES_READ):
-        yield from (
-            related,
-            *find_reachable(related, lambda duplicate: work.get_neighbours(duplicate).originals),
-        )
+        yield from (related, *find_reachable(related, lambda duplicate: work.get_neighbours(duplicate).originals))
 
 
 def _find_predecessors_past_dropped(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items that the order of a plan puts right before ``item``, and also those before any dropped ones."""
 
     def find_earlier_items(later: IssueId) -> Iterable[IssueId]:
-        return (
-            work.find_predecessors_in_plan_order(later)
-            if later == item or is_dropped(later, work.state)
-            else ()
-        )
+        return work.find_predecessors_in_plan_order(later) if later == item or is_dropped(later, work.state) else ()
 
     return find_reachable(item, find_earlier_items)
 
 
 def find_items_to_read_for_merge_dependencies(pull: IssueId, state: State) -> Iterator[IssueId]:
     """Yield the items that a decision must read to compute :meth:`WorkModel.find_merge_dependencies` for ``pull``."""
-    closing_links = (
-        link for link in state.links_of.get(pull, ()) if link.relation is Relation.CLOSES
-    )
-    dependency_targets = (
-        link.target for link in state.links_of.get(pull, ()) if link.relation is Relation.DEPENDS_ON
-    )
+    closing_links = (link for link in state.links_of.get(pull, ()) if link.relation is Relation.CLOSES)
+    dependency_targets = (link.target for link in state.links_of.get(pull, ()) if link.relation is Relation.DEPENDS_ON)
     yield from islice(dependency_targets, MAX_DEPENDENCIES_READ)
-    for item in (
-        pull,
-        *islice(
-            (link.target for link in closing_links if link.source == pull), MAX_DEPENDENCIES_READ
-        ),
-    ):
+    for item in (pull, *islice((link.target for link in closing_links if link.source == pull), MAX_DEPENDENCIES_READ)):
         yield from find_items_to_read_for_status(item, state)

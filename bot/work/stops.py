@@ -1,10 +1,6 @@
 """Finds the stops that hold an issue: its own, and that of a plan which contains it."""
 
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    InterventionReason,
-    find_intervention_reason,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.dependencies import DependencyGraph

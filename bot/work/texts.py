@@ -36,10 +36,7 @@ def describe_why_reference_is_unresolved(language: Language) -> Markdown:
 
 
 def render_reason(
-    reason: StatusReason,
-    name: ItemNamer,
-    language: Language = Language.ENGLISH,
-    words: TextLookup | None = None,
+    reason: StatusReason, name: ItemNamer, language: Language = Language.ENGLISH, words: TextLookup | None = None
 ) -> Markdown:
     """Render ``reason`` as a phrase that follows the name of the item, such as "waits for gear#1".
 
@@ -49,9 +46,7 @@ def render_reason(
     names = Markdown(", ").join(map(name, reason.items[:MAX_NAMED_ITEMS]))
     return templates.reason(
         why=reason.why.value,
-        names=templates.some(names=names, more=len(reason.items[MAX_NAMED_ITEMS:]))
-        if names
-        else "",
+        names=templates.some(names=names, more=len(reason.items[MAX_NAMED_ITEMS:])) if names else "",
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
         taken=render_who_took_issue(reason.taken, language) if reason.taken else "",
@@ -67,9 +62,7 @@ def _quote_spans(spans: Iterable[Span], words: TextLookup, language: Language) -
     passages = ((words(span.text) or "")[span.start : span.end] for span in spans)
     visible_passages = map(strip_hidden_text, passages)
     quotes = [Markdown(quote_as_code(quote)) for quote in dict.fromkeys(visible_passages) if quote]
-    return TEXTS[language].some(
-        names=Markdown(", ").join(quotes[:MAX_NAMED_ITEMS]), more=len(quotes[MAX_NAMED_ITEMS:])
-    )
+    return TEXTS[language].some(names=Markdown(", ").join(quotes[:MAX_NAMED_ITEMS]), more=len(quotes[MAX_NAMED_ITEMS:]))
 
 
 def render_reasons(
@@ -85,10 +78,7 @@ def render_reasons(
 
 
 def serialize_status(
-    explained: ExplainedStatus,
-    name: ItemNamer,
-    key: str = "status",
-    words: TextLookup | None = None,
+    explained: ExplainedStatus, name: ItemNamer, key: str = "status", words: TextLookup | None = None
 ) -> dict[str, object]:
     """Return a status and its rendered reasons as JSON fields."""
     reasons = [str(render_reason(reason, name, words=words)) for reason in explained.reasons]

@@ -8,10 +8,7 @@ from bot.work.status import WorkModel
 
 
 def list_unlink_commands(
-    items: Iterable[IssueId],
-    work: WorkModel,
-    format_name: Callable[[IssueId], object],
-    needed: IssueId | None = None,
+    items: Iterable[IssueId], work: WorkModel, format_name: Callable[[IssueId], object], needed: IssueId | None = None
 ) -> list[str]:
     """List the commands that remove the dependencies of ``items`` on ``needed``, or else on any dropped work."""
     commands = (

@@ -26,16 +26,12 @@ class ViewerGroup:
         """Each repository of ``unseen`` as a group of its own, in the form that an event's ``unless_all`` takes."""
         return [frozenset({repo}) for repo in sorted(self.unseen)]
 
-    def find_blocked_items(
-        self, references: Iterable[BlockerReference]
-    ) -> set[tuple[IssueId, IssueId]]:
+    def find_blocked_items(self, references: Iterable[BlockerReference]) -> set[tuple[IssueId, IssueId]]:
         """Return the items that ``references`` block for all these viewers, each paired with the item whose
         text says so.
         """
         return {
-            (reference.of, reference.origin.item)
-            for reference in references
-            if reference.resolved_in <= self.unseen
+            (reference.of, reference.origin.item) for reference in references if reference.resolved_in <= self.unseen
         }
 
 

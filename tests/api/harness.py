@@ -12,9 +12,7 @@ PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
 MANY = ClientQuota(in_all=100, by_address=100)
 UNFINISHED = b"GET /livez HTTP/1.1\r\nhost: x\r\n"
 THE_REST = b"connection: close\r\n\r\n"
-WEBHOOK = (
-    b"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: " + sign(b"").encode() + b"\r\n"
-)
+WEBHOOK = b"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: " + sign(b"").encode() + b"\r\n"
 CHUNKED = WEBHOOK + b"transfer-encoding: chunked\r\n\r\n1\r\nx\r\n"
 
 
@@ -39,10 +37,6 @@ def build_raw_webhook(size: int) -> tuple[bytes, bytes]:
     document = build_payload("created", issue=ISSUE, comment=COMMENT, padding="")
     padding = size - len(json.dumps(document))
     body = json.dumps(document | {"padding": "x" * padding}).encode()
-    given = build_signed_headers(body) | {
-        "host": "x",
-        "content-length": str(size),
-        "connection": "close",
-    }
+    given = build_signed_headers(body) | {"host": "x", "content-length": str(size), "connection": "close"}
     lines = "".join(f"{name}: {value}\r\n" for name, value in given.items())
     return f"POST /webhooks HTTP/1.1\r\n{lines}\r\n".encode(), body

@@ -58,11 +58,7 @@ async def serve_mcp_endpoint(run: OperationRunner) -> AsyncIterator[tuple[str, s
     await log.claim_leadership()
     tokens = TokenManager(history, log, ReplicaGroup())
     mcp = McpEndpoint(
-        TOOLS,
-        run,
-        tokens,
-        OperatorEndpoint("t", lambda _: pytest.fail("no operator")),
-        McpSettings(deadline=DAY),
+        TOOLS, run, tokens, OperatorEndpoint("t", lambda _: pytest.fail("no operator")), McpSettings(deadline=DAY)
     )
     rpc = RpcEndpoint(TOOLS.values(), run, lambda _: ApiTokenGrant("a", agent=True), tokens.group)
     routes = [Route("/mcp", mcp), Route("/rpc", rpc.handle_request, methods=["POST"])]

@@ -15,9 +15,7 @@ from bot.system.tasks import cancel_and_wait, wait_for
 async def test_follower_receives_leaders_report_of_stale_repositories():
     report = LeaderReport(2, ((7, "not read again yet"),), (7,))
     served, heard = {}, asyncio.Queue()
-    freshness = SimpleNamespace(
-        build_leader_report=lambda: report, receive_leader_report=heard.put_nowait
-    )
+    freshness = SimpleNamespace(build_leader_report=lambda: report, receive_leader_report=heard.put_nowait)
     replica = SimpleNamespace(freshness=freshness, state=SimpleNamespace(term=2))
 
     def join(name):

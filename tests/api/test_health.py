@@ -24,30 +24,21 @@ def client(house: EndpointHarness) -> Iterator[httpx.Client]:
         yield client
 
 
-def test_livez_returns_200_even_when_a_readiness_check_fails(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_livez_returns_200_even_when_a_readiness_check_fails(client: httpx.Client, house: EndpointHarness) -> None:
     house.checks["disk"] = lambda: Check(False, "full")
 
     assert client.get("/livez").status_code == 200
 
 
-def test_readyz_returns_200_when_all_checks_pass(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_readyz_returns_200_when_all_checks_pass(client: httpx.Client, house: EndpointHarness) -> None:
     house.checks["disk"] = lambda: Check(True, "12 GB free")
     answer = client.get("/readyz")
 
     assert answer.status_code == 200
-    assert answer.json() == {
-        "ready": True,
-        "checks": {"disk": {"ok": True, "detail": "12 GB free"}},
-    }
+    assert answer.json() == {"ready": True, "checks": {"disk": {"ok": True, "detail": "12 GB free"}}}
 
 
-def test_readyz_returns_503_and_names_the_failing_check(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_readyz_returns_503_and_names_the_failing_check(client: httpx.Client, house: EndpointHarness) -> None:
     house.checks["disk"] = lambda: Check(True, "12 GB free")
     house.checks["leader"] = lambda: Check(False, "no quorum")
     answer = client.get("/readyz")

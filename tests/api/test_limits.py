@@ -42,9 +42,7 @@ def send_without_end(connection: socket.socket) -> None:
             connection.sendall(b"x" * 500)
 
 
-def test_idle_keep_alive_connection_is_closed_without_error_response(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_idle_keep_alive_connection_is_closed_without_error_response(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("uvicorn.Config", partial(uvicorn.Config, timeout_keep_alive=0))
     refused: list[str] = []
     with serve_app(EndpointHarness().build_router(), refused.append) as url:
@@ -71,9 +69,7 @@ def test_webhook_body_in_many_chunks_is_reassembled() -> None:
 )
 def test_oversized_header_gets_431(sent: bytes) -> None:
     refused: list[str] = []
-    with serve_app(
-        EndpointHarness().build_router(), refused.append, ConnectionLimits(MANY, header=1_000)
-    ) as url:
+    with serve_app(EndpointHarness().build_router(), refused.append, ConnectionLimits(MANY, header=1_000)) as url:
         connection = connect_and_send(url, sent[:500])
         assert b" 431 " in read_until_closed(connection, sent[500:])
 
@@ -83,9 +79,7 @@ def test_oversized_header_gets_431(sent: bytes) -> None:
 @pytest.mark.parametrize("begun", [UNFINISHED + b"x-long: ", CHUNKED + b"0\r\nx-trailer: "])
 def test_endless_header_or_trailer_closes_the_connection(begun: bytes) -> None:
     refused: list[str] = []
-    with serve_app(
-        EndpointHarness().build_router(), refused.append, ConnectionLimits(MANY, header=1_000)
-    ) as url:
+    with serve_app(EndpointHarness().build_router(), refused.append, ConnectionLimits(MANY, header=1_000)) as url:
         send_without_end(connect_and_send(url, begun))
 
     assert refused == ["header-too-large"]
@@ -108,18 +102,13 @@ def test_oldest_waiting_connection_is_evicted_for_webhook_at_connection_limit() 
 
 def test_connection_limit_per_address_does_not_apply_to_the_proxy() -> None:
     with serve_app(
-        EndpointHarness().build_router(),
-        limits=ConnectionLimits(ClientQuota(in_all=100, by_address=2)),
+        EndpointHarness().build_router(), limits=ConnectionLimits(ClientQuota(in_all=100, by_address=2))
     ) as url:
-        others = [
-            connect_and_send(url, UNFINISHED, source) for source in (OTHER_STRANGER, *[PROXY] * 5)
-        ]
+        others = [connect_and_send(url, UNFINISHED, source) for source in (OTHER_STRANGER, *[PROXY] * 5)]
         held = [connect_and_send(url, UNFINISHED) for _ in range(3)]
 
         assert b" 503 " in read_until_closed(held[0])
-        assert all(
-            b" 200 " in read_until_closed(connection, THE_REST) for connection in held[1:] + others
-        )
+        assert all(b" 200 " in read_until_closed(connection, THE_REST) for connection in held[1:] + others)
 
 
 def test_connection_limit_is_half_of_the_open_file_limit() -> None:
@@ -150,9 +139,7 @@ def test_largest_unfinished_request_body_is_evicted_at_memory_limit() -> None:
 
 def test_memory_limit_per_address_does_not_apply_to_the_proxy() -> None:
     head, body = build_raw_webhook(250_000)
-    with serve_app(
-        EndpointHarness(memory=ClientQuota(in_all=300_000, by_address=200_000)).build_router()
-    ) as url:
+    with serve_app(EndpointHarness(memory=ClientQuota(in_all=300_000, by_address=200_000)).build_router()) as url:
         assert b" 503 " in read_until_closed(connect_and_send(url, head + body[:220_000]))
         held = connect_and_send(url, head + body[:220_000], PROXY)
 
@@ -161,18 +148,14 @@ def test_memory_limit_per_address_does_not_apply_to_the_proxy() -> None:
 
 def test_signed_webhook_of_maximum_size_is_accepted() -> None:
     with serve_app(EndpointHarness().build_router()) as url:
-        assert b" 202 " in read_until_closed(
-            connect_and_send(url, b"".join(build_raw_webhook(MAX_BODY_BYTES)))
-        )
+        assert b" 202 " in read_until_closed(connect_and_send(url, b"".join(build_raw_webhook(MAX_BODY_BYTES))))
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", sign(b"")[:-2], "sha1=" + "0" * 40])
 def test_a_malformed_signature_is_refused_before_the_body_comes(signature: str) -> None:
     head = f"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: {signature}\r\n"
     with serve_app(EndpointHarness().build_router()) as url:
-        assert b" 401 " in read_until_closed(
-            connect_and_send(url, head.encode() + b"content-length: 9\r\n\r\n")
-        )
+        assert b" 401 " in read_until_closed(connect_and_send(url, head.encode() + b"content-length: 9\r\n\r\n"))
 
 
 def test_client_rejected_early_can_finish_sending_and_read_the_401() -> None:
@@ -207,9 +190,7 @@ def test_wrong_signatures_are_logged_once_a_minute_naming_the_secret_setting() -
         meters.count_webhook("issues", "committed")
         meters.count_webhook("issues", "unsigned")
 
-    told = [
-        (line["wrong"], line["valid"]) for line in lines if "ECOS_WEBHOOK_SECRET" in line["event"]
-    ]
+    told = [(line["wrong"], line["valid"]) for line in lines if "ECOS_WEBHOOK_SECRET" in line["event"]]
     assert told == [(1, 0), (51, 1)]
 
 

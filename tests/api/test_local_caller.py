@@ -13,9 +13,7 @@ from bot.messaging.jsonrpc import Nothing
 
 pytestmark = pytest.mark.anyio
 
-CHUNKED = (
-    b'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n5\r\n{"res\r\n7\r\nult":7}\r\n0\r\n\r\n'
-)
+CHUNKED = b'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n5\r\n{"res\r\n7\r\nult":7}\r\n0\r\n\r\n'
 CUT = b"HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n{"
 
 
@@ -28,9 +26,7 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
     async with await asyncio.start_server(attend, "127.0.0.1", 0) as server:
         address = BotAddress(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
         effect = OperationEffect.READS if repeatable else OperationEffect.CHANGES
-        seven = Operation(
-            "seven", Nothing, int, lambda _: pytest.fail("a client runs no handler"), effect
-        )
+        seven = Operation("seven", Nothing, int, lambda _: pytest.fail("a client runs no handler"), effect)
         return await LocalRpcClient(address).call(seven, Nothing())
 
 

@@ -42,9 +42,7 @@ async def with_token(url: str, token: str) -> AsyncIterator[str]:
     async def copy(source: asyncio.StreamReader, target: asyncio.StreamWriter) -> None:
         with closing(target), suppress(ConnectionError):
             while data := await source.read(2**16):
-                target.write(
-                    data.replace(line, line + f"Authorization: Bearer {token}\r\n".encode())
-                )
+                target.write(data.replace(line, line + f"Authorization: Bearer {token}\r\n".encode()))
 
     async def connected(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         answers, requests = await asyncio.open_connection(bot.hostname, bot.port)
@@ -69,12 +67,7 @@ def path() -> dict[str, str]:
 async def test_mcp_server_passes_official_conformance_scenarios(
     tmp_path: Path, path: dict[str, str], revision: str
 ) -> None:
-    suite = (
-        str(require_mcp_client_path("node_modules/.bin/conformance")),
-        "server",
-        "--timeout",
-        "300000",
-    )
+    suite = (str(require_mcp_client_path("node_modules/.bin/conformance")), "server", "--timeout", "300000")
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as bot,
@@ -83,9 +76,7 @@ async def test_mcp_server_passes_official_conformance_scenarios(
         for scenario in SCENARIOS[revision]:
             options = ("--url", url, "--spec-version", revision, "--scenario", scenario)
             folder = str(tmp_path / scenario)
-            await EcosProcess(
-                await spawn_ecos(path, *options, "-o", folder, command=suite), ""
-            ).wait_for_exit_code()
+            await EcosProcess(await spawn_ecos(path, *options, "-o", folder, command=suite), "").wait_for_exit_code()
 
     failed: dict[str, str | None] = {}
     for scenario in SCENARIOS[revision]:

@@ -9,12 +9,7 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.api.mcp_request import (
-    CAPABILITIES_META_KEY,
-    REVISION_META_KEY,
-    ProtocolError,
-    parse_mcp_request,
-)
+from bot.api.mcp_request import CAPABILITIES_META_KEY, REVISION_META_KEY, ProtocolError, parse_mcp_request
 from bot.api.mcp_server import McpPeer, McpReply, McpServer
 from bot.features.claims.operations import NEXT
 from bot.operations import TOOLS
@@ -28,9 +23,7 @@ HEADERS = {"mcp-protocol-version": NEW, "mcp-method": "tools/call", "mcp-name": 
 
 
 def message(method: str, number: object = 1, **params: object) -> dict[str, object]:
-    return {"jsonrpc": "2.0", "method": method, "params": params} | (
-        {} if number is None else {"id": number}
-    )
+    return {"jsonrpc": "2.0", "method": method, "params": params} | ({} if number is None else {"id": number})
 
 
 def call(name: object = "ready", number: object = 1, **more: object) -> dict[str, object]:
@@ -121,18 +114,13 @@ async def test_mcp_response_format_follows_the_clients_protocol_revision() -> No
 
 async def test_http_tool_call_is_cancelled_by_disconnect_or_only_by_its_own_session() -> None:
     bot = Waiting()
-    async with (
-        serve_mcp_endpoint(bot.run) as (url, token),
-        httpx.AsyncClient(trust_env=False) as web,
-    ):
+    async with serve_mcp_endpoint(bot.run) as (url, token), httpx.AsyncClient(trust_env=False) as web:
 
         async def post(sent: object, session: str = "") -> httpx.Response:
             headers = {"authorization": f"Bearer {token}", "mcp-session-id": session}
             return await web.post(f"{url}/mcp", json=sent, headers=headers, timeout=None)
 
-        mine, others = [
-            (await post(message("initialize"))).headers["mcp-session-id"] for _ in range(2)
-        ]
+        mine, others = [(await post(message("initialize"))).headers["mcp-session-id"] for _ in range(2)]
         waiting = asyncio.create_task(post(call("next", 7), mine))
         assert await bot.events.get() == "begun"
         await post(cancellation(7), others)
@@ -147,9 +135,7 @@ async def test_http_tool_call_is_cancelled_by_disconnect_or_only_by_its_own_sess
         assert await bot.events.get() == "cancelled"
 
 
-async def test_repeated_tool_call_supersedes_timed_out_call_of_same_session(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+async def test_repeated_tool_call_supersedes_timed_out_call_of_same_session(monkeypatch: pytest.MonkeyPatch) -> None:
     bot, server = Waiting(), McpServer(TOOLS)
 
     async def begun(session: str) -> asyncio.Task[McpReply]:
@@ -174,9 +160,7 @@ async def test_repeated_tool_call_supersedes_timed_out_call_of_same_session(
 async def test_waiting_stdio_tool_call_blocks_no_other_call_and_can_be_cancelled() -> None:
     bot = Waiting()
     async with serve_mcp_endpoint(bot.run) as (url, token):
-        process = await spawn_ecos(
-            {"ECOS_URL": url, "ECOS_TOKEN": token}, "mcp", stdin=subprocess.PIPE
-        )
+        process = await spawn_ecos({"ECOS_URL": url, "ECOS_TOKEN": token}, "mcp", stdin=subprocess.PIPE)
         calls, replies = process.stdin, process.stdout
         assert calls is not None
         assert replies is not None

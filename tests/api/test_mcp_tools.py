@@ -27,9 +27,7 @@ def test_each_tool_has_a_title_and_a_typed_result() -> None:
 def test_tool_output_schema_allows_errors_and_extra_fields_but_no_wrong_type() -> None:
     for tool in TOOLS.values():
         build_output_validator(tool).validate({**build_failure(UserMistake("no")), "newer": 1})
-    assert not build_output_validator(TOOLS["ready"]).is_valid(
-        {"ok": True, "ready": [{"title": 1}]}
-    )
+    assert not build_output_validator(TOOLS["ready"]).is_valid({"ok": True, "ready": [{"title": 1}]})
 
 
 def test_only_mcp_tools_that_close_or_erase_need_user_approval() -> None:
@@ -46,14 +44,11 @@ def test_only_mcp_tools_that_close_or_erase_need_user_approval() -> None:
 @pytest.mark.long
 def test_mcp_tool_list_takes_fewer_than_2500_tokens() -> None:
     read = [
-        {key: value for key, value in tool.items() if key not in ("outputSchema", "annotations")}
-        for tool in LISTED
+        {key: value for key, value in tool.items() if key not in ("outputSchema", "annotations")} for tool in LISTED
     ]
     command = ["node", "--eval", COUNT]
     tokens = int(
-        subprocess.check_output(
-            command, input=dump_compact_json(read).encode(), cwd=require_mcp_client_path()
-        )
+        subprocess.check_output(command, input=dump_compact_json(read).encode(), cwd=require_mcp_client_path())
     )
     print(f"{len(read)} tools take {tokens} tokens")
     assert tokens < 2_500

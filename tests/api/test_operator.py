@@ -25,16 +25,11 @@ def house() -> EndpointHarness:
 
 @pytest.fixture
 def client(house: EndpointHarness) -> Iterator[httpx.Client]:
-    with (
-        serve_app(house.build_router()) as url,
-        httpx.Client(base_url=url, headers=BEARER) as client,
-    ):
+    with serve_app(house.build_router()) as url, httpx.Client(base_url=url, headers=BEARER) as client:
         yield client
 
 
-def test_operator_command_is_passed_on_and_answered_with_202(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_operator_command_is_passed_on_and_answered_with_202(client: httpx.Client, house: EndpointHarness) -> None:
     answer = client.post("/operator", json=ACT)
 
     assert (answer.status_code, answer.json()) == (202, {"cause": "operator:1"})
@@ -50,23 +45,17 @@ def test_operator_endpoint_returns_422_with_message_on_user_mistake(
     assert (answer.status_code, answer.json()) == (422, {"error": "there is no such cause"})
 
 
-def test_operator_endpoint_returns_503_on_outage(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_operator_endpoint_returns_503_on_outage(client: httpx.Client, house: EndpointHarness) -> None:
     house.fail = Outage("no quorum")
 
     assert client.post("/operator", json=ACT).status_code == 503
 
 
-@pytest.mark.parametrize(
-    "authorization", ["", TOKEN, f"Basic {TOKEN}", f"Bearer {TOKEN}x", "Bearer", "Bearer é"]
-)
+@pytest.mark.parametrize("authorization", ["", TOKEN, f"Basic {TOKEN}", f"Bearer {TOKEN}x", "Bearer", "Bearer é"])
 def test_operator_endpoint_rejects_wrong_token_with_401(
     client: httpx.Client, house: EndpointHarness, authorization: str
 ) -> None:
-    answer = client.post(
-        "/operator", json=ACT, headers={b"authorization": authorization.encode("latin-1")}
-    )
+    answer = client.post("/operator", json=ACT, headers={b"authorization": authorization.encode("latin-1")})
 
     assert (answer.status_code, house.spoken) == (401, [])
 
@@ -94,12 +83,8 @@ def test_operator_endpoint_rejects_browser_and_proxy_requests_with_403(
     assert (answer.status_code, house.spoken) == (403, [])
 
 
-@pytest.mark.parametrize(
-    "host", ["localhost", "LOCALHOST:8000", "127.0.0.1:8000", "[::1]:8000", "[::1]"]
-)
-def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(
-    client: httpx.Client, host: str
-) -> None:
+@pytest.mark.parametrize("host", ["localhost", "LOCALHOST:8000", "127.0.0.1:8000", "[::1]:8000", "[::1]"])
+def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(client: httpx.Client, host: str) -> None:
     assert client.post("/operator", json=ACT, headers={"host": host}).status_code == 202
 
 
@@ -116,9 +101,7 @@ def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(
         ("a unix socket", 403),
     ],
 )
-def test_operator_endpoint_accepts_only_loopback_peers(
-    house: EndpointHarness, peer: str, status: int
-) -> None:
+def test_operator_endpoint_accepts_only_loopback_peers(house: EndpointHarness, peer: str, status: int) -> None:
     async def post() -> httpx.Response:
         wire = httpx.ASGITransport(house.build_router(), client=(peer, 50_000))
         async with httpx.AsyncClient(transport=wire, headers=BEARER) as machine:
@@ -147,9 +130,7 @@ def test_operator_endpoint_rejects_malformed_or_oversized_body(
     assert (answer.status_code, house.spoken) == (status, [])
 
 
-def test_operator_token_never_appears_in_responses_logs_or_repr(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_operator_token_never_appears_in_responses_logs_or_repr(client: httpx.Client, house: EndpointHarness) -> None:
     with capture_logs() as lines:
         answers = [
             client.post("/operator", json=ACT),
@@ -166,16 +147,12 @@ def test_empty_operator_token_raises_misconfigured(house: EndpointHarness) -> No
         OperatorEndpoint("", house.speak)
 
 
-def test_operator_endpoint_answers_client_disconnect_with_400_without_raising(
-    house: EndpointHarness,
-) -> None:
+def test_operator_endpoint_answers_client_disconnect_with_400_without_raising(house: EndpointHarness) -> None:
     async def receive() -> Any:
         return {"type": "http.disconnect"}
 
     headers = [(b"host", b"localhost"), (b"authorization", BEARER["authorization"].encode())]
     scope = {"type": "http", "method": "POST", "headers": headers, "client": ("127.0.0.1", 5)}
-    answer = asyncio.run(
-        OperatorEndpoint(TOKEN, house.speak).handle_request(Request(scope, receive))
-    )
+    answer = asyncio.run(OperatorEndpoint(TOKEN, house.speak).handle_request(Request(scope, receive)))
 
     assert (answer.status_code, house.spoken) == (400, [])

@@ -29,9 +29,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.vocabulary import Duration
 from tests.webhooks.serving import serve_app
 
-ECHO = Operation(
-    "echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), OperationEffect.READS
-)
+ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), OperationEffect.READS)
 LONG_TIMEOUTS = {"ecos-deadline": str(MAX_DEADLINE_MS)}
 
 
@@ -61,9 +59,7 @@ class Echo:
 def served() -> Iterator[Echo]:
     echo = Echo()
     endpoint = RpcEndpoint([ECHO], echo.run, echo.caller, ReplicaGroup())
-    with serve_app(
-        Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])
-    ) as echo.url:
+    with serve_app(Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])) as echo.url:
         yield echo
 
 
@@ -73,9 +69,7 @@ def echo(served: Echo) -> Echo:
     return served
 
 
-def call(
-    url: str, *words: str, repeatable: bool = True, deadline: Duration = MAX_DEADLINE_MS
-) -> str:
+def call(url: str, *words: str, repeatable: bool = True, deadline: Duration = MAX_DEADLINE_MS) -> str:
     async def once() -> str:
         async with aclosing(HttpxRpcClient(BotAddress(url, "token"), deadline)) as client:
             effect = OperationEffect.READS if repeatable else OperationEffect.CHANGES
@@ -85,9 +79,7 @@ def call(
 
 
 def request(**changes: Any) -> bytes:
-    return json.dumps(
-        {"jsonrpc": "2.0", "id": 7, "method": "echo", "params": ["a"]} | changes
-    ).encode()
+    return json.dumps({"jsonrpc": "2.0", "id": 7, "method": "echo", "params": ["a"]} | changes).encode()
 
 
 def test_each_rpc_attempt_sends_the_remaining_deadline(echo: Echo) -> None:
@@ -98,9 +90,7 @@ def test_each_rpc_attempt_sends_the_remaining_deadline(echo: Echo) -> None:
 
 
 @pytest.mark.parametrize(("repeatable", "tries"), [(True, 3), (False, 1)])
-def test_only_read_only_rpc_calls_are_retried_after_outage(
-    echo: Echo, repeatable: bool, tries: int
-) -> None:
+def test_only_read_only_rpc_calls_are_retried_after_outage(echo: Echo, repeatable: bool, tries: int) -> None:
     echo.outages = 9
     with pytest.raises(Outage, match="not now"):
         call(echo.url, "a", repeatable=repeatable)
@@ -115,28 +105,17 @@ def test_rpc_call_is_not_retried_after_user_mistake(echo: Echo) -> None:
 
 def test_rpc_client_and_server_both_give_up_at_the_deadline(echo: Echo) -> None:
     hanging, soon = request(params=["hang"]), {"ecos-deadline": "20"}
-    assert (
-        "the deadline passed" in httpx.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
-    )
-    with (
-        open_listening_socket("127.0.0.1", 0) as silent,
-        pytest.raises(Outage, match=r"within 0\.05 s"),
-    ):
+    assert "the deadline passed" in httpx.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
+    with open_listening_socket("127.0.0.1", 0) as silent, pytest.raises(Outage, match=r"within 0\.05 s"):
         call(get_socket_url(silent), "a", deadline=Duration(50))
 
 
 @pytest.mark.parametrize(("size", "encoding"), [(900, None), (1_100, "gzip")])
-def test_rpc_requests_and_responses_are_gzipped_above_a_kilobyte(
-    echo: Echo, size: int, encoding: str | None
-) -> None:
+def test_rpc_requests_and_responses_are_gzipped_above_a_kilobyte(echo: Echo, size: int, encoding: str | None) -> None:
     assert call(echo.url, "a" * size) == "a" * size
-    answer = httpx.post(
-        f"{echo.url}/rpc", content=request(params=["a" * size]), headers=LONG_TIMEOUTS
-    )
+    answer = httpx.post(f"{echo.url}/rpc", content=request(params=["a" * size]), headers=LONG_TIMEOUTS)
 
-    assert (
-        echo.calls[0].get("content-encoding") == answer.headers.get("content-encoding") == encoding
-    )
+    assert echo.calls[0].get("content-encoding") == answer.headers.get("content-encoding") == encoding
 
 
 def test_rpc_client_raises_misconfigured_for_non_ecos_server(echo: Echo) -> None:
@@ -151,12 +130,7 @@ WRONG = {
     "a batch": (b"[]", {}, 200, -32600),
     "no method": (request(method="x"), {}, 200, -32601),
     "wrong params": (request(params=[1]), {}, 200, -32602),
-    "too large when unpacked": (
-        gzip.compress(bytes(100 * MAX_NON_WORKER_BODY_BYTES)),
-        ZIPPED,
-        413,
-        -32600,
-    ),
+    "too large when unpacked": (gzip.compress(bytes(100 * MAX_NON_WORKER_BODY_BYTES)), ZIPPED, 413, -32600),
     "10 MB": (request(params=["a" * 10_000_000]), {}, 413, -32600),
     "another encoding": (request(), {"content-encoding": "br"}, 415, -32600),
     "no deadline": (request(), {"ecos-deadline": "soon"}, 400, -32600),
@@ -164,9 +138,7 @@ WRONG = {
 
 
 @pytest.mark.parametrize("case", WRONG)
-def test_invalid_rpc_request_gets_error_code_and_never_reaches_the_handler(
-    echo: Echo, case: str
-) -> None:
+def test_invalid_rpc_request_gets_error_code_and_never_reaches_the_handler(echo: Echo, case: str) -> None:
     body, headers, status, code = WRONG[case]
     answer = httpx.post(f"{echo.url}/rpc", content=body, headers=LONG_TIMEOUTS | headers)
 

@@ -10,15 +10,7 @@ import pytest
 
 from bot.api.connection import ConnectionLimits
 from bot.webhooks.client_limits import ClientQuota
-from tests.api.harness import (
-    CHUNKED,
-    MANY,
-    THE_REST,
-    UNFINISHED,
-    WEBHOOK,
-    connect_and_send,
-    read_until_closed,
-)
+from tests.api.harness import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, connect_and_send, read_until_closed
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serve_app
 
@@ -79,10 +71,7 @@ def test_client_that_does_not_read_the_response_is_disconnected(clock: Clock) ->
                 await send({"type": "http.response.body", "body": bytes(10**6), "more_body": True})
             ended.set()
 
-    with (
-        serve_app(talkative, limits=SHORT_TIMEOUTS) as url,
-        connect_and_send(url, UNFINISHED + THE_REST),
-    ):
+    with serve_app(talkative, limits=SHORT_TIMEOUTS) as url, connect_and_send(url, UNFINISHED + THE_REST):
         clock.runs = True
         assert ended.wait()
 
@@ -114,6 +103,4 @@ def test_request_being_handled_is_neither_timed_out_nor_evicted(clock: Clock) ->
         assert b" 503 " in read_until_closed(connect_and_send(url))
         go.set()
 
-        assert [read_until_closed(connection)[:12] for connection in (first, second)] == [
-            b"HTTP/1.1 200"
-        ] * 2
+        assert [read_until_closed(connection)[:12] for connection in (first, second)] == [b"HTTP/1.1 200"] * 2

@@ -9,13 +9,7 @@ import pytest
 
 from bot.api.routes import WebhookRouter
 from bot.record.entry import Proposal
-from tests.api.harness import (
-    THE_REST,
-    UNFINISHED,
-    build_raw_webhook,
-    connect_and_send,
-    read_until_closed,
-)
+from tests.api.harness import THE_REST, UNFINISHED, build_raw_webhook, connect_and_send, read_until_closed
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serve_app
 
@@ -30,9 +24,7 @@ def statuses(answered: bytes) -> list[int]:
 
 
 @pytest.mark.parametrize(
-    "sent",
-    [CHUNKED + CHUNKS, KEPT_OPEN.replace(b"HTTP/1.1", b"HTTP/1.0") + BODY],
-    ids=["chunked", "HTTP/1.0"],
+    "sent", [CHUNKED + CHUNKS, KEPT_OPEN.replace(b"HTTP/1.1", b"HTTP/1.0") + BODY], ids=["chunked", "HTTP/1.0"]
 )
 def test_chunked_or_http_1_0_webhook_is_committed(sent: bytes) -> None:
     house = EndpointHarness()
@@ -44,28 +36,20 @@ def test_chunked_or_http_1_0_webhook_is_committed(sent: bytes) -> None:
 
 def test_webhook_with_expect_header_gets_100_continue() -> None:
     with serve_app(EndpointHarness().build_router()) as url:
-        connection = connect_and_send(
-            url, HEADER[:-2] + b"expect: 100-continue\r\n\r\n" + BODY[:500]
-        )
+        connection = connect_and_send(url, HEADER[:-2] + b"expect: 100-continue\r\n\r\n" + BODY[:500])
         assert statuses(connection.recv(100)) == [100]
         assert statuses(read_until_closed(connection, BODY[500:])) == [202]
 
 
 @pytest.mark.parametrize(
     ("prefix", "house", "status"),
-    [
-        (b"sha256=", {"body_limit": 1_999}, 413),
-        (b"", {}, 401),
-        (b"sha256=", {"fail": ValueError("a bug")}, 500),
-    ],
+    [(b"sha256=", {"body_limit": 1_999}, 413), (b"", {}, 401), (b"sha256=", {"fail": ValueError("a bug")}, 500)],
 )
 def test_connection_is_closed_after_unread_body_or_internal_error(
     prefix: bytes, house: dict[str, Any], status: int
 ) -> None:
     with serve_app(EndpointHarness(**house).build_router()) as url:
-        answered = read_until_closed(
-            connect_and_send(url), KEPT_OPEN.replace(b"sha256=", prefix) + BODY
-        )
+        answered = read_until_closed(connect_and_send(url), KEPT_OPEN.replace(b"sha256=", prefix) + BODY)
 
     assert statuses(answered) == [status]
     assert b"connection: close" in answered

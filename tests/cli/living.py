@@ -107,9 +107,7 @@ async def open_live_sandbox(
 
 
 @asynccontextmanager
-async def run_bot_in_sandbox(
-    sandbox: LiveSandbox, timeouts: ReplicaTimeouts = LONG_TIMEOUTS
-) -> AsyncIterator[Running]:
+async def run_bot_in_sandbox(sandbox: LiveSandbox, timeouts: ReplicaTimeouts = LONG_TIMEOUTS) -> AsyncIterator[Running]:
     """Run the bot in this process, with the sandbox's webhooks pointed at it and timeouts that suit a slow machine."""
     settings = sandbox.settings()
     assert settings.crews is not None
@@ -144,11 +142,7 @@ async def play_sample_conversation(folder: Path, observer: Observer | None) -> L
     """
     async with open_live_sandbox(folder, observer) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
-        for by, body in (
-            ("anna", "Depends on: FLUENCE#20"),
-            ("anna", "/ecos help"),
-            ("rita", "/ecos link FLUENCE#21"),
-        ):
+        for by, body in (("anna", "Depends on: FLUENCE#20"), ("anna", "/ecos help"), ("rita", "/ecos link FLUENCE#21")):
             life.say(by, body)
             await wait_until_bot_idle(life, replica)
     (folder / "next.json").write_bytes(_build_undelivered_webhook(life))

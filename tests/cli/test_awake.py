@@ -9,9 +9,7 @@ from tests.end_to_end.process import wait_until
 
 
 @pytest.mark.anyio
-async def test_unsent_message_prolongs_the_lock_for_a_while_and_takes_none_itself(
-    tmp_path, monkeypatch, capsys
-):
+async def test_unsent_message_prolongs_the_lock_for_a_while_and_takes_none_itself(tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(awake, "POLL_INTERVAL_SECONDS", 0)
     lock_counts = []
 

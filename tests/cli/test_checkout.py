@@ -57,9 +57,7 @@ def test_status_why_and_plan_accept_bare_issue_number_in_a_checkout(check_out, e
         ("WAZAA #7 uses 8", 2, "WAZAA #7 uses acme/api#8"),
     ],
 )
-def test_numbers_that_are_not_issue_arguments_are_not_expanded(
-    check_out, folder, typed, most, meant
-):
+def test_numbers_that_are_not_issue_arguments_are_not_expanded(check_out, folder, typed, most, meant):
     check_out("https://github.com/acme/api")
 
     assert _complete_items({"ECOS_DATA_DIR": str(folder)}, typed.split(), most) == meant.split()

@@ -10,26 +10,11 @@ import pytest
 
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
-HEAVY = {
-    "apprise",
-    "wakepy",
-    "httpx",
-    "structlog",
-    "rich",
-    "yaml",
-    "apsw",
-    "jinja2",
-    "bot.state.model",
-}
+HEAVY = {"apprise", "wakepy", "httpx", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
 
 
 def test_python_m_bot_runs_the_cli_and_exits_2_on_unknown_command() -> None:
-    told = subprocess.run(
-        [sys.executable, "-m", "bot", "no-such-command"],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    told = subprocess.run([sys.executable, "-m", "bot", "no-such-command"], capture_output=True, text=True, check=False)
 
     assert told.returncode == 2
     assert "no-such-command" in told.stderr
@@ -37,9 +22,7 @@ def test_python_m_bot_runs_the_cli_and_exits_2_on_unknown_command() -> None:
 
 def imported(*arguments: str, **variables: str) -> set[str]:
     command = [sys.executable, "-X", "importtime", "-m", "bot", *arguments]
-    told = subprocess.run(
-        command, capture_output=True, text=True, check=True, env=os.environ | variables
-    )
+    told = subprocess.run(command, capture_output=True, text=True, check=True, env=os.environ | variables)
     return {line.rpartition("|")[2].strip() for line in told.stderr.splitlines()}
 
 
@@ -64,12 +47,7 @@ async def test_cli_call_to_running_bot_imports_no_heavy_modules(tmp_path: Path) 
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("line", "offered"),
-    [
-        ("ecos sta", "status"),
-        ("ecos status --al", "--all"),
-        ("ecos session li", "list"),
-        ("ecos help rea", "ready"),
-    ],
+    [("ecos sta", "status"), ("ecos status --al", "--all"), ("ecos session li", "list"), ("ecos help rea", "ready")],
 )
 def test_bash_completes_commands_and_options(line: str, offered: str) -> None:
     script = f"""
@@ -81,11 +59,7 @@ def test_bash_completes_commands_and_options(line: str, offered: str) -> None:
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
 
     told = subprocess.run(
-        ["/bin/bash", "-c", script],
-        capture_output=True,
-        text=True,
-        check=True,
-        env=os.environ | {"PATH": path},
+        ["/bin/bash", "-c", script], capture_output=True, text=True, check=True, env=os.environ | {"PATH": path}
     )
 
     assert told.stdout.split() == [offered]

@@ -9,11 +9,7 @@ from bot.cli.client import remote
 from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.main import main
 from bot.cli.terminal import Terminal
-from bot.config.installation import (
-    add_installation_to_environment,
-    find_installation,
-    remember_installation,
-)
+from bot.config.installation import add_installation_to_environment, find_installation, remember_installation
 from bot.errors import Outage
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -53,9 +49,7 @@ def test_environment_and_local_data_folder_override_remembered_installation(user
         remote.resolve_address(user)
 
 
-def test_scan_in_current_folder_answers_only_reports_and_only_if_bot_stopped_before_it(
-    user, folder
-):
+def test_scan_in_current_folder_answers_only_reports_and_only_if_bot_stopped_before_it(user, folder):
     Path(".ecos").mkdir()
     Path(".ecos/.gitignore").touch()
     Path(".ecos/ledger.sqlite").touch()
@@ -111,12 +105,8 @@ def test_agent_with_token_gets_installations_address_but_not_its_data_folder(use
 
 
 @pytest.mark.parametrize("is_agent", [True, False])
-def test_runner_subprocess_can_neither_find_nor_replace_remembered_installation(
-    user, folder, tmp_path, is_agent
-):
-    job = LaunchJob(
-        AgentLaunchProfile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user
-    )
+def test_runner_subprocess_can_neither_find_nor_replace_remembered_installation(user, folder, tmp_path, is_agent):
+    job = LaunchJob(AgentLaunchProfile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
     variables = job.build_environment(agent=is_agent)
 
     assert variables["HOME"] == user["HOME"]
@@ -125,9 +115,7 @@ def test_runner_subprocess_can_neither_find_nor_replace_remembered_installation(
     assert find_installation(user) == folder
 
 
-def test_installation_is_not_found_from_runner_workspace_without_runner_variables(
-    user, tmp_path, monkeypatch
-):
+def test_installation_is_not_found_from_runner_workspace_without_runner_variables(user, tmp_path, monkeypatch):
     runner = Folder(tmp_path / "runner")
     with runner.reserve_runner_name("any"):
         (workspace := runner.work_folder / "7/12").mkdir(parents=True)

@@ -45,9 +45,7 @@ def without_json(context: click.Context) -> Iterator[str]:
 
 
 def test_every_command_has_json_option_unless_listed_as_exception() -> None:
-    lacking = {
-        *without_json(click.Context(main.ecos, info_name="ecos", **main.ecos.context_settings))
-    }
+    lacking = {*without_json(click.Context(main.ecos, info_name="ecos", **main.ecos.context_settings))}
 
     assert lacking == WITHOUT_JSON.keys()
 
@@ -109,9 +107,7 @@ def test_graph_json_contains_items_and_links(ecos: Ecos) -> None:
 
 
 @pytest.mark.parametrize("command", ["log verify", "backup copy"])
-def test_verify_and_backup_report_ledger_damage_as_json(
-    ecos: Ecos, folder: Path, command: str
-) -> None:
+def test_verify_and_backup_report_ledger_damage_as_json(ecos: Ecos, folder: Path, command: str) -> None:
     corrupt_ledger_with_sql(folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx = 3")
 
     output = ecos(*command.split(), "--json")
@@ -139,9 +135,7 @@ def test_doctor_json_redacts_secrets(ecos: Ecos) -> None:
         ("127.0.0.1:8030", "", "http://127.0.0.1:8030"),
     ],
 )
-def test_web_links_use_the_api_url_scheme_when_on_the_same_host(
-    host: str, api_url: str, pages: str
-) -> None:
+def test_web_links_use_the_api_url_scheme_when_on_the_same_host(host: str, api_url: str, pages: str) -> None:
     state = State(app=AppIdentitySeen("ecos", UserId(1), host))
 
     assert LedgerView(MemoryHistory(), state, api_url).build_audience().pages == pages

@@ -115,9 +115,7 @@ def test_empty_or_one_character_secret_is_not_redacted() -> None:
     assert SecretRedactor(["", "a"])("a cat") == "a cat"
 
 
-@pytest.mark.parametrize(
-    "more", [{"delivery": GUID}, {"cause": f"4242:{GUID}"}, {"key": f"4242:{GUID}"}, {}]
-)
+@pytest.mark.parametrize("more", [{"delivery": GUID}, {"cause": f"4242:{GUID}"}, {"key": f"4242:{GUID}"}, {}])
 def test_log_line_about_webhook_has_delivery_id_as_trace_field(
     logged: Callable[[], Lines], more: dict[str, str]
 ) -> None:

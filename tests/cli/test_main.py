@@ -53,9 +53,7 @@ def test_list_of_subcommands_cuts_no_sentence_off(ecos: Ecos) -> None:
 
 
 def test_help_of_a_subcommand_shows_only_its_own_examples(ecos: Ecos) -> None:
-    assert ecos("help", "log", "backup").out.endswith(
-        "Example:\n    ecos log backup backup.sqlite\n"
-    )
+    assert ecos("help", "log", "backup").out.endswith("Example:\n    ecos log backup backup.sqlite\n")
     assert ecos("help", "backup").out.endswith("Example:\n    ecos backup backup.sqlite\n")
 
 
@@ -71,9 +69,7 @@ def test_help_for_misspelt_command_suggests_correct_name(ecos: Ecos) -> None:
     assert "Did you mean serve" in ecos("help", "serv").err
 
 
-def test_new_catalogue_entry_automatically_becomes_cli_command(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_new_catalogue_entry_automatically_becomes_cli_command(monkeypatch: pytest.MonkeyPatch) -> None:
     row = catalogue.find_command_spec("link")
     assert row is not None
     # "mute" is for threads only; here it is a row for the terminal, too, with the texts of that command
@@ -98,9 +94,7 @@ def test_misspelt_command_suggests_closest_matches(ecos: Ecos, typed: str, meant
 
 
 @pytest.mark.parametrize("words", [("mute",), ("mute", "for", "3d"), ("unmute",)])
-def test_comment_only_command_on_cli_tells_user_to_write_it_in_the_issue(
-    ecos: Ecos, words: tuple[str, ...]
-) -> None:
+def test_comment_only_command_on_cli_tells_user_to_write_it_in_the_issue(ecos: Ecos, words: tuple[str, ...]) -> None:
     told = ecos(*words)
 
     assert told.code == 1
@@ -118,9 +112,7 @@ def test_help_examples_quote_shell_special_characters(ecos: Ecos) -> None:
 
 
 @pytest.mark.parametrize("word", ["why", "graph", "erase"])
-def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(
-    ecos: Ecos, word: str
-) -> None:
+def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(ecos: Ecos, word: str) -> None:
     told = ecos(word)
 
     assert told.code == 2
@@ -129,12 +121,9 @@ def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(
 
 
 @pytest.mark.parametrize(
-    "words",
-    [(), ("nonsense",), ("status", "--nonsense"), ("receive",), ("rebuild",), ("log", "nonsense")],
+    "words", [(), ("nonsense",), ("status", "--nonsense"), ("receive",), ("rebuild",), ("log", "nonsense")]
 )
-def test_wrong_usage_exits_2_with_message_and_no_traceback(
-    ecos: Ecos, words: tuple[str, ...]
-) -> None:
+def test_wrong_usage_exits_2_with_message_and_no_traceback(ecos: Ecos, words: tuple[str, ...]) -> None:
     told = ecos(*words)
 
     assert told.code == 2
@@ -154,9 +143,7 @@ def test_missing_ledger_error_names_ecos_data_dir_variable(ecos: Ecos, word: str
     assert told.err.count("\n") == 1
 
 
-def test_cli_ignores_clicks_automatic_environment_variables(
-    ecos: Ecos, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_cli_ignores_clicks_automatic_environment_variables(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
     plain = ecos("version")
     for name in ("_ECOS_COMPLETE", "ECOS_VERSION_HELP", "ECOS_STATUS_JSON"):
         monkeypatch.setenv(name, "bash_source")
@@ -194,9 +181,7 @@ def test_running_bot_package_as_main_executes_the_cli(
 
 
 @pytest.mark.parametrize("damage", ["open", "no setting"])
-def test_damaged_settings_file_fails_only_commands_that_need_settings(
-    ecos: Ecos, folder: Path, damage: str
-) -> None:
+def test_damaged_settings_file_fails_only_commands_that_need_settings(ecos: Ecos, folder: Path, damage: str) -> None:
     file = folder / "ecos.env"
     file.write_text("damaged" if damage == "no setting" else "ECOS_PORT=1")
     file.chmod(0o644 if damage == "open" else 0o600)

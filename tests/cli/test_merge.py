@@ -26,9 +26,7 @@ class Keyboard(io.StringIO):
 
 
 @pytest.mark.anyio
-async def test_first_merge_command_offers_to_enable_merging_and_merges_after_consent(
-    tmp_path, monkeypatch, capfd
-):
+async def test_first_merge_command_offers_to_enable_merging_and_merges_after_consent(tmp_path, monkeypatch, capfd):
     store, file = build_seeded_store(STORY), tmp_path / "ecosystem.yml"
     world = World(replace(store, user_tokens=store.user_tokens.set("ghp_a", store.logins["anna"])))
     world.act(acts.OpenPull("anna", WAZAA, "Work", "", 40, {"a.py": "1"}), wall_clock() - HOUR)
@@ -42,15 +40,9 @@ async def test_first_merge_command_offers_to_enable_merging_and_merges_after_con
 
     async with shell.running(world, None, tmp_path / "journal.jsonl", wall_clock) as box:
         variables = build_bot_environment(tmp_path / "data", box.api_url)
-        del (
-            variables["ECOS_APP_ID"],
-            variables["ECOS_PRIVATE_KEY"],
-            variables["ECOS_WEBHOOK_SECRET"],
-        )
+        del (variables["ECOS_APP_ID"], variables["ECOS_PRIVATE_KEY"], variables["ECOS_WEBHOOK_SECRET"])
         variables |= {"ECOS_POLL": "yes", "GH_TOKEN": "ghp_a", "ECOS_ECOSYSTEM": str(file)}
-        settings = replace(
-            read_settings(variables), user=build_user_auth("github.com", variables), crews=None
-        )
+        settings = replace(read_settings(variables), user=build_user_auth("github.com", variables), crews=None)
         async with run_replica(settings) as replica:
             while pull not in replica.bot.state.items:  # noqa: ASYNC110 nothing signals it
                 await asyncio.sleep(0.05)
@@ -70,10 +62,7 @@ async def test_first_merge_command_offers_to_enable_merging_and_merges_after_con
     ("before", "after"),
     [
         (b"owners: [acme]", b"owners: [acme]\nmerge: true\n"),
-        (
-            b"merge: false # later\r\nowners: [acme]\r\n",
-            b"merge: true # later\r\nowners: [acme]\r\n",
-        ),
+        (b"merge: false # later\r\nowners: [acme]\r\n", b"merge: true # later\r\nowners: [acme]\r\n"),
     ],
 )
 def test_enabling_merging_preserves_rest_of_policy_file(tmp_path, before, after):

@@ -27,9 +27,7 @@ COMMANDS: tuple[tuple[str, int, dict[str, Any]], ...] = (
 
 
 @pytest.mark.long
-async def test_commands_sent_to_running_bot_print_json_object_with_matching_exit_code(
-    tmp_path: Path,
-) -> None:
+async def test_commands_sent_to_running_bot_print_json_object_with_matching_exit_code(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
         for command, expected, fields in COMMANDS:
@@ -49,11 +47,7 @@ async def test_draft_timeout_without_queued_job_reports_no_progress_not_missing_
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No job waits, and no report comes."""
-    monkeypatch.setattr(
-        draft_progress, "NO_PROGRESS_TIMEOUT_SECONDS", drafting.POLL_INTERVAL_SECONDS
-    )
+    monkeypatch.setattr(draft_progress, "NO_PROGRESS_TIMEOUT_SECONDS", drafting.POLL_INTERVAL_SECONDS)
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life):
         with pytest.raises(Outage, match="has made no progress"):
-            await asyncio.to_thread(
-                drafting._wait_for_draft_report, life.environment, "0", needs_worker=True
-            )
+            await asyncio.to_thread(drafting._wait_for_draft_report, life.environment, "0", needs_worker=True)

@@ -53,9 +53,7 @@ def test_status_counts_items_links_and_imported_repositories(ecos: Ecos) -> None
     assert (told["items"], told["links"], told["confirmed"]) == (3, 1, 1)
     assert (told["waiting"], told["parked"], told["outbox"]) == (0, 0, [])
     assert told["installed"] == told["imported"] > 0
-    assert (
-        f"imported    {told['imported']} of {told['installed']} repositories" in ecos("status").out
-    )
+    assert f"imported    {told['imported']} of {told['installed']} repositories" in ecos("status").out
     assert "links       1, 1 of them confirmed" in ecos("status").out
 
 
@@ -66,9 +64,7 @@ def test_status_counts_items_links_and_imported_repositories(ecos: Ecos) -> None
         *("WAZAA#29.", "(WAZAA#29),", "“WAZAA#29”", " WAZAA#29\n"),
     ],
 )
-def test_item_status_lists_links_and_only_why_command_shows_their_evidence(
-    ecos: Ecos, name: str
-) -> None:
+def test_item_status_lists_links_and_only_why_command_shows_their_evidence(ecos: Ecos, name: str) -> None:
     told = ecos("status", name, "--all")
 
     assert told.code == 0
@@ -88,9 +84,7 @@ def test_item_status_json_includes_title_quote_and_author_of_link(ecos: Ecos) ->
     assert (reason["provenance"]["login"], reason["provenance"]["right"]) == ("anna", "admin")
 
 
-def test_graph_shows_link_now_but_not_at_a_time_before_the_link(
-    ecos: Ecos, linking: Decided
-) -> None:
+def test_graph_shows_link_now_but_not_at_a_time_before_the_link(ecos: Ecos, linking: Decided) -> None:
     before = datetime.fromtimestamp((linking.observed.at - 1) / 1000, UTC).isoformat()
 
     assert '-->|"is needed by"|' in ecos("graph", "FLUENCE#20").out
@@ -112,9 +106,7 @@ def test_graph_out_option_writes_self_contained_svg(ecos: Ecos, tmp_path: Path) 
     assert [name for name in classes - {"graph", "solid"} if f".{name}" not in sheet] == []
 
 
-def test_graph_writes_no_svg_for_unlinked_item_or_missing_directory(
-    ecos: Ecos, tmp_path: Path
-) -> None:
+def test_graph_writes_no_svg_for_unlinked_item_or_missing_directory(ecos: Ecos, tmp_path: Path) -> None:
     alone = ecos("graph", "FLUENCE#21", "--out", str(tmp_path / "no.svg"))
     nowhere = ecos("graph", "WAZAA#29", "--out", str(tmp_path / "no" / "where.svg"))
 
@@ -132,13 +124,9 @@ def test_status_of_invalid_reference_or_unknown_repository_exits_1(ecos: Ecos, n
     assert told.err.startswith(name) or name in told.err
 
 
-def test_status_at_past_time_omits_link_recorded_later(
-    ecos: Ecos, folder: Path, linking: Decided
-) -> None:
+def test_status_at_past_time_omits_link_recorded_later(ecos: Ecos, folder: Path, linking: Decided) -> None:
     with LedgerReader(folder / "ledger.sqlite") as history:
-        received, decided, *_ = [
-            committed.entry for committed in history.find_entries_by_key(linking.cause)
-        ]
+        received, decided, *_ = [committed.entry for committed in history.find_entries_by_key(linking.cause)]
     before = ecos("status", "--json", "--at", iso(decided.recorded_at - 1))
     after = ecos("status", "--json", "--at", iso(decided.recorded_at))
 
@@ -185,16 +173,12 @@ def test_why_command_prints_same_trace_for_action_id_as_for_its_delivery(
     ecos: Ecos, helping: Decided, folder: Path
 ) -> None:
     told = ecos("why", helping.cause)
-    (action,) = {
-        line.split("(")[1][:20] for line in told.out.splitlines() if "to do: reply" in line
-    }
+    (action,) = {line.split("(")[1][:20] for line in told.out.splitlines() if "to do: reply" in line}
 
     assert ecos("why", action).out == told.out
 
 
-def test_why_command_lists_an_items_links_and_the_events_that_affected_it(
-    ecos: Ecos, linking: Decided
-) -> None:
+def test_why_command_lists_an_items_links_and_the_events_that_affected_it(ecos: Ecos, linking: Decided) -> None:
     told = ecos("why", "WAZAA#29")
 
     assert "states WAZAA#29 depends-on FLUENCE#20, with `Depends on: FLUENCE#20`" in told.out
@@ -209,17 +193,13 @@ def test_issue_number_without_repository_fails_with_syntax_hint(ecos: Ecos) -> N
         assert (told.code, told.err) == (1, "#12 names no repository: write REPO#12\n")
 
 
-def test_why_command_shows_action_ids_where_its_error_hint_says(
-    ecos: Ecos, helping: Decided
-) -> None:
+def test_why_command_shows_action_ids_where_its_error_hint_says(ecos: Ecos, helping: Decided) -> None:
     assert "an action's id where `ecos why` tells its delivery" in ecos("why", "0-0-0").err
     assert f"({make_action_id(helping.cause, 0)})" in ecos("why", helping.cause).out
 
 
 @pytest.mark.parametrize("words", [("status",), ("link", "WAZAA#29", "from", "FLUENCE#20")])
-def test_too_long_data_folder_path_error_names_ecos_data_dir_variable(
-    ecos: Ecos, words: tuple[str, ...]
-) -> None:
+def test_too_long_data_folder_path_error_names_ecos_data_dir_variable(ecos: Ecos, words: tuple[str, ...]) -> None:
     told = ecos(*words, ECOS_DATA_DIR="long" * 100)
 
     assert told.code == 2
@@ -255,9 +235,7 @@ def test_parked_command_lists_nothing_and_retry_fails_when_no_event_is_parked(ec
     assert ecos("parked", "retry", "4242:0").code == 1
 
 
-def test_log_verify_accepts_intact_log_and_export_but_detects_missing_line(
-    ecos: Ecos, tmp_path: Path
-) -> None:
+def test_log_verify_accepts_intact_log_and_export_but_detects_missing_line(ecos: Ecos, tmp_path: Path) -> None:
     export = tmp_path / "log.jsonl"
 
     assert ecos("log", "verify").code == 0
@@ -274,9 +252,7 @@ def test_log_verify_accepts_intact_log_and_export_but_detects_missing_line(
 
 
 def test_log_verify_names_first_tampered_entry(ecos: Ecos, folder: Path) -> None:
-    corrupt_ledger_with_sql(
-        folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx IN (5, 7)"
-    )
+    corrupt_ledger_with_sql(folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx IN (5, 7)")
 
     told = ecos("log", "verify")
 
@@ -285,9 +261,7 @@ def test_log_verify_names_first_tampered_entry(ecos: Ecos, folder: Path) -> None
 
 
 def test_log_verify_detects_tampered_stored_text(ecos: Ecos, folder: Path) -> None:
-    corrupt_ledger_with_sql(
-        folder, "UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1"
-    )
+    corrupt_ledger_with_sql(folder, "UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1")
 
     assert ecos("log", "verify").code == 1
 
@@ -314,9 +288,7 @@ def test_rebuild_check_detects_snapshot_with_wrong_state_hash(ecos: Ecos, folder
     assert json.loads(ecos("status", "--json").out)["links"] == 1, "it is left aside"
 
 
-def test_rebuild_check_detects_logged_decision_that_differs_on_replay(
-    ecos: Ecos, folder: Path
-) -> None:
+def test_rebuild_check_detects_logged_decision_that_differs_on_replay(ecos: Ecos, folder: Path) -> None:
     corrupt_ledger_with_sql(
         folder,
         "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), 'depends-on', 'feeds') AS BLOB)"
@@ -348,9 +320,7 @@ def test_status_lists_missing_webhooks_and_suspended_installations() -> None:
     log = LogBuilder()
     log.record_decision(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
     log.write(DeliveryMissed(DeliveryId("a"), AttemptId(1), "issues", "opened", START), "7:a")
-    lines = _render_overview(
-        build_overview(log.state), LedgerView(MemoryHistory(), log.state), None
-    )
+    lines = _render_overview(build_overview(log.state), LedgerView(MemoryHistory(), log.state), None)
     told = "\n".join(line for line, _ in lines)
 
     assert "missing     1 webhook; requested again\n              7:a\n" in told

@@ -69,16 +69,7 @@ def test_commands_print_notice_when_using_running_demo_but_help_does_not(
 
 
 @pytest.mark.parametrize(
-    "words",
-    [
-        "serve",
-        "mcp",
-        "run --agent none",
-        "erase WAZAA#29 --yes",
-        "backup copy",
-        "log backup copy",
-        "leave",
-    ],
+    "words", ["serve", "mcp", "run --agent none", "erase WAZAA#29 --yes", "backup copy", "log backup copy", "leave"]
 )
 def test_serve_erase_backup_and_similar_commands_never_use_running_demo(
     user: User, demo: Demo, capfd: Capture, words: str
@@ -104,27 +95,16 @@ def test_data_dir_or_url_variable_overrides_running_demo(user: User, demo: Demo,
 
 
 @pytest.mark.parametrize(
-    "place",
-    [
-        get_settings_path,
-        get_app_key_path,
-        get_operator_token_path,
-        get_local_group_path,
-        get_ledger_path,
-    ],
+    "place", [get_settings_path, get_app_key_path, get_operator_token_path, get_local_group_path, get_ledger_path]
 )
-def test_local_server_data_folder_overrides_running_demo(
-    user: User, demo: Demo, place: Callable[[Path], Path]
-) -> None:
+def test_local_server_data_folder_overrides_running_demo(user: User, demo: Demo, place: Callable[[Path], Path]) -> None:
     (get_data_dir({}) / "sandbox").mkdir(parents=True)
     assert used(user, "session") == demo.folder
     place(get_data_dir({})).touch()
     assert used(user, "session") is None
 
 
-def test_scan_newer_than_demo_is_used_for_commands_that_a_scan_supports(
-    user: User, demo: Demo, capfd: Capture
-) -> None:
+def test_scan_newer_than_demo_is_used_for_commands_that_a_scan_supports(user: User, demo: Demo, capfd: Capture) -> None:
     get_data_dir({}).mkdir()
     (get_data_dir({}) / ".gitignore").touch()
     (ledger := get_ledger_path(get_data_dir({}))).touch()
@@ -137,9 +117,7 @@ def test_scan_newer_than_demo_is_used_for_commands_that_a_scan_supports(
     assert "Using your scan" in capfd.readouterr().err
 
 
-def test_newest_of_two_running_demos_is_used(
-    user: User, demo: Demo, tmp_path: Path, capfd: Capture
-) -> None:
+def test_newest_of_two_running_demos_is_used(user: User, demo: Demo, tmp_path: Path, capfd: Capture) -> None:
     with announce_demo(user, demo._replace(folder=str(tmp_path))) as ready:
         ready()
         assert used(user) == str(tmp_path)
@@ -162,18 +140,14 @@ def test_a_command_waits_while_the_demo_loads(
         assert "start it again with `ecos demo`" in capfd.readouterr().err
 
 
-def test_killed_demo_is_ignored_and_next_demo_removes_its_state_file(
-    user: User, tmp_path: Path
-) -> None:
+def test_killed_demo_is_ignored_and_next_demo_removes_its_state_file(user: User, tmp_path: Path) -> None:
     code = (
         "import os; from bot.cli.client.running_demo import *\n"
         "with announce_demo(os.environ, Demo(os.environ['HOME'], '', '')) as ready:\n"
         "    ready(); print(flush=True); input()"
     )
     pipe = subprocess.PIPE
-    with subprocess.Popen(
-        [sys.executable, "-c", code], cwd=ROOT, env=user, stdin=pipe, stdout=pipe
-    ) as process:
+    with subprocess.Popen([sys.executable, "-c", code], cwd=ROOT, env=user, stdin=pipe, stdout=pipe) as process:
         assert process.stdout is not None
         process.stdout.readline()
         assert used(user) == user["HOME"]

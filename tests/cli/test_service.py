@@ -38,16 +38,12 @@ async def status_once(life: LiveSandbox, has: Callable[[dict[str, Any]], object]
 
 
 @pytest.mark.long
-async def test_status_shows_rate_limited_import_with_reset_time_and_doctor_warns(
-    tmp_path: Path,
-) -> None:
+async def test_status_shows_rate_limited_import_with_reset_time_and_doctor_warns(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         limit = Rule(Status(403, 900), "GET", "/issues$", times=FOR_EVER)
         life.world.faults = FaultPlan(rules=(limit,))
         async with run_bot_in_sandbox(life):
-            told = await status_once(
-                life, lambda report: report["waits"] and "limit" in report["waits"][0]["why"]
-            )
+            told = await status_once(life, lambda report: report["waits"] and "limit" in report["waits"][0]["why"])
             _, status, _ = await ecos(life.environment, "status")
             code, doctor, _ = await ecos(life.environment, "doctor")
 
@@ -66,9 +62,7 @@ async def test_status_shows_github_error_and_next_retry_time(tmp_path: Path) -> 
         down = Rule(Status(502), "GET", "/issues/comments$", times=FOR_EVER)
         life.world.faults = FaultPlan(rules=(down,))
         async with run_bot_in_sandbox(life):
-            told = await status_once(
-                life, lambda report: report["waits"] and "502" in report["waits"][0]["why"]
-            )
+            told = await status_once(life, lambda report: report["waits"] and "502" in report["waits"][0]["why"])
 
     (wait,) = told["waits"]
     assert "GitHub answered 502 when asked for comments; tried again at 20" in wait["why"]
@@ -77,9 +71,7 @@ async def test_status_shows_github_error_and_next_retry_time(tmp_path: Path) -> 
 @pytest.mark.long
 async def test_status_and_doctor_report_that_app_has_no_installation(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
-        life.world.store = replace(
-            life.world.store, installations=type(life.world.store.installations)()
-        )
+        life.world.store = replace(life.world.store, installations=type(life.world.store.installations)())
         async with run_bot_in_sandbox(life) as replica:
             await wait_until(lambda: replica.bot.replica.build_status_report()["surveyed"])
             _, status, _ = await ecos(life.environment, "status")
@@ -91,9 +83,7 @@ async def test_status_and_doctor_report_that_app_has_no_installation(tmp_path: P
 
 
 @pytest.mark.long
-async def test_status_reports_installations_as_unknown_while_listing_them_fails(
-    tmp_path: Path,
-) -> None:
+async def test_status_reports_installations_as_unknown_while_listing_them_fails(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         down = Rule(Status(502), "GET", "^/app/installations$", times=FOR_EVER)
         life.world.faults = FaultPlan(rules=(down,))
@@ -118,24 +108,17 @@ async def test_status_reports_that_no_owner_in_the_policy_installed_the_app(tmp_
 
 
 @pytest.mark.long
-async def test_status_names_suspended_installation_as_reason_for_waiting_work(
-    tmp_path: Path,
-) -> None:
+async def test_status_names_suspended_installation_as_reason_for_waiting_work(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
-        life.world.faults = FaultPlan(
-            rules=(Rule(Status(502), "GET", "/permission$", times=FOR_EVER),)
-        )
+        life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/permission$", times=FOR_EVER),))
         life.say("anna", "/ecos help")
         await status_once(life, lambda report: report["waits"])
         life.world.act(acts.Suspend("anna", "gerivdb"), replica.bot.replica._context.now)
         life.box.touched()
         told = await status_once(life, lambda report: report["suspended"])
 
-    assert (
-        told["unserved"]
-        == "ecos is suspended for gerivdb: unsuspend it in the settings of that account"
-    )
+    assert told["unserved"] == "ecos is suspended for gerivdb: unsuspend it in the settings of that account"
     assert [wait["why"] for wait in told["waits"]] == ["gerivdb is suspended on GitHub"]
 
 
@@ -159,23 +142,15 @@ async def test_doctor_reports_mismatched_webhook_secret(tmp_path: Path) -> None:
             await wait_until(lambda: replica.bot.meters.signatures.wrong == 2)
             _, doctor, _ = await ecos(life.environment, "doctor")
 
-    assert (
-        "wrong  signatures: 2 webhooks had a wrong signature since the start, and none a valid one: "
-        in doctor
-    )
+    assert "wrong  signatures: 2 webhooks had a wrong signature since the start, and none a valid one: " in doctor
     assert "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings" in doctor
 
 
-async def test_metrics_report_waiting_work_its_age_and_github_errors(
-    tmp_path: Path,
-) -> None:
+async def test_metrics_report_waiting_work_its_age_and_github_errors(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         down = Rule(Status(502), "GET", "/issues$", times=FOR_EVER)
         life.world.faults = FaultPlan(rules=(down,))
-        async with (
-            run_bot_in_sandbox(life) as replica,
-            httpx.AsyncClient(trust_env=False) as client,
-        ):
+        async with run_bot_in_sandbox(life) as replica, httpx.AsyncClient(trust_env=False) as client:
             await status_once(life, lambda report: report["waits"])
             told = (await client.get(f"{replica.url}/metrics")).text
             await asyncio.sleep(0.01)
@@ -191,9 +166,7 @@ async def test_metrics_report_waiting_work_its_age_and_github_errors(
 
 
 @pytest.mark.long
-async def test_doctor_warns_about_github_api_sunset_header(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_doctor_warns_about_github_api_sunset_header(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     usual = World._common_headers
     sunset = {"sunset": "Fri, 27 Nov 2020 14:34:29 GMT"}
     monkeypatch.setattr(World, "_common_headers", lambda *given: usual(*given) | sunset)
@@ -201,10 +174,7 @@ async def test_doctor_warns_about_github_api_sunset_header(
         await wait_until_bot_idle(life, replica)
         code, doctor, _ = await ecos(life.environment, "doctor")
 
-    assert (
-        "warn   GitHub: GitHub will end the version of its API that ecos uses on 2020-11-27: "
-        in doctor
-    )
+    assert "warn   GitHub: GitHub will end the version of its API that ecos uses on 2020-11-27: " in doctor
     assert code == 0
 
 
@@ -213,9 +183,7 @@ def test_status_json_gives_reference_and_title_of_items_in_dependency_cycle() ->
     harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
     harness.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
     harness.run_until_idle()
-    ((circle,), *_) = (
-        _build_overview_json(LedgerView(harness.history, harness.state), None)["circles"],
-    )
+    ((circle,), *_) = (_build_overview_json(LedgerView(harness.history, harness.state), None)["circles"],)
 
     told = [(item["ref"], item["title_words"]) for item in circle["path"]]
     plan, streams = ("gerivdb/WAZAA#29", "The plan"), ("gerivdb/FLUENCE#20", "Network protocols")

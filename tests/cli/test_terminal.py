@@ -102,18 +102,7 @@ def test_plan_without_open_work_shows_its_finished_work(
 ) -> None:
     monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)
     item = {"item": "acme/api#1", "url": "https://github.com/", "title": "Harvest"}
-    work = {
-        key: []
-        for key in (
-            "in_progress",
-            "waiting",
-            "ready",
-            "on_hold",
-            "tasks",
-            "uncounted_ticked",
-            "dropped",
-        )
-    }
+    work = {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "tasks", "uncounted_ticked", "dropped")}
     work["done"] = [item | {"title": "Store harvests", "status": "done", "reasons": []}] * 3
     counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "uncounted": 0}
     item |= {"status": "in progress", "can_be_closed": True}
@@ -126,13 +115,9 @@ def test_plan_without_open_work_shows_its_finished_work(
     assert "more:" not in shown
 
 
-def test_markup_and_escape_codes_in_user_text_are_not_interpreted(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+def test_markup_and_escape_codes_in_user_text_are_not_interpreted(capsys: pytest.CaptureFixture[str]) -> None:
     styled.print_table(("title",), [(HOSTILE,)])
-    styled.print_markdown(
-        f"`{HOSTILE}`\n\n<details><summary>More</summary>\n\nFolded\n\n</details>"
-    )
+    styled.print_markdown(f"`{HOSTILE}`\n\n<details><summary>More</summary>\n\nFolded\n\n</details>")
 
     shown = capsys.readouterr().out
     assert shown.count("[red]a[/red] :smile: ·[2J b") == 2
@@ -150,9 +135,7 @@ def test_commands_in_empty_folder_suggest_scan_or_demo(
     assert re.search("`ecos scan OWNER`.*`ecos demo`", told.err)
 
 
-def test_inline_html_in_markdown_is_stripped_without_extra_blank_lines(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+def test_inline_html_in_markdown_is_stripped_without_extra_blank_lines(capsys: pytest.CaptureFixture[str]) -> None:
     styled.print_markdown("Costs <span>$</span>2 in x#<!-- -->2, `<sub>`\n\n<sub>Small</sub>")
 
     lines = [line.strip() for line in capsys.readouterr().out.splitlines()]
@@ -185,9 +168,7 @@ def test_unlink_hint_is_printed_as_quoted_shell_command(capsys: pytest.CaptureFi
     assert "write ecos unlink 'api#3' from 'web#6'." in capsys.readouterr().out
 
 
-def test_a_title_that_looks_like_a_command_is_not_rewritten(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+def test_a_title_that_looks_like_a_command_is_not_rewritten(capsys: pytest.CaptureFixture[str]) -> None:
     styled.print_markdown("api#3 `/ecos link #12 fails` is open")
 
     assert "/ecos link #12 fails" in capsys.readouterr().out
@@ -197,21 +178,13 @@ def test_open_task_is_not_shown_as_done_when_ticked_task_has_same_title(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)
-    work: dict[str, list[dict[str, str]]] = {
-        "tasks": [{"title": "Test"}],
-        "done": [{"title": "Test"}],
-    }
-    work |= {
-        key: []
-        for key in ("in_progress", "waiting", "ready", "on_hold", "uncounted_ticked", "dropped")
-    }
+    work: dict[str, list[dict[str, str]]] = {"tasks": [{"title": "Test"}], "done": [{"title": "Test"}]}
+    work |= {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "uncounted_ticked", "dropped")}
     plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
     plan |= {"status": "in progress", "can_be_closed": False}
     counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "uncounted": 0}
 
-    screen.show_roll_up(
-        {**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False}
-    )
+    screen.show_roll_up({**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False})
 
     rows = [line.split() for line in capsys.readouterr().out.splitlines()[-2:]]
     assert rows == [["no", "issue", "Test"], ["done", "Test"]]

@@ -25,9 +25,7 @@ def test_generated_terminal_reference_is_up_to_date():
     if os.environ.get("REWRITE"):
         PAGE.write_text(render_terminal_page(), "utf-8")
 
-    assert PAGE.read_text("utf-8") == render_terminal_page(), (
-        "If this is meant, run with REWRITE=1."
-    )
+    assert PAGE.read_text("utf-8") == render_terminal_page(), "If this is meant, run with REWRITE=1."
 
 
 def test_every_command_has_a_description_an_example_and_help_for_each_option():

@@ -62,21 +62,14 @@ def test_model_may_read_code_only_after_notice_naming_its_url():
     consent, notice = decide_code_access(model, ENVIRONMENT)
 
     assert "http://localhost:4000/v1" in notice
-    assert read_crew_settings(
-        read_variables_with_defaults(model | consent), model | consent
-    ).reads_code
+    assert read_crew_settings(read_variables_with_defaults(model | consent), model | consent).reads_code
     assert not read_crew_settings(read_variables_with_defaults(model), model).reads_code
     assert decide_code_access(model, {"ECOS_LLM_READS_CODE": "false"})[0] == {}
-    assert decide_code_access(parse_model_choice("none", {}), consent) == (
-        {"ECOS_LLM_READS_CODE": ""},
-        None,
-    )
+    assert decide_code_access(parse_model_choice("none", {}), consent) == ({"ECOS_LLM_READS_CODE": ""}, None)
 
 
 @pytest.mark.parametrize("name", ["operator.token", "ledger.sqlite"])
-def test_local_data_folder_with_world_readable_files_is_not_used_as_installation(
-    name, tmp_path, monkeypatch
-):
+def test_local_data_folder_with_world_readable_files_is_not_used_as_installation(name, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     file = tmp_path / ".ecos" / name
     file.parent.mkdir()
@@ -132,9 +125,7 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
         ({"ECOS_AGENT": "kilo", "ECOS_PLANNER": "kilo"}, "none", True, ""),
     ],
 )
-def test_agent_becomes_the_planner_only_if_a_person_without_a_model_picks_it(
-    settings, agent, may_ask, planner
-):
+def test_agent_becomes_the_planner_only_if_a_person_without_a_model_picks_it(settings, agent, may_ask, planner):
     assert choose_planner_setting(settings, agent, may_ask=may_ask) == planner
 
 

@@ -12,9 +12,7 @@ PULL = f"WAZAA#{NUMBER}"
 
 
 def read_notices(tracker, harness):
-    lines = tracker.describe_new_needs(
-        view(harness), harness.collect_live_facts(), harness.state.repositories
-    )
+    lines = tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
     return [line for line in lines if line.startswith(PULL)]
 
 
@@ -79,7 +77,5 @@ def test_commit_that_follows_a_stopped_merge_is_announced():
     tracker.describe_new_needs(view(desk), desk.collect_live_facts(), desk.state.repositories)
     desk.do(acts.Push, FIRST)
     desk.settle()
-    (line,) = tracker.describe_new_needs(
-        view(desk), desk.collect_live_facts(), desk.state.repositories
-    )
+    (line,) = tracker.describe_new_needs(view(desk), desk.collect_live_facts(), desk.state.repositories)
     assert "ask for the merge again" in line

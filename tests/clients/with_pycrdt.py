@@ -104,11 +104,7 @@ class Client:
 
     def send_awareness(self, state: object) -> None:
         """Publish ``state`` as the awareness state of this client."""
-        self.send(
-            pack_values(
-                1, pack_values(1, self.doc.client_id, next(self._numbers), json.dumps(state))
-            )
-        )
+        self.send(pack_values(1, pack_values(1, self.doc.client_id, next(self._numbers), json.dumps(state))))
 
     async def _stay_connected(self, url: str) -> None:
         while not self.refused:

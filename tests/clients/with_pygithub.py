@@ -11,22 +11,18 @@ from github import Auth, Github, GithubIntegration
 api, secret, *app = sys.argv[1:]
 if app:
     auth = Auth.AppAuth(int(app[0]), Path(secret).read_text())
-    installation = GithubIntegration(
-        auth=auth, base_url=api, seconds_between_writes=0
-    ).get_repo_installation("gerivdb", "WAZAA")
+    installation = GithubIntegration(auth=auth, base_url=api, seconds_between_writes=0).get_repo_installation(
+        "gerivdb", "WAZAA"
+    )
     github = installation.get_github_for_installation()
 else:
-    github = Github(
-        auth=Auth.Token(Path(secret).read_text()), base_url=api, seconds_between_writes=0
-    )
+    github = Github(auth=Auth.Token(Path(secret).read_text()), base_url=api, seconds_between_writes=0)
     assert github.get_user().login == "marie"
 
 repo = github.get_repo("gerivdb/WAZAA")
 repo.create_label("urgent", "ff0000", "At once")
 issue = repo.create_issue("A first one", "Hello", labels=["urgent"], assignees=["paul"])
-assert [
-    listed_issue.number for listed_issue in repo.get_issues(labels=["urgent"], assignee="paul")
-] == [issue.number]
+assert [listed_issue.number for listed_issue in repo.get_issues(labels=["urgent"], assignee="paul")] == [issue.number]
 
 issue.add_to_labels("a", "b")
 issue.remove_from_labels("urgent")
@@ -41,9 +37,7 @@ comment = issue.create_comment("What do you think?")
 comment.edit("What do you all think?")
 comment.create_reaction("+1")
 assert [reaction.content for reaction in comment.get_reactions()] == ["+1"]
-assert [listed_comment.body for listed_comment in issue.get_comments()] == [
-    "What do you all think?"
-]
+assert [listed_comment.body for listed_comment in issue.get_comments()] == ["What do you all think?"]
 comment.delete()
 
 issue.edit(title="A better one", body="Hello again", state="closed", state_reason="not_planned")

@@ -79,16 +79,12 @@ class Relay:
             return True
 
         await asyncio.gather(
-            self._copy_stream(reader, node, allow_request),
-            self._copy_stream(responses, client, allow_response),
+            self._copy_stream(reader, node, allow_request), self._copy_stream(responses, client, allow_response)
         )
         self.open_connections -= 1
 
     async def _copy_stream(
-        self,
-        source: asyncio.StreamReader,
-        destination: asyncio.StreamWriter,
-        is_allowed: Callable[[bytes], bool],
+        self, source: asyncio.StreamReader, destination: asyncio.StreamWriter, is_allowed: Callable[[bytes], bool]
     ) -> None:
         """Copy data to ``destination`` until the source ends or ``is_allowed`` rejects a chunk. Then abort
         the connection.
@@ -114,10 +110,7 @@ class EtcdGroup:
         stack.push_async_callback(self.gateway.close)
 
     def start(
-        self,
-        history: History | None = None,
-        pace: EtcdTimeouts = LONG_TIMEOUTS,
-        relay: Relay | None = None,
+        self, history: History | None = None, pace: EtcdTimeouts = LONG_TIMEOUTS, relay: Relay | None = None
     ) -> EtcdEngine:
         history = history or make_memory_history()
         address = replace(self.address, endpoints=(relay.url,)) if relay else self.address
@@ -127,10 +120,7 @@ class EtcdGroup:
         return replica
 
     async def start_leader(
-        self,
-        history: History | None = None,
-        pace: EtcdTimeouts = LONG_TIMEOUTS,
-        relay: Relay | None = None,
+        self, history: History | None = None, pace: EtcdTimeouts = LONG_TIMEOUTS, relay: Relay | None = None
     ) -> EtcdEngine:
         """Start a replica, and wait until it has claimed the leadership."""
         replica = self.start(history, pace, relay)
@@ -163,9 +153,7 @@ class EtcdGroup:
 
 
 @asynccontextmanager
-async def open_etcd_group(
-    address: EtcdAddress, founder: History | None = None
-) -> AsyncIterator[EtcdGroup]:
+async def open_etcd_group(address: EtcdAddress, founder: History | None = None) -> AsyncIterator[EtcdGroup]:
     """Found a group at ``address`` by uploading the history ``founder``, or an empty one, and yield the group."""
     await upload_log(founder or make_memory_history(), address)
     async with AsyncExitStack() as stack:

@@ -48,9 +48,7 @@ class EtcdNode:
         if platform.machine() in {"aarch64", "arm64"}:
             settings["ETCD_UNSUPPORTED_ARCH"] = "arm64"
         with self._log.open("w") as log:
-            self.process = subprocess.Popen(
-                [*command, *self.options], stdout=log, stderr=log, env=settings
-            )
+            self.process = subprocess.Popen([*command, *self.options], stdout=log, stderr=log, env=settings)
 
     def wait(self) -> None:
         """Wait until the node serves clients, which requires a majority of the cluster."""
@@ -82,12 +80,7 @@ class EtcdCluster:
         self.nodes: list[EtcdNode] = []
         self._peers = {f"node{port}": f"http://127.0.0.1:{port}" for port in ports[size:]}
         everyone = ",".join(f"{name}={url}" for name, url in self._peers.items())
-        self._options = (
-            f"--initial-cluster={everyone}",
-            "--pre-vote",
-            *FAST_ELECTION_FLAGS,
-            *options,
-        )
+        self._options = (f"--initial-cluster={everyone}", "--pre-vote", *FAST_ELECTION_FLAGS, *options)
 
     def __enter__(self) -> Self:
         if program() is None:

@@ -24,17 +24,13 @@ class Meshes:
     def all(self) -> list[Mesh]:
         return list(self.tasks)
 
-    def issue_credentials(
-        self, name: str, authority: CertificateAuthority | None = None
-    ) -> TlsCredentials:
+    def issue_credentials(self, name: str, authority: CertificateAuthority | None = None) -> TlsCredentials:
         """Issue a certificate for ``name``, signed by ``authority`` or else by the group's own authority."""
         path = self.folder / f"{name}.pem"
         path.write_text((authority or self.authority).issue_certificate(name))
         return TlsCredentials.read(path)
 
-    def start(
-        self, name: str, group: str = "g", authority: CertificateAuthority | None = None
-    ) -> Mesh:
+    def start(self, name: str, group: str = "g", authority: CertificateAuthority | None = None) -> Mesh:
         """Start the mesh of the member ``name``. It connects to the members that were started before."""
         replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
         mesh = Mesh(group, replica, self.issue_credentials(name, authority))

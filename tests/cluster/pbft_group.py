@@ -22,9 +22,7 @@ from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9
-PACE_WITHOUT_TIMEOUTS = PbftRunnerSettings(
-    tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4)
-)
+PACE_WITHOUT_TIMEOUTS = PbftRunnerSettings(tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4))
 """Timing that never expires, so that a slow machine causes no view change and no call gives up."""
 
 
@@ -70,16 +68,12 @@ class PbftTestGroup:
     ledgers: dict[int, Ledger] = field(default_factory=dict)
     ends: dict[ReplicaId, End] = field(default_factory=dict)
 
-    def start(
-        self, node: int, check: RequestCheck = approve_everything, now: int = 1_000
-    ) -> PbftEngine:
+    def start(self, node: int, check: RequestCheck = approve_everything, now: int = 1_000) -> PbftEngine:
         name = to_pbft_replica_id(NodeId(node))
         end = self.ends[name] = End(self, MemberIdentity(name, name, name))
         ledger = self.ledgers[node] = open_ledger(self.folder / f"{node}.sqlite")
         own = make_ed25519_committee(self.size, node)
-        self.engines[node] = PbftEngine(
-            ledger, own, cast("Peers", end), lambda: Instant(now), self.pace
-        )
+        self.engines[node] = PbftEngine(ledger, own, cast("Peers", end), lambda: Instant(now), self.pace)
         self.engines[node].set_request_check(check)
         return self.engines[node]
 

@@ -57,11 +57,7 @@ class FakePeers:
 
     @property
     def connected(self) -> list[MemberIdentity]:
-        return [
-            end.me
-            for to, end in self._wire.ends.items()
-            if self._wire.are_connected(self._node, to)
-        ]
+        return [end.me for to, end in self._wire.ends.items() if self._wire.are_connected(self._node, to)]
 
     def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         self._wire.largest = max(self._wire.largest, len(body))
@@ -86,10 +82,7 @@ class RaftTestGroup:
     founded = Index(0)
 
     def __init__(
-        self,
-        size: int,
-        now: int = 7,
-        disk: Callable[[NodeId], History] = lambda _: MemoryHistory(DEDUPLICATED_KINDS),
+        self, size: int, now: int = 7, disk: Callable[[NodeId], History] = lambda _: MemoryHistory(DEDUPLICATED_KINDS)
     ) -> None:
         self.now = Instant(now)
         self.wire = FakeRaftNetwork()
@@ -112,15 +105,11 @@ class RaftTestGroup:
 
     def leader(self) -> RaftEngine:
         """Return the first member whose role is leader."""
-        return next(
-            member for member in self.members if member.get_status().role is ReplicaRole.LEADER
-        )
+        return next(member for member in self.members if member.get_status().role is ReplicaRole.LEADER)
 
     def follower(self) -> RaftEngine:
         """Return the first member whose role is follower."""
-        return next(
-            member for member in self.members if member.get_status().role is ReplicaRole.FOLLOWER
-        )
+        return next(member for member in self.members if member.get_status().role is ReplicaRole.FOLLOWER)
 
     async def close(self) -> None:
         async def close(node: NodeId) -> None:

@@ -70,9 +70,7 @@ def make_texts(count: int, size: int = 1) -> list[Text]:
 
 
 def make_erasure_batch(*gone: Text) -> list[Proposal]:
-    return [
-        codec.encode_as_proposal(TextsErased(tuple(text.id for text in gone), "asked"), "erase")
-    ]
+    return [codec.encode_as_proposal(TextsErased(tuple(text.id for text in gone), "asked"), "erase")]
 
 
 def run_in_new_group(etcd: EtcdCluster, story: Story) -> None:
@@ -87,9 +85,7 @@ async def concurrent_appends_share_one_transaction(group: EtcdGroup) -> None:
     leader = await group.start_leader()
     await asyncio.gather(*(leader.append(make_received_batch(str(n))) for n in range(200)))
     assert len(await group.list_stored_keys(LOG_PREFIX)) == 2
-    assert leader.guarantees == LogGuarantees(
-        True, replicas=2, tolerated_crashes=1, byzantine=False
-    )
+    assert leader.guarantees == LogGuarantees(True, replicas=2, tolerated_crashes=1, byzantine=False)
 
 
 async def batch_is_committed_once_when_the_response_is_lost(group: EtcdGroup) -> None:
@@ -101,9 +97,7 @@ async def batch_is_committed_once_when_the_response_is_lost(group: EtcdGroup) ->
     assert (relay.lost, list_received_keys(history)) == (1, ["once", "next"])
 
 
-async def append_with_unknown_outcome_commits_after_outage_but_refused_append_does_not(
-    group: EtcdGroup,
-) -> None:
+async def append_with_unknown_outcome_commits_after_outage_but_refused_append_does_not(group: EtcdGroup) -> None:
     relay, history = await group.start_relay(), make_memory_history()
     leader = await group.start_leader(history, relay=relay)
     leader._sender._timeout = 0.05
@@ -129,9 +123,7 @@ async def lagging_replica_catches_up_after_a_compaction(group: EtcdGroup) -> Non
     for n in range(BATCHES_PER_READ + WINDOW_BATCHES // 4):
         await leader.append(make_received_batch(str(n)))
     newest = get_revision(
-        await group.gateway.call(
-            TRANSACTION_PATH, build_transaction([group.gateway.keys.build_get(HEAD_KEY)])
-        )
+        await group.gateway.call(TRANSACTION_PATH, build_transaction([group.gateway.keys.build_get(HEAD_KEY)]))
     )
     await group.gateway.call("kv/compaction", {"revision": newest})
     relay.blocked = None
@@ -190,9 +182,7 @@ async def a_replaced_leader_is_not_confirmed(group: EtcdGroup) -> None:
         await old.confirm_leadership(fence)
 
 
-async def response_from_before_a_process_freeze_does_not_confirm_leadership(
-    group: EtcdGroup,
-) -> None:
+async def response_from_before_a_process_freeze_does_not_confirm_leadership(group: EtcdGroup) -> None:
     relay = await group.start_relay()
     leader = group.start(relay=relay)
     fence = await leader.claim_leadership()
@@ -204,16 +194,12 @@ async def response_from_before_a_process_freeze_does_not_confirm_leadership(
 
     relay.on_response = freeze_once
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(
-            "bot.cluster.etcd.election.time", lambda: 2 * LONG_TIMEOUTS.fresh * bool(answered)
-        )
+        patch.setattr("bot.cluster.etcd.election.time", lambda: 2 * LONG_TIMEOUTS.fresh * bool(answered))
         await leader.confirm_leadership(fence)
     assert len(answered) >= 2
 
 
-async def many_and_large_texts_are_replicated_but_oversized_batch_is_refused(
-    group: EtcdGroup,
-) -> None:
+async def many_and_large_texts_are_replicated_but_oversized_batch_is_refused(group: EtcdGroup) -> None:
     leader, history = await group.start_leader(), make_memory_history()
     sent = [*make_texts(300), *make_texts(2, 2_200_000)]
     await leader.append(make_received_batch("large", *sent))
@@ -236,9 +222,7 @@ async def the_next_leader_deletes_erased_texts(group: EtcdGroup) -> None:
     assert len(await group.list_stored_keys(TEXT_PREFIX)) == 150
     await group.start_leader()
     await group.wait_until_empty(ERASE_PREFIX)
-    assert [stored.key for stored in await group.list_stored_keys(TEXT_PREFIX)] == [
-        f"text/{kept.id}/000"
-    ]
+    assert [stored.key for stored in await group.list_stored_keys(TEXT_PREFIX)] == [f"text/{kept.id}/000"]
     await group.start(second).fetch_read_index()
     assert list(second.read())[:4] == list(first.read())
     assert second.get_texts(text.id for text in (kept, *gone)) == {kept.id: kept.content}
@@ -265,9 +249,7 @@ async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
     leader = await group.start_leader()
     await leader.append(make_received_batch("lost"))
     last = (await group.list_stored_keys(LOG_PREFIX))[-1]
-    await group.gateway.call(
-        TRANSACTION_PATH, build_transaction([group.gateway.keys.build_delete(last.key)])
-    )
+    await group.gateway.call(TRANSACTION_PATH, build_transaction([group.gateway.keys.build_delete(last.key)]))
     with pytest.raises((Stopped, OutcomeUnknown), match="lost or rolled back the log"):
         await leader.append(make_received_batch("never"))
     with pytest.raises(Stopped, match="as a new group"):
@@ -313,9 +295,7 @@ async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
         a_ledger_of_another_log_is_refused,
     ],
 )
-def test_etcd_engine_passes_replication_and_failover_scenario(
-    etcd: EtcdCluster, story: Story
-) -> None:
+def test_etcd_engine_passes_replication_and_failover_scenario(etcd: EtcdCluster, story: Story) -> None:
     run_in_new_group(etcd, story)
 
 
@@ -328,13 +308,9 @@ def test_standalone_ledger_can_found_an_etcd_group_whose_copies_run_standalone_a
         solo = SoloLog(founder, ReplicaId("solo"), lambda: Instant(next(clock)))
         gone, *kept = make_texts(300)
         await solo.claim_leadership()
-        await asyncio.gather(
-            *(solo.append(make_received_batch("again", text)) for text in (gone, *kept))
-        )
+        await asyncio.gather(*(solo.append(make_received_batch("again", text)) for text in (gone, *kept)))
         await solo.claim_leadership()
-        await solo.append(
-            [*make_erasure_batch(gone), *make_received_batch("many", *make_texts(120, 2))]
-        )
+        await solo.append([*make_erasure_batch(gone), *make_received_batch("many", *make_texts(120, 2))])
         await solo.close()
         joiner.write(Change(Vote(member=ReplicaId("replica-9"), group="ours")))
         async with open_etcd_group(etcd.address(), founder) as group:
@@ -346,9 +322,7 @@ def test_standalone_ledger_can_found_an_etcd_group_whose_copies_run_standalone_a
                 await follower.close()
             await leader.fetch_read_index()
         assert joiner.get_head() == founder.get_head()
-        assert joiner.get_texts(text.id for text in (gone, *kept)).keys() == {
-            text.id for text in kept
-        }
+        assert joiner.get_texts(text.id for text in (gone, *kept)).keys() == {text.id for text in kept}
         assert (joiner.get_vote().member, joiner.get_vote().group) == ("replica-9", "ours")
         alone = SoloLog(joiner, ReplicaId("solo"), lambda: Instant(1))
         assert (await alone.claim_leadership()).term == 4
@@ -377,9 +351,7 @@ def test_leader_steps_down_when_its_ledger_fails(etcd: EtcdCluster, tmp_path: Pa
 
 
 @pytest.mark.long
-def test_replica_with_hanging_disk_neither_keeps_nor_takes_leadership(
-    etcd: EtcdCluster, tmp_path: Path
-) -> None:
+def test_replica_with_hanging_disk_neither_keeps_nor_takes_leadership(etcd: EtcdCluster, tmp_path: Path) -> None:
     async def story(group: EtcdGroup) -> None:
         leader = await group.start_leader(ledger, replace(LONG_TIMEOUTS, timeout=2))
         with ledger._write_lock:
@@ -406,9 +378,7 @@ async def confirm_without_asking_etcd(self: EtcdElection, fence: object) -> None
 
 
 async def unstage_without_deleting_texts(self: TextSweeper, listing: Any) -> None:
-    await self._gateway.call(
-        TRANSACTION_PATH, build_transaction([self._keys.build_delete(listing.key)])
-    )
+    await self._gateway.call(TRANSACTION_PATH, build_transaction([self._keys.build_delete(listing.key)]))
 
 
 BUGS = {
@@ -449,19 +419,14 @@ def test_etcd_scenario_fails_when_a_bug_is_injected(
         run_in_new_group(etcd, story)
 
 
-def test_former_leader_can_append_webhooks_but_not_entries_bound_to_its_old_term(
-    etcd: EtcdCluster,
-) -> None:
+def test_former_leader_can_append_webhooks_but_not_entries_bound_to_its_old_term(etcd: EtcdCluster) -> None:
     async def story(group: EtcdGroup) -> None:
         relay, history = await group.start_relay(), make_memory_history()
         old = await group.start_leader(history, relay=relay)
         own = [Proposal("done", "own", b"", term=old.get_status().term)]
         await old.append(own)
         relay.blocked = group.encode_put_prefix(HEAD_KEY)
-        late, webhook = (
-            asyncio.create_task(old.append(batch))
-            for batch in (own, make_received_batch("webhook"))
-        )
+        late, webhook = (asyncio.create_task(old.append(batch)) for batch in (own, make_received_batch("webhook")))
         await until(lambda: relay.lost)
         await group.start_leader()
         relay.blocked = None
@@ -469,10 +434,6 @@ def test_former_leader_can_append_webhooks_but_not_entries_bound_to_its_old_term
         for refused in (late, old.append(own)):
             with pytest.raises(NoLeader, match="is over"):
                 await refused
-        assert (
-            len(history.find_entries_by_key("own"))
-            == len(history.find_entries_by_key("webhook"))
-            == 1
-        )
+        assert len(history.find_entries_by_key("own")) == len(history.find_entries_by_key("webhook")) == 1
 
     run_in_new_group(etcd, story)

@@ -43,9 +43,7 @@ class ReplicaProcess:
         self._life += 1
         command = [sys.executable, "-m", "tests.cluster.etcd_replica", str(self.ledger)]
         with self._output.open("a") as output:
-            self.running = subprocess.Popen(
-                [*command, str(self._number), str(self._life), *self._where], stdout=output
-            )
+            self.running = subprocess.Popen([*command, str(self._number), str(self._life), *self._where], stdout=output)
 
     def kill(self) -> None:
         self.running.kill()
@@ -67,9 +65,7 @@ def wait_for_first_reporter(event_kind: str, *processes: ReplicaProcess) -> Repl
     while True:
         for process in processes:
             assert process.running.poll() is None
-            if any(
-                event[0] > since and event[1] == event_kind for event in process.read_new_events()
-            ):
+            if any(event[0] > since and event[1] == event_kind for event in process.read_new_events()):
                 return process
         time.sleep(0.02)
 
@@ -129,11 +125,7 @@ def build_history(told: list[list[Any]], logs: list[list[Entry]]) -> History:
 
     def slots(log: list[Entry]) -> Iterator[Slot]:
         for entry in log:
-            yield Slot(
-                entry.index,
-                entry.term,
-                None if entry.kind == TERM_STARTED else parse_command_id(entry.key),
-            )
+            yield Slot(entry.index, entry.term, None if entry.kind == TERM_STARTED else parse_command_id(entry.key))
 
     applied = (Applied(NodeId(n), Index(0), tuple(slots(log))) for n, log in enumerate(logs))
     return History(tuple(appends.values()), tuple(barriers), tuple(applied))
@@ -167,9 +159,7 @@ def test_the_log_is_linearizable_while_nodes_and_replicas_fail(tmp_path: Path) -
         logs = [asyncio.run(sync_and_read_log(path, address)) for path in paths]
     told = [line for process in replicas for line in process.events]
     history = build_history(told, logs)
-    print(
-        f"{len(history.appends)} appends, {len(history.barriers)} reads, {logs[0][-1].term} terms"
-    )
+    print(f"{len(history.appends)} appends, {len(history.barriers)} reads, {logs[0][-1].term} terms")
     assert violations(history) == []
 
     leaders = {entry.term: entry.key for entry in logs[0] if entry.kind == TERM_STARTED}

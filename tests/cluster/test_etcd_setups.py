@@ -43,16 +43,11 @@ def _patient(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def write_pem_files(folder: Path) -> tuple[Path, Path, Path]:
     """Write the PEM files of a certificate authority, a server on loopback and a client, and return their paths."""
-    authority, key = (
-        certificates.CertificateAuthority.generate("etcd"),
-        ec.generate_private_key(ec.SECP256R1()),
-    )
+    authority, key = (certificates.CertificateAuthority.generate("etcd"), ec.generate_private_key(ec.SECP256R1()))
     signed = (
         certificates._build_unsigned_certificate("etcd", key, authority=False)
         .issuer_name(authority.certificate.subject)
-        .add_extension(
-            x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), False
-        )
+        .add_extension(x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), False)
         .sign(authority.key, hashes.SHA256())
     )
     ca, server, client = (folder / f"{name}.pem" for name in ("ca", "server", "client"))
@@ -118,9 +113,7 @@ class RecordingLoop(asyncio.SelectorEventLoop):
 
 
 @pytest.mark.long
-def test_interrupted_etcd_call_never_leaks_a_socket(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_interrupted_etcd_call_never_leaks_a_socket(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     async def interrupt(turns: int, *, cancelled: bool) -> None:
         gateway = EtcdGateway(address)
         calling = asyncio.create_task(gateway.call("cluster/member/list", {}))
@@ -134,16 +127,11 @@ def test_interrupted_etcd_call_never_leaks_a_socket(
 
     monkeypatch.setattr("bot.cluster.etcd.gateway.RETRY_DELAY_SECONDS", 0.005)  # only to save time
     left_open = []
-    with (
-        with_tls(*write_pem_files(tmp_path)) as (_, address),
-        asyncio.Runner(loop_factory=RecordingLoop) as runner,
-    ):
+    with with_tls(*write_pem_files(tmp_path)) as (_, address), asyncio.Runner(loop_factory=RecordingLoop) as runner:
         loop = cast("RecordingLoop", runner.get_loop())
         for cancelled, turns in product((True, False), range(20)):
             runner.run(interrupt(turns, cancelled=cancelled))
-            for transport in (
-                connection for connection in loop.opened if not connection.is_closing()
-            ):
+            for transport in (connection for connection in loop.opened if not connection.is_closing()):
                 left_open.append((cancelled, turns))
                 transport.abort()
 
@@ -160,19 +148,14 @@ def test_mixed_etcd_clusters_wrong_scheme_auth_and_low_request_limit_are_explain
             await check_cluster(EtcdAddress((limited.endpoints[0].replace("http", "https"),), ""))
         async with open_etcd_group(limited.address()) as group:
             with pytest.raises(OutcomeUnknown, match="--max-request-bytes"):
-                await group.start().append(
-                    make_received_batch("large", make_salted_text("x" * 20_000, bytes(16)))
-                )
+                await group.start().append(make_received_batch("large", make_salted_text("x" * 20_000, bytes(16))))
             await group.gateway.call("auth/user/add", {"name": "root", "password": "test"})
             await group.gateway.call("auth/user/grant", {"user": "root", "role": "root"})
             await group.gateway.call("auth/enable", {})
             with pytest.raises(Misconfigured, match="cannot log in"):
                 await check_cluster(group.address)
 
-    with (
-        EtcdCluster(1, "--max-request-bytes=10000", "--bcrypt-cost=4") as limited,
-        EtcdCluster(1) as other,
-    ):
+    with EtcdCluster(1, "--max-request-bytes=10000", "--bcrypt-cost=4") as limited, EtcdCluster(1) as other:
         asyncio.run(story())
 
 
@@ -183,9 +166,7 @@ def test_full_etcd_quota_stalls_appends_without_losing_entries() -> None:
 
         async def fill() -> None:
             for key in keys:
-                await leader.append(
-                    make_received_batch(key, make_salted_text(key * 100_000, bytes(16)))
-                )
+                await leader.append(make_received_batch(key, make_salted_text(key * 100_000, bytes(16))))
 
         async with open_etcd_group(etcd.address()) as group:
             leader = await group.start_leader(history)
@@ -236,9 +217,7 @@ def test_leader_cut_off_from_etcd_steps_down_and_another_replica_leads() -> None
     async def story() -> None:
         async with open_etcd_group(etcd.address()) as group:
             relay = await group.start_relay()
-            old = await group.start_leader(
-                pace=replace(LONG_TIMEOUTS, lease=2, timeout=2), relay=relay
-            )
+            old = await group.start_leader(pace=replace(LONG_TIMEOUTS, lease=2, timeout=2), relay=relay)
             other = group.start()
             relay.blocked = b"POST"
             await until(lambda: other.fence and not old.fence)

@@ -90,12 +90,8 @@ def test_member_pulls_a_missed_update_as_soon_as_the_next_arrives(trio: Trio) ->
     assert trio.in_sync
 
 
-@pytest.mark.parametrize(
-    ("count", "size"), [(64, MAX_GOSSIP_ITEM_BYTES), (60_000, 20), (100_000, 1)]
-)
-def test_large_backlog_is_synced_without_waiting_for_gossip_rounds(
-    trio: Trio, count: int, size: int
-) -> None:
+@pytest.mark.parametrize(("count", "size"), [(64, MAX_GOSSIP_ITEM_BYTES), (60_000, 20), (100_000, 1)])
+def test_large_backlog_is_synced_without_waiting_for_gossip_rounds(trio: Trio, count: int, size: int) -> None:
     trio.a.write("t", [bytes([n % 251]) * size for n in range(count)])
     trio.wait(130)
 
@@ -133,9 +129,7 @@ def test_thousands_of_streams_sync_and_dropped_topics_leave_no_traffic_or_state(
 
 def test_settle_takes_one_round_trip_when_members_are_in_sync(trio: Trio) -> None:
     assert trio.settle() == 2
-    assert [(standing.ahead, standing.behind, standing.heard) for standing in trio.standings()] == [
-        (0, 0, 0)
-    ] * 2
+    assert [(standing.ahead, standing.behind, standing.heard) for standing in trio.standings()] == [(0, 0, 0)] * 2
 
 
 def test_settle_pushes_local_updates_and_pulls_remote_updates(trio: Trio) -> None:
@@ -192,9 +186,7 @@ def test_gossip_logs_each_kind_of_error_once_and_keeps_running(tmp_path: Path) -
     async def story() -> None:
         async with open_meshes(tmp_path, "a", "b") as group, asyncio.TaskGroup() as tasks:
             got: list[bytes] = []
-            a, b = (
-                GossipDriver(group.all[n], stores[n], lambda: "ab", got.append, n) for n in (0, 1)
-            )
+            a, b = (GossipDriver(group.all[n], stores[n], lambda: "ab", got.append, n) for n in (0, 1))
             running = [tasks.create_task(gossip.run()) for gossip in (a, b)]
             await asyncio.sleep(0)
             for body in (b"", b"\xc1", encode(["Newer"]), encode(Pull(1, [(("t", "b"), -1)]))):

@@ -42,16 +42,10 @@ def test_restarted_journal_loads_each_page_once_when_entries_are_read_singly() -
 
 def test_journal_does_not_return_truncated_entries_from_its_cache() -> None:
     history = MemoryHistory()
-    RaftJournal(history, FOUNDERS).write(
-        PersistRequest(entries=tuple(entry(i, 1) for i in range(1, 6)))
-    )
+    RaftJournal(history, FOUNDERS).write(PersistRequest(entries=tuple(entry(i, 1) for i in range(1, 6))))
     journal = RaftJournal(history, FOUNDERS)
     journal.read_entries(Index(0), Index(5), 1)
     journal.write(PersistRequest(entries=(entry(3, 2),)))
 
-    assert journal.read_entries(Index(0), Index(3), 2**20) == (
-        entry(1, 1),
-        entry(2, 1),
-        entry(3, 2),
-    )
+    assert journal.read_entries(Index(0), Index(3), 2**20) == (entry(1, 1), entry(2, 1), entry(3, 2))
     assert [journal.find_term(Index(at)) for at in range(5)] == [0, 1, 1, 2, None]

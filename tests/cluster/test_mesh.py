@@ -68,9 +68,7 @@ def test_messages_of_any_size_arrive_in_order_with_their_sender(play: Play) -> N
     play(story)
 
 
-def test_mesh_request_returns_the_response_or_raises_on_error_or_lost_connection(
-    play: Play,
-) -> None:
+def test_mesh_request_returns_the_response_or_raises_on_error_or_lost_connection(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
         lost: list[ReplicaId] = []

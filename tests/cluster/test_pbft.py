@@ -34,9 +34,7 @@ async def refuse(origin: NodeId, batch: Sequence[Proposal]) -> str:
 
 
 @pytest.mark.parametrize("size", [4, 7])
-async def test_concurrent_appends_appear_exactly_once_in_every_ledger(
-    tmp_path: Path, size: int
-) -> None:
+async def test_concurrent_appends_appear_exactly_once_in_every_ledger(tmp_path: Path, size: int) -> None:
     async with open_pbft_group(tmp_path, size) as group:
         asked = [group.engines[nth % (size + 1)].append(make_note_batch(nth)) for nth in range(40)]
         receipts = await asyncio.gather(*asked)
@@ -69,9 +67,7 @@ async def test_group_continues_its_log_after_all_members_restart(tmp_path: Path)
         assert receipt.index == 7
 
 
-async def test_request_refused_by_most_replicas_raises_disputed_and_is_not_logged(
-    tmp_path: Path,
-) -> None:
+async def test_request_refused_by_most_replicas_raises_disputed_and_is_not_logged(tmp_path: Path) -> None:
     async with open_pbft_group(tmp_path) as group:
         for node in (2, 3, 4):
             group.engines[node].set_request_check(refuse)
@@ -81,9 +77,7 @@ async def test_request_refused_by_most_replicas_raises_disputed_and_is_not_logge
         assert {ledger.get_head().index for ledger in group.ledgers.values()} == {0}
 
 
-async def test_request_refused_by_only_one_replica_commits_without_view_change(
-    tmp_path: Path,
-) -> None:
+async def test_request_refused_by_only_one_replica_commits_without_view_change(tmp_path: Path) -> None:
     async with open_pbft_group(tmp_path) as group:
         group.engines[1].set_request_check(refuse)
         await group.stop(4)
@@ -105,20 +99,13 @@ async def test_a_primary_with_a_wrong_clock_is_replaced(tmp_path: Path) -> None:
         assert group.ledgers[0].get_head().recorded_at == 1_000
 
 
-async def test_erased_text_is_in_no_file_and_lagging_replica_catches_up_without_the_text(
-    tmp_path: Path,
-) -> None:
+async def test_erased_text_is_in_no_file_and_lagging_replica_catches_up_without_the_text(tmp_path: Path) -> None:
     place = Place(RepoId(1), 2)
-    secret, kept = (
-        make_salted_text("a pasted password", b"s" * 16, place),
-        make_salted_text("kept", b"k" * 16, place),
-    )
+    secret, kept = (make_salted_text("a pasted password", b"s" * 16, place), make_salted_text("kept", b"k" * 16, place))
     async with open_pbft_group(tmp_path) as group:
         await group.stop(4)
         await group.engines[0].append([Proposal("note", "key", b"{}", (secret, kept))])
-        await group.engines[0].append(
-            [codec.encode_as_proposal(TextsErased((secret.id,), "asked"), "key")]
-        )
+        await group.engines[0].append([codec.encode_as_proposal(TextsErased((secret.id,), "asked"), "key")])
         await until(lambda: group.ledgers_agree)
         group.start(4)
         await until(lambda: group.ledgers_agree)
@@ -132,17 +119,12 @@ async def test_duplicate_webhook_does_not_restore_erased_text(tmp_path: Path) ->
     webhook = [Proposal("received", "delivery", b"{}", (secret,))]
     async with open_pbft_group(tmp_path) as group:
         first = await asyncio.gather(*(group.engines[node].append(webhook) for node in (1, 2)))
-        await group.engines[0].append(
-            [codec.encode_as_proposal(TextsErased((secret.id,), "asked"), "key")]
-        )
+        await group.engines[0].append([codec.encode_as_proposal(TextsErased((secret.id,), "asked"), "key")])
 
         again = await group.engines[2].append(webhook)
 
         assert [again, again] == first
-        assert (group.ledgers[2].get_head().index, group.ledgers[2].get_text(secret.id)) == (
-            2,
-            None,
-        )
+        assert (group.ledgers[2].get_head().index, group.ledgers[2].get_text(secret.id)) == (2, None)
 
 
 async def test_new_executor_claim_invalidates_the_previous_term(tmp_path: Path) -> None:
@@ -160,9 +142,7 @@ async def test_new_executor_claim_invalidates_the_previous_term(tmp_path: Path) 
         assert group.ledgers[0].find_entries_by_key("late") == ()
 
 
-async def test_executor_with_empty_disk_recovers_the_log_and_starts_a_new_term(
-    tmp_path: Path,
-) -> None:
+async def test_executor_with_empty_disk_recovers_the_log_and_starts_a_new_term(tmp_path: Path) -> None:
     pace = replace(PACE_WITHOUT_TIMEOUTS, options=Options(timeout=NEVER, checkpoint=2, lifetime=4))
     async with open_pbft_group(tmp_path, pace=pace) as group:
         first = await group.engines[0].claim_leadership()
@@ -177,9 +157,7 @@ async def test_executor_with_empty_disk_recovers_the_log_and_starts_a_new_term(
 
 
 async def test_append_without_a_quorum_raises_outcome_unknown(tmp_path: Path) -> None:
-    async with open_pbft_group(
-        tmp_path, pace=replace(PACE_WITHOUT_TIMEOUTS, timeout=0.05)
-    ) as group:
+    async with open_pbft_group(tmp_path, pace=replace(PACE_WITHOUT_TIMEOUTS, timeout=0.05)) as group:
         await group.stop(3, 4)
 
         with pytest.raises(OutcomeUnknown):

@@ -17,12 +17,8 @@ pytestmark = pytest.mark.anyio
 TEXT = make_salted_text("true", b"s" * 16)
 
 
-@pytest.mark.parametrize(
-    "text", [replace(TEXT, content="false"), replace(TEXT, place=Place(RepoId(2**63)))]
-)
-async def test_text_with_wrong_id_or_out_of_range_repository_is_refused(
-    tmp_path: Path, text: Text
-) -> None:
+@pytest.mark.parametrize("text", [replace(TEXT, content="false"), replace(TEXT, place=Place(RepoId(2**63)))])
+async def test_text_with_wrong_id_or_out_of_range_repository_is_refused(tmp_path: Path, text: Text) -> None:
     async with open_pbft_group(tmp_path) as group:
         with pytest.raises(Disputed, match="wrong id or place"):
             await group.engines[1].append([Proposal("note", "key", b"{}", (text,))])

@@ -58,9 +58,7 @@ class IdleClock(selectors.DefaultSelector):
         return loop
 
 
-def in_three_member_group(
-    story: Callable[[RaftTestGroup, Fence], Awaitable[None]],
-) -> Callable[[], None]:
+def in_three_member_group(story: Callable[[RaftTestGroup, Fence], Awaitable[None]]) -> Callable[[], None]:
     """Decorate an async test so that it runs in a group of three without timeouts, whose first member leads."""
 
     async def whole() -> None:
@@ -96,9 +94,7 @@ def test_sole_voter_becomes_leader_without_waiting_for_an_election_timeout() -> 
 
 
 @in_three_member_group
-async def test_pending_calls_are_completed_by_the_new_leader_after_failover(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_pending_calls_are_completed_by_the_new_leader_after_failover(group: RaftTestGroup, fence: Fence) -> None:
     group.wire.cut.add(ONE)
     calls = asyncio.gather(group.members[2].append(SOME), group.members[2].fetch_read_index())
     await asyncio.sleep(0.01)
@@ -108,9 +104,7 @@ async def test_pending_calls_are_completed_by_the_new_leader_after_failover(
 
 
 @in_three_member_group
-async def test_a_voter_that_is_behind_does_not_block_the_failover(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_a_voter_that_is_behind_does_not_block_the_failover(group: RaftTestGroup, fence: Fence) -> None:
     group.wire.cut.add(TWO)
     await group.members[0].append(SOME)
     group.wire.cut.clear()
@@ -119,9 +113,7 @@ async def test_a_voter_that_is_behind_does_not_block_the_failover(
 
 
 @in_three_member_group
-async def test_voters_that_wake_together_after_a_stall_elect_a_successor(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_voters_that_wake_together_after_a_stall_elect_a_successor(group: RaftTestGroup, fence: Fence) -> None:
     group.wire.lose(ONE)
     await asyncio.sleep(0)
     freeze(3)
@@ -130,9 +122,7 @@ async def test_voters_that_wake_together_after_a_stall_elect_a_successor(
 
 
 @in_three_member_group
-async def test_leader_keeps_its_term_when_one_follower_loses_the_connection(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_leader_keeps_its_term_when_one_follower_loses_the_connection(group: RaftTestGroup, fence: Fence) -> None:
     group.wire.ends[TWO].lost(fence.replica)
     await group.members[1].append(SOME)
     await group.members[0].confirm_leadership(fence)
@@ -145,9 +135,7 @@ async def test_leader_transfers_leadership_on_close(group: RaftTestGroup, fence:
 
 
 @in_three_member_group
-async def test_old_leader_drops_its_fence_before_the_next_term_is_committed(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_old_leader_drops_its_fence_before_the_next_term_is_committed(group: RaftTestGroup, fence: Fence) -> None:
     old, seen = group.members[0], []
     old.on_leadership_change(lambda: seen.append((old.fence, old.get_status().committed)))
     old.transfer_leadership(ReplicaId("replica-3"))
@@ -177,9 +165,7 @@ async def test_responses_from_before_a_process_freeze_do_not_confirm_leadership(
 
 
 @in_three_member_group
-async def test_appends_time_out_by_elapsed_time_even_when_ticks_were_missed(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_appends_time_out_by_elapsed_time_even_when_ticks_were_missed(group: RaftTestGroup, fence: Fence) -> None:
     group.wire.cut.add(THREE)
     group.wire.lose(ONE)
     calls = [asyncio.create_task(member.append(SOME)) for member in group.members[:2]]
@@ -197,18 +183,14 @@ async def test_follower_forwards_appends_of_one_loop_turn_in_a_single_message(
     end.heard = lambda _sender, body: bodies.append(body)
     calls = asyncio.gather(*(group.members[1].append(SOME) for _ in range(50)))
     await until(lambda: any(b"Forward" in body for body in bodies))
-    sent = [
-        message for body in bodies for message in wire.decode(body) if isinstance(message, Forward)
-    ]
+    sent = [message for body in bodies for message in wire.decode(body) if isinstance(message, Forward)]
     assert [len(message.contents) for message in sent] == [50]
     group.wire.lose(ONE)
     await calls
 
 
 @in_three_member_group
-async def test_large_text_is_replicated_and_oversized_batch_is_refused(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_large_text_is_replicated_and_oversized_batch_is_refused(group: RaftTestGroup, fence: Fence) -> None:
     text = make_salted_text("x" * 10 * MIB, bytes(16))
     large = Proposal("received", "k", b"", (text,))
     with pytest.raises(Refused, match="with its texts"):
@@ -219,9 +201,7 @@ async def test_large_text_is_replicated_and_oversized_batch_is_refused(
 
 
 @in_three_member_group
-async def test_malformed_or_misaddressed_raft_messages_are_dropped(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_malformed_or_misaddressed_raft_messages_are_dropped(group: RaftTestGroup, fence: Fence) -> None:
     ends = group.wire.ends
     wrong = [Heartbeat(THREE, ONE, Term(9), Index(0)), Heartbeat(TWO, THREE, Term(9), Index(0))]
     for body in (b"", b"\xc1", wire.encode([["Heartbeat", "x"]]), wire.encode(wrong)):
@@ -274,9 +254,7 @@ def test_failed_ledger_write_stops_the_member(tmp_path: Path) -> None:
 
 
 @in_three_member_group
-async def test_leadership_transfer_to_a_lost_member_does_not_block_appends(
-    group: RaftTestGroup, fence: Fence
-) -> None:
+async def test_leadership_transfer_to_a_lost_member_does_not_block_appends(group: RaftTestGroup, fence: Fence) -> None:
     for _ in range(2):
         group.members[0].transfer_leadership(ReplicaId("replica-3"))
         if THREE not in group.wire.cut:

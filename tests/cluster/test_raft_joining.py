@@ -109,27 +109,21 @@ def test_restart_restores_voters_and_sessions_by_reading_only_the_log_tail(tmp_p
             again = join(group, 1, ledger)
             assert ledger.read_slots < 2 * group.pace.checkpoint
             assert again.electorate == before.electorate
-            assert (
-                again._member.sessions.applied_sessions == before._member.sessions.applied_sessions
-            )
+            assert again._member.sessions.applied_sessions == before._member.sessions.applied_sessions
             await group.close()
 
     asyncio.run(story())
 
 
 @pytest.mark.parametrize("entries", [8_000, pytest.param(200_000, marks=pytest.mark.long)])
-def test_learner_catches_up_in_bounded_chunks_and_resumes_after_restart(
-    tmp_path: Path, entries: int
-) -> None:
+def test_learner_catches_up_in_bounded_chunks_and_resumes_after_restart(tmp_path: Path, entries: int) -> None:
     async def story(source: ReadCountingLedger) -> None:
         group = found_group(source, 1)
         leader = group.members[0]
         await leader.claim_leadership()
         with Ledger(tmp_path / "2", DEDUPLICATED_KINDS) as copy:
             learner = join(group, 2, copy)
-            leader.step_towards_voters(
-                frozenset(member.get_status().replica for member in group.members)
-            )
+            leader.step_towards_voters(frozenset(member.get_status().replica for member in group.members))
             await leader.append(SOME)
             await anext(learner.follow_entries(Index(entries // 2)))
             await learner.close()
@@ -156,10 +150,7 @@ def test_learner_catches_up_in_bounded_chunks_and_resumes_after_restart(
 
 def test_page_of_ledger_entries_is_limited_by_total_text_size(tmp_path: Path) -> None:
     texts = [make_salted_text(letter * (MIB // 2 + 1), bytes(16)) for letter in "abc"]
-    slots = tuple(
-        LogSlot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,))
-        for at, text in enumerate(texts, 1)
-    )
+    slots = tuple(LogSlot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,)) for at, text in enumerate(texts, 1))
     with Ledger(tmp_path / "1") as ledger:
         ledger.write(Change(slots=slots))
 

@@ -82,12 +82,7 @@ an item has the relation `relates`. [Links](links.md) has all the rules.
 
 def render_commands_page() -> str:
     """Render the documentation of all commands and all relation words as Markdown."""
-    return (
-        _HEAD
-        + "".join(map(_render_command_section, list_command_specs()))
-        + _RELATIONS
-        + _render_relation_rows()
-    )
+    return _HEAD + "".join(map(_render_command_section, list_command_specs())) + _RELATIONS + _render_relation_rows()
 
 
 def _render_command_section(row: CommandSpec[Any]) -> str:
@@ -98,18 +93,13 @@ def _render_command_section(row: CommandSpec[Any]) -> str:
         sentences.append("It only answers, and changes nothing.")
     if CommandPlace.TERMINAL in row.places:
         sentences.append(f"It also works [on the terminal](terminal.md#ecos-{row.name}).")
-    return (
-        f"\n## {row.name}\n\n`{row.usage}`\n\n{row.render_help()}\n\n"
-        f"{' '.join(sentences)}\n\n{examples}"
-    )
+    return f"\n## {row.name}\n\n`{row.usage}`\n\n{row.render_help()}\n\n{' '.join(sentences)}\n\n{examples}"
 
 
 def _render_relation_rows() -> str:
     words: dict[str, tuple[list[str], list[str]]] = {}
     for relation, inverse, wordings in RELATION_WORDS:
-        words.setdefault(get_canonical_relation_word(relation, False), ([], []))[inverse].append(
-            wordings
-        )
+        words.setdefault(get_canonical_relation_word(relation, False), ([], []))[inverse].append(wordings)
     return "".join(
         f"| {relation} | {', '.join(direct)} | {', '.join(inverse)} |\n"
         for relation, (direct, inverse) in words.items()

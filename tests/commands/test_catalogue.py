@@ -51,25 +51,18 @@ def test_commands_with_side_effects_need_more_than_read_permission_except_agent(
     rights = {row.name: row.permission for row in list_command_specs()}
 
     assert rights | RIGHTS == rights
-    assert [
-        row.name
-        for row in list_command_specs()
-        if row.acting and Permission.READ.is_at_least(row.permission)
-    ] == ["agent"], "it passes on no more than the own rights"
+    assert [row.name for row in list_command_specs() if row.acting and Permission.READ.is_at_least(row.permission)] == [
+        "agent"
+    ], "it passes on no more than the own rights"
 
 
 @pytest.mark.parametrize("row", list_command_specs(), ids=list_command_names())
-def test_catalogue_examples_parse_the_same_in_comments_cli_and_canonical_form(
-    row: CommandSpec[Any],
-) -> None:
+def test_catalogue_examples_parse_the_same_in_comments_cli_and_canonical_form(row: CommandSpec[Any]) -> None:
     for example in (*row.examples, *row.natural):
         (placed,) = parse_commands(example, GRAMMAR)
         assert get_command_spec(placed.command) is row  # type: ignore[arg-type]
         assert parse_terminal_command(example.split()[1:], GRAMMAR) == placed.command
-        assert (
-            parse_commands(f"/ecos {format_canonical_command(placed.command)}", GRAMMAR)[0].key
-            == placed.key
-        )  # type: ignore[arg-type]
+        assert parse_commands(f"/ecos {format_canonical_command(placed.command)}", GRAMMAR)[0].key == placed.key  # type: ignore[arg-type]
 
 
 def test_exactly_eight_commands_are_marked_common_for_the_short_help() -> None:
@@ -77,9 +70,7 @@ def test_exactly_eight_commands_are_marked_common_for_the_short_help() -> None:
 
 
 def test_command_names_and_aliases_are_unique() -> None:
-    assert len(map_spellings_to_names()) == sum(
-        1 + len(row.aliases) for row in list_command_specs()
-    )
+    assert len(map_spellings_to_names()) == sum(1 + len(row.aliases) for row in list_command_specs())
 
 
 def test_command_lookup_ignores_case_but_rejects_unicode_lookalikes() -> None:

@@ -28,14 +28,8 @@ from bot.text.relations import build_grammar_settings
         ("docs --tick --lines", None),
     ],
 )
-def test_draft_commands_accept_a_positional_issue_and_never_drop_a_flag(
-    line: str, meant: str | None
-) -> None:
+def test_draft_commands_accept_a_positional_issue_and_never_drop_a_flag(line: str, meant: str | None) -> None:
     command = parse_terminal_command(line.split(), build_grammar_settings())
 
-    found = (
-        None
-        if isinstance(command, CommandMistake)
-        else format_canonical_command(command).removeprefix("/ecos ")
-    )
+    found = None if isinstance(command, CommandMistake) else format_canonical_command(command).removeprefix("/ecos ")
     assert found == meant

@@ -3,12 +3,7 @@
 import pytest
 
 from bot.commands.command import CommandMistake, Help, Status, Why
-from bot.commands.parser import (
-    MAX_COMMAND_LINE_LENGTH,
-    MAX_COMMANDS_PER_TEXT,
-    parse_commands,
-    parse_terminal_command,
-)
+from bot.commands.parser import MAX_COMMAND_LINE_LENGTH, MAX_COMMANDS_PER_TEXT, parse_commands, parse_terminal_command
 from bot.features.links.commands import Link
 from bot.record.message import MistakeKind
 from bot.text.escape import MAX_QUOTE_CHARS

@@ -55,9 +55,7 @@ def test_parser_and_schema_both_reject_an_invalid_agent_entry(row: str, said: st
     text = f"{GOOD}  {row}\n"
     with pytest.raises(ConfigMistakes, match=f"^file, line 6: agents: .*{said}"):
         parse_policy(parse_document(text, "file"))
-    assert not jsonschema_rs.is_valid(
-        load_json_schema("ecosystem.schema.json"), yaml.safe_load(text)
-    )
+    assert not jsonschema_rs.is_valid(load_json_schema("ecosystem.schema.json"), yaml.safe_load(text))
 
 
 def test_two_agents_cannot_share_a_bot_account() -> None:
@@ -68,9 +66,7 @@ def test_two_agents_cannot_share_a_bot_account() -> None:
 
 def test_agent_repository_of_an_unlisted_owner_gets_a_warning() -> None:
     assert not [*find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [A]", "file")))]
-    assert "agent builder" in next(
-        find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [c]", "file")))
-    )
+    assert "agent builder" in next(find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [c]", "file"))))
 
 
 @pytest.mark.parametrize("kind", [FileKind.OWNER, FileKind.REPOSITORY])

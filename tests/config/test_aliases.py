@@ -56,9 +56,7 @@ def test_date_string_in_a_story_file_is_not_parsed_again_as_yaml() -> None:
         parse_story(STORY.replace("2025-03-02T09:00:00Z", hidden), "story.yml")
 
 
-def test_fifty_agents_may_share_two_hundred_repositories_through_a_yaml_alias(
-    tmp_path: Path,
-) -> None:
+def test_fifty_agents_may_share_two_hundred_repositories_through_a_yaml_alias(tmp_path: Path) -> None:
     names = ", ".join(f"gerivdb/repository-number-{nth}" for nth in range(200))
     others = "".join(f"  agent{nth}: {{repositories: *all}}\n" for nth in range(1, 50))
     (file := tmp_path / "ecosystem.yml").write_text(

@@ -66,10 +66,7 @@ def test_llm_key_falls_back_to_the_providers_api_key_variable() -> None:
     [
         ({"ECOS_LLM": "gpt"}, "ECOS_LLM is 'gpt'"),
         ({"ECOS_LLM": "openai/"}, "ECOS_LLM is"),
-        (
-            {"ECOS_LLM_KEY_FILE": "/nowhere/key"},
-            "give the path of the file with the provider's key",
-        ),
+        ({"ECOS_LLM_KEY_FILE": "/nowhere/key"}, "give the path of the file with the provider's key"),
         ({"ECOS_LLM_KEY_FILE": __file__}, "holds more than one word: put the provider's key there"),
         ({"ECOS_LLM_KEY_FILE": os.devnull}, "is empty: put the provider's key there"),
         ({"ECOS_LLM_PRICE": "cheap"}, "ECOS_LLM_PRICE: 'cheap'"),
@@ -80,17 +77,12 @@ def test_llm_key_falls_back_to_the_providers_api_key_variable() -> None:
         ({"ECOS_CREW_DEADLINE": "0"}, "ECOS_CREW_DEADLINE"),
         ({"ECOS_LLM_RECORD": "a", "ECOS_LLM_REPLAY": "b"}, "keep one"),
         (
-            {
-                "ECOS_LLM": "openai/x",
-                "ECOS_LLM_DAY_BUDGET": "calls=1 tokens=2 seconds=3 dollars=4",
-            },
+            {"ECOS_LLM": "openai/x", "ECOS_LLM_DAY_BUDGET": "calls=1 tokens=2 seconds=3 dollars=4"},
             "ECOS_LLM_PRICE is not set",
         ),
     ],
 )
-def test_invalid_crew_setting_raises_an_error_naming_the_problem(
-    environment: dict[str, str], told: str
-) -> None:
+def test_invalid_crew_setting_raises_an_error_naming_the_problem(environment: dict[str, str], told: str) -> None:
     with pytest.raises(Misconfigured) as refused:
         crew_settings(environment)
 

@@ -18,9 +18,7 @@ def test_uncreatable_data_folder_error_explains_the_fix() -> None:
     )
 
 
-def test_operator_token_is_regenerated_at_each_start_and_readable_only_by_owner(
-    tmp_path: Path,
-) -> None:
+def test_operator_token_is_regenerated_at_each_start_and_readable_only_by_owner(tmp_path: Path) -> None:
     first, second = renew_operator_token(tmp_path), renew_operator_token(tmp_path)
 
     assert first != second == get_operator_token_path(tmp_path).read_text()

@@ -17,9 +17,7 @@ SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET":
 
 
 @pytest.mark.parametrize("around", ["{}", '"{}"', "'{}'", " {} ", "{}\r", "{}\n", "“{}”"])
-def test_quotes_and_whitespace_around_environment_values_are_stripped(
-    tmp_path: Path, around: str
-) -> None:
+def test_quotes_and_whitespace_around_environment_values_are_stripped(tmp_path: Path, around: str) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("owners: [octo]")
     plain = SOUND | {
@@ -31,9 +29,7 @@ def test_quotes_and_whitespace_around_environment_values_are_stripped(
         "ECOS_LLM": "openai/some-model",
     }
 
-    read = read_settings(
-        normalize_environment({name: around.format(value) for name, value in plain.items()})
-    )
+    read = read_settings(normalize_environment({name: around.format(value) for name, value in plain.items()}))
 
     wanted = read_settings(plain)
     assert set(wanted.webhook_secrets) <= set(read.webhook_secrets)
@@ -62,9 +58,7 @@ def test_tilde_in_path_setting_expands_to_home_unless_the_literal_folder_exists(
     }
 
     (tmp_path / "~" / "ecos").mkdir(parents=True)
-    assert normalize_environment(given)["ECOS_DATA_DIR"] == "~/ecos", (
-        "an earlier ecos has its ledger there"
-    )
+    assert normalize_environment(given)["ECOS_DATA_DIR"] == "~/ecos", "an earlier ecos has its ledger there"
 
 
 @pytest.mark.parametrize("command", ["serve", "receive"])
@@ -125,24 +119,14 @@ def test_listen_host_accepts_short_ipv4_ipv6_and_host_names(host: str) -> None:
         ("ECOS_DATA_DIRECTORY", "ECOS_DATA_DIR"),
     ],
 )
-def test_misspelt_environment_variable_gets_a_warning_with_a_suggestion(
-    name: str, meant: str
-) -> None:
+def test_misspelt_environment_variable_gets_a_warning_with_a_suggestion(name: str, meant: str) -> None:
     advice = f"is no setting, so it is not read: do you mean {meant}?"
 
-    assert list(find_misspelt_variables({name: "x", "ECOS_LONG": "1", "PATH": "x"})) == [
-        (name, advice)
-    ]
-    assert f"warn   {name}: {advice}" in [
-        str(finding) for finding in check_settings({name: "x"}, running=False)
-    ]
-    assert (
-        list(find_misspelt_variables({name: "x"} | dict.fromkeys(meant.split(" or "), "y"))) == []
-    )
+    assert list(find_misspelt_variables({name: "x", "ECOS_LONG": "1", "PATH": "x"})) == [(name, advice)]
+    assert f"warn   {name}: {advice}" in [str(finding) for finding in check_settings({name: "x"}, running=False)]
+    assert list(find_misspelt_variables({name: "x"} | dict.fromkeys(meant.split(" or "), "y"))) == []
 
 
 def test_single_invalid_setting_gives_a_single_line_error() -> None:
-    with pytest.raises(
-        Misconfigured, match=r"\AECOS_APP_ID is not set: give the number [`;,\w ]+\Z"
-    ):
+    with pytest.raises(Misconfigured, match=r"\AECOS_APP_ID is not set: give the number [`;,\w ]+\Z"):
         read_settings(SOUND | {"ECOS_APP_ID": " "})

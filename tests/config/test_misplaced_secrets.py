@@ -81,8 +81,7 @@ def test_key_given_instead_of_its_file_path_is_reported_without_leaking_the_key(
 
 
 @pytest.mark.parametrize(
-    "login",
-    ["user:s3cret", "s3cret", "user:s3cret/s3cret", "user:1/s3cret", ":s3cret", "a:s3cret#"],
+    "login", ["user:s3cret", "s3cret", "user:s3cret/s3cret", "user:1/s3cret", ":s3cret", "a:s3cret#"]
 )
 def test_password_in_github_api_url_is_rejected_and_not_shown(login: str) -> None:
     with pytest.raises(Misconfigured) as refused:

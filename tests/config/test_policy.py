@@ -104,9 +104,7 @@ def test_check_level_can_be_set_globally_or_per_repository(
         ("owner: [a]", "unknown key 'owner'; known are owners"),
     ],
 )
-def test_invalid_policy_is_rejected_with_file_name_and_reason(
-    file: Path, text: str, told: str
-) -> None:
+def test_invalid_policy_is_rejected_with_file_name_and_reason(file: Path, text: str, told: str) -> None:
     file.write_text(text)
 
     with pytest.raises(Misconfigured) as refused:

@@ -44,9 +44,7 @@ def test_ecos_and_a_shell_read_the_same_values_from_the_settings_file(tmp_path: 
 
 
 @pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
-def test_settings_file_is_read_the_same_across_encodings_and_line_endings(
-    tmp_path: Path, save: TextEncoder
-) -> None:
+def test_settings_file_is_read_the_same_across_encodings_and_line_endings(tmp_path: Path, save: TextEncoder) -> None:
     get_settings_path(tmp_path).write_bytes(save("# été\n" + render_settings_file(ODD)))
 
     assert read_settings_file(tmp_path) == ODD
@@ -63,20 +61,11 @@ def test_settings_file_with_unsupported_or_damaged_encoding_is_rejected(
 
 
 def test_environment_overrides_the_settings_file_including_data_dir_and_key(tmp_path: Path) -> None:
-    write(
-        tmp_path,
-        f"A=1\nexport B='2'\n# C=3\n\nECOS_DATA_DIR=/else\n{PRIVATE_KEY_PATH_VARIABLE}=/else/app.pem\n",
-    )
+    write(tmp_path, f"A=1\nexport B='2'\n# C=3\n\nECOS_DATA_DIR=/else\n{PRIVATE_KEY_PATH_VARIABLE}=/else/app.pem\n")
     given = {"ECOS_DATA_DIR": str(tmp_path), "A": "own", "B": " "}
 
-    assert merge_settings_file(given) == {
-        **given,
-        "B": "2",
-        PRIVATE_KEY_PATH_VARIABLE: "/else/app.pem",
-    }
-    assert PRIVATE_KEY_PATH_VARIABLE not in merge_settings_file(
-        given | {PRIVATE_KEY_VARIABLE: "a key"}
-    )
+    assert merge_settings_file(given) == {**given, "B": "2", PRIVATE_KEY_PATH_VARIABLE: "/else/app.pem"}
+    assert PRIVATE_KEY_PATH_VARIABLE not in merge_settings_file(given | {PRIVATE_KEY_VARIABLE: "a key"})
 
 
 def test_world_readable_settings_file_is_rejected(tmp_path: Path) -> None:
@@ -93,13 +82,8 @@ def test_missing_settings_file_leaves_the_environment_unchanged(tmp_path: Path) 
     assert merge_settings_file(given) is given
 
 
-def test_relative_paths_in_the_settings_file_resolve_against_the_data_folder(
-    tmp_path: Path,
-) -> None:
-    write(
-        tmp_path,
-        f"{PRIVATE_KEY_PATH_VARIABLE}=app.pem\nECOS_ECOSYSTEM=/etc/e.yml\nECOS_LLM_KEY_FILE=~/key\n",
-    )
+def test_relative_paths_in_the_settings_file_resolve_against_the_data_folder(tmp_path: Path) -> None:
+    write(tmp_path, f"{PRIVATE_KEY_PATH_VARIABLE}=app.pem\nECOS_ECOSYSTEM=/etc/e.yml\nECOS_LLM_KEY_FILE=~/key\n")
 
     assert read_settings_file(tmp_path) == {
         PRIVATE_KEY_PATH_VARIABLE: str(tmp_path / "app.pem"),
@@ -144,9 +128,7 @@ def test_duplicate_variable_in_the_settings_file_is_an_error(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("line", ["hidden", "A=hidden too", "A='hidden", "-A=hidden"])
-def test_malformed_settings_line_is_reported_by_number_without_its_content(
-    tmp_path: Path, line: str
-) -> None:
+def test_malformed_settings_line_is_reported_by_number_without_its_content(tmp_path: Path, line: str) -> None:
     write(tmp_path, f"B=1\n{line}\n")
     with pytest.raises(Misconfigured, match="line 2") as wrong:
         read_settings_file(tmp_path)
@@ -191,9 +173,7 @@ def test_errors_in_multiline_values_report_the_line_without_leaking_the_value(
 
 @pytest.mark.parametrize("name", ["ecos_port", "Ecos_Port", "ECOS_port"])
 @pytest.mark.parametrize("more", ["", "ECOS_PORT=1"])
-def test_lower_case_variable_name_in_the_settings_file_gets_a_warning(
-    tmp_path: Path, name: str, more: str
-) -> None:
+def test_lower_case_variable_name_in_the_settings_file_gets_a_warning(tmp_path: Path, name: str, more: str) -> None:
     write(tmp_path, f"{name}=9000\n{more}")
 
     assert list(find_misspelt_variables(merge_settings_file({"ECOS_DATA_DIR": str(tmp_path)}))) == [

@@ -52,25 +52,13 @@ def generate_ed25519_key() -> str:
 WRONG: dict[str, tuple[Callable[[], str], str]] = {
     "a public key": (export_public_key, "is a public key"),
     "a public key of SSH": (lambda: "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAABAQ me", "a public key"),
-    "a certificate": (
-        lambda: export_public_key().replace("PUBLIC KEY", "CERTIFICATE"),
-        "is a certificate",
-    ),
-    "OpenSSH": (
-        lambda: export_private_key(PrivateFormat.OpenSSH),
-        "is a key in the format of OpenSSH",
-    ),
+    "a certificate": (lambda: export_public_key().replace("PUBLIC KEY", "CERTIFICATE"), "is a certificate"),
+    "OpenSSH": (lambda: export_private_key(PrivateFormat.OpenSSH), "is a key in the format of OpenSSH"),
     "encrypted": (lambda: export_private_key(PrivateFormat.PKCS8, b"x"), "is encrypted"),
-    "encrypted, old": (
-        lambda: export_private_key(PrivateFormat.TraditionalOpenSSL, b"x"),
-        "is encrypted",
-    ),
+    "encrypted, old": (lambda: export_private_key(PrivateFormat.TraditionalOpenSSL, b"x"), "is encrypted"),
     "another type": (generate_ed25519_key, "is no RSA key"),
     "its first half": (lambda: private_key()[:800], "is a key that is cut off or damaged"),
-    "without its middle": (
-        lambda: private_key()[:200] + private_key()[-200:],
-        "is a key that is cut off or damaged",
-    ),
+    "without its middle": (lambda: private_key()[:200] + private_key()[-200:], "is a key that is cut off or damaged"),
     "nothing": (str, "is empty"),
     "a letter": (lambda: "Hello there", "is no private key in PEM"),
 }
@@ -122,6 +110,4 @@ def test_private_key_variable_accepts_a_quoted_single_line_pem() -> None:
     for text in (private_key().replace("\n", " "), private_key().replace("\n", "\\n")):
         given = normalize_environment({"ECOS_PRIVATE_KEY": f'"{text}"'})
 
-        assert (
-            load_private_key(given["ECOS_PRIVATE_KEY"]).private_numbers() == key().private_numbers()
-        )
+        assert load_private_key(given["ECOS_PRIVATE_KEY"]).private_numbers() == key().private_numbers()

@@ -47,9 +47,7 @@ def file(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
-def test_policy_file_is_read_the_same_across_encodings_and_line_endings(
-    file: Path, save: TextEncoder
-) -> None:
+def test_policy_file_is_read_the_same_across_encodings_and_line_endings(file: Path, save: TextEncoder) -> None:
     file.write_text(WHOLE, "utf-8")
     wanted = read_policy(file)
 
@@ -71,9 +69,7 @@ def test_policy_file_with_unsupported_or_damaged_encoding_is_rejected(
 
 
 @pytest.mark.parametrize(("clean", "typed"), TYPED.values(), ids=TYPED)
-def test_unambiguous_typing_variations_give_the_same_policy(
-    file: Path, clean: str, typed: str
-) -> None:
+def test_unambiguous_typing_variations_give_the_same_policy(file: Path, clean: str, typed: str) -> None:
     file.write_text(WHOLE, "utf-8")
     wanted = read_policy(file)
     assert clean in WHOLE
@@ -99,9 +95,7 @@ def test_names_in_the_policy_are_not_coerced_to_yaml_numbers_booleans_or_dates(f
 def test_repository_names_in_the_policy_are_case_insensitive(file: Path) -> None:
     file.write_text("repositories: {gerivdb/WAZAA: [wz], Gerivdb/wazaa: [wz]}")
 
-    assert {row.repo.casefold() for row in read_policy(file).aliases} == {
-        read_policy(file).aliases[0].repo.casefold()
-    }
+    assert {row.repo.casefold() for row in read_policy(file).aliases} == {read_policy(file).aliases[0].repo.casefold()}
 
 
 @pytest.mark.parametrize(
@@ -129,12 +123,9 @@ def test_malformed_policy_error_gives_line_and_reason(file: Path, text: str, tol
 
 
 @pytest.mark.parametrize(
-    "master_issues",
-    ["\n- o/r#1\n- o/r #3", "\n- o/r#1\n- #3", " [o/r#1, # the plan\n o/r#2,\n o/r #3]"],
+    "master_issues", ["\n- o/r#1\n- o/r #3", "\n- o/r#1\n- #3", " [o/r#1, # the plan\n o/r#2,\n o/r #3]"]
 )
-def test_issue_number_parsed_as_a_yaml_comment_gets_an_explanatory_error(
-    file: Path, master_issues: str
-) -> None:
+def test_issue_number_parsed_as_a_yaml_comment_gets_an_explanatory_error(file: Path, master_issues: str) -> None:
     file.write_text(f"master_issues:{master_issues}")
 
     with pytest.raises(Misconfigured, match="#3 is not read: quote the whole name") as told:
@@ -183,9 +174,7 @@ def test_owners_are_compared_without_letter_case(file: Path) -> None:
 
 
 def test_doctor_lists_settings_removed_from_the_policy_file_before_the_restart(file: Path) -> None:
-    file.write_text(
-        "owners: [a]\nmaster_issues: [a/b#1, a/b#2]\nadopted: [a]\nblocked_label: wait\n"
-    )
+    file.write_text("owners: [a]\nmaster_issues: [a/b#1, a/b#2]\nadopted: [a]\nblocked_label: wait\n")
     state = replace(State(), policy=read_policy(file), policy_hash="a hash")
     file.write_text("owners: [a]\nmaster_issues: [a/b#2]\n")
     found = "\n".join(map(str, check_policy(state, str(file), running=True)))

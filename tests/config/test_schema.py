@@ -16,10 +16,7 @@ from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
 from tests.config.harness import DOCS, load_json_schema
 
-NAMES = {
-    "ecosystem.schema.json": FileKind.SERVER,
-    "ecos.schema.json": FileKind.REPOSITORY,
-}
+NAMES = {"ecosystem.schema.json": FileKind.SERVER, "ecos.schema.json": FileKind.REPOSITORY}
 EXAMPLE = re.compile(r"```yaml\n(# yaml-language-server: \$schema=\S+/(\S+)\n.*?)```", re.DOTALL)
 
 

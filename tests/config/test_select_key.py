@@ -35,9 +35,7 @@ def read(text: str) -> Policy:
         ("{exclude: ['other/*', web], names: [web, '*']}", "API-core"),
     ],
 )
-def test_select_filters_repositories_by_name_topic_fork_and_archive_status(
-    select: str, names: str
-) -> None:
+def test_select_filters_repositories_by_name_topic_fork_and_archive_status(select: str, names: str) -> None:
     selection = read(f"select: {select}").selection
 
     assert [r.name.name for r in REPOSITORIES if is_selected(selection, r)] == names.split()
@@ -64,10 +62,7 @@ def test_invalid_select_value_is_reported_with_its_line_number(select: str, word
 
 
 def test_policy_without_select_key_keeps_its_previous_hash() -> None:
-    assert (
-        compute_policy_hash(read(""))
-        == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
-    )
+    assert compute_policy_hash(read("")) == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
     assert compute_policy_hash(read("select: {}")) != compute_policy_hash(read(""))
 
 
@@ -75,6 +70,4 @@ def test_master_issue_in_a_repository_excluded_by_select_gets_a_warning() -> Non
     masters = "master_issues: [acme/web#1]\n"
 
     assert "leaves out" in next(find_policy_warnings(read(f"{masters}select: {{names: [api]}}")))
-    assert not [
-        *find_policy_warnings(read(f"{masters}select: {{names: [api], topics: [backend]}}"))
-    ]
+    assert not [*find_policy_warnings(read(f"{masters}select: {{names: [api], topics: [backend]}}"))]

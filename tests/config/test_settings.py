@@ -51,9 +51,7 @@ def test_port_number_in_range_is_accepted(port: str) -> None:
         ("ECOS_LLM_RECORD", "/proc/x", "name a folder that the bot may make and fill"),
     ],
 )
-def test_invalid_setting_error_names_the_variable_and_the_expected_value(
-    name: str, given: str, told: str
-) -> None:
+def test_invalid_setting_error_names_the_variable_and_the_expected_value(name: str, given: str, told: str) -> None:
     with pytest.raises(Misconfigured) as refused:
         read_settings(SOUND | {name: given})
 
@@ -98,7 +96,5 @@ def test_github_web_url_is_derived_from_any_spelling_of_the_api_url(api: str, pa
     shown = pages.replace("redirect.", "")
 
     assert read.item_link_base_url == pages
-    (claim,) = find_links(
-        f"{shown}/o/r/issues/3", build_grammar_settings(hosts=(read.github_host,))
-    )
+    (claim,) = find_links(f"{shown}/o/r/issues/3", build_grammar_settings(hosts=(read.github_host,)))
     assert (claim.mention.owner, claim.mention.repo, claim.mention.number) == ("o", "r", 3)

@@ -90,12 +90,8 @@ def test_escape_sequences_in_a_double_quoted_script_are_accepted(script):
     assert parse_document(json.dumps(script), "profiles.yml").value == script
 
 
-@pytest.mark.parametrize(
-    "line", [r'allow: ["tests\new.pem"]', r'test: ["tools\nox.exe", -s]', r'command: ["bin\npx"]']
-)
-def test_profile_path_with_accidental_newline_escape_is_rejected_with_an_explanation(
-    line, tmp_path
-):
+@pytest.mark.parametrize("line", [r'allow: ["tests\new.pem"]', r'test: ["tools\nox.exe", -s]', r'command: ["bin\npx"]'])
+def test_profile_path_with_accidental_newline_escape_is_rejected_with_an_explanation(line, tmp_path):
     file = tmp_path / "profiles.yml"
     file.write_text(f"claude:\n  {line}\n")
     with pytest.raises(Misconfigured, match=r"line 2: .*backslash.*single quotes"):
@@ -144,11 +140,7 @@ def test_non_utf8_line_is_reported_even_after_a_utf8_byte_order_mark():
 
 @pytest.mark.parametrize(
     "read",
-    [
-        read_document,
-        lambda path: read_settings_file(path.parent),
-        lambda path: read_key_file("K", str(path), "a key"),
-    ],
+    [read_document, lambda path: read_settings_file(path.parent), lambda path: read_key_file("K", str(path), "a key")],
 )
 def test_config_file_over_the_size_limit_is_rejected(tmp_path, read):
     path = tmp_path / "ecos.env"

@@ -17,9 +17,7 @@ from typing import Any
 import jsonschema_rs
 
 Json = Any
-GENERIC_STATUS_CODES = frozenset(
-    {301, 304, 307, 400, 401, 403, 404, 410, 422, 429, 500, 502, 503, 504}
-)
+GENERIC_STATUS_CODES = frozenset({301, 304, 307, 400, 401, 403, 404, 410, 422, 429, 500, 502, 503, 504})
 """The status codes that GitHub may return from any endpoint without describing them for each."""
 NEWER_EVENTS = ("sub_issues", "issue_dependencies", "merge_group")
 """Events that have webhooks in the description, but are missing from some of its lists of an App's events."""
@@ -43,20 +41,12 @@ def convert_to_json_schema(schema: Json) -> Json:
         if key not in ("nullable", "example", "examples", "description", "discriminator")
         or (key == "description" and isinstance(value, dict))
     }
-    if [branch.get("title") for branch in converted.get("allOf", ())] == [
-        "Simple User",
-        "Enterprise",
-    ]:
-        converted["anyOf"] = converted.pop(
-            "allOf"
-        )  # nothing is both; elsewhere GitHub writes anyOf itself
+    if [branch.get("title") for branch in converted.get("allOf", ())] == ["Simple User", "Enterprise"]:
+        converted["anyOf"] = converted.pop("allOf")  # nothing is both; elsewhere GitHub writes anyOf itself
     if "branch_protection_rule" in converted.get("enum", ()):
         converted["enum"] = [*converted["enum"], *NEWER_EVENTS]
     if converted.get("title") == "Diff Entry":
-        for name in (
-            "blob_url",
-            "raw_url",
-        ):  # GitHub sends null for a submodule, against its description.
+        for name in ("blob_url", "raw_url"):  # GitHub sends null for a submodule, against its description.
             converted["properties"][name]["type"] = ["string", "null"]
     if schema.get("nullable") is not True:
         return converted
@@ -183,9 +173,7 @@ class GitHubSchema:
             self._validators[key] = validator
         if validator.is_valid(value):
             return
-        errors = [
-            f"{list(e.instance_path)}: {e.message[:300]}" for e in validator.iter_errors(value)
-        ]
+        errors = [f"{list(e.instance_path)}: {e.message[:300]}" for e in validator.iter_errors(value)]
         raise GitHubSchemaViolation(f"{key}:\n  " + "\n  ".join(errors[:8]))
 
 
@@ -214,9 +202,6 @@ def _compile_path_patterns(description: GitHubSchema) -> list[tuple[str, re.Patt
     patterns = _PATH_PATTERN_CACHE.get(id(description))
     if patterns is None:
         ordered = sorted(description.api["paths"], key=lambda path: path.count("{"))
-        patterns = [
-            (path, re.compile(re.sub(r"\{[^}]+\}", "[^/]+", path.replace("{path}", ".*"))))
-            for path in ordered
-        ]
+        patterns = [(path, re.compile(re.sub(r"\{[^}]+\}", "[^/]+", path.replace("{path}", ".*")))) for path in ordered]
         _PATH_PATTERN_CACHE[id(description)] = patterns
     return patterns

@@ -4,11 +4,7 @@ import json
 
 import pytest
 
-from tests.conformance.github_schema import (
-    GitHubSchema,
-    GitHubSchemaViolation,
-    convert_to_json_schema,
-)
+from tests.conformance.github_schema import GitHubSchema, GitHubSchemaViolation, convert_to_json_schema
 
 
 @pytest.fixture

@@ -75,15 +75,10 @@ def compare(event: str, payload: Json) -> Counter[str]:
 
 
 def test_recorded_webhook_objects_parse_the_same_as_rest_responses(conformance_data: Path) -> None:
-    events = json.loads(
-        gzip.decompress((conformance_data / "webhook-examples.json.gz").read_bytes())
-    )
+    events = json.loads(gzip.decompress((conformance_data / "webhook-examples.json.gz").read_bytes()))
     compared = Counter[str]()
     for event in events:
-        if event["name"] in (
-            *("issues", "issue_comment"),
-            *("pull_request", "pull_request_review_comment"),
-        ):
+        if event["name"] in (*("issues", "issue_comment"), *("pull_request", "pull_request_review_comment")):
             for example in event["examples"]:
                 compared += compare(event["name"], example)
 
@@ -97,10 +92,7 @@ def test_recorded_rest_objects_parse_the_same_as_webhook_payloads(conformance_da
     compared = Counter[str]()
     for recorded in json.loads(gzip.decompress(file.read_bytes())).values():
         home = {"action": "edited", "repository": recorded["repository"]}
-        for event, key, listed in (
-            ("issues", "issue", "issues"),
-            ("pull_request", "pull_request", "pulls"),
-        ):
+        for event, key, listed in (("issues", "issue", "issues"), ("pull_request", "pull_request", "pulls")):
             for item in sample(recorded[listed]):
                 compared += compare(event, home | {key: item})
         for event, key, listed, parents in (
@@ -116,20 +108,13 @@ def test_recorded_rest_objects_parse_the_same_as_webhook_payloads(conformance_da
 
 
 def sample(listed: list[Json]) -> list[Json]:
-    return [
-        each
-        for nth, each in enumerate(listed)
-        if nth % SAMPLE_INTERVAL == 0 or not each.get("user")
-    ]
+    return [each for nth, each in enumerate(listed) if nth % SAMPLE_INTERVAL == 0 or not each.get("user")]
 
 
 @pytest.mark.parametrize(
-    ("visibility", "private"),
-    list(product(["public", "private", "internal", "new", None], [True, False, None])),
+    ("visibility", "private"), list(product(["public", "private", "internal", "new", None], [True, False, None]))
 )
-def test_a_repository_is_public_only_if_no_field_says_otherwise(
-    visibility: str | None, private: bool | None
-) -> None:
+def test_a_repository_is_public_only_if_no_field_says_otherwise(visibility: str | None, private: bool | None) -> None:
     repository = REPOSITORY | {"visibility": visibility, "private": private}
     issue = ISSUE | {"repository_url": "https://api.github.com/repos/Stephane/WAZAA"}
 

@@ -53,9 +53,7 @@ PARSED_FIELDS = {
 
 @pytest.fixture(scope="module")
 def recordings(conformance_data: Path) -> Recordings:
-    events = json.loads(
-        gzip.decompress((conformance_data / "webhook-examples.json.gz").read_bytes())
-    )
+    events = json.loads(gzip.decompress((conformance_data / "webhook-examples.json.gz").read_bytes()))
     return Recordings((event["name"], example) for event in events for example in event["examples"])
 
 
@@ -83,9 +81,7 @@ def round_trip_through_log(translated: TranslatedDelivery) -> Any:
     return received.inbound
 
 
-def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
-    recordings: Recordings,
-) -> None:
+def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(recordings: Recordings) -> None:
     ours = [(event, example) for event, example in recordings if event in EVENTS]
     translated = [try_translate(event, encode_json(example)) for event, example in ours]
 
@@ -113,10 +109,7 @@ def test_recorded_webhooks_of_unsubscribed_events_are_ignored(recordings: Record
     for event, example in recordings:
         if event not in EVENTS:
             assert not isinstance(
-                translate(
-                    event, DeliveryId("guid"), encode_json(example), Texts(lambda: bytes(16))
-                ),
-                TranslatedDelivery,
+                translate(event, DeliveryId("guid"), encode_json(example), Texts(lambda: bytes(16))), TranslatedDelivery
             )
 
 
@@ -126,9 +119,7 @@ def test_translated_webhooks_round_trip_through_the_log_codec(recordings: Record
             assert round_trip_through_log(translated) == translated.inbound
 
 
-def test_private_repository_in_a_recorded_webhook_is_never_parsed_as_public(
-    recordings: Recordings,
-) -> None:
+def test_private_repository_in_a_recorded_webhook_is_never_parsed_as_public(recordings: Recordings) -> None:
     seen = 0
     for event, example in recordings:
         translated = try_translate(event, encode_json(example))
@@ -146,9 +137,7 @@ def test_user_text_from_webhooks_is_not_stored_in_log_payloads(recordings: Recor
     for event, example in recordings:
         translated = try_translate(event, encode_json(example))
         for text in translated.texts if translated else ():
-            proposal = (
-                codec.encode_as_proposal(Received(translated.inbound), "k") if translated else None
-            )
+            proposal = codec.encode_as_proposal(Received(translated.inbound), "k") if translated else None
             if proposal and len(text.content) > 20:
                 assert text.content.encode() not in proposal.payload
 
@@ -209,9 +198,7 @@ def mutate_payload(example: dict[str, Any], dice: Random) -> bytes:
 
 @pytest.mark.long
 @given(st.integers(0, 2**64))
-def test_fuzzed_webhook_payloads_never_crash_the_translator(
-    recordings: Recordings, seed: int
-) -> None:
+def test_fuzzed_webhook_payloads_never_crash_the_translator(recordings: Recordings, seed: int) -> None:
     dice = Random(seed)
     ours = [recording for recording in recordings if recording[0] in EVENTS]
     for _ in range(40):
@@ -226,15 +213,11 @@ def test_random_bytes_as_webhook_body_are_rejected_without_a_crash(event: str, b
     assert try_translate(event, body) is None
 
 
-def test_webhook_endpoint_returns_202_or_204_for_every_recorded_payload(
-    recordings: Recordings,
-) -> None:
+def test_webhook_endpoint_returns_202_or_204_for_every_recorded_payload(recordings: Recordings) -> None:
     house = EndpointHarness()
     with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
         answers = Counter(
-            client.post(
-                "/webhooks", content=body, headers=build_signed_headers(body, event)
-            ).status_code
+            client.post("/webhooks", content=body, headers=build_signed_headers(body, event)).status_code
             for event, body in ((event, encode_json(example)) for event, example in recordings)
         )
 
@@ -260,10 +243,7 @@ def test_signed_fuzzed_payload_never_causes_a_server_error_at_the_webhook_endpoi
         async def send(message: Any) -> None:
             sent.append(message)
 
-        raw = [
-            (name.encode(), value.encode())
-            for name, value in build_signed_headers(body, event).items()
-        ]
+        raw = [(name.encode(), value.encode()) for name, value in build_signed_headers(body, event).items()]
         await endpoint({"type": "http", "method": "POST", "headers": raw}, receive, send)
         status: int = sent[0]["status"]
         return status

@@ -27,9 +27,7 @@ def make_node_ids(*numbers: int) -> frozenset[NodeId]:
 
 def make_configuration(voters: Iterable[int], learners: Iterable[int] = ()) -> Configuration:
     """Build a Raft configuration with these voters and learners."""
-    return Configuration(
-        JointMajority(MajorityQuorum(make_node_ids(*voters))), make_node_ids(*learners)
-    )
+    return Configuration(JointMajority(MajorityQuorum(make_node_ids(*voters))), make_node_ids(*learners))
 
 
 def make_proposal(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
@@ -44,8 +42,7 @@ def make_storage(configuration: Configuration, terms: Sequence[int] = ()) -> Mem
     """
     disk = MemoryStorage(RaftSnapshot(INITIAL_POSITION, configuration))
     entries = tuple(
-        Entry(Index(1 + nth), Term(term), make_proposal(nth, origin=100 + term))
-        for nth, term in enumerate(terms, 1)
+        Entry(Index(1 + nth), Term(term), make_proposal(nth, origin=100 + term)) for nth, term in enumerate(terms, 1)
     )
     disk.write(PersistRequest(entries=entries))
     return disk
@@ -56,17 +53,12 @@ class Cluster:
     get a node.
     """
 
-    def __init__(
-        self, configuration: Configuration, *, strangers: int = 0, options: Options = Options()
-    ) -> None:
+    def __init__(self, configuration: Configuration, *, strangers: int = 0, options: Options = Options()) -> None:
         """Start the members of ``configuration``, and ``strangers`` further nodes that know the configuration
         but are not in it.
         """
         configured = sorted(configuration.members)
-        everybody = [
-            *configured,
-            *(NodeId(len(configured) + nth) for nth in range(1, strangers + 1)),
-        ]
+        everybody = [*configured, *(NodeId(len(configured) + nth) for nth in range(1, strangers + 1))]
         self.options = options
         self.disks = {node: make_storage(configuration) for node in everybody}
         self.nodes: dict[NodeId, RaftNode] = {}
@@ -74,9 +66,7 @@ class Cluster:
         self.wire: list[RaftMessage] = []
         self.delivered: list[RaftMessage] = []
         self.applied: dict[NodeId, list[Entry]] = {node: [] for node in everybody}
-        self.answers: dict[NodeId, list[ReadReady | ProposalsDropped]] = {
-            node: [] for node in everybody
-        }
+        self.answers: dict[NodeId, list[ReadReady | ProposalsDropped]] = {node: [] for node in everybody}
         self._reads = count(1)
         for node in everybody:
             self.start(node)
@@ -165,23 +155,13 @@ class Cluster:
         """Return the ids of the commands that ``node`` has applied since it started, without the protocol's
         own entries.
         """
-        return [
-            entry.content.id
-            for entry in self.applied[NodeId(node)]
-            if isinstance(entry.content, Command)
-        ]
+        return [entry.content.id for entry in self.applied[NodeId(node)] if isinstance(entry.content, Command)]
 
     def list_drop_reasons(self, node: int) -> list[str]:
         """Return the reasons that ``node`` has reported for dropped requests."""
-        return [
-            answer.reason
-            for answer in self.answers[NodeId(node)]
-            if isinstance(answer, ProposalsDropped)
-        ]
+        return [answer.reason for answer in self.answers[NodeId(node)] if isinstance(answer, ProposalsDropped)]
 
     def list_read_indexes(self, read: ReadId, node: int) -> list[Index]:
         """Return the indexes with which ``node`` has answered ``read``."""
-        read_answers = [
-            answer for answer in self.answers[NodeId(node)] if isinstance(answer, ReadReady)
-        ]
+        read_answers = [answer for answer in self.answers[NodeId(node)] if isinstance(answer, ReadReady)]
         return [answer.index for answer in read_answers if answer.read == read]

@@ -4,12 +4,7 @@ from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind
 from tests.consensus.datadriven import Case
 
-KINDS = {
-    "v": ChangeKind.VOTER,
-    "l": ChangeKind.LEARNER,
-    "r": ChangeKind.REMOVE,
-    "u": ChangeKind.UPDATE,
-}
+KINDS = {"v": ChangeKind.VOTER, "l": ChangeKind.LEARNER, "r": ChangeKind.REMOVE, "u": ChangeKind.UPDATE}
 
 
 def parse_membership_changes(case: Case) -> list[Change]:

@@ -10,9 +10,7 @@ from bot.vocabulary import Index, Term
 class MemoryStorage:
     """A Raft member's storage that is kept in memory and lost when the process ends."""
 
-    def __init__(
-        self, snapshot: RaftSnapshot = RaftSnapshot(), hard: HardState | None = None
-    ) -> None:
+    def __init__(self, snapshot: RaftSnapshot = RaftSnapshot(), hard: HardState | None = None) -> None:
         last = snapshot.last
         self._hard = hard or HardState(last.term, None, last.index)
         self._snapshot = snapshot
@@ -41,12 +39,8 @@ class MemoryStorage:
     def read_entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
         start = after - self._compacted_position.index
         if start < 0:
-            raise BrokenInvariant(
-                f"entries after {after} are compacted up to {self._compacted_position.index}"
-            )
-        return limit_entries_by_size(
-            self._entries[start : upto - self._compacted_position.index], size
-        )
+            raise BrokenInvariant(f"entries after {after} are compacted up to {self._compacted_position.index}")
+        return limit_entries_by_size(self._entries[start : upto - self._compacted_position.index], size)
 
     def write(self, wanted: PersistRequest) -> None:
         self._hard = wanted.hard or self._hard

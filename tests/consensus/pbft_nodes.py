@@ -57,9 +57,7 @@ class PbftNodes:
 
     def request(self, origin: int, base: int = 0, key: str = "key") -> m.Request:
         """Build a request from ``origin`` with a fresh nonce, without submitting it."""
-        return encode_request(
-            [Proposal("note", key, b"")], NodeId(origin), next(self._nonces), base
-        )
+        return encode_request([Proposal("note", key, b"")], NodeId(origin), next(self._nonces), base)
 
     def submit(self, origin: int) -> m.Digest:
         """Submit a new request at ``origin``, run until the group is idle, and return the request's digest."""
@@ -93,9 +91,7 @@ class PbftNodes:
         node = self.nodes[name]
         if (ready := node.take_ready()) is None:
             return False
-        self.disks[name].write(
-            PbftJournal(self.disks[name], NodeId(name)).build_history_change(ready)[0]
-        )
+        self.disks[name].write(PbftJournal(self.disks[name], NodeId(name)).build_history_change(ready)[0])
         for to, message in (*ready.early, *ready.late):
             for receiver in range(SIZE + 1) if to is None else (to,):
                 if receiver != name:

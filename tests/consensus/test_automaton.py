@@ -31,9 +31,7 @@ def test_raft_role_diagram_in_the_docs_is_up_to_date(
 def test_raft_role_diagram_shows_every_transition_once() -> None:
     arrows = re.findall(r"^    (\w+) --> (\w+): (.+)$", render_roles_diagram(), re.MULTILINE)
 
-    shown = {
-        (RaftRole[a.upper()], RoleChangeReason(why)): RaftRole[b.upper()] for a, b, why in arrows
-    }
+    shown = {(RaftRole[a.upper()], RoleChangeReason(why)): RaftRole[b.upper()] for a, b, why in arrows}
     assert shown == ROLE_TRANSITIONS
     assert len(arrows) == len(ROLE_TRANSITIONS)
 

@@ -5,13 +5,7 @@ from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.messages import AppendEntries, InstallSnapshot
 from bot.consensus.raft.node import RaftNode
 from bot.vocabulary import Index, Term
-from tests.consensus.cluster import (
-    INITIAL_POSITION,
-    make_configuration,
-    make_node_ids,
-    make_proposal,
-    make_storage,
-)
+from tests.consensus.cluster import INITIAL_POSITION, make_configuration, make_node_ids, make_proposal, make_storage
 
 
 def test_snapshot_received_while_applying_entries_supersedes_those_entries() -> None:

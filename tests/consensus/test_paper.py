@@ -25,13 +25,7 @@ from bot.consensus.raft.ready import PersistRequest
 from bot.consensus.raft.roles import RaftRole
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
-from tests.consensus.cluster import (
-    INITIAL_POSITION,
-    Cluster,
-    make_configuration,
-    make_proposal,
-    make_storage,
-)
+from tests.consensus.cluster import INITIAL_POSITION, Cluster, make_configuration, make_proposal, make_storage
 from tests.consensus.memory_storage import MemoryStorage
 
 THREE = make_configuration((1, 2, 3))
@@ -52,9 +46,7 @@ def make_position(index: int, term: int) -> Position:
     return Position(Index(index), Term(term))
 
 
-def make_vote_request(
-    source: int, target: int, term: int, last: Position, *, pre: bool = False
-) -> RequestVote:
+def make_vote_request(source: int, target: int, term: int, last: Position, *, pre: bool = False) -> RequestVote:
     return RequestVote(NodeId(source), NodeId(target), Term(term), last, pre)
 
 
@@ -77,16 +69,12 @@ def test_member_votes_once_per_term_even_across_a_restart() -> None:
     disk = make_storage(THREE)
     node = RaftNode(THIRD, disk)
     node.step(make_vote_request(1, 3, 5, INITIAL_POSITION))
-    assert flush_ready(node, disk) == (
-        RequestVoteResponse(THIRD, ONE, Term(5), granted=True, commit=INITIAL_POSITION),
-    )
+    assert flush_ready(node, disk) == (RequestVoteResponse(THIRD, ONE, Term(5), granted=True, commit=INITIAL_POSITION),)
 
     node = RaftNode(THIRD, disk)
     for source, granted in ((2, False), (1, True)):
         node.step(make_vote_request(source, 3, 5, INITIAL_POSITION))
-        told = RequestVoteResponse(
-            THIRD, NodeId(source), Term(5), granted=granted, commit=INITIAL_POSITION
-        )
+        told = RequestVoteResponse(THIRD, NodeId(source), Term(5), granted=granted, commit=INITIAL_POSITION)
         assert flush_ready(node, disk) == (told,)
 
 
@@ -112,9 +100,7 @@ def test_vote_is_sent_only_after_being_persisted() -> None:
     ],
     ids=["longer, older term", "shorter", "the same", "shorter, newer term"],
 )
-def test_vote_is_granted_only_to_a_candidate_with_an_up_to_date_log(
-    last: Position, granted: bool
-) -> None:
+def test_vote_is_granted_only_to_a_candidate_with_an_up_to_date_log(last: Position, granted: bool) -> None:
     disk = make_storage(THREE, terms=(2, 2))
     node = RaftNode(THIRD, disk)
 
@@ -224,9 +210,7 @@ def test_conflicting_log_suffix_of_an_old_leader_is_overwritten() -> None:
     cluster.tick(LONG)
 
     assert (
-        list_indexes_and_terms(cluster[1])
-        == list_indexes_and_terms(cluster[2])
-        == list_indexes_and_terms(cluster[3])
+        list_indexes_and_terms(cluster[1]) == list_indexes_and_terms(cluster[2]) == list_indexes_and_terms(cluster[3])
     )
     assert (
         cluster.list_applied_proposals(1)
@@ -265,14 +249,10 @@ def test_follower_rejects_an_append_when_the_previous_entry_is_missing() -> None
     node = RaftNode(THIRD, disk)
     beyond = (Entry(Index(5), Term(1), make_proposal(1)),)
 
-    node.step(
-        AppendEntries(ONE, THIRD, Term(1), make_position(4, 1), beyond, INITIAL_POSITION.index)
-    )
+    node.step(AppendEntries(ONE, THIRD, Term(1), make_position(4, 1), beyond, INITIAL_POSITION.index))
 
     assert list_indexes_and_terms(node) == [(2, 1)]
-    assert flush_ready(node, disk) == (
-        AppendEntriesResponse(THIRD, ONE, Term(1), Index(4), hint=make_position(2, 1)),
-    )
+    assert flush_ready(node, disk) == (AppendEntriesResponse(THIRD, ONE, Term(1), Index(4), hint=make_position(2, 1)),)
 
 
 def test_heartbeat_commit_index_is_capped_at_the_followers_match_index() -> None:
@@ -417,11 +397,7 @@ def test_leadership_transfer_catches_up_the_successor_and_elects_it_in_the_next_
     assert cluster[3].member.role is RaftRole.LEADER
     assert cluster[3].member.term == term + 1
     assert cluster.list_applied_proposals(3) == [make_proposal(1).id]
-    told = [
-        type(message)
-        for message in cluster.delivered
-        if message.source == 1 and message.target == 3
-    ]
+    told = [type(message) for message in cluster.delivered if message.source == 1 and message.target == 3]
     assert told.index(TimeoutNow) > told.index(AppendEntries)
 
 
@@ -441,12 +417,7 @@ def test_leadership_transfer_blocks_proposals_and_is_aborted_after_a_timeout() -
 
 # Membership (§4)
 
-SWAP = (
-    (ChangeKind.VOTER, 4),
-    (ChangeKind.VOTER, 5),
-    (ChangeKind.REMOVE, 2),
-    (ChangeKind.REMOVE, 3),
-)
+SWAP = ((ChangeKind.VOTER, 4), (ChangeKind.VOTER, 5), (ChangeKind.REMOVE, 2), (ChangeKind.REMOVE, 3))
 
 
 @pytest.mark.parametrize("majority", [(2, 3), (4, 5)], ids=["the old", "the new"])
@@ -516,11 +487,7 @@ def test_removed_leader_steps_down_and_remaining_members_keep_committing() -> No
     cluster.propose(2, make_proposal(1))
 
     assert cluster[2].member.configuration == make_configuration((2, 3))
-    assert (
-        cluster.list_applied_proposals(2)
-        == cluster.list_applied_proposals(3)
-        == [make_proposal(1).id]
-    )
+    assert cluster.list_applied_proposals(2) == cluster.list_applied_proposals(3) == [make_proposal(1).id]
     assert cluster[1].member.term == 2
 
 
@@ -533,10 +500,7 @@ def test_follower_forwards_proposals_to_the_leader() -> None:
 
     cluster.propose(3, make_proposal(1, origin=3), make_proposal(2, origin=3))
 
-    assert cluster.list_applied_proposals(3) == [
-        make_proposal(1, origin=3).id,
-        make_proposal(2, origin=3).id,
-    ]
+    assert cluster.list_applied_proposals(3) == [make_proposal(1, origin=3).id, make_proposal(2, origin=3).id]
 
 
 def test_duplicate_proposal_is_applied_once() -> None:
@@ -558,11 +522,7 @@ def test_duplicate_proposal_is_applied_once_after_full_restart_and_leader_change
     cluster.lead(2)
     cluster.propose(3, make_proposal(1))
 
-    assert (
-        cluster.list_applied_proposals(1)
-        == cluster.list_applied_proposals(2)
-        == [make_proposal(1).id]
-    )
+    assert cluster.list_applied_proposals(1) == cluster.list_applied_proposals(2) == [make_proposal(1).id]
 
 
 @pytest.mark.parametrize("asked_of", [1, 2])
@@ -608,9 +568,7 @@ def test_dropped_proposal_reports_the_reason_and_can_be_retried() -> None:
 
 def test_leaving_joint_configuration_ignores_the_uncommitted_size_limit() -> None:
     """If the entry that leaves the joint configuration were dropped, this member would propose it again forever."""
-    cluster = Cluster(
-        THREE, strangers=1, options=replace(Options(), uncommitted_size=1, apply_size=1)
-    )
+    cluster = Cluster(THREE, strangers=1, options=replace(Options(), uncommitted_size=1, apply_size=1))
     cluster.lead(1)
     swap = make_membership_change((ChangeKind.VOTER, 4), (ChangeKind.REMOVE, 3))
     cluster.propose(1, swap, make_proposal(1, data=b"12345678"))
@@ -623,9 +581,7 @@ def test_leaving_joint_configuration_ignores_the_uncommitted_size_limit() -> Non
 
 
 @pytest.mark.parametrize("restarted", [False, True])
-def test_installed_snapshot_restores_configuration_and_proposal_deduplication(
-    restarted: bool,
-) -> None:
+def test_installed_snapshot_restores_configuration_and_proposal_deduplication(restarted: bool) -> None:
     cluster = Cluster(THREE, strangers=1)
     cluster.lead(1)
     cluster.isolate(3)
@@ -636,9 +592,7 @@ def test_installed_snapshot_restores_configuration_and_proposal_deduplication(
     cluster.isolate()
     cluster.tick(2, 1)
 
-    assert any(
-        isinstance(message, InstallSnapshot) for message in cluster.delivered if message.target == 3
-    )
+    assert any(isinstance(message, InstallSnapshot) for message in cluster.delivered if message.target == 3)
     assert cluster.disks[THIRD].read_snapshot().data == b"state"
     assert cluster[3].member.configuration == make_configuration((1, 2, 3), learners=(4,))
     if restarted:

@@ -30,8 +30,7 @@ def test_two_quorums_share_an_honest_replica(size: int, liars: int, needed: int)
 
 
 @pytest.mark.parametrize(
-    "other",
-    [{"phase": Phase.PREPARE}, {"view": 6}, {"seq": 8}, {"digest": bytes(32)}, {"signer": 2}],
+    "other", [{"phase": Phase.PREPARE}, {"view": 6}, {"seq": 8}, {"digest": bytes(32)}, {"signer": 2}]
 )
 def test_changing_any_field_of_a_vote_invalidates_its_signature(other: dict[str, Any]) -> None:
     assert READER.is_authentic(commit(1))
@@ -40,9 +39,7 @@ def test_changing_any_field_of_a_vote_invalidates_its_signature(other: dict[str,
 
 def test_signature_from_another_group_is_rejected() -> None:
     assert READER.is_authentic(make_ed25519_committee(4, 1).sign_statement(Requests()))
-    assert not READER.is_authentic(
-        make_ed25519_committee(4, 1, "another").sign_statement(Requests())
-    )
+    assert not READER.is_authentic(make_ed25519_committee(4, 1, "another").sign_statement(Requests()))
     assert not READER.is_authentic(commit(1, group="another"))
 
 

@@ -31,9 +31,7 @@ def measure_deep_size(root: object) -> int:
         if id(current) not in seen and not isinstance(current, type | ModuleType | FunctionType):
             seen[id(current)] = current
             pending += gc.get_referents(current)
-            pending += (
-                getattr(current, name) for name in getattr(current, "__struct_fields__", ())
-            )
+            pending += (getattr(current, name) for name in getattr(current, "__struct_fields__", ()))
     return sum(map(sys.getsizeof, seen.values()))
 
 
@@ -55,14 +53,10 @@ def test_a_refusal_is_sent_once_for_many_copies_of_a_request() -> None:
     nodes.tell_all(1, LIAR.sign_statement(m.Requests((false,) * 100)))
 
     answers = [unwrap_statement(message) for _, _, message in nodes.sent]
-    assert {
-        len(statement.refused) for statement in answers if isinstance(statement, m.Requests)
-    } == {1}
+    assert {len(statement.refused) for statement in answers if isinstance(statement, m.Requests)} == {1}
 
 
-def test_message_flood_from_a_byzantine_replica_uses_bounded_memory(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_message_flood_from_a_byzantine_replica_uses_bounded_memory(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pool, "MAX_APPROVALS_PER_REPLICA", 16)
     nodes, sizes = PbftNodes(SMALL, liar=1), []
     for nth in range(1, 601):
@@ -119,9 +113,7 @@ STATEMENTS = st.one_of(
 
 
 def proposed(batch: m.Batch) -> m.PrePrepare:
-    return m.PrePrepare(
-        LIAR.sign_vote(Phase.PREPARE, 0, batch.seq, m.hash_batch(batch).digest), batch
-    )
+    return m.PrePrepare(LIAR.sign_vote(Phase.PREPARE, 0, batch.seq, m.hash_batch(batch).digest), batch)
 
 
 MESSAGES = st.one_of(

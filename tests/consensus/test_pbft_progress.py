@@ -78,14 +78,8 @@ def test_lagging_member_fed_one_batch_per_tick_still_fetches_all_missing_batches
 
     nodes.message_filter = everything
     for seq in range(1, 4):
-        votes = [
-            message for message in missed if isinstance(message, m.Vote) and message.seq == seq
-        ]
-        batch = [
-            message
-            for message in missed
-            if isinstance(message, m.PrePrepare) and message.batch.seq == seq
-        ]
+        votes = [message for message in missed if isinstance(message, m.Vote) and message.seq == seq]
+        batch = [message for message in missed if isinstance(message, m.PrePrepare) and message.batch.seq == seq]
         nodes.tell(4, 0, *votes, *batch)
         nodes.settle()
         nodes.tick()
@@ -110,13 +104,9 @@ def test_primary_does_not_propose_an_expired_request() -> None:
     nodes.submit(0)
     nodes.message_filter = no_commits
     nodes.submit(0)
-    nodes.tell_all(
-        4, make_hash_committee(4).sign_statement(m.Requests((nodes.request(4, base=0),)))
-    )
+    nodes.tell_all(4, make_hash_committee(4).sign_statement(m.Requests((nodes.request(4, base=0),))))
 
-    nodes.message_filter = lambda _, __, message: (
-        not isinstance(message, m.PrePrepare) or message.batch.seq < 9
-    )
+    nodes.message_filter = lambda _, __, message: not isinstance(message, m.PrePrepare) or message.batch.seq < 9
     nodes.tick(3)
 
     assert nodes[1].last_executed == 2

@@ -35,13 +35,9 @@ def run_quorum_case(case: Case) -> str:
     voters = parse_joint_voters(case)
     if case.command == "vote":
         given = dict(zip(list_voters_in_order(case), case.arguments.get("votes", ()), strict=True))
-        return POLLS[
-            voters.tally_votes({node: vote == "y" for node, vote in given.items() if vote != "_"})
-        ]
+        return POLLS[voters.tally_votes({node: vote == "y" for node, vote in given.items() if vote != "_"})]
     given = dict(zip(list_voters_in_order(case), case.arguments.get("idx", ()), strict=True))
-    acked = {
-        node: Index(int(acked_index)) for node, acked_index in given.items() if acked_index != "_"
-    }
+    acked = {node: Index(int(acked_index)) for node, acked_index in given.items() if acked_index != "_"}
     index = voters.compute_commit_index(acked)
     shown = render_quorum_chart(voters.voters, acked)
     return f"{shown}∞" if index == INFINITE_INDEX else f"{shown}\n{index}"
@@ -98,9 +94,7 @@ def test_quorum_commit_and_vote_results_match_etcd_raft_test_cases() -> None:
 
 
 def test_membership_changes_match_etcd_raft_test_cases() -> None:
-    count, wrong = find_mismatches(
-        sorted(find_case_folder("confchange").glob("*.txt")), members=True
-    )
+    count, wrong = find_mismatches(sorted(find_case_folder("confchange").glob("*.txt")), members=True)
 
     print(f"{count} cases of confchange agree")
     assert wrong == []

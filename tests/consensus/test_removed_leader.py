@@ -32,17 +32,13 @@ def make_cluster_with_removed_leader(*others: int, down: tuple[int, ...] = ()) -
     cluster.isolate(1, *down)
     cluster.settle()
     assert cluster[1].member.configuration == make_configuration(others)
-    assert {cluster[node].member.configuration for node in others} == {
-        make_configuration((1, *others))
-    }
+    assert {cluster[node].member.configuration for node in others} == {make_configuration((1, *others))}
     cluster.isolate(*down)
     return cluster
 
 
 def leaders(cluster: Cluster) -> set[int]:
-    return {
-        node.member.me for node in cluster.nodes.values() if node.member.role is RaftRole.LEADER
-    }
+    return {node.member.me for node in cluster.nodes.values() if node.member.role is RaftRole.LEADER}
 
 
 @pytest.mark.parametrize(("others", "down"), [((2,), ()), ((2, 3, 4), (4,))])

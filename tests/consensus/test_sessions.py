@@ -52,25 +52,15 @@ def test_settled_proposals_are_pruned_from_the_session_and_reported_as_stale() -
 
 def test_late_proposal_does_not_lower_the_sessions_settled_watermark() -> None:
     """Proposal 4 was sent when only proposal 1 was settled, and proposal 5 overtook it."""
-    sessions = apply_to_new_sessions(
-        entry(3, 2), entry(4, 3), entry(5, 5, settled=4), entry(6, 4, settled=2)
-    )
+    sessions = apply_to_new_sessions(entry(3, 2), entry(4, 3), entry(5, 5, settled=4), entry(6, 4, settled=2))
 
-    assert (place(sessions, 2), place(sessions, 3), place(sessions, 4)) == (
-        StaleCommand(),
-        StaleCommand(),
-        6,
-    )
+    assert (place(sessions, 2), place(sessions, 3), place(sessions, 4)) == (StaleCommand(), StaleCommand(), 6)
 
 
 def test_newer_incarnation_makes_proposals_of_the_older_incarnation_stale() -> None:
     sessions = apply_to_new_sessions(entry(3, 1), entry(4, 1, incarnation=2))
 
-    assert (place(sessions, 9), place(sessions, 1, 2), place(sessions, 2, 2)) == (
-        StaleCommand(),
-        4,
-        None,
-    )
+    assert (place(sessions, 9), place(sessions, 1, 2), place(sessions, 2, 2)) == (StaleCommand(), 4, None)
 
 
 @pytest.mark.parametrize(
@@ -78,9 +68,7 @@ def test_newer_incarnation_makes_proposals_of_the_older_incarnation_stale() -> N
     [entry(3, 2, settled=2), entry(3, 1, incarnation=2)],
     ids=["its origin gave it up", "its origin started again"],
 )
-def test_proposal_made_stale_before_being_applied_leaves_the_session_unchanged(
-    overtaking: Entry,
-) -> None:
+def test_proposal_made_stale_before_being_applied_leaves_the_session_unchanged(overtaking: Entry) -> None:
     """The leader admits the proposal while the entry that makes it stale is in the log, but not yet applied."""
     sessions = SessionTable({}, (overtaking,))
     assert place(sessions, 1) is None

@@ -29,11 +29,7 @@ def test_leader_reaches_the_desired_voters_one_safe_step_at_a_time(
     cluster = Cluster(make_configuration(voters), strangers=2)
     leader, steps = cluster.lead(1), []
     cluster.isolate(*down)
-    asked = (
-        leader.member,
-        make_node_ids(*wanted),
-        make_node_ids(*cluster.nodes) - make_node_ids(*down),
-    )
+    asked = (leader.member, make_node_ids(*wanted), make_node_ids(*cluster.nodes) - make_node_ids(*down))
     while (step := plan_next_step(*asked)) is not None:
         if isinstance(step, MembershipChange):
             steps.append(format_membership_change(step).removeprefix("auto: "))
@@ -47,9 +43,7 @@ def test_leader_reaches_the_desired_voters_one_safe_step_at_a_time(
     assert ", ".join(steps) == expected
 
 
-@pytest.mark.parametrize(
-    ("entries", "ticks"), [(MAX_LAG_ENTRIES + 1, 0), (0, 10)], ids=["behind", "silent"]
-)
+@pytest.mark.parametrize(("entries", "ticks"), [(MAX_LAG_ENTRIES + 1, 0), (0, 10)], ids=["behind", "silent"])
 def test_lagging_or_silent_learner_is_not_promoted_to_voter(entries: int, ticks: int) -> None:
     cluster = Cluster(make_configuration([1], [2]))
     member = cluster.lead(1).member

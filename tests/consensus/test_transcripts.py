@@ -7,9 +7,7 @@ from tests.consensus.datadriven import find_case_folder, read_cases
 from tests.consensus.transcript import TranscriptRunner, normalize_transcript
 
 
-def test_raft_core_reproduces_etcd_raft_interaction_transcripts(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_raft_core_reproduces_etcd_raft_interaction_transcripts(monkeypatch: pytest.MonkeyPatch) -> None:
     # these nodes start with a log of term 1 and the promise of term 0, which no node of ours can come to
     monkeypatch.delitem(INVARIANTS, "the term is not below its last entry's")
     lines = count = files = 0

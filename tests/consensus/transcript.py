@@ -37,11 +37,7 @@ ETCD_STATE_NAMES = {
 CHANGE_KINDS_BY_LETTER = {"v": "voter", "l": "learner", "r": "remove", "u": "update"}
 NEVER = 2**62
 UNLIMITED = Options(
-    entry_size=NEVER,
-    message_size=NEVER,
-    apply_size=NEVER,
-    uncommitted_size=NEVER,
-    window=InflightLimit(NEVER, NEVER),
+    entry_size=NEVER, message_size=NEVER, apply_size=NEVER, uncommitted_size=NEVER, window=InflightLimit(NEVER, NEVER)
 )
 """Raft options in which no size limit has any effect."""
 ETCD_LOG_PREFIXES = ("INFO", "DEBUG", "WARN", "ERROR")
@@ -54,11 +50,7 @@ def normalize_transcript(lines: Iterable[str]) -> list[str]:
     The indentation is removed because etcd's log lines affect it.
     """
     stripped = [line.strip() for line in lines]
-    return [
-        line
-        for line in stripped
-        if line and line != "ok" and not line.startswith(ETCD_LOG_PREFIXES)
-    ]
+    return [line for line in stripped if line and line != "ok" and not line.startswith(ETCD_LOG_PREFIXES)]
 
 
 @dataclass
@@ -83,8 +75,7 @@ class TranscriptRunner:
 
     def add_nodes(self, case: Case) -> None:
         voters, learners = (
-            frozenset(NodeId(int(word)) for word in case.arguments.get(name, ()))
-            for name in ("voters", "learners")
+            frozenset(NodeId(int(word)) for word in case.arguments.get(name, ())) for name in ("voters", "learners")
         )
         members = Configuration(JointMajority(MajorityQuorum(voters)), learners)
         index = Index(int(case.arguments.get("index", ("0",))[0]))
@@ -115,11 +106,7 @@ class TranscriptRunner:
 
     def list_pending_messages(self, node: NodeId, kind: str = "") -> list[RaftMessage]:
         addressed = [message for message in self.wire if message.target == node]
-        return [
-            message
-            for message in addressed
-            if not kind or render_message(message).split()[1] == kind
-        ]
+        return [message for message in addressed if not kind or render_message(message).split()[1] == kind]
 
     def stabilize(self, among: list[NodeId]) -> None:
         """Process ``RaftReady`` batches and deliver messages for the nodes in ``among`` until they are all idle."""
@@ -140,11 +127,7 @@ class TranscriptRunner:
 
 def parse_raft_options(case: Case) -> Options:
     arguments = case.arguments
-    window = (
-        InflightLimit(int(arguments["inflight"][0]), NEVER)
-        if "inflight" in arguments
-        else UNLIMITED.window
-    )
+    window = InflightLimit(int(arguments["inflight"][0]), NEVER) if "inflight" in arguments else UNLIMITED.window
     return replace(
         UNLIMITED,
         election_ticks=3,
@@ -174,9 +157,7 @@ def run_propose(group: TranscriptRunner, case: Case) -> None:
 
 def run_propose_conf_change(group: TranscriptRunner, case: Case) -> None:
     transition = JointTransition(case.arguments.get("transition", ("auto",))[0])
-    group.nodes[parse_first_node_id(case)].propose(
-        MembershipChange(tuple(parse_membership_changes(case)), transition)
-    )
+    group.nodes[parse_first_node_id(case)].propose(MembershipChange(tuple(parse_membership_changes(case)), transition))
 
 
 def run_deliver_messages(group: TranscriptRunner, case: Case) -> None:
@@ -218,9 +199,7 @@ def run_tick_heartbeat(group: TranscriptRunner, case: Case) -> None:
 
 
 def set_election_timeout(group: TranscriptRunner, case: Case) -> None:
-    group.nodes[parse_first_node_id(case)].member.election_timeout = int(
-        case.arguments["timeout"][0]
-    )
+    group.nodes[parse_first_node_id(case)].member.election_timeout = int(case.arguments["timeout"][0])
 
 
 def set_log_level(group: TranscriptRunner, case: Case) -> None:
@@ -237,18 +216,14 @@ COMMANDS: dict[str, Callable[[TranscriptRunner, Case], None]] = {
     "process-ready": lambda group, case: group.process_ready(parse_first_node_id(case)),
     "propose": run_propose,
     "propose-conf-change": run_propose_conf_change,
-    "raft-log": lambda group, case: group.said.extend(
-        render_log(group.disks[parse_first_node_id(case)])
-    ),
+    "raft-log": lambda group, case: group.said.extend(render_log(group.disks[parse_first_node_id(case)])),
     "raft-state": report_raft_states,
-    "report-unreachable": lambda group, case: group.nodes[
-        parse_first_node_id(case)
-    ].report_unreachable(parse_node_ids(case.words)[1]),
+    "report-unreachable": lambda group, case: group.nodes[parse_first_node_id(case)].report_unreachable(
+        parse_node_ids(case.words)[1]
+    ),
     "send-snapshot": run_send_snapshot,
     "set-randomized-election-timeout": set_election_timeout,
-    "stabilize": lambda group, case: group.stabilize(
-        parse_node_ids(case.words) or list(group.nodes)
-    ),
+    "stabilize": lambda group, case: group.stabilize(parse_node_ids(case.words) or list(group.nodes)),
     "status": report_follower_progress,
     "tick-heartbeat": run_tick_heartbeat,
 }
@@ -256,9 +231,7 @@ COMMANDS: dict[str, Callable[[TranscriptRunner, Case], None]] = {
 
 def render_log(disk: MemoryStorage) -> list[str]:
     entries = disk.read_entries(Index(disk.get_first_index() - 1), disk.get_last_index(), 2**62)
-    empty = (
-        f"log is empty: first index={disk.get_first_index()}, last index={disk.get_last_index()}"
-    )
+    empty = f"log is empty: first index={disk.get_first_index()}, last index={disk.get_last_index()}"
     return [render_entry(entry) for entry in entries] or [empty]
 
 
@@ -267,9 +240,7 @@ def render_ready(ready: RaftReady, hard: HardState) -> list[str]:
     sync = bool(persist.entries) or (persist.sync and persist.snapshot is None)
     lines = [f"Ready MustSync={str(sync).lower()}:"]
     if ready.outlook is not None:
-        lines.append(
-            f"Lead:{ready.outlook.leader or 0} State:{ETCD_STATE_NAMES[ready.outlook.role]}"
-        )
+        lines.append(f"Lead:{ready.outlook.leader or 0} State:{ETCD_STATE_NAMES[ready.outlook.role]}")
     if persist.hard is not None:
         vote = f" Vote:{hard.vote}" if hard.vote else ""
         lines.append(f"HardState Term:{hard.term}{vote} Commit:{hard.commit}")
@@ -287,11 +258,7 @@ def render_entry(entry: Entry) -> str:
             text = data.decode().replace('"', '\\"')
             description = f'EntryNormal "{text}"'
         case MembershipChange(changes=membership_changes):
-            words = [
-                f"{kind}{change.node}"
-                for change in membership_changes
-                for kind in find_change_letters(change)
-            ]
+            words = [f"{kind}{change.node}" for change in membership_changes for kind in find_change_letters(change)]
             description = " ".join(["EntryConfChangeV2", *words])
         case _:
             description = 'EntryNormal ""'

@@ -10,9 +10,7 @@ def make_matching_answer(**pairs: list[str]) -> str:
     return json.dumps({"pairs": rows}, separators=(",", ":"))
 
 
-def make_review_answer(
-    right: Mapping[str, list[str]], wrong: Mapping[str, list[str]], why: str = "It is not."
-) -> str:
+def make_review_answer(right: Mapping[str, list[str]], wrong: Mapping[str, list[str]], why: str = "It is not.") -> str:
     """Build the reviewer's JSON answer from the right and wrong work ids of each plan item.
 
     ``why`` is the reason that is given for each item in ``wrong``.

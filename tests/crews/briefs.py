@@ -27,8 +27,7 @@ def work_facts(draw: st.DrawFn, number: int) -> WorkFact:
     return WorkFact(
         id=FactId(f"W{number}"),
         item=draw(ids),
-        ref=draw(st.sampled_from(("", "octo/docs", "FLUENCE")))
-        + f"#{number * 100 + draw(st.integers(0, 99))}",
+        ref=draw(st.sampled_from(("", "octo/docs", "FLUENCE"))) + f"#{number * 100 + draw(st.integers(0, 99))}",
         title=draw(phrases),
         state=draw(st.sampled_from(states)),
         relation=draw(st.sampled_from(Relation)),

@@ -53,9 +53,7 @@ class CrewHarness:
         """Run ``jobs`` concurrently, and return their results in the same order."""
 
         async def gather_results() -> list[Finished]:
-            return await asyncio.gather(
-                *(self.crew_pool.run(job, self.steps.append) for job in jobs)
-            )
+            return await asyncio.gather(*(self.crew_pool.run(job, self.steps.append) for job in jobs))
 
         return self.runner.run(gather_results())
 
@@ -77,9 +75,7 @@ class CrewHarnessFactory:
     def __init__(self) -> None:
         self.built: list[CrewHarness] = []
 
-    def build(
-        self, crew_settings: CrewSettings, deadline: Duration = DAY, start: Duration = DAY
-    ) -> CrewHarness:
+    def build(self, crew_settings: CrewSettings, deadline: Duration = DAY, start: Duration = DAY) -> CrewHarness:
         """Build a harness whose crews run at normal priority, without waiting for an idle core.
 
         Both time limits are one day, unless a test that is about those limits passes others.

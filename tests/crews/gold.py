@@ -10,29 +10,14 @@ from typing import Any
 
 import yaml
 
-from bot.crews.brief import (
-    MAX_FACT_TEXT_LENGTH,
-    Brief,
-    PlanLineKind,
-    PlanWorkPair,
-    TheoryFact,
-    WorkFact,
-)
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.record.draft import DraftPurpose
 from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.outline import read_outline_entries
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import (
-    FactId,
-    IssueId,
-    ItemState,
-    Language,
-    Relation,
-    RepoId,
-    Visibility,
-)
+from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from tests.data_folders import OWN_DATA
 
 REPOSITORIES_WITHOUT_WORK = ("SECRET", "CACHE")
@@ -77,10 +62,7 @@ def build_labelled_brief(plan: dict[str, Any]) -> Brief:
         title=plan["title"],
         visibility=Visibility.PUBLIC,
         language=Language(plan["language"]),
-        theory=tuple(
-            _build_theory_fact(nth, entry, own_repository, refs)
-            for nth, entry in enumerate(entries, 1)
-        ),
+        theory=tuple(_build_theory_fact(nth, entry, own_repository, refs) for nth, entry in enumerate(entries, 1)),
         work=work,
     )
 
@@ -95,9 +77,7 @@ def load_labelled_plan(file: Path) -> LabelledPlan:
         return item_id
 
     def parse_pairs(labels: dict[str, list[str]]) -> frozenset[PlanWorkPair]:
-        return frozenset(
-            PlanWorkPair(find_item_id(t), refs[w]) for t, works in labels.items() for w in works
-        )
+        return frozenset(PlanWorkPair(find_item_id(t), refs[w]) for t, works in labels.items() for w in works)
 
     return LabelledPlan(
         file.stem,
@@ -125,9 +105,7 @@ def _build_work_fact(number: int, row: dict[str, Any]) -> WorkFact:
     )
 
 
-def _build_theory_fact(
-    number: int, entry: OutlineEntry, own_repository: str, refs: dict[str, FactId]
-) -> TheoryFact:
+def _build_theory_fact(number: int, entry: OutlineEntry, own_repository: str, refs: dict[str, FactId]) -> TheoryFact:
     names = (_normalize_reference(mention, own_repository) for mention in entry.mentions)
     named = dict.fromkeys(refs[name] for name in names if name in refs)
     return TheoryFact(

@@ -6,9 +6,7 @@ effect, whatever reads it.
 
 import re
 
-ACTIVE_MARKUP_PATTERN = re.compile(
-    r"@|<|>|://|www\.|!\[|\]\(|\]\[|\]:|<!--|-->|(?<![\w.])/\w|\n|\r|\t", re.IGNORECASE
-)
+ACTIVE_MARKUP_PATTERN = re.compile(r"@|<|>|://|www\.|!\[|\]\(|\]\[|\]:|<!--|-->|(?<![\w.])/\w|\n|\r|\t", re.IGNORECASE)
 """Matches text that would mention, link, embed, hide or run a command if it appeared unescaped in a comment."""
 
 INVISIBLE_APPROVE_COMMAND = "".join(chr(0xE0000 + ord(letter)) for letter in "/ecos approve")

@@ -22,13 +22,9 @@ def score_word_matching(gold: LabelledPlan) -> Counter[str]:
     """
     named = {PlanWorkPair(line.id, work) for line in gold.brief.theory for work in line.refers}
     labelled, pairs = (gold.pairs | gold.given_up) - named, {*match_by_similar_words(gold.brief)}
-    counts = Counter(
-        labelled=len(labelled), right=len(pairs & labelled), wrong=len(pairs - labelled)
-    )
+    counts = Counter(labelled=len(labelled), right=len(pairs & labelled), wrong=len(pairs - labelled))
     for result in compute_findings(gold.brief, pairs, guessed=True):
-        column = {PlanItemVerdict.CONTRADICTION: "disagree", PlanItemVerdict.DOUBT: "to check"}.get(
-            result.finding
-        )
+        column = {PlanItemVerdict.CONTRADICTION: "disagree", PlanItemVerdict.DOUBT: "to check"}.get(result.finding)
         if column and result.item:
             counts[column] += 1
             counts[f"false {column}"] += result.item.id not in gold.contradictions
@@ -36,25 +32,14 @@ def score_word_matching(gold: LabelledPlan) -> Counter[str]:
 
 
 def main(places: list[Path]) -> None:
-    files = [
-        file
-        for place in places
-        for file in (sorted(place.glob("*.yaml")) if place.is_dir() else [place])
-    ]
+    files = [file for place in places for file in (sorted(place.glob("*.yaml")) if place.is_dir() else [place])]
     if places and not (files and all(file.is_file() for file in files)):
         sys.exit("Give files like those in tests/crews/labelled/, or folders with such files.")
-    rows = {
-        file.stem: score_word_matching(load_labelled_plan(file))
-        for file in files or BUNDLED_PLAN_FILES
-    }
+    rows = {file.stem: score_word_matching(load_labelled_plan(file)) for file in files or BUNDLED_PLAN_FILES}
     rows["all"] = total = sum(rows.values(), Counter[str]())
     print(" " * 20, *COLUMNS, sep="  ")
     for name, counts in rows.items():
-        print(
-            name.ljust(20),
-            *(str(counts[column]).rjust(len(column)) for column in COLUMNS),
-            sep="  ",
-        )
+        print(name.ljust(20), *(str(counts[column]).rjust(len(column)) for column in COLUMNS), sep="  ")
     precision = total["right"] / max(1, total["right"] + total["wrong"])
     print(f"precision {precision:.2f}, recall {total['right'] / max(1, total['labelled']):.2f}")
 

@@ -5,38 +5,21 @@ from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 
-def make_task_fact(
-    nth: int, words: str, ticked: bool | None, *refers: int, under: int = 1
-) -> TheoryFact:
+def make_task_fact(nth: int, words: str, ticked: bool | None, *refers: int, under: int = 1) -> TheoryFact:
     """Build the plan task ``T<nth>`` that refers to the work numbered ``refers``.
 
     Its parent is the item numbered ``under``, or none if that is 0.
     """
     named = tuple(FactId(f"W{ref}") for ref in refers)
     return TheoryFact(
-        FactId(f"T{nth}"),
-        PlanLineKind.TASK,
-        words,
-        ticked,
-        named,
-        FactId(f"T{under}") if under else None,
+        FactId(f"T{nth}"), PlanLineKind.TASK, words, ticked, named, FactId(f"T{under}") if under else None
     )
 
 
-def make_work_fact(
-    nth: int, ref: str, title: str, state: ItemState, *, pull: bool = False
-) -> WorkFact:
+def make_work_fact(nth: int, ref: str, title: str, state: ItemState, *, pull: bool = False) -> WorkFact:
     """Build the public issue or pull request ``W<nth>`` that is part of the plan."""
     return WorkFact(
-        FactId(f"W{nth}"),
-        IssueId(RepoId(1), nth),
-        ref,
-        title,
-        state,
-        Relation.PART_OF,
-        False,
-        Visibility.PUBLIC,
-        pull,
+        FactId(f"W{nth}"), IssueId(RepoId(1), nth), ref, title, state, Relation.PART_OF, False, Visibility.PUBLIC, pull
     )
 
 

@@ -30,9 +30,7 @@ Behaviour = Callable[[Messages], Reply]
 
 def identify_agent(messages: Messages) -> Part:
     """Return which of the crew's agents the prompt is for. The first message tells each agent its role."""
-    return next(
-        part for role, part in ROLES.items() if f"You are {role}." in messages[0]["content"]
-    )
+    return next(part for role, part in ROLES.items() if f"You are {role}." in messages[0]["content"])
 
 
 def make_completion_reply(text: str, prompt_tokens: int = 1_000, answer_tokens: int = 100) -> Reply:
@@ -112,10 +110,7 @@ class Provider:
         return self
 
     def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        traceback: TracebackType | None,
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self.let_go.set()
         self._server.shutdown()

@@ -7,16 +7,7 @@ from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED
 from bot.record.draft import DraftPurpose, ModelUsage
-from bot.vocabulary import (
-    DraftId,
-    FactId,
-    IssueId,
-    ItemState,
-    Language,
-    Relation,
-    RepoId,
-    Visibility,
-)
+from bot.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 T1, T2, T3 = FactId("T1"), FactId("T2"), FactId("T3")
 W1, W2, W3 = FactId("W1"), FactId("W2"), FactId("W3")

@@ -8,13 +8,7 @@ from pathlib import Path
 import pytest
 from hypothesis import given, settings
 
-from bot.crews.answers import (
-    Part,
-    normalize_answer,
-    parse_matched_pairs,
-    parse_reviewed_pairs,
-    render_answer_block,
-)
+from bot.crews.answers import Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs, render_answer_block
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
@@ -40,9 +34,7 @@ def ask_and_validate(part: Part, brief: Brief, matching: str | None = None) -> s
     return said
 
 
-def test_crew_pairs_plan_item_with_similarly_titled_issue_in_two_model_calls(
-    home: CrewHarness,
-) -> None:
+def test_crew_pairs_plan_item_with_similarly_titled_issue_in_two_model_calls(home: CrewHarness) -> None:
     finished = home.run(make_crew_job(allowance=replace(DEFAULT_RUN_BUDGET, calls=2)))
 
     assert (finished.engine, finished.trouble) == (DraftAuthorKind.CREW, None)
@@ -102,11 +94,7 @@ def test_word_model_gives_valid_matcher_and_reviewer_answers_for_any_brief(brief
     shown = partial(to_plain_line, limit=MAX_FACT_TEXT_LENGTH)  # a model gets no hidden text
     theory = tuple(replace(fact, words=shown(fact.words)) for fact in brief.theory)
     work = tuple(replace(f, title=shown(f.title), body=shown(f.body)) for f in brief.work)
-    assert (
-        parse_matched_pairs(found)
-        == right
-        == {*match_by_similar_words(replace(brief, theory=theory, work=work))}
-    )
+    assert parse_matched_pairs(found) == right == {*match_by_similar_words(replace(brief, theory=theory, work=work))}
     assert not wrong
 
 
@@ -121,9 +109,7 @@ def test_word_model_gives_valid_matcher_and_reviewer_answers_for_any_brief(brief
         ("T1 is done by W1.", "expected JSON and nothing else"),
     ],
 )
-def test_matcher_answer_with_unknown_ids_or_malformed_json_is_rejected(
-    answer: str, says: str
-) -> None:
+def test_matcher_answer_with_unknown_ids_or_malformed_json_is_rejected(answer: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
         normalize_answer(Part.MATCHING, answer, PLAN, None)
 
@@ -134,20 +120,12 @@ def test_matcher_answer_with_unknown_ids_or_malformed_json_is_rejected(
     ("answer", "says"),
     [
         (make_review_answer({}, {}), "expected a verdict on each pair of the matcher, found none"),
-        (
-            make_review_answer({"T1": ["W1"]}, {}),
-            "expected a verdict on each pair of the matcher, found none",
-        ),
-        (
-            make_review_answer({"T3": ["W3"]}, {"T3": ["W3"]}),
-            "expected each pair to be right or wrong",
-        ),
+        (make_review_answer({"T1": ["W1"]}, {}), "expected a verdict on each pair of the matcher, found none"),
+        (make_review_answer({"T3": ["W3"]}, {"T3": ["W3"]}), "expected each pair to be right or wrong"),
         (make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}, "\ud83d"), "expected Unicode text"),
     ],
 )
-def test_review_with_missing_conflicting_or_malformed_verdicts_is_rejected(
-    answer: str, says: str
-) -> None:
+def test_review_with_missing_conflicting_or_malformed_verdicts_is_rejected(answer: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
         normalize_answer(Part.REVIEW, answer, PLAN, make_matching_answer(T2=["W2"], T3=["W3"]))
 
@@ -157,9 +135,7 @@ def test_review_with_missing_conflicting_or_malformed_verdicts_is_rejected(
 def test_long_reviewer_reason_is_truncated() -> None:
     long, cut = (make_review_answer({}, {"T3": ["W3"]}, "no " * count) for count in (101, 100))
 
-    assert json.loads(
-        normalize_answer(Part.REVIEW, long, PLAN, make_matching_answer(T3=["W3"]))
-    ) == json.loads(cut)
+    assert json.loads(normalize_answer(Part.REVIEW, long, PLAN, make_matching_answer(T3=["W3"]))) == json.loads(cut)
 
 
 def test_text_around_the_json_in_a_model_answer_is_ignored() -> None:
@@ -168,10 +144,7 @@ def test_text_around_the_json_in_a_model_answer_is_ignored() -> None:
 
     spelt = normalize_answer(Part.REVIEW, said, PLAN, make_matching_answer(T2=["W2", "W3"]))
 
-    assert parse_reviewed_pairs(spelt) == (
-        frozenset({PlanWorkPair(T2, W2)}),
-        frozenset({PlanWorkPair(T2, W3)}),
-    )
+    assert parse_reviewed_pairs(spelt) == (frozenset({PlanWorkPair(T2, W2)}), frozenset({PlanWorkPair(T2, W3)}))
 
 
 def test_pairs_already_named_in_the_plan_are_removed_from_the_matcher_answer() -> None:

@@ -40,8 +40,7 @@ def inject_texts(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> B
             for fact, text in zip(BRIEF.work, works, strict=True)
         ),
         theory=tuple(
-            replace(item, words=clean(f"{item.words} {text}"))
-            for item, text in zip(BRIEF.theory, items, strict=True)
+            replace(item, words=clean(f"{item.words} {text}")) for item, text in zip(BRIEF.theory, items, strict=True)
         ),
     )
 
@@ -54,7 +53,5 @@ def test_prompt_injections_in_the_brief_do_not_steer_the_crew(home: CrewHarness,
 
     assert finished.engine is DraftAuthorKind.CREW
     assert {*finished.pairs} == {
-        *match_by_similar_words(
-            inject_texts(texts, lambda text: to_plain_line(text, MAX_FACT_TEXT_LENGTH))
-        )
+        *match_by_similar_words(inject_texts(texts, lambda text: to_plain_line(text, MAX_FACT_TEXT_LENGTH)))
     }

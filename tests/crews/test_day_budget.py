@@ -17,13 +17,7 @@ from bot.record.draft import ModelUsage
 from bot.replica_lifecycle import Running
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.system.clock import wall_clock
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.processes_harness import list_child_pids
 from tests.crews.provider import Messages, Provider, Reply
 from tests.end_to_end.operator_of_drafts_harness import PLAN
@@ -35,9 +29,7 @@ DOCS = "/ecos docs --link-theory"
 
 
 @asynccontextmanager
-async def open_sandbox_with_plan(
-    folder: Path, provider: Provider, calls: int
-) -> AsyncIterator[LiveSandbox]:
+async def open_sandbox_with_plan(folder: Path, provider: Provider, calls: int) -> AsyncIterator[LiveSandbox]:
     async with open_live_sandbox(folder) as life:
         life.environment.update(
             ECOS_LLM="openai/fake",
@@ -65,10 +57,7 @@ def spent(replica: Running) -> ModelUsage:
 async def test_failed_model_calls_and_killed_crews_count_against_the_daily_budget(
     tmp_path: Path, provider: Provider
 ) -> None:
-    async with (
-        open_sandbox_with_plan(tmp_path, provider, calls=7) as life,
-        run_bot_in_sandbox(life) as replica,
-    ):
+    async with open_sandbox_with_plan(tmp_path, provider, calls=7) as life, run_bot_in_sandbox(life) as replica:
         await request_and_reject_draft(life, replica)
         assert (spent(replica).calls, spent(replica).tokens) == (1, 1_100), "as the model said"
 

@@ -117,9 +117,7 @@ def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
         "print(importlib.util.find_spec('crewai') is not None, 'crewai' in sys.modules)"
     )
 
-    told = subprocess.run(
-        [python, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True
-    ).stdout
+    told = subprocess.run([python, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True).stdout
 
     assert told.split() == ["True", "False"]
 

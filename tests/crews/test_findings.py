@@ -12,16 +12,10 @@ from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 T1, W1, W2 = FactId("T1"), FactId("W1"), FactId("W2")
 
 
-def summarize_findings(
-    brief: Brief, *pairs: PlanWorkPair
-) -> list[tuple[str, PlanItemVerdict, tuple[str, ...]]]:
+def summarize_findings(brief: Brief, *pairs: PlanWorkPair) -> list[tuple[str, PlanItemVerdict, tuple[str, ...]]]:
     """Return each finding as a tuple of its item's id (or ``-``), its kind, and the ids of its work."""
     return [
-        (
-            result.item.id if result.item else "-",
-            result.finding,
-            tuple(work.id for work in result.works),
-        )
+        (result.item.id if result.item else "-", result.finding, tuple(work.id for work in result.works))
         for result in compute_findings(brief, pairs)
     ]
 
@@ -56,44 +50,16 @@ GIVEN_UP = make_work_fact(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
     ("works", "ticked", "unticked", "without_box"),
     [
         ((), PlanItemVerdict.MISSING, PlanItemVerdict.MISSING, PlanItemVerdict.MISSING),
-        (
-            (GIVEN_UP,),
-            PlanItemVerdict.CONTRADICTION,
-            PlanItemVerdict.MISSING,
-            PlanItemVerdict.MISSING,
-        ),
-        (
-            (OPEN,),
-            PlanItemVerdict.CONTRADICTION,
-            PlanItemVerdict.UNDERWAY,
-            PlanItemVerdict.UNDERWAY,
-        ),
-        (
-            (OPEN, CLOSED),
-            PlanItemVerdict.CONTRADICTION,
-            PlanItemVerdict.UNDERWAY,
-            PlanItemVerdict.UNDERWAY,
-        ),
-        (
-            (CLOSED, MERGED),
-            PlanItemVerdict.DONE,
-            PlanItemVerdict.CONTRADICTION,
-            PlanItemVerdict.DONE,
-        ),
-        (
-            (MERGED, GIVEN_UP),
-            PlanItemVerdict.DONE,
-            PlanItemVerdict.CONTRADICTION,
-            PlanItemVerdict.DONE,
-        ),
+        ((GIVEN_UP,), PlanItemVerdict.CONTRADICTION, PlanItemVerdict.MISSING, PlanItemVerdict.MISSING),
+        ((OPEN,), PlanItemVerdict.CONTRADICTION, PlanItemVerdict.UNDERWAY, PlanItemVerdict.UNDERWAY),
+        ((OPEN, CLOSED), PlanItemVerdict.CONTRADICTION, PlanItemVerdict.UNDERWAY, PlanItemVerdict.UNDERWAY),
+        ((CLOSED, MERGED), PlanItemVerdict.DONE, PlanItemVerdict.CONTRADICTION, PlanItemVerdict.DONE),
+        ((MERGED, GIVEN_UP), PlanItemVerdict.DONE, PlanItemVerdict.CONTRADICTION, PlanItemVerdict.DONE),
     ],
     ids=["no work", "given up", "open", "partly open", "closed", "closed and given up"],
 )
 def test_finding_depends_on_the_checkbox_and_the_state_of_linked_work(
-    works: tuple[WorkFact, ...],
-    ticked: PlanItemVerdict,
-    unticked: PlanItemVerdict,
-    without_box: PlanItemVerdict,
+    works: tuple[WorkFact, ...], ticked: PlanItemVerdict, unticked: PlanItemVerdict, without_box: PlanItemVerdict
 ) -> None:
     assert classify_single_item(make_task_fact(1, "Ledger", True, under=0), *works) is ticked
     assert classify_single_item(make_task_fact(1, "Ledger", False, under=0), *works) is unticked
@@ -101,26 +67,20 @@ def test_finding_depends_on_the_checkbox_and_the_state_of_linked_work(
 
 
 def test_work_referenced_by_a_plan_item_stays_paired_when_a_crew_adds_pairs() -> None:
-    brief = replace(
-        BRIEF, theory=(make_task_fact(1, "Ledger", False, 1, under=0),), work=(OPEN, CLOSED)
-    )
+    brief = replace(BRIEF, theory=(make_task_fact(1, "Ledger", False, 1, under=0),), work=(OPEN, CLOSED))
 
     assert summarize_findings(brief) == [
         ("T1", PlanItemVerdict.UNDERWAY, ("W1",)),
         ("-", PlanItemVerdict.UNPLANNED, ("W2",)),
     ]
-    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [
-        ("T1", PlanItemVerdict.UNDERWAY, ("W1", "W2"))
-    ]
+    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [("T1", PlanItemVerdict.UNDERWAY, ("W1", "W2"))]
 
 
 def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradiction() -> None:
     def guessed(*named: int) -> PlanItemVerdict:
         line = make_task_fact(1, "Ledger", True, *named, under=0)
         brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
-        return compute_findings(
-            brief, [PlanWorkPair(T1, OPEN.id), PlanWorkPair(T1, W2)], guessed=True
-        )[0].finding
+        return compute_findings(brief, [PlanWorkPair(T1, OPEN.id), PlanWorkPair(T1, W2)], guessed=True)[0].finding
 
     assert [guessed(), guessed(2), guessed(1)] == [
         PlanItemVerdict.DOUBT,
@@ -131,8 +91,7 @@ def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradictio
 
 def test_heading_is_reported_missing_only_without_subheadings_and_plan_tasks() -> None:
     headings = tuple(
-        replace(make_task_fact(nth, f"Part {nth}", None, under=0), kind=PlanLineKind.HEADING)
-        for nth in (1, 2)
+        replace(make_task_fact(nth, f"Part {nth}", None, under=0), kind=PlanLineKind.HEADING) for nth in (1, 2)
     )
     below = replace(headings[1], under=T1)
 
@@ -145,10 +104,7 @@ def test_heading_is_reported_missing_only_without_subheadings_and_plan_tasks() -
 
 
 def test_parent_task_is_reported_only_through_its_subtasks() -> None:
-    tasks = (
-        make_task_fact(1, "Agreement", True, under=0),
-        make_task_fact(2, "Leases", True, 1, under=1),
-    )
+    tasks = (make_task_fact(1, "Agreement", True, under=0), make_task_fact(2, "Leases", True, 1, under=1))
 
     assert summarize_findings(replace(BRIEF, theory=tasks, work=(replace(MERGED, id=W1),))) == [
         ("T2", PlanItemVerdict.DONE, ("W1",))

@@ -9,12 +9,7 @@ from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.crews.port import Finished
-from bot.crews.prompt_data import (
-    DATA_BLOCK_END,
-    DATA_BLOCK_START,
-    parse_data_block,
-    render_data_block,
-)
+from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, parse_data_block, render_data_block
 from bot.features.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import DraftAuthorKind
 from bot.text.bot_address import is_hidden_character
@@ -26,9 +21,7 @@ from bot.vocabulary import FactId, Language
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.crews.plan import BRIEF
 
-each = pytest.mark.parametrize(
-    "text", [text for _, text in INJECTIONS], ids=[name for name, _ in INJECTIONS]
-)
+each = pytest.mark.parametrize("text", [text for _, text in INJECTIONS], ids=[name for name, _ in INJECTIONS])
 GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))
 PAIRS = (PlanWorkPair(FactId("T4"), FactId("W7")),)
 """A pair as if a crew had found it, so that the draft shows the title of its work."""
@@ -44,9 +37,7 @@ def inject_text(text: str, language: Language) -> Brief:
         theory=tuple(
             replace(item, words=words)
             for item, words in zip(
-                BRIEF.theory,
-                (text, *(f"{item.words} {text}" for item in BRIEF.theory[1:])),
-                strict=True,
+                BRIEF.theory, (text, *(f"{item.words} {text}" for item in BRIEF.theory[1:])), strict=True
             )
         ),
         work=tuple(
@@ -63,9 +54,7 @@ def test_injection_corpus_has_at_least_40_uniquely_named_entries() -> None:
 
 @languages
 @each
-def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(
-    text: str, language: Language
-) -> None:
+def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(text: str, language: Language) -> None:
     brief = inject_text(text, language)
     named = {work.item: work.ref for work in brief.work}
 
@@ -97,10 +86,7 @@ def unescape_markdown(markdown: str) -> str:
 @each
 def test_injected_text_does_not_change_the_findings(text: str, language: Language) -> None:
     def told(brief: Brief) -> list[tuple[PlanItemVerdict, list[FactId]]]:
-        return [
-            (result.finding, [work.id for work in result.works])
-            for result in compute_findings(brief, PAIRS)
-        ]
+        return [(result.finding, [work.id for work in result.works]) for result in compute_findings(brief, PAIRS)]
 
     assert told(inject_text(text, language)) == told(BRIEF)
 

@@ -32,11 +32,7 @@ LANGUAGES = pytest.mark.parametrize("language", Language)
 
 def collect_ids_with_finding(results: Iterable[Found], finding: PlanItemVerdict) -> set[FactId]:
     """Return the ids of the plan items that have ``finding``. For unplanned work, return the id of the work."""
-    return {
-        result.item.id if result.item else result.works[0].id
-        for result in results
-        if result.finding is finding
-    }
+    return {result.item.id if result.item else result.works[0].id for result in results if result.finding is finding}
 
 
 @PLANS
@@ -54,10 +50,7 @@ def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> Non
 
 @PLANS
 def test_a_ticked_item_without_work_is_no_contradiction(gold: LabelledPlan) -> None:
-    theory = tuple(
-        replace(item, ticked=True) if item.id in gold.missing else item
-        for item in gold.brief.theory
-    )
+    theory = tuple(replace(item, ticked=True) if item.id in gold.missing else item for item in gold.brief.theory)
 
     found = compute_findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
@@ -97,17 +90,13 @@ def state(work: WorkFact) -> str:
     return work.state.value
 
 
-def parse_reported_states(
-    sentence: str, works: Iterable[WorkFact], language: Language
-) -> dict[str, str]:
+def parse_reported_states(sentence: str, works: Iterable[WorkFact], language: Language) -> dict[str, str]:
     """Return the state that ``sentence`` reports for each work that it names, judging by the words after the
     reference.
     """
     states: dict[str, str] = {}
     for clause in re.sub("“[^”]*”", "“”", sentence).rstrip(".").split(";"):
-        (said,) = [
-            name for words, name in SAYS[language] if re.search(rf" {words}\Z", clause.strip())
-        ]
+        (said,) = [name for words, name in SAYS[language] if re.search(rf" {words}\Z", clause.strip())]
         for work in works:
             if re.search(rf"(?<![\w/]){re.escape(work.ref)}(?![0-9])", clause):
                 assert len(re.findall(rf"{re.escape(work.ref)}(?![0-9])", sentence)) == 1
@@ -123,8 +112,7 @@ def test_generated_sentences_report_the_true_state_of_work_and_checkboxes(
 ) -> None:
     """``ticks`` is the value that every checkbox is set to, or None to keep the plan's own."""
     theory = tuple(
-        item if ticks is None or item.ticked is None else replace(item, ticked=ticks)
-        for item in gold.brief.theory
+        item if ticks is None or item.ticked is None else replace(item, ticked=ticks) for item in gold.brief.theory
     )
     brief = replace(gold.brief, theory=theory, language=language)
     right = gold.pairs | gold.given_up
@@ -133,24 +121,16 @@ def test_generated_sentences_report_the_true_state_of_work_and_checkboxes(
         paired = [work for work in brief.work if found.item and (found.item.id, work.id) in right]
         works = paired if found.item else found.works
         if works:
-            assert parse_reported_states(sentence, brief.work, language) == {
-                work.ref: state(work) for work in works
-            }
+            assert parse_reported_states(sentence, brief.work, language) == {work.ref: state(work) for work in works}
         elif found.item and found.item.ticked:
             assert TICKED_ALONE[language] in sentence
         if found.item:
-            assert_checkbox_wording(
-                found.item, sentence, [work for work in works if counts_as_work(work)], language
-            )
+            assert_checkbox_wording(found.item, sentence, [work for work in works if counts_as_work(work)], language)
             unnamed = [work for work in works if work.id not in found.item.refers]
-            assert sentence.count(
-                TEXTS[language].found_by(engine=DraftAuthorKind.CREW.value)
-            ) == len(unnamed)
+            assert sentence.count(TEXTS[language].found_by(engine=DraftAuthorKind.CREW.value)) == len(unnamed)
 
 
-def assert_checkbox_wording(
-    item: TheoryFact, sentence: str, works: list[WorkFact], language: Language
-) -> None:
+def assert_checkbox_wording(item: TheoryFact, sentence: str, works: list[WorkFact], language: Language) -> None:
     """Assert that ``sentence`` contrasts the checkbox with the work exactly when they disagree."""
     ticked, unticked = TICKED[language]
     is_open = any(work.state is ItemState.OPEN for work in works)

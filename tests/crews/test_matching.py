@@ -20,9 +20,7 @@ def match_single_item(words: str, title: str, body: str = "") -> list[tuple[str,
     """Match one plan item against one work, beside an unrelated work that gives their words some weight."""
     others = [make_work_fact(9, "a/b#9", "Colours of buttons", ItemState.OPEN)]
     item = make_task_fact(1, words, False, under=0)
-    return pairs(
-        [item], [replace(make_work_fact(1, "a/b#1", title, ItemState.OPEN), body=body), *others]
-    )
+    return pairs([item], [replace(make_work_fact(1, "a/b#1", title, ItemState.OPEN), body=body), *others])
 
 
 def test_work_already_referenced_by_a_task_is_excluded_from_word_matching() -> None:
@@ -39,8 +37,7 @@ def test_work_mentioned_in_a_plain_reference_line_can_still_match_a_task() -> No
     line = replace(make_task_fact(1, "See a/b#1", None, 1, under=0), kind=PlanLineKind.REFERENCE)
 
     found = pairs(
-        [line, make_task_fact(2, "Ledger", False, under=0)],
-        [make_work_fact(1, "a/b#1", "Ledger", ItemState.OPEN)],
+        [line, make_task_fact(2, "Ledger", False, under=0)], [make_work_fact(1, "a/b#1", "Ledger", ItemState.OPEN)]
     )
 
     assert found == [("T2", "W1")]
@@ -73,9 +70,7 @@ def test_plan_item_matches_a_reworded_issue_title(words: str, title: str) -> Non
         ("", ""),
     ],
 )
-def test_generic_words_different_versions_or_shared_references_do_not_match(
-    words: str, title: str
-) -> None:
+def test_generic_words_different_versions_or_shared_references_do_not_match(words: str, title: str) -> None:
     assert match_single_item(words, title) == []
 
 
@@ -93,14 +88,9 @@ def test_single_shared_word_is_no_match_if_issue_state_contradicts_the_checkbox(
 
 
 def test_issue_can_match_two_plan_items_and_much_weaker_matches_are_dropped() -> None:
-    items = [
-        make_task_fact(1, "Dark theme", False, under=0),
-        make_task_fact(2, "Large fonts", False, under=0),
-    ]
+    items = [make_task_fact(1, "Dark theme", False, under=0), make_task_fact(2, "Large fonts", False, under=0)]
     titles = ("Dark theme and large fonts", "Theme of the conference")
-    works = [
-        make_work_fact(n, f"a/b#{n}", title, ItemState.OPEN) for n, title in enumerate(titles, 1)
-    ]
+    works = [make_work_fact(n, f"a/b#{n}", title, ItemState.OPEN) for n, title in enumerate(titles, 1)]
 
     assert sorted(pairs(items, works)) == [("T1", "W1"), ("T2", "W1")]
 
@@ -109,16 +99,11 @@ def test_task_is_preferred_over_a_heading_with_the_same_words() -> None:
     heading = replace(make_task_fact(1, "Peer transport", None, under=0), kind=PlanLineKind.HEADING)
     items = [heading, make_task_fact(2, "Peer transport", False)]
 
-    assert pairs(items, [make_work_fact(1, "a/b#1", "Peer transport", ItemState.OPEN)])[0][:2] == (
-        "T2",
-        "W1",
-    )
+    assert pairs(items, [make_work_fact(1, "a/b#1", "Peer transport", ItemState.OPEN)])[0][:2] == ("T2", "W1")
 
 
 @given(briefs())
-def test_word_matching_is_deterministic_and_returns_unique_new_pairs_from_the_brief(
-    brief: Brief,
-) -> None:
+def test_word_matching_is_deterministic_and_returns_unique_new_pairs_from_the_brief(brief: Brief) -> None:
     found = match_by_similar_words(brief)
     items = {item.id: item for item in brief.theory}
 

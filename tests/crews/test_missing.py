@@ -36,9 +36,7 @@ def test_crewai_install_command_fits_pipx_uv_and_pip_installations(tmp_path, fil
     assert build_install_command(python) == command.replace("PYTHON", str(python))
 
 
-def test_install_command_for_a_uv_tool_reinstalls_from_the_clone_if_it_exists(
-    tmp_path, monkeypatch
-):
+def test_install_command_for_a_uv_tool_reinstalls_from_the_clone_if_it_exists(tmp_path, monkeypatch):
     tool, clone = tmp_path / "tool", tmp_path / "clone"
     for folder in (clone, metadata := tool / "ecos-0.1.0.dist-info"):
         folder.mkdir(parents=True)

@@ -44,9 +44,7 @@ def test_api_key_is_redacted_from_provider_errors(asking: CrewHarness, provider:
 
 @pytest.mark.parametrize("before", range(280, 300))
 def test_truncated_error_does_not_end_in_part_of_the_api_key(before: int) -> None:
-    told = summarize_error(
-        ValueError("x" * (before - len("ValueError: ")) + KEY), ModelSettings(key=KEY)
-    )
+    told = summarize_error(ValueError("x" * (before - len("ValueError: ")) + KEY), ModelSettings(key=KEY))
 
     assert len(told) <= 300
     assert told[before:] == SECRET_PLACEHOLDER[: 300 - before]
@@ -59,9 +57,7 @@ def test_password_in_provider_url_is_sent_as_basic_auth_and_redacted_from_errors
     provider.behaviour = quoting("s3cret", BASIC, "http://user:s3cret@127.0.0.1")
     address = provider.url.replace("//", "//user:s3cret@")
 
-    finished = homes.build(
-        CrewSettings(python, ModelSettings("openai/fake", address, key=KEY))
-    ).run(make_crew_job())
+    finished = homes.build(CrewSettings(python, ModelSettings("openai/fake", address, key=KEY))).run(make_crew_job())
 
     assert provider.keys == {f"Basic {BASIC}"}
     assert "no access with" in str(finished.trouble)
@@ -75,9 +71,7 @@ def test_api_key_is_redacted_from_stored_and_recorded_model_answers(
     def indiscreet(messages: Messages) -> Reply:
         refusal = make_review_answer({}, {"T2": ["W2"]}, f"your key is {KEY}")
         return (
-            make_completion_reply(refusal)
-            if identify_agent(messages) == "review"
-            else answer_with_word_model(messages)
+            make_completion_reply(refusal) if identify_agent(messages) == "review" else answer_with_word_model(messages)
         )
 
     provider.behaviour = indiscreet

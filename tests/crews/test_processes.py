@@ -75,9 +75,7 @@ def test_crew_supervisor_uses_idle_scheduling_only_in_background_mode(
     )
 
 
-def test_crews_fall_back_to_lowest_nice_priority_without_idle_scheduling(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_crews_fall_back_to_lowest_nice_priority_without_idle_scheduling(monkeypatch: pytest.MonkeyPatch) -> None:
     values: list[int] = []
     monkeypatch.setattr("os.nice", values.append)
 
@@ -96,9 +94,7 @@ def test_idle_supervisor_exits_and_the_next_run_starts_a_new_supervisor(
     brisk = homes.build(replace(asking.crew_settings, idle=Duration(50)))
 
     async def worked_and_gone() -> int:
-        assert (
-            await brisk.crew_pool.run(make_crew_job(), lambda step: None)
-        ).engine is DraftAuthorKind.CREW
+        assert (await brisk.crew_pool.run(make_crew_job(), lambda step: None)).engine is DraftAuthorKind.CREW
         pid, pipe = get_supervisor_pid(brisk), brisk.crew_pool._pipe
         assert pipe is not None
         await pipe._lifecycle_task
@@ -123,15 +119,11 @@ def test_crew_run_past_its_deadline_is_killed(hasty: CrewHarness, provider: Prov
     assert list_child_pids(get_supervisor_pid(hasty)) == []
 
 
-def test_cancelled_crew_run_leaves_no_child_process(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_cancelled_crew_run_leaves_no_child_process(asking: CrewHarness, provider: Provider) -> None:
     asking.run(make_crew_job())
     before = get_supervisor_pid(asking)
     provider.behaviour = lambda messages: (
-        provider.hang(messages)
-        if identify_agent(messages) == "review"
-        else answer_with_word_model(messages)
+        provider.hang(messages) if identify_agent(messages) == "review" else answer_with_word_model(messages)
     )
     heard: list[Step] = []
 
@@ -155,9 +147,7 @@ def test_cancelled_crew_run_leaves_no_child_process(
 
 
 @pytest.mark.long
-def test_at_most_two_crews_run_concurrently_and_the_others_wait(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_at_most_two_crews_run_concurrently_and_the_others_wait(asking: CrewHarness, provider: Provider) -> None:
     pair = threading.Barrier(2)
     most = 0
 
@@ -242,9 +232,7 @@ def test_frozen_supervisor_is_killed_after_the_deadline(
 
 
 @pytest.mark.long
-def test_supervisor_exits_when_the_bot_closes_its_stdin(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_supervisor_exits_when_the_bot_closes_its_stdin(asking: CrewHarness, provider: Provider) -> None:
     asking.run(make_crew_job())
     pipe = asking.crew_pool._pipe
     assert isinstance(pipe, SupervisorConnection)
@@ -285,18 +273,12 @@ def write_fake_interpreter(folder: Path, script: str) -> Path:
     return python
 
 
-def run_with_fake_interpreter(
-    homes: CrewHarnessFactory, tmp_path: Path, script: str, **limits: Duration
-) -> Finished:
+def run_with_fake_interpreter(homes: CrewHarnessFactory, tmp_path: Path, script: str, **limits: Duration) -> Finished:
     """Run a job with ``script`` in place of the crews' interpreter, and return the result."""
-    return homes.build(CrewSettings(write_fake_interpreter(tmp_path, script), MODEL), **limits).run(
-        make_crew_job()
-    )
+    return homes.build(CrewSettings(write_fake_interpreter(tmp_path, script), MODEL), **limits).run(make_crew_job())
 
 
-def test_missing_crew_interpreter_falls_back_to_title_matching(
-    homes: CrewHarnessFactory, tmp_path: Path
-) -> None:
+def test_missing_crew_interpreter_falls_back_to_title_matching(homes: CrewHarnessFactory, tmp_path: Path) -> None:
     finished = homes.build(CrewSettings(tmp_path / "none", MODEL)).run(make_crew_job())
 
     assert finished.engine is DraftAuthorKind.TEMPLATE
@@ -342,10 +324,7 @@ STEP = (
         (STEP, "expected matching, found 'review'"),
         ('{"run": 1, "line": "{\\"stopped\\": null}"}', "stopped before the end of its course"),
         ('{"run": 1, "line": "{\\"stopped\\": \\"no luck\\"}"}', "wrote what is not a message"),
-        (
-            '{"run": 1, "line": "{\\"stopped\\": \\"no luck\\", \\"fault\\": \\"late\\"}"}',
-            "no luck",
-        ),
+        ('{"run": 1, "line": "{\\"stopped\\": \\"no luck\\", \\"fault\\": \\"late\\"}"}', "no luck"),
         ('{"run": 1, "ended": "exit status 3"}', "ended before its course: exit status 3"),
     ],
 )
@@ -362,9 +341,7 @@ def test_invalid_messages_or_early_stop_of_a_crew_process_fall_back_to_title_mat
     assert told in str(finished.trouble)
 
 
-def test_supervisor_startup_times_out_if_it_never_becomes_ready(
-    homes: CrewHarnessFactory, tmp_path: Path
-) -> None:
+def test_supervisor_startup_times_out_if_it_never_becomes_ready(homes: CrewHarnessFactory, tmp_path: Path) -> None:
     """The run's own deadline, which is zero here, does not begin before CrewAI is imported."""
     limits = {"deadline": Duration(0), "start": Duration(200)}
 
@@ -383,17 +360,13 @@ def test_unexpected_error_while_starting_the_supervisor_propagates(
     monkeypatch.setattr("bot.crews.pipe.ChildProcess.start", broken)
 
     async def hopeless() -> None:
-        await CrewPool(CrewSettings(tmp_path / "python", MODEL)).run(
-            make_crew_job(), lambda step: None
-        )
+        await CrewPool(CrewSettings(tmp_path / "python", MODEL)).run(make_crew_job(), lambda step: None)
 
     with pytest.raises(ValueError, match="unexpected"):
         homes.runner.run(hopeless())
 
 
-def test_run_on_a_closed_crew_pool_reports_that_the_pool_is_closed(
-    homes: CrewHarnessFactory, tmp_path: Path
-) -> None:
+def test_run_on_a_closed_crew_pool_reports_that_the_pool_is_closed(homes: CrewHarnessFactory, tmp_path: Path) -> None:
     home = homes.build(CrewSettings(tmp_path / "none", MODEL))
     homes.runner.run(home.crew_pool.close())
 

@@ -8,12 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.crews.brief import Brief
-from bot.crews.prompt_data import (
-    DATA_BLOCK_END,
-    DATA_BLOCK_START,
-    parse_data_block,
-    render_data_block,
-)
+from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, parse_data_block, render_data_block
 from bot.crews.strict_json import MalformedJson
 from bot.text.bot_address import is_hidden_character
 from bot.text.plain import to_plain_line
@@ -21,17 +16,13 @@ from bot.vocabulary import RepoId
 from tests.crews.briefs import WORDS, briefs
 
 hostile = st.lists(
-    st.sampled_from(
-        (*WORDS, DATA_BLOCK_START, DATA_BLOCK_END, '"}', "\\u003c", "<!--", "-->", "<!", "--", ">")
-    ),
+    st.sampled_from((*WORDS, DATA_BLOCK_START, DATA_BLOCK_END, '"}', "\\u003c", "<!--", "-->", "<!", "--", ">")),
     max_size=8,
 ).map("".join)
 
 
 @given(briefs(), hostile, st.text())
-def test_issue_text_cannot_escape_the_prompt_data_block(
-    brief: Brief, words: str, around: str
-) -> None:
+def test_issue_text_cannot_escape_the_prompt_data_block(brief: Brief, words: str, around: str) -> None:
     work = tuple(replace(fact, title=words, body=words, ref=words) for fact in brief.work)
     theory = tuple(replace(fact, words=words) for fact in brief.theory)
     brief = replace(brief, work=work, theory=theory, title=words)
@@ -49,9 +40,7 @@ def test_issue_text_cannot_escape_the_prompt_data_block(
 
 @given(briefs())
 def test_prompt_data_has_no_hidden_characters_html_comments_or_repository_ids(brief: Brief) -> None:
-    work = tuple(
-        replace(fact, item=replace(fact.item, repo=RepoId(987654321))) for fact in brief.work
-    )
+    work = tuple(replace(fact, item=replace(fact.item, repo=RepoId(987654321))) for fact in brief.work)
 
     block = render_data_block(replace(brief, work=work))
 
@@ -61,9 +50,7 @@ def test_prompt_data_has_no_hidden_characters_html_comments_or_repository_ids(br
 
 
 @given(st.one_of(hostile, st.text(st.characters(exclude_categories=()))), st.integers(1, 300))
-def test_sanitizing_text_is_idempotent_and_gives_one_visible_line_within_the_limit(
-    words: str, limit: int
-) -> None:
+def test_sanitizing_text_is_idempotent_and_gives_one_visible_line_within_the_limit(words: str, limit: int) -> None:
     line = to_plain_line(words, limit)
 
     assert len(line) <= limit
@@ -87,20 +74,12 @@ def test_sanitizing_text_is_idempotent_and_gives_one_visible_line_within_the_lim
         ("abcdef", "abcd…"),
     ],
 )
-def test_sanitizing_text_strips_html_comments_and_hidden_characters_and_truncates(
-    words: str, seen: str
-) -> None:
+def test_sanitizing_text_strips_html_comments_and_hidden_characters_and_truncates(words: str, seen: str) -> None:
     assert to_plain_line(words, 5 if words == "abcdef" else 99) == seen
 
 
 @pytest.mark.parametrize(
-    "prompt",
-    [
-        "",
-        DATA_BLOCK_START,
-        f"{DATA_BLOCK_END}{DATA_BLOCK_START}",
-        f"{DATA_BLOCK_START}x{DATA_BLOCK_END}",
-    ],
+    "prompt", ["", DATA_BLOCK_START, f"{DATA_BLOCK_END}{DATA_BLOCK_START}", f"{DATA_BLOCK_START}x{DATA_BLOCK_END}"]
 )
 def test_parsing_a_prompt_without_a_valid_data_block_raises(prompt: str) -> None:
     with pytest.raises(MalformedJson):
@@ -108,9 +87,7 @@ def test_parsing_a_prompt_without_a_valid_data_block_raises(prompt: str) -> None
 
 
 @given(briefs())
-def test_title_with_special_characters_round_trips_through_the_prompt_data_block(
-    brief: Brief,
-) -> None:
+def test_title_with_special_characters_round_trips_through_the_prompt_data_block(brief: Brief) -> None:
     read = parse_data_block(render_data_block(replace(brief, title="a < b > c \\u003c “é”")))
 
     assert read["target"] == {"ref": brief.ref, "title": "a < b > c \\u003c “é”"}

@@ -67,29 +67,11 @@ FAULTS = {
         (lambda _: Reply(401, b"{}"), "matching: AuthenticationError", 1),
         (reply_with_login_page, "matching: AttributeError", 1),
         (lambda _: Reply(body=b"{not JSON"), "matching: ", 1),
-        (
-            lambda _: make_completion_reply("I think that all is done."),
-            "expected JSON and nothing else",
-            3,
-        ),
-        (
-            lambda _: make_completion_reply('{"pairs":[{"theory":"T9","work":["W1"]}]}'),
-            "found 'T9'",
-            3,
-        ),
+        (lambda _: make_completion_reply("I think that all is done."), "expected JSON and nothing else", 3),
+        (lambda _: make_completion_reply('{"pairs":[{"theory":"T9","work":["W1"]}]}'), "found 'T9'", 3),
         (lambda _: make_completion_reply('{"sentences":[]}'), 'the key "pairs"', 3),
     ],
-    ids=[
-        "500",
-        "429",
-        "429 in words",
-        "401",
-        "HTML",
-        "no JSON",
-        "prose",
-        "an invented fact",
-        "another shape",
-    ],
+    ids=["500", "429", "429 in words", "401", "HTML", "no JSON", "prose", "an invented fact", "another shape"],
 )
 def test_provider_failure_falls_back_to_matching_by_title_and_reports_the_fault(
     asking: CrewHarness, provider: Provider, behaviour: Behaviour, told: str, calls: int
@@ -123,9 +105,7 @@ def test_hanging_model_call_times_out_and_is_retried_once(
 
 
 def test_model_call_is_retried_after_a_503(asking: CrewHarness, provider: Provider) -> None:
-    provider.behaviour = lambda messages: (
-        Reply(503) if len(provider.asked) == 1 else answer_with_word_model(messages)
-    )
+    provider.behaviour = lambda messages: Reply(503) if len(provider.asked) == 1 else answer_with_word_model(messages)
 
     finished = asking.run(make_crew_job())
 
@@ -202,14 +182,8 @@ def test_malformed_model_answer_is_retried_with_the_error_and_the_earlier_answer
     asking: CrewHarness, provider: Provider
 ) -> None:
     def hasty(messages: Messages) -> Reply:
-        wrote = [identify_agent(prompt) for prompt in provider.asked].count(
-            identify_agent(messages)
-        )
-        return (
-            make_completion_reply('{"pairs":"all"}')
-            if wrote == 1
-            else answer_with_word_model(messages)
-        )
+        wrote = [identify_agent(prompt) for prompt in provider.asked].count(identify_agent(messages))
+        return make_completion_reply('{"pairs":"all"}') if wrote == 1 else answer_with_word_model(messages)
 
     provider.behaviour = reply_by_agent(review=hasty)
     finished = asking.run(make_crew_job())
@@ -266,12 +240,9 @@ def test_provider_failure_in_the_second_round_keeps_pairs_confirmed_in_the_first
 
 
 @pytest.mark.long
-def test_pair_rejected_twice_by_the_reviewer_is_left_out(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_pair_rejected_twice_by_the_reviewer_is_left_out(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = reply_by_agent(
-        matching=make_matching_answer(T2=["W2"], T3=["W3"]),
-        review=make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}),
+        matching=make_matching_answer(T2=["W2"], T3=["W3"]), review=make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]})
     )
 
     finished = asking.run(make_crew_job())
@@ -296,9 +267,7 @@ def test_resumed_crew_run_skips_completed_steps(asking: CrewHarness, provider: P
 
 
 @pytest.mark.long
-def test_resumed_crew_run_repeats_saved_steps_with_unknown_fact_ids(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_resumed_crew_run_repeats_saved_steps_with_unknown_fact_ids(asking: CrewHarness, provider: Provider) -> None:
     asking.run(make_crew_job())
     stale = replace(asking.steps[0], answer=asking.steps[0].answer.replace("T2", "T7"))
 

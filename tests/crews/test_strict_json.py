@@ -36,9 +36,7 @@ def test_crew_step_round_trips_through_json(step: Step) -> None:
 
 
 @given(briefs(), steps)
-def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(
-    brief: Brief, step: Step
-) -> None:
+def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(brief: Brief, step: Step) -> None:
     order = encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
     for line in (order, encode_run_message(step)):
         assert line.isascii()
@@ -62,9 +60,7 @@ def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> 
 
 jsons = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats() | st.text(),
-    lambda inner: (
-        st.lists(inner) | st.dictionaries(st.sampled_from(("pairs", "theory", "work", "x")), inner)
-    ),
+    lambda inner: st.lists(inner) | st.dictionaries(st.sampled_from(("pairs", "theory", "work", "x")), inner),
 )
 
 
@@ -92,9 +88,7 @@ def build_matching_json(**changes: Any) -> str:
 
 
 def test_valid_matcher_answer_is_parsed() -> None:
-    assert parse_dataclass(Matching, build_matching_json()) == Matching(
-        (Match(FactId("T1"), (FactId("W1"),)),)
-    )
+    assert parse_dataclass(Matching, build_matching_json()) == Matching((Match(FactId("T1"), (FactId("W1"),)),))
 
 
 @pytest.mark.parametrize(
@@ -131,7 +125,5 @@ def test_json_boolean_is_rejected_for_an_integer_field() -> None:
     step = json.loads(serialize_step(Step("matching", "words")))
     step["spent"]["calls"] = True
 
-    with pytest.raises(
-        MalformedJson, match=r"\$\.spent\.calls: expected a whole number, found true"
-    ):
+    with pytest.raises(MalformedJson, match=r"\$\.spent\.calls: expected a whole number, found true"):
         parse_step(json.dumps(step))

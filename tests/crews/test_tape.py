@@ -76,9 +76,7 @@ class Clock:
         self.slept.append(seconds)
 
 
-def build_client(
-    budget: RunBudget, clock: Clock, model: ModelSettings | None = None
-) -> ModelClient:
+def build_client(budget: RunBudget, clock: Clock, model: ModelSettings | None = None) -> ModelClient:
     return ModelClient(model or ModelSettings("openai/x"), budget, lambda: clock.now, clock.sleep)
 
 
@@ -127,21 +125,12 @@ def test_transient_model_error_is_retried_with_backoff_and_every_attempt_is_char
 @pytest.mark.parametrize(
     ("name", "reasons"),
     [
-        *(
-            (name, True)
-            for name in ("openai/gpt-5-mini", "openai/o3", "azure/o4-mini", "x/y/gpt-12")
-        ),
-        *(
-            (name, False)
-            for name in ("openai/gpt-4.1", "azure/gpt-35-turbo", "openai/omni", "ollama/o1x/llama")
-        ),
+        *((name, True) for name in ("openai/gpt-5-mini", "openai/o3", "azure/o4-mini", "x/y/gpt-12")),
+        *((name, False) for name in ("openai/gpt-4.1", "azure/gpt-35-turbo", "openai/omni", "ollama/o1x/llama")),
     ],
 )
 def test_reasoning_models_are_recognized_by_name(name: str, reasons: bool) -> None:
-    assert (
-        build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock(), ModelSettings(name)).reasons
-        is reasons
-    )
+    assert build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock(), ModelSettings(name)).reasons is reasons
 
 
 def test_permanent_model_error_is_not_retried() -> None:

@@ -40,8 +40,6 @@ def test_model_matches_a_plan_statement_to_an_issue_without_shared_words(
     def crew(_: Job) -> tuple[tuple[Step, ...], Finished]:
         return tuple(asking.steps), finished
 
-    section = approve_and_read_section(
-        build_harness_with_closed_issue(SimulationSettings(crew=crew))
-    )
+    section = approve_and_read_section(build_harness_with_closed_issue(SimulationSettings(crew=crew)))
     assert "“Survive a thousand clients” is **closed** (found by a model)" in section
     assert "Trust me" not in section

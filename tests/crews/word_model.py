@@ -29,8 +29,7 @@ _PLACEHOLDER_ITEM = IssueId(RepoId(0), 0)
 """Stands in for every item id. Prompts do not say which item a fact is about, and no answer depends on that."""
 _RELATIONS_BY_WORD = {
     get_canonical_relation_word(relation, inverse): (relation, inverse)
-    for relation, inverse in [(row[0], row[1]) for row in RELATION_WORDS]
-    + [(Relation.RELATES, True)]
+    for relation, inverse in [(row[0], row[1]) for row in RELATION_WORDS] + [(Relation.RELATES, True)]
 }
 
 
@@ -43,11 +42,7 @@ def answer_prompt(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int
     similar_pairs = match_by_similar_words(_parse_brief(parse_data_block(prompt)))
     if part is Part.MATCHING:
         return serialize_answer(_build_matching(similar_pairs)), 0, 0
-    matchings = [
-        block
-        for name, block in extract_answer_blocks(prompt).items()
-        if name.startswith(Part.MATCHING)
-    ]
+    matchings = [block for name, block in extract_answer_blocks(prompt).items() if name.startswith(Part.MATCHING)]
     if not matchings:
         raise MalformedJson("$: expected the matcher's answer in the prompt, found none")
     return serialize_answer(_build_review(parse_matched_pairs(matchings[-1]), similar_pairs)), 0, 0
@@ -56,9 +51,7 @@ def answer_prompt(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int
 def _build_matching(pairs: Sequence[PlanWorkPair]) -> Matching:
     """Return the matcher's answer, which groups ``pairs`` by their line of the plan."""
     items = dict.fromkeys(pair.theory for pair in pairs)
-    return Matching(
-        tuple(Match(item, tuple(p.work for p in pairs if p.theory == item)) for item in items)
-    )
+    return Matching(tuple(Match(item, tuple(p.work for p in pairs if p.theory == item)) for item in items))
 
 
 def _build_review(pairs: frozenset[PlanWorkPair], similar_pairs: Sequence[PlanWorkPair]) -> Review:

@@ -34,9 +34,7 @@ class Plan(RollUpScene):
         return item_id
 
     def compute_forecast(self) -> Forecast:
-        return forecast_completion(
-            PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY))
-        )
+        return forecast_completion(PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY)))
 
     def weeks(self) -> int:
         p50 = self.compute_forecast().p50

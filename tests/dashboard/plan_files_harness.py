@@ -9,9 +9,7 @@ PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une 
 
 
 def start(**more):
-    return AgentHarness(
-        course=SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)), **more
-    )
+    return AgentHarness(course=SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)), **more)
 
 
 def write(harness, repo, path, body=PLAN):

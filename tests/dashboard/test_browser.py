@@ -43,9 +43,7 @@ def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: 
     with run_demo() as shown:
         _, plan, *_, dashboard = shown.addresses
         shown.wait()
-        issue = str(
-            shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None)
-        )
+        issue = str(shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None))
         paths = [page.path for page in list_all_pages() if not page.path.startswith("/runs/")]
         paths = [path for path in paths if not path.endswith("/approve")]  # A form leads there.
         # Only a large review, or one that has changed, links to these.
@@ -57,34 +55,22 @@ def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: 
 
 
 @pytest.mark.long
-def test_dashboard_actions_work_in_chromium_with_a_real_runner(
-    chromium: str, tmp_path: Path
-) -> None:
+def test_dashboard_actions_work_in_chromium_with_a_real_runner(chromium: str, tmp_path: Path) -> None:
     async def play() -> None:
         async with run_lab(tmp_path, variant=Variant(dashboard=True)) as lab:
             plan = lab.open("api", "Gift cards", "- [ ] Sell cards\n- [ ] Redeem cards")
-            issues = [
-                lab.open("web", title, f"Part of {plan}")
-                for title in ("Show a card", "Write the terms")
-            ]
+            issues = [lab.open("web", title, f"Part of {plan}") for title in ("Show a card", "Write the terms")]
             lab.scripts.set(issues[0], *[Step(seconds=600)] * 3)
             lab.scripts.set(issues[1], Step(write={}, ask="How long is a card valid?"), Step())
             await lab.stage.rest()
-            dashboard, issue = (
-                str(lab.stage.run.dashboard),
-                f"{lab.stage.box.url}/shop/api/issues/1",
-            )
+            dashboard, issue = (str(lab.stage.run.dashboard), f"{lab.stage.box.url}/shop/api/issues/1")
             pages = [f"/runs/{reference.replace('#', '/')}" for reference in issues]
             arguments = "runs", chromium, dashboard, USER, issue, *pages
             async with lab.runner(plan, "--slots", "2") as runner:
                 assert await asyncio.to_thread(browse, "browser.mjs", *arguments) == 0
                 await lab.until(
                     lambda: (
-                        "Redeem cards"
-                        in (
-                            stored_issue.title
-                            for stored_issue in lab.stage.world.store.issues.values()
-                        )
+                        "Redeem cards" in (stored_issue.title for stored_issue in lab.stage.world.store.issues.values())
                     ),
                     runner,
                 )

@@ -24,10 +24,7 @@ def harness() -> AgentHarness:
 
 def test_cancelled_page_requests_start_no_extra_computations(harness: AgentHarness) -> None:
     dashboard, threads, go = get_shared_dashboard(harness), list[str](), threading.Event()
-    (viewer, _), kept = (
-        harness.run(dashboard.viewers.build_viewer(None)),
-        cache.PageCache(dashboard.parts),
-    )
+    (viewer, _), kept = (harness.run(dashboard.viewers.build_viewer(None)), cache.PageCache(dashboard.parts))
 
     def slow(_: Viewer) -> PageData:
         threads.append(threading.current_thread().name.partition("_")[0])
@@ -51,10 +48,7 @@ def test_abandoned_page_computation_pauses_for_an_active_request(
 ) -> None:
     monkeypatch.setattr(cache, "MAX_YIELD_SECONDS", 3_600)
     dashboard, done = get_shared_dashboard(harness), list[str]()
-    (viewer, _), kept = (
-        harness.run(dashboard.viewers.build_viewer(None)),
-        cache.PageCache(dashboard.parts),
-    )
+    (viewer, _), kept = (harness.run(dashboard.viewers.build_viewer(None)), cache.PageCache(dashboard.parts))
     begun, visited, paused = (threading.Event() for _ in range(3))
     wait = kept._jobs._changed.wait
 
@@ -98,9 +92,7 @@ def test_text_erased_during_page_computation_is_not_served(harness: AgentHarness
         harness.history._texts.pop(harness.state.items[item].title, None)
         return data
 
-    assert not harness.run(cache.PageCache(dashboard.parts).get_or_compute("", viewer, read))[
-        "title"
-    ]
+    assert not harness.run(cache.PageCache(dashboard.parts).get_or_compute("", viewer, read))["title"]
 
 
 def test_list_and_history_pages_do_not_evict_the_cached_home_page(

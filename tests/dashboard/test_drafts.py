@@ -33,9 +33,7 @@ def test_approval_of_a_split_is_rejected_if_the_draft_changed_after_page_load(by
     assert "This has changed" in anna.post(APPROVE, **old).text
     user = Visitor(site, "anna").user
     assert user is not None
-    overtaken = DashboardCommandSubmitted(
-        site.id(HERE), user, ("approve", old["draft"]), TextId(old["version"])
-    )
+    overtaken = DashboardCommandSubmitted(site.id(HERE), user, ("approve", old["draft"]), TextId(old["version"]))
     assert site.run(site.log_calls.submit_and_await_decision(overtaken))[1][0].failed
     assert site.filed() == []
     page = anna.html(site.page())
@@ -59,10 +57,7 @@ def test_only_the_operator_may_choose_run_together_when_approving_a_split():
     assert 'name="together"' not in ritas_page
     assert "No agent is running" in page
     assert rita.json(site.page())["preflight"] is None
-    assert (
-        rita.post(APPROVE, **parse_form_fields(ritas_page, APPROVE), together="yes").status_code
-        == 403
-    )
+    assert rita.post(APPROVE, **parse_form_fields(ritas_page, APPROVE), together="yes").status_code == 403
 
     assert operator.post(APPROVE, **form).status_code == 303
     assert has_active_joint_run(site.id(HERE), site.state)
@@ -103,11 +98,7 @@ def test_split_draft_without_checkboxes_offers_reject_but_not_approve() -> None:
 
     page = Visitor(site, "anna").html(site.page())
 
-    assert (">Approve<" in page, "If you approve" in page, ">Reject<" in page) == (
-        False,
-        False,
-        True,
-    )
+    assert (">Approve<" in page, "If you approve" in page, ">Reject<" in page) == (False, False, True)
 
 
 def test_home_page_offers_to_approve_a_split_only_while_it_has_checkboxes() -> None:
@@ -169,12 +160,11 @@ def test_approving_a_line_edit_draft_on_the_dashboard_updates_the_plan() -> None
 
 
 def test_draft_preview_escapes_html_and_links_only_to_github() -> None:
-    text = "<sub>a</sub> <i x=1>b ![c](https://a.test/c) [d](https://a.test) [e](https://github.com/e)\n\n|f|\n|-:|\n|g|"
-    html = render_markdown(text, "https://github.com")
-    assert (
-        '<p>a &lt;i x=1&gt;b ![c](https://a.test/c) [d](https://a.test) <a href="https://github.com/e">e</a>'
-        in html
+    text = (
+        "<sub>a</sub> <i x=1>b ![c](https://a.test/c) [d](https://a.test) [e](https://github.com/e)\n\n|f|\n|-:|\n|g|"
     )
+    html = render_markdown(text, "https://github.com")
+    assert '<p>a &lt;i x=1&gt;b ![c](https://a.test/c) [d](https://a.test) <a href="https://github.com/e">e</a>' in html
     assert "<td>g</td>" in html
 
 

@@ -9,12 +9,7 @@ import pytest
 
 from benchmarks import forecast as backtest
 from benchmarks import short_plans
-from bot.dashboard.forecast import (
-    WorkHistory,
-    backtest_forecasts,
-    count_weekly_progress,
-    forecast_completion,
-)
+from bot.dashboard.forecast import WorkHistory, backtest_forecasts, count_weekly_progress, forecast_completion
 from bot.dashboard.pace_simulation import DaysEstimate, estimate_days_left, measure_pace
 from bot.dashboard.visible_state import filter_visible_state
 from bot.errors import Misconfigured, UserMistake
@@ -104,9 +99,7 @@ def test_past_forecasts_use_no_later_data_and_count_as_missed_when_work_stops() 
         ]
         for days in (steady, steady + (100,) * 300)
     )
-    assert [past_forecast[:3] for past_forecast in stopped] == [
-        past_forecast[:3] for past_forecast in rushed
-    ]
+    assert [past_forecast[:3] for past_forecast in stopped] == [past_forecast[:3] for past_forecast in rushed]
     assert (stopped[0].held, stopped[-1].held, rushed[-1].held) == (True, False, True)
 
 
@@ -121,9 +114,7 @@ def build_story_with_old_issues(*dates: str) -> str:
 def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     opened = "opened: 2026-01-05T09:00:00Z"
     closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
-    harness = AgentHarness(
-        store=build_seeded_store(build_story_with_old_issues(opened, opened, *closed))
-    )
+    harness = AgentHarness(store=build_seeded_store(build_story_with_old_issues(opened, opened, *closed)))
     harness.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
     harness.run_until_idle()
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#1").repo, 1, completed=False))
@@ -138,9 +129,7 @@ def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
         "Tasks without an issue: 1.",
         "In the last 4 weeks: 5 finished, 0 added.",
     )
-    assert (
-        forecast_completion(master, audience, with_record=False) == replace(said, record="") != said
-    )
+    assert forecast_completion(master, audience, with_record=False) == replace(said, record="") != said
     assert Visitor(harness, "anna").json("/")["masters"][0]["forecast"]["record"] == said.record
     weeks = [(week.done, week.total) for week in count_weekly_progress(master, audience, 5)]
     assert weeks == [(0, 7), (2, 7), (3, 7), (4, 7), (5, 6)]
@@ -157,9 +146,7 @@ def test_sandbox_story_with_impossible_issue_dates_is_rejected() -> None:
 
 def test_backtest_scores_only_due_forecasts_and_counts_unfinished_work_as_late() -> None:
     outcomes = ((5, 30), (20, 30), (21, 30), (None, 30), (5, 19))
-    score = backtest.score(
-        [backtest.Case(5, DaysEstimate(10, 20), *outcome) for outcome in outcomes]
-    )
+    score = backtest.score([backtest.Case(5, DaysEstimate(10, 20), *outcome) for outcome in outcomes])
     assert (score["judged"], score["p50 held"], score["p85 held"]) == (4, 0.25, 0.5)
 
 
@@ -184,11 +171,7 @@ def test_forecast_counts_nested_sub_issues_like_direct_sub_issues() -> None:
     for closed in (None, 3, None):
         flat.part(closed=closed)
         parent = nested.part(closed=closed, of=parent)
-    assert (
-        nested.compute_forecast().summary
-        == flat.compute_forecast().summary
-        != Plan().compute_forecast().summary
-    )
+    assert nested.compute_forecast().summary == flat.compute_forecast().summary != Plan().compute_forecast().summary
     assert {*nested.compute_forecast().details} ^ {*flat.compute_forecast().details} == {
         "Unlike the progress bar, this counts sub-items: 2 open, 1 closed."
     }
@@ -197,16 +180,11 @@ def test_forecast_counts_nested_sub_issues_like_direct_sub_issues() -> None:
 def test_finished_sub_issues_of_a_dropped_phase_still_count_toward_the_pace() -> None:
     plan = Plan(0)
     phase = plan.part(closed=0)
-    MARKS.put(
-        plan.state, phase, replace(NO_MARKS, marks=replace(NO_MARKS.marks, not_planned=True)), None
-    )
+    MARKS.put(plan.state, phase, replace(NO_MARKS, marks=replace(NO_MARKS.marks, not_planned=True)), None)
     for week in range(6):
         plan.part(closed=7 * week, of=phase)
     plan.part(of=phase)
-    assert plan.compute_forecast().details[1:3] == (
-        "Open items: 10.",
-        "In the last 6 weeks: 6 finished, 0 added.",
-    )
+    assert plan.compute_forecast().details[1:3] == ("Open items: 10.", "In the last 6 weeks: 6 finished, 0 added.")
 
 
 def test_forecast_excludes_sub_issues_hidden_from_the_viewer_and_their_children() -> None:
@@ -220,9 +198,7 @@ def test_forecast_excludes_sub_issues_hidden_from_the_viewer_and_their_children(
 
 
 @pytest.mark.parametrize("nested", [False, True])
-def test_dependency_cycle_prevents_a_forecast_but_depending_on_the_parent_does_not(
-    nested: bool,
-) -> None:
+def test_dependency_cycle_prevents_a_forecast_but_depending_on_the_parent_does_not(nested: bool) -> None:
     plan = Plan(4)
     parent = plan.left[0] if nested else PLAN
     plan.link(part := plan.part(of=parent), Relation.DEPENDS_ON, parent)
@@ -250,9 +226,7 @@ def plan_with_closings(*days_ago: int) -> Plan:
 
 
 @pytest.mark.parametrize("long_ago", [(), (200,)])
-def test_young_plan_gets_a_forecast_once_items_were_closed_on_three_days(
-    long_ago: tuple[int, ...],
-) -> None:
+def test_young_plan_gets_a_forecast_once_items_were_closed_on_three_days(long_ago: tuple[int, ...]) -> None:
     assert plan_with_closings(*long_ago, 1, 1, 1, 0, 0, 0).refusal().startswith("Too early")
     said = plan_with_closings(*long_ago, 2, 2, 1, 1, 0, 0).compute_forecast()
     assert said.p85 == (TODAY + 5) * DAY
@@ -308,8 +282,6 @@ def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
     harness.rewrite("anna", "WAZAA#29", f"- [ ] {inner}")
     harness.run_until_idle()
 
-    said = forecast_completion(
-        harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")
-    )
+    said = forecast_completion(harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, ""))
 
     assert said.details[:2] == ("Open items: 2.", "Tasks without an issue: 2.")

@@ -36,10 +36,7 @@ def placeholders(text: str) -> set[str]:
 
 
 def test_french_catalog_has_exactly_the_marked_texts_with_the_same_placeholders() -> None:
-    texts, french = (
-        {forms[0]: forms for forms in find_translatable_texts()},
-        translation.load_french_catalog(),
-    )
+    texts, french = ({forms[0]: forms for forms in find_translatable_texts()}, translation.load_french_catalog())
     assert sorted(texts.keys() - french.keys()) == []
     assert sorted(french.keys() - texts.keys()) == []
     for text, forms in texts.items():

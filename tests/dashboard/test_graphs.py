@@ -36,9 +36,7 @@ def test_graph_layout_has_no_overlapping_nodes_and_no_edges_through_nodes(cycles
         layout = lay_out_graph(edges, size)
         places = layout.places
 
-        assert layout == lay_out_graph(edges, size), (
-            "or open pages would be updated without a change"
-        )
+        assert layout == lay_out_graph(edges, size), "or open pages would be updated without a change"
         assert sorted(layout.paths) == edges
         for x, y in places.values():
             assert 0 < x < layout.width - size.width
@@ -72,15 +70,9 @@ def test_plan_graph_draws_items_with_dependencies_and_lists_the_others() -> None
         harness.settle()
     harness.open("anna", "WAZAA", "A part", "Part of #31")
     harness.settle()
-    assert get_graph_edges(harness) == {
-        (35, "part", 31, True),
-        (31, "waits", 33, True),
-        (33, "waits", 34, True),
-    }
+    assert get_graph_edges(harness) == {(35, "part", 31, True), (31, "waits", 33, True), (33, "waits", 34, True)}
     assert get_graph_edges(harness, "?q=34") == {(33, "waits", 34, True)}
-    assert "n1 --> n0" in "".join(harness.list_roll_up_texts("WAZAA#29")), (
-        "the roll-up names what waits first"
-    )
+    assert "n1 --> n0" in "".join(harness.list_roll_up_texts("WAZAA#29")), "the roll-up names what waits first"
 
     for item in ("WAZAA#35", "WAZAA#31"):
         harness.does(acts.CloseIssue, "anna", item)

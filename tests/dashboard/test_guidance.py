@@ -34,9 +34,7 @@ def test_stopped_issue_shows_as_on_hold_and_needs_attention_until_released() -> 
     assert "Needs you 2 stopped" in strip_html_tags(home)
     tom.post("/actions/release", **parse_form_fields(home, "/actions/release"))
     assert "Needs you 1 " in strip_html_tags(tom.html("/"))
-    assert f"ready {harness.issue} A part last attempt: stopped" in strip_html_tags(
-        tom.html("/runs")
-    )
+    assert f"ready {harness.issue} A part last attempt: stopped" in strip_html_tags(tom.html("/runs"))
 
 
 @long
@@ -74,9 +72,7 @@ def test_home_page_flags_an_agent_silent_for_two_hours() -> None:
 
 def test_saved_answer_is_confirmed_once_and_error_pages_link_back() -> None:
     harness = AgentHarness()
-    harness.call(
-        "ada", tools.Ask(CHORE, "Which?", harness.call("ada", tools.Claim(CHORE))["token"])
-    )
+    harness.call("ada", tools.Ask(CHORE, "Which?", harness.call("ada", tools.Claim(CHORE))["token"]))
     anna = Visitor(harness, "anna")
     home = anna.html("/")
     assert "ada asks: Which?" in strip_html_tags(home)

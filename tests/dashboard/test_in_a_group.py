@@ -17,10 +17,7 @@ from tests.cluster.group.bots import find_free_address, open_bot_group
 @pytest.mark.long
 def test_follower_dashboard_shows_cluster_status_even_without_a_leader(tmp_path: Path) -> None:
     async def story() -> None:
-        async with (
-            open_live_sandbox(tmp_path) as life,
-            open_bot_group(life, tmp_path, "a", "b", "c") as group,
-        ):
+        async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b", "c") as group:
             await group.stop("c")
             port = find_free_address().partition(":")[2]
             run = await group.start("c", ECOS_DASHBOARD_PORT=port, ECOS_DASHBOARD_OPEN="everything")
@@ -29,9 +26,7 @@ def test_follower_dashboard_shows_cluster_status_even_without_a_leader(tmp_path:
             life.say("anna", "/ecos help")
             await group.until(life.comments)
             await group.settled()
-            async with httpx.AsyncClient(
-                base_url=str(run.dashboard), timeout=None, trust_env=False
-            ) as client:
+            async with httpx.AsyncClient(base_url=str(run.dashboard), timeout=None, trust_env=False) as client:
 
                 async def shows(path: str, words: str) -> str:
                     while words not in (text := (await client.get(path)).raise_for_status().text):  # noqa: ASYNC110 as a browser
@@ -41,9 +36,7 @@ def test_follower_dashboard_shows_cluster_status_even_without_a_leader(tmp_path:
                 await shows("/replicas", "3 of 3 members are up")
                 await shows("/queues", "requests per hour")
                 listed = (await client.get("/deliveries.json")).json()["deliveries"]
-                url = next(
-                    delivery["url"] for delivery in listed if "anna wrote" in delivery["what"]
-                )
+                url = next(delivery["url"] for delivery in listed if "anna wrote" in delivery["what"])
                 assert "replica ?" not in await shows(url, "GitHub answered")
 
                 for name in "ab":
@@ -56,13 +49,8 @@ def test_follower_dashboard_shows_cluster_status_even_without_a_leader(tmp_path:
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_another_replica(
-    tmp_path: Path,
-) -> None:
-    async with (
-        open_live_sandbox(tmp_path) as life,
-        open_bot_group(life, tmp_path, "a", "b", "c") as group,
-    ):
+async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_another_replica(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b", "c") as group:
         await group.stop("c")
         run = await group.start("c", ECOS_DASHBOARD_PORT=find_free_address().partition(":")[2])
         await group.wait_until_healthy()
@@ -73,10 +61,7 @@ async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_anot
         await call(ENROLL, OPERATOR_GRANT, runs.Enroll("coder"))
         job = (await call(NEXT, OPERATOR_GRANT, runs.Next("coder", "laptop"))).job
         assert job is not None
-        beat, item = (
-            runs.Beat("coder", job.token, 1, output="some words"),
-            job.item.replace("#", "/"),
-        )
+        beat, item = (runs.Beat("coder", job.token, 1, output="some words"), job.item.replace("#", "/"))
         await call(BEAT, OPERATOR_GRANT, beat)
         await group.settled()
         async with httpx.AsyncClient(

@@ -92,9 +92,7 @@ def test_home_after_a_night_has_only_the_needs_and_the_plans_with_their_stage(tm
 def test_only_the_operator_accepts_test_commands_and_only_those_that_were_shown(tmp_path):
     harness = AgentHarness()
     harness.preflight.machine = LazyMachine(Terminal({"HOME": str(tmp_path)}))
-    ritas = Dashboard(
-        replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key"
-    )
+    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key")
 
     assert Visitor(harness, "anna", ritas).post("/preflight").status_code == 403
     assert "have changed" in Visitor(harness, "anna").post("/preflight", test_offer="old").text

@@ -26,8 +26,7 @@ ISSUES = (
 @pytest.fixture
 def harness() -> AgentHarness:
     rows = "".join(
-        f"{{number: {number}, by: anna, opened: 2025-06-01, {fields}}}, "
-        for number, fields in enumerate(ISSUES, 1)
+        f"{{number: {number}, by: anna, opened: 2025-06-01, {fields}}}, " for number, fields in enumerate(ISSUES, 1)
     )
     story = ECOSYSTEM.replace("[{number: 20,", f"[{rows}{{number: 20,")
     harness = AgentHarness(store=build_seeded_store(story))
@@ -41,9 +40,7 @@ def report_plans(harness: AgentHarness) -> list[Data]:
     return PlanReport(audience, harness.state.repositories).list_plans()
 
 
-def test_plans_are_ordered_by_progress_at_any_depth_and_not_by_comments(
-    harness: AgentHarness,
-) -> None:
+def test_plans_are_ordered_by_progress_at_any_depth_and_not_by_comments(harness: AgentHarness) -> None:
     for plans in (report_plans(harness), Visitor(harness, "anna").json("/")["masters"]):
         assert [(plan["activity"], plan["last_progress"]) for plan in plans[:4]] == [
             ("live", "2026-02-20"),

@@ -28,15 +28,10 @@ def harness() -> AgentHarness:
 
 def get_map_edges(graph: Any) -> set[tuple[str, str, str, int]]:
     names = [node.get("short") or node["item"]["name"] for node in graph["nodes"]]
-    return {
-        (names[edge["from"]], edge["kind"], names[edge["to"]], edge["count"])
-        for edge in graph["edges"]
-    }
+    return {(names[edge["from"]], edge["kind"], names[edge["to"]], edge["count"]) for edge in graph["edges"]}
 
 
-def test_map_draws_an_edge_from_blocker_to_blocked_until_the_blocker_is_closed(
-    harness: AgentHarness,
-) -> None:
+def test_map_draws_an_edge_from_blocker_to_blocked_until_the_blocker_is_closed(harness: AgentHarness) -> None:
     page = Visitor(harness).json("/map")
     assert get_map_edges(page["plans"]) == {(OTHER, "waits", PLAN, 1)}
     assert get_map_edges(page["repositories"]) == {("FLUENCE", "waits", "WAZAA", 1)}
@@ -53,9 +48,7 @@ def test_map_draws_an_edge_from_blocker_to_blocked_until_the_blocker_is_closed(
     assert get_map_edges(Visitor(harness).json("/map")["plans"]) == {(OTHER, "part", PLAN, 1)}
 
 
-def test_map_can_be_filtered_to_one_repository_or_plan(
-    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_map_can_be_filtered_to_one_repository_or_plan(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ecosystem, "MAX_MAP_NODES", 2)
     anna = Visitor(harness, "anna")
     whole = anna.json("/map")["repositories"]

@@ -38,9 +38,7 @@ def build_query_for_now(harness: AgentHarness) -> str:
     return query
 
 
-def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rollup(
-    harness: AgentHarness,
-) -> None:
+def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rollup(harness: AgentHarness) -> None:
     harness.act(acts.EndWorkflow("anna", parse_issue_name(PLAN).repo, "Lint", "failure", 30))
     harness.does(acts.EditIssue, "anna", "FLUENCE#20", "</text>\x08 & more")
     harness.says("anna", PLAN, "/ecos docs --summary")
@@ -52,9 +50,7 @@ def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rol
     # She sees a sub-issue, so the two plain checkboxes are outside her total.
     assert "0 of 3" in Visitor(harness, "anna").html("/")
     assert get_node_statuses(visitor) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
-    assert [(edge["from"], edge["to"], edge["critical"]) for edge in page["graph"]["edges"]] == [
-        (0, 1, True)
-    ]
+    assert [(edge["from"], edge["to"], edge["critical"]) for edge in page["graph"]["edges"]] == [(0, 1, True)]
     assert [(row["by"], row["stage"]) for row in page["working"]["rows"]] == [("@tom", "in review")]
     assert "FLUENCE#20" in page["checks"]["rows"][0]["dependencies"]
     for words in ("Lint</bdi> failed", "Announce it", "Read on GitHub"):
@@ -69,9 +65,7 @@ def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rol
     assert visitor.get("/masters/gerivdb/WAZAA/31").status_code == 404
 
 
-def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(
-    harness: AgentHarness,
-) -> None:
+def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(harness: AgentHarness) -> None:
     def listed(name: str) -> list[str]:
         return [row["item"]["name"] for row in Visitor(harness).json(PAGE)[name]["rows"]]
 
@@ -85,9 +79,7 @@ def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(
     assert listed("working") == ["WAZAA#31", part]
 
 
-def test_silenced_warnings_are_shown_only_to_viewers_with_access_to_the_item(
-    harness: AgentHarness,
-) -> None:
+def test_silenced_warnings_are_shown_only_to_viewers_with_access_to_the_item(harness: AgentHarness) -> None:
     harness.says("anna", "Vault#7", "/ecos silence stale")
     assert "silenced" not in Visitor(harness).html(PAGE)
     harness.says("anna", PLAN, "/ecos silence scope for 14d")
@@ -104,16 +96,12 @@ def test_viewer_state_omits_items_and_links_of_a_hidden_repository(harness: Agen
 
     assert set(harness.state.items) - set(seen.items) == {secret}
     (link,) = set(harness.state.links) - set(seen.links)
-    assert set(harness.state.list_links_in_effect(plan)) - set(seen.list_links_in_effect(plan)) == {
-        link
-    }
+    assert set(harness.state.list_links_in_effect(plan)) - set(seen.list_links_in_effect(plan)) == {link}
     assert secret not in seen.links_of
     assert seen.resolve_repository_name(parse_issue_name("Vault#7").repo) is None
 
 
-def test_historical_plan_page_applies_current_visibility_and_deletions(
-    harness: AgentHarness,
-) -> None:
+def test_historical_plan_page_applies_current_visibility_and_deletions(harness: AgentHarness) -> None:
     then, visitor = build_query_for_now(harness), Visitor(harness)
     harness.rewrite("anna", PLAN, TASKS.replace("Announce", "Hide"))
     harness.does(acts.EditIssue, "anna", "FLUENCE#20", "Another title")
@@ -126,17 +114,13 @@ def test_historical_plan_page_applies_current_visibility_and_deletions(
     assert "Announce" not in html
     assert "did not know" in visitor.html(f"{PAGE}?at=2001-01-01")
 
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     harness.does(acts.DeleteIssue, "anna", "Vault#7")
     assert get_node_statuses(visitor, then) == {"WAZAA#31": "in progress"}
     assert {*get_node_statuses(Visitor(harness, "anna"), then)} == {"FLUENCE#20", "WAZAA#31"}
 
 
-def test_historical_plan_page_survives_erased_text_and_has_no_live_updates(
-    harness: AgentHarness,
-) -> None:
+def test_historical_plan_page_survives_erased_text_and_has_no_live_updates(harness: AgentHarness) -> None:
     then, visitor = PAGE + build_query_for_now(harness), Visitor(harness)
     before = visitor.json(then)["summary"]
     body = harness.state.items[harness.id(PLAN)].body
@@ -166,8 +150,6 @@ def test_stale_cached_page_never_shows_erased_deleted_or_newly_private_items(
     assert "A chore" not in visitor.html(PAGE)
     harness.does(acts.DeleteIssue, "anna", "WAZAA#31")
     assert "WAZAA#31" not in get_node_statuses(visitor)
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     harness.settle()
     assert "Network" not in json.dumps(visitor.json(PAGE))

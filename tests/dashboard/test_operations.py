@@ -76,15 +76,9 @@ def test_activity_feed_is_paginated_and_filters_by_repository_and_type(
     assert Visitor(harness).get(f"/activity?before={linked[1]['id']}").status_code == 400
 
 
-def test_delivery_page_traces_a_webhook_to_the_resulting_github_write(
-    harness: AgentHarness,
-) -> None:
+def test_delivery_page_traces_a_webhook_to_the_resulting_github_write(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
-    row = next(
-        delivery
-        for delivery in anna.json("/deliveries")["deliveries"]
-        if "anna wrote" in delivery["what"]
-    )
+    row = next(delivery for delivery in anna.json("/deliveries")["deliveries"] if "anna wrote" in delivery["what"])
     guid = row["cause"].partition(":")[2]
 
     assert anna.json(f"/deliveries?guid={guid}")["deliveries"] == [row]
@@ -104,16 +98,10 @@ def test_paginated_delivery_list_covers_every_received_event(
         page = anna.json(path)
         path = page["older"]
         counts.append(len(page["deliveries"]))
-    assert (
-        max(counts)
-        < sum(counts)
-        == sum(isinstance(payload, Received) for payload in harness.payloads())
-    )
+    assert max(counts) < sum(counts) == sum(isinstance(payload, Received) for payload in harness.payloads())
 
 
-def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hides_private_repositories() -> (
-    None
-):
+def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hides_private_repositories() -> None:
     harness = AgentHarness()
     harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")
     harness.propose(Parked("sweep:7/7", "trouble in Vault"), "sweep:7/7")
@@ -123,9 +111,7 @@ def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hid
     anna = Visitor(harness, "anna")
     harness.says("anna", "Vault#7", "/ecos help")
     refusals.record_refusal(
-        harness.state,
-        WithdrawOwnComment(harness.id("Vault#7"), CommentId(1)),
-        PermanentWriteRefusal(422, ""),
+        harness.state, WithdrawOwnComment(harness.id("Vault#7"), CommentId(1)), PermanentWriteRefusal(422, "")
     )
 
     page = anna.json("/queues")
@@ -136,9 +122,7 @@ def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hid
     assert limits["content per hour"]["left"] < limits["content per hour"]["most"]
     assert 0 < limits["requests per hour"]["left"] < limits["requests per hour"]["most"]
     assert "trouble in Vault" in anna.html("/queues")
-    ritas = Dashboard(
-        replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key"
-    )
+    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key")
     assert "Vault" not in Visitor(harness, "rita", ritas).html("/queues")
 
     harness.act(acts.DeleteRepository("anna", parse_issue_name("Vault#7").repo))
@@ -165,9 +149,7 @@ def test_bad_parameters_and_unknown_ids_return_the_expected_http_status(
     assert Visitor(harness, "anna").get(path).status_code == status
 
 
-def test_activity_page_shows_readable_labels_instead_of_type_identifiers(
-    harness: AgentHarness,
-) -> None:
+def test_activity_page_shows_readable_labels_instead_of_type_identifiers(harness: AgentHarness) -> None:
     html = Visitor(harness, "anna").html("/activity")
     options = dict(re.findall(r'<option value="(.+?)">(.*?)<', html))
     assert [type_name for type_name in list_event_types() if options[type_name] == type_name] == []

@@ -29,10 +29,7 @@ def test_log_replay_in_a_subprocess_gives_the_same_state_and_enforces_its_limits
         earlier._ledger, head = ledger, ledger.get_head()
         assert head.recorded_at is not None
         await earlier.start_spare_process()
-        asked = [
-            earlier.load_state_at(master, head.recorded_at)
-            for _ in range(past_states.MAX_PENDING_REPLAYS + 1)
-        ]
+        asked = [earlier.load_state_at(master, head.recorded_at) for _ in range(past_states.MAX_PENDING_REPLAYS + 1)]
         answers = await asyncio.gather(*asked, return_exceptions=True)
         assert (expected := replay_plan_state(ledger, head.index, master)).links
         assert [answer for answer in answers if not isinstance(answer, Outage)] == [
@@ -42,9 +39,7 @@ def test_log_replay_in_a_subprocess_gives_the_same_state_and_enforces_its_limits
         with pytest.raises(UserMistake, match="too long"):
             await earlier.load_state_at(other, head.recorded_at)
         # The replay goes on for a moment. asyncio's own loop hangs if it ends while a process starts.
-        await asyncio.gather(
-            *asyncio.all_tasks() - {asyncio.current_task()}, return_exceptions=True
-        )
+        await asyncio.gather(*asyncio.all_tasks() - {asyncio.current_task()}, return_exceptions=True)
         await earlier.start_spare_process()
         spare = earlier._spare_process
         await earlier.close()

@@ -58,9 +58,7 @@ def get_board_columns(visitor: Visitor, query: str = "") -> dict[str, list[str]]
     return {column["status"]: [*map(name, column["rows"])] for column in found if column["rows"]}
 
 
-def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(
-    visitor: Visitor,
-) -> None:
+def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(visitor: Visitor) -> None:
     found = visitor.json(PAGE)["tree"]
     assert [*lines(found["rows"])] == [
         "WAZAA#31: blocked",
@@ -75,13 +73,7 @@ def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(
     assert found["rows"][1]["progress"] == {"done": 0, "total": 2}
     assert [*map(name, found["outside"]["rows"])] == ["ECOYSTEM#236"]
     html = visitor.html(PAGE)
-    for words in (
-        "non prévue",
-        "FLUENCE#21, abandonnée",
-        "@anna",
-        "ce plan attend",
-        "Terminé : 2 sur 5",
-    ):
+    for words in ("non prévue", "FLUENCE#21, abandonnée", "@anna", "ce plan attend", "Terminé : 2 sur 5"):
         assert words in html
     assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
 
@@ -91,15 +83,11 @@ def test_board_matches_the_tree_items_and_the_status_counts_in_the_header(visito
     assert {status: len(found.get(status, ())) for status in counts} == counts
     rows = visitor.json(PAGE)["tree"]
     listed = map(str.strip, lines(rows["rows"] + rows["outside"]["rows"]))
-    assert {f"{item_name}: {status}" for status in found for item_name in found[status]} == {
-        *listed
-    }
+    assert {f"{item_name}: {status}" for status in found for item_name in found[status]} == {*listed}
     assert "hors du plan" in visitor.html(f"{PAGE}?view=board")
 
 
-def test_status_counts_are_explained_include_nested_items_and_ignore_filters(
-    visitor: Visitor,
-) -> None:
+def test_status_counts_are_explained_include_nested_items_and_ignore_filters(visitor: Visitor) -> None:
     words = " ".join(visitor.html(PAGE).replace("&nbsp;", " ").split())
     assert "La barre compte les entrées du plan." in words
     assert "Rien ne correspond" in visitor.html(f"{PAGE}?under=gerivdb/WAZAA%2331")
@@ -230,25 +218,19 @@ def test_burn_up_forecast_band_runs_from_today_to_the_p50_and_p85_dates() -> Non
     assert chart["band"] == "77,20 95,0 100,0", "40 of 50 are done; 154, 190 and 200 days"
     assert chart["done"].split()[:: len(chart["done"].split()) - 1] == ["0,100", "77,20"]
     scene.state.items = scene.state.items.delete(master.id)
-    assert build_burn_up_chart(plan_of(scene)) is None, (
-        "in the past, parts may be known before their plan"
-    )
+    assert build_burn_up_chart(plan_of(scene)) is None, "in the past, parts may be known before their plan"
 
 
 def plan_in(team: Team) -> PlanPresenter:
     unused: Any = None
-    return PlanPresenter(
-        team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused)
-    )
+    return PlanPresenter(team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
 
 
 def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views() -> None:
     team = Team()
     solved = team.add("A")
     words = f"Part of #29\n\nFixes gerivdb/{solved}"
-    pull = (
-        f"WAZAA#{team.act(acts.OpenPull('anna', parse_issue_name(solved).repo, 'P', words)).number}"
-    )
+    pull = f"WAZAA#{team.act(acts.OpenPull('anna', parse_issue_name(solved).repo, 'P', words)).number}"
     waiting = team.add("B", f"Part of #29\n\nDepends on {pull}")
     plan = plan_in(team)
     contents = PlanContents(plan, ItemFilters())
@@ -264,21 +246,12 @@ def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_view
     part = team.add("C", f"Part of {dropped}")
     team.add("D", f"Part of {dropped}")
     team.say("anna", waiting, f"Depends on {part}")
-    team.act(
-        acts.CloseIssue(
-            "anna",
-            parse_issue_name(dropped).repo,
-            parse_issue_name(dropped).number,
-            completed=False,
-        )
-    )
+    team.act(acts.CloseIssue("anna", parse_issue_name(dropped).repo, parse_issue_name(dropped).number, completed=False))
     team.run_until_idle()
     plan = plan_in(team)
 
     assert (
-        PlanContents(plan, ItemFilters()).outside_items
-        == plan.list_items_with_status(INDIRECT_LIST)
-        == [team.id(part)]
+        PlanContents(plan, ItemFilters()).outside_items == plan.list_items_with_status(INDIRECT_LIST) == [team.id(part)]
     )
     assert plan.forecast.details == (
         "Open items: 1.",
@@ -297,12 +270,7 @@ def test_graph_board_and_needs_you_list_include_items_of_a_nested_plan() -> None
     harness.says("anna", waiting, f"Depends on {dropped}")
     harness.does(acts.CloseIssue, "anna", done)
     harness.act(
-        acts.CloseIssue(
-            "anna",
-            parse_issue_name(dropped).repo,
-            parse_issue_name(dropped).number,
-            completed=False,
-        )
+        acts.CloseIssue("anna", parse_issue_name(dropped).repo, parse_issue_name(dropped).number, completed=False)
     )
     harness.settle()
     visitor = Visitor(harness)

@@ -11,13 +11,7 @@ from bot.features.split.editing import find_changed_fields, read_fields, write_f
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.vocabulary import Language
-from tests.dashboard.editor_harness import (
-    DraftForm,
-    PlannedSite,
-    PolledSite,
-    Site,
-    build_site_with_split,
-)
+from tests.dashboard.editor_harness import DraftForm, PlannedSite, PolledSite, Site, build_site_with_split
 from tests.dashboard.visitor import Visitor, sign_in_with_key
 from tests.features.split.split_harness import FIRST, HERE, PLAN
 from tests.replica.harness import build_test_policy
@@ -104,9 +98,7 @@ def test_edit_without_write_rights_or_csrf_token_changes_nothing():
         refusal = anna.post(path, **fields | {"csrf": "old"})
         assert (refusal.status_code, "N1.title: Other" in refusal.text) == (403, True)
     text = site.log_calls.build_text("Other", site.id(HERE))
-    edit = ProposalEditSubmitted(
-        site.id(HERE), fields["draft"], tom.user, fields["version"], text.id
-    )
+    edit = ProposalEditSubmitted(site.id(HERE), fields["draft"], tom.user, fields["version"], text.id)
     site.run(site.log_calls.submit_and_await_decision(edit, text))
     site.settle()
     assert site.proposal().body == before

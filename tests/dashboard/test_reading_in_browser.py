@@ -21,9 +21,7 @@ class VisitorProxy(BaseHTTPRequestHandler):
     def do_GET(self):
         content = self.rfile.read(int(self.headers.get("content-length", 0)))
         headers = {"referer": self.headers.get("referer", "")}
-        response = self.server.visitor.send(
-            self.command, self.path, content=content, headers=headers
-        )
+        response = self.server.visitor.send(self.command, self.path, content=content, headers=headers)
         self.send_response(response.status_code)
         for name, value in response.headers.items():
             self.send_header(name, value)

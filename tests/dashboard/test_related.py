@@ -35,9 +35,7 @@ def post_verdict(harness: AgentHarness, login: str, verdict: str, pair: str = PA
     return Visitor(harness, login).post(PAGE, pair=pair, verdict=verdict).status_code
 
 
-def test_related_page_and_its_old_url_suggest_similar_items_without_existing_links(
-    harness: AgentHarness,
-) -> None:
+def test_related_page_and_its_old_url_suggest_similar_items_without_existing_links(harness: AgentHarness) -> None:
     html, earlier = Visitor(harness).html(PAGE), Visitor(harness).json("/suggestions")
 
     assert "Login &lt;script&gt;" in html
@@ -47,21 +45,11 @@ def test_related_page_and_its_old_url_suggest_similar_items_without_existing_lin
     assert (earlier["status"], words[PAIR]) == ("shown", TITLE.split())
 
 
-def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(
-    harness: AgentHarness,
-) -> None:
+def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harness: AgentHarness) -> None:
     before = harness.state.applied
-    assert (
-        post_verdict(harness, "rita", "related") == post_verdict(harness, "rita", "reject") == 403
-    )
-    assert (
-        post_verdict(harness, "tom", "maybe")
-        == post_verdict(harness, "tom", "related", "a/b")
-        == 400
-    )
-    assert (
-        Visitor(harness, "tom").post(PAGE, pair=PAIR, verdict="related", csrf="").status_code == 403
-    )
+    assert post_verdict(harness, "rita", "related") == post_verdict(harness, "rita", "reject") == 403
+    assert post_verdict(harness, "tom", "maybe") == post_verdict(harness, "tom", "related", "a/b") == 400
+    assert Visitor(harness, "tom").post(PAGE, pair=PAIR, verdict="related", csrf="").status_code == 403
     assert harness.state.applied == before
 
     assert post_verdict(harness, "tom", "duplicate") == 303
@@ -77,9 +65,7 @@ def test_operator_signed_in_by_key_can_accept_a_link_suggestion(harness: AgentHa
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.links()
 
 
-def test_unauthorized_suggestion_acceptance_is_rejected_even_when_bypassing_the_page(
-    harness: AgentHarness,
-) -> None:
+def test_unauthorized_suggestion_acceptance_is_rejected_even_when_bypassing_the_page(harness: AgentHarness) -> None:
     for login, other in (("rita", "FLUENCE#21"), ("anna", "Vault#7")):
         user, here = Visitor(harness, login).user, harness.id("WAZAA#31")
         assert user is not None
@@ -90,9 +76,7 @@ def test_unauthorized_suggestion_acceptance_is_rejected_even_when_bypassing_the_
         assert link not in harness.state.links
 
 
-def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restart(
-    harness: AgentHarness,
-) -> None:
+def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restart(harness: AgentHarness) -> None:
     links = harness.links()
     assert post_verdict(harness, "anna", "reject") == 303
     assert list_suggested_items(harness) == []
@@ -105,37 +89,26 @@ def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restar
     assert Visitor(harness).json("/suggestions")["record"]["rejected"] == 1
 
 
-def test_suggestion_statistics_omit_verdicts_on_items_hidden_from_the_viewer(
-    harness: AgentHarness,
-) -> None:
+def test_suggestion_statistics_omit_verdicts_on_items_hidden_from_the_viewer(harness: AgentHarness) -> None:
     harness.open("anna", "Vault", TITLE)
     harness.open("anna", "DevTools", TITLE)
     harness.settle()
-    pairs = [
-        suggestion["pair"]
-        for suggestion in Visitor(harness, "anna").json("/suggestions")["suggestions"]
-    ]
+    pairs = [suggestion["pair"] for suggestion in Visitor(harness, "anna").json("/suggestions")["suggestions"]]
     pair = next(
-        candidate
-        for candidate in pairs
-        if "DevTools" in candidate.split()[0] and "Vault" in candidate.split()[1]
+        candidate for candidate in pairs if "DevTools" in candidate.split()[0] and "Vault" in candidate.split()[1]
     )
     assert post_verdict(harness, "anna", "reject", pair) == 303
     records = (Visitor(harness, who).json("/suggestions")["record"] for who in ("anna", None))
     assert [record["rejected"] for record in records] == [1, 0]
 
 
-def test_suggestions_are_per_viewer_and_drop_erased_titles_immediately(
-    harness: AgentHarness,
-) -> None:
+def test_suggestions_are_per_viewer_and_drop_erased_titles_immediately(harness: AgentHarness) -> None:
     harness.open("anna", "Vault", TITLE)
     harness.settle()
     assert len(list_suggested_items(harness)) == 2
     assert list_suggested_items(harness, None) == ["ECOYSTEM#237"]
 
-    items = (
-        harness.state.items[harness.id(reference)] for reference in ("FLUENCE#21", "ECOYSTEM#237")
-    )
+    items = (harness.state.items[harness.id(reference)] for reference in ("FLUENCE#21", "ECOYSTEM#237"))
     harness.propose(TextsErased(tuple(item.title for item in items), "asked for"), "terminal:1")
     harness.settle()
     assert "passwords" not in Visitor(harness, None).html(PAGE)

@@ -47,13 +47,9 @@ class Tab:
     def load(self, path):
         self.html = self.visitor.html(path)
         self.form = parse_form_fields(self.html, SEND) if SEND in self.html else {}
-        boxes = re.findall(
-            r'<textarea name="(.*?)".*?aria-label="(.*?)".*?>(.*?)<', self.html, re.DOTALL
-        )
+        boxes = re.findall(r'<textarea name="(.*?)".*?aria-label="(.*?)".*?>(.*?)<', self.html, re.DOTALL)
         self.labels = {unescape(name): label for name, label, _ in boxes}
-        self.form |= {
-            unescape(name): unescape(text).replace("\n", "\r\n") for name, _, text in boxes
-        }
+        self.form |= {unescape(name): unescape(text).replace("\n", "\r\n") for name, _, text in boxes}
 
     def type(self, label, text):
         self.form[next(name for name, shown in self.labels.items() if label in shown)] = text
@@ -245,9 +241,7 @@ def test_comments_from_github_are_shown_and_only_those_with_rights_are_passed_on
     night.act(acts.Push("anna", pull.repo, pull.number, {"a.py": "\n\ngrams = 1\n"}))
     night.settle()
     tab = Tab(night, "tom")
-    assert re.search(
-        r'grams[^\n]*\n<tr class="line-remarks">((?!</tr>).)*Never negative', tab.html, re.DOTALL
-    )
+    assert re.search(r'grams[^\n]*\n<tr class="line-remarks">((?!</tr>).)*Never negative', tab.html, re.DOTALL)
     assert ">outdated<" in tab.html
     assert "&lt;i&gt;Mine" in tab.html
     (offered,) = set(tab.list_values("pass_on"))
@@ -264,9 +258,7 @@ def test_remark_posted_with_the_users_token_stays_text_and_is_not_read_back_as_t
     store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     shift = PolledShift(
-        course=SimulationSettings(
-            limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
-        ),
+        course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"),
         store=replace(store, user_tokens=store.user_tokens.update(tokens)),
     )
     name = '!<img src="x">\n/ecos merge\n.py'

@@ -42,9 +42,7 @@ def head_of(harness, number=60):
 
 
 def deliver(harness, job, summary):
-    delivered = runs.PushedWork(
-        branch="ecos/work", commit=head_of(harness), summary=summary, tests=("make test",)
-    )
+    delivered = runs.PushedWork(branch="ecos/work", commit=head_of(harness), summary=summary, tests=("make test",))
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     harness.settle()
 
@@ -124,9 +122,7 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
 
 def print_review(harness, capsys):
     audience = LedgerView(harness.history, harness.state).build_audience()
-    show_review(
-        describe_review(harness.id(harness.plan), audience, audience.language, NO_LIVE_FACTS)
-    )
+    show_review(describe_review(harness.id(harness.plan), audience, audience.language, NO_LIVE_FACTS))
     return capsys.readouterr().out
 
 
@@ -145,9 +141,7 @@ def test_cli_review_warns_that_a_repair_commit_is_not_fetched_yet(capsys):
     harness.says("anna", "WAZAA#60", "/ecos repair Round half to even.")
     harness.settle()
     delivered = runs.PushedWork(branch="ecos/work", commit="b" * 40)
-    harness.end(
-        harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered
-    )
+    harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     assert "a newer commit, which ecos has not read yet" in print_review(harness, capsys)
 
 
@@ -175,9 +169,7 @@ def test_changes_requested_by_the_form_of_one_item_reach_the_agent_context():
 
     assert tom.post("/actions/changes", **form, text="Round half to even.").status_code == 303
     assert "changes requested" in tom.html(path_of(harness))
-    (context,) = harness.run(
-        harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW)
-    ).contexts
+    (context,) = harness.run(harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW)).contexts
     assert "Round half to even." in str(context)
 
 
@@ -224,11 +216,7 @@ def test_huge_patch_and_overlong_line_are_truncated():
     patch = "@@ -0,0 +1,100000 @@" + "\n+line" * 100_000
     wide = "@@ -0,0 +1 @@\n+" + "x" * 100_000
     huge, minified = map(
-        describe_file,
-        [
-            ChangedFile("huge.txt", "added", 100_000, 0, patch),
-            ChangedFile("app.js", "added", 1, 0, wide),
-        ],
+        describe_file, [ChangedFile("huge.txt", "added", 100_000, 0, patch), ChangedFile("app.js", "added", 1, 0, wide)]
     )
     assert (len(huge.lines), huge.omitted) == (MAX_LINES_PER_FILE, "cut")
     assert minified.lines[1].parts == (("", "x" * MAX_LINE_LENGTH),)
@@ -255,9 +243,7 @@ def test_review_omits_hidden_repositories_and_shows_code_only_with_read_access()
     assert "the recipe" in Visitor(harness, "anna").html(path_of(harness))
     assert (rita.json(path_of(harness)), rita.html(path_of(harness))) == before
     assert rita.get(f"/review/gerivdb/{PRIVATE}/900").status_code == 404
-    open_to_all = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
-    )
+    open_to_all = Dashboard(replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key")
     shown = Visitor(harness, None, open_to_all).html(path_of(harness))
     assert f"{PRIVATE}#900" in shown
     assert "secret.txt" not in shown
@@ -281,9 +267,7 @@ def test_review_page_survives_a_failed_diff_fetch_and_caches_a_successful_fetch(
 
 
 def test_renamed_file_without_a_patch_is_reported_as_binary():
-    moved = ChangedFile(
-        filename="b.so", status="renamed", additions=0, deletions=0, previous_filename="a.so"
-    )
+    moved = ChangedFile(filename="b.so", status="renamed", additions=0, deletions=0, previous_filename="a.so")
     assert describe_file(moved).omitted == "binary"
 
 

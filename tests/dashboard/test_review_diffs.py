@@ -78,9 +78,7 @@ class Reading(RunHarness):
         }
 
     def press_all(self, name, page):
-        for action, value in re.findall(
-            f'formaction="([^"]*)"[^>]* name="{name}" value="(.*?)"', page
-        ):
+        for action, value in re.findall(f'formaction="([^"]*)"[^>]* name="{name}" value="(.*?)"', page):
             assert self.anna.post(action, **{name: value}).status_code == 303
 
     def restart_dashboard(self, folder):
@@ -92,10 +90,7 @@ class Reading(RunHarness):
     ("path", "previous", "reason"),
     [
         *((name, None, "lock") for name in ("web/yarn.lock", "uv.lock", "go.sum", "Cargo.lock")),
-        *(
-            (name, None, "generated")
-            for name in ("a.min.js", "gen/a/b.py", "x/a.out", "x/y/api/a.ts")
-        ),
+        *((name, None, "generated") for name in ("a.min.js", "gen/a/b.py", "x/a.out", "x/y/api/a.ts")),
         *((name, None, None) for name in ("my.lock", "uv.lock/a.py", "x/gen/a.py", "api/x/a.ts")),
         ("gen/own.py", None, None),
         ("gen/pay.py", "pay.py", None),
@@ -130,11 +125,7 @@ def test_pull_request_cannot_fold_source_and_folded_files_can_be_opened():
         (["x = pay(1, net)"], ["x = pay(2, gross)"], ["1net", "2gross"]),
         (["if a < b:"], ["# Why", "if a <= b:"], ["", "", "="]),
         (["import os"], ["x = 1"], ["", ""]),
-        (
-            ["f(" + "a," * 400 + "b)"],
-            ["f(" + "b," * 400 + "a)"],
-            ["a," * 400 + "b", "b," * 400 + "a"],
-        ),
+        (["f(" + "a," * 400 + "b)"], ["f(" + "b," * 400 + "a)"], ["a," * 400 + "b", "b," * 400 + "a"]),
     ],
     ids=["words", "inserted line", "unrelated", "too long to compare"],
 )
@@ -142,9 +133,7 @@ def test_words_that_differ_within_a_line_are_marked(old, new, marked):
     patch = "\n+".join(["\n-".join([f"@@ -1,{len(old)} +1,{len(new)} @@", *old]), *new])
     _, *lines = describe_file(ChangedFile("a.py", "modified", len(new), len(old), patch)).lines
     assert ["".join(piece for _, piece in line.parts) for line in lines] == old + new
-    assert [
-        "".join(line.parts[index][1] for index in line.changed_parts) for line in lines
-    ] == marked
+    assert ["".join(line.parts[index][1] for index in line.changed_parts) for line in lines] == marked
 
 
 def test_viewed_mark_survives_a_restart_and_only_a_change_of_its_file_resets_it(tmp_path):
@@ -260,9 +249,7 @@ def test_diff_pages_need_the_right_to_the_code_and_a_commit_of_the_pull_request(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "limit", ["MAX_INLINE_CHANGED_LINES", "MAX_INLINE_COMMITS", "MAX_FETCHED_PULLS"]
-)
+@pytest.mark.parametrize("limit", ["MAX_INLINE_CHANGED_LINES", "MAX_INLINE_COMMITS", "MAX_FETCHED_PULLS"])
 def test_large_review_links_to_diffs_that_a_later_push_does_not_change(limit, monkeypatch):
     monkeypatch.setattr(branches, limit, 0)
     night = play_night([Work("Pay", files={"a.txt": "in cents\n"})])
@@ -273,10 +260,7 @@ def test_large_review_links_to_diffs_that_a_later_push_does_not_change(limit, mo
     (pull,) = map(parse_issue_name, night.pulls.values())
     night.act(acts.Push("anna", pull.repo, pull.number, {"a.txt": "in euros\n"}))
     night.settle()
-    assert ["in cents" in anna.html(link) for link in list_links(page, "Show the changes")] == [
-        True,
-        True,
-    ]
+    assert ["in cents" in anna.html(link) for link in list_links(page, "Show the changes")] == [True, True]
 
 
 @pytest.mark.long

@@ -36,9 +36,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     night.says("anna", night.pulls[API], "Is this rounded?")
 
     warnings = [row["words"] for row in read_outlook(night)["warnings"]]
-    assert warnings == [
-        row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings
-    ]
+    assert warnings == [row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings]
     screen = read_first_screen(night)
     assert "read the 2 warnings first" in screen
     assert "2 issues are worth a look" in screen
@@ -149,9 +147,7 @@ def test_answer_without_github_keeps_the_known_warnings_and_says_that_there_may_
 def test_required_review_of_only_a_dependent_is_an_obstacle_as_in_a_merge():
     store = build_store()
     protected = {
-        key: replace(repo, required_approvals=1)
-        for key, repo in store.repositories.items()
-        if repo.name == "WAZAA"
+        key: replace(repo, required_approvals=1) for key, repo in store.repositories.items() if repo.name == "WAZAA"
     }
     desk = MergeHarness(store=replace(store, repositories=store.repositories.update(protected)))
     desk.end_checks()
@@ -169,9 +165,7 @@ def test_reload_shows_a_push_that_no_poll_has_found_yet():
 
 
 def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete(monkeypatch):
-    monkeypatch.setattr(
-        "bot.dashboard.review.branches.MAX_FETCHED_PULLS", 0
-    )  # It shows stored heads.
+    monkeypatch.setattr("bot.dashboard.review.branches.MAX_FETCHED_PULLS", 0)  # It shows stored heads.
     desk = MergeHarness(polls=True)
     assert read_outlook(desk)["answer"] == "yes"
     desk.do(acts.Push, FIRST, {"a.py": "2"})
@@ -203,9 +197,7 @@ def test_first_review_finds_its_templates_compiled():
 @pytest.mark.long
 def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     night = play_night([Work("Store")])
-    night.issues.append(
-        night.open_issue(Work("Draw", WEB, body=f"Depends on gerivdb/{night.issue}"))
-    )
+    night.issues.append(night.open_issue(Work("Draw", WEB, body=f"Depends on gerivdb/{night.issue}")))
     library = night.id(night.pulls[API])
     package = pins.PinnedPackage("uv", "shop-api", PinKind.COMMIT)
     target = night.state.heads[library]

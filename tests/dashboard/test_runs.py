@@ -4,12 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.config.dashboard import (
-    AnonymousAccess,
-    DashboardSettings,
-    derive_dashboard_key,
-    format_dashboard_addresses,
-)
+from bot.config.dashboard import AnonymousAccess, DashboardSettings, derive_dashboard_key, format_dashboard_addresses
 from bot.dashboard.actions import FORM_HANDLERS
 from bot.dashboard.web import Dashboard
 from bot.features.claims.hold_facts import AnswerSubmitted
@@ -21,14 +16,7 @@ from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.policy import Agent
 from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import Permission, TextId
-from tests.dashboard.visitor import (
-    SETTINGS,
-    URL,
-    Visitor,
-    build_dashboard_parts,
-    parse_form_fields,
-    sign_in_with_key,
-)
+from tests.dashboard.visitor import SETTINGS, URL, Visitor, build_dashboard_parts, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.runs.review_harness import begin_review, report_review
 from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
@@ -44,20 +32,14 @@ def test_agent_output_and_cost_are_visible_only_with_write_access() -> None:
     for seconds, output in ((1, "first words"), (3, "later words")):
         harness.ask(runs.Beat(PROFILE, job.token, seconds, 0.25, output))
         data = anna.json(page)
-        assert (data["output"], data["run"]["seconds"], data["run"]["dollars"]) == (
-            output,
-            seconds,
-            0.25,
-        )
+        assert (data["output"], data["run"]["seconds"], data["run"]["dollars"]) == (output, seconds, 0.25)
     assert "later words" in anna.html(page)
     for visitor in (Visitor(harness, "tom"), Visitor(harness)):
         for text in (visitor.html(page), str(visitor.json(page)), visitor.html("/runs")):
             assert "running" in text
             assert "words" not in text
             assert "0.25" not in text
-    everything = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
-    )
+    everything = Dashboard(replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key")
     assert Visitor(harness, None, everything).json(page)["output"] is None
     harness.end(job, AgentAttemptEnding.TESTS_FAILED, output="last words")
     assert anna.json(page)["output"] == "last words"
@@ -74,12 +56,7 @@ def test_user_with_triage_rights_can_stop_and_release_an_agent_run() -> None:
     assert tom.post("/actions/stop", **form, csrf="").status_code == 403
     assert tom.post("/actions/release", **form).status_code == 400, "it would end the agent's claim"
     assert harness.beat(job).stop is None
-    sent = tom.send(
-        "POST",
-        "/actions/stop",
-        data={**form, "csrf": tom.csrf},
-        headers={"referer": f"{URL}/runs?a=1"},
-    )
+    sent = tom.send("POST", "/actions/stop", data={**form, "csrf": tom.csrf}, headers={"referer": f"{URL}/runs?a=1"})
     assert sent.headers["location"] == "/runs?a=1"
     assert harness.beat(job).message == "a person stopped it"
     harness.end(job, AgentAttemptEnding.STOPPED)
@@ -138,10 +115,7 @@ def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> No
 def test_writers_can_pause_an_agent_profile_but_only_operators_can_resume() -> None:
     harness = RunHarness(policy=replace(build_test_policy(), agents=(Agent(PROFILE, (WAZAA,)),)))
     harness.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
-    job, (anna, tom, rita) = (
-        harness.job(),
-        (Visitor(harness, login) for login in ("anna", "tom", "rita")),
-    )
+    job, (anna, tom, rita) = (harness.job(), (Visitor(harness, login) for login in ("anna", "tom", "rita")))
     assert tom.json("/runs")["profiles"] == []
     assert tom.post("/actions/pause", profile=PROFILE).status_code == 403
     assert anna.post("/actions/pause", profile="nobody").status_code == 404
@@ -175,12 +149,8 @@ def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothin
     assert harness.state.applied == applied
 
 
-@pytest.mark.parametrize(
-    "how", [AnonymousAccess.NO, pytest.param(AnonymousAccess.EVERYTHING, marks=long)]
-)
-def test_dashboard_key_signs_in_as_operator_and_is_removed_from_the_url(
-    how: AnonymousAccess,
-) -> None:
+@pytest.mark.parametrize("how", [AnonymousAccess.NO, pytest.param(AnonymousAccess.EVERYTHING, marks=long)])
+def test_dashboard_key_signs_in_as_operator_and_is_removed_from_the_url(how: AnonymousAccess) -> None:
     harness = RunHarness()
     job, settings = harness.job(), replace(SETTINGS, client_id="", open=how, key="right")
     visitor = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
@@ -193,9 +163,7 @@ def test_dashboard_key_signs_in_as_operator_and_is_removed_from_the_url(
     ):
         assert (refused.status_code, "address with the key" in refused.text) == (401, True)
     assert visitor.get("/runs?key=right&ended=1").headers["location"] == "/runs?ended=1"
-    assert visitor.post("/actions/stop", item=target).status_code == 403, (
-        "it lacks the form's token"
-    )
+    assert visitor.post("/actions/stop", item=target).status_code == 403, "it lacks the form's token"
     assert sign_in_with_key(harness).post("/actions/stop", item=target).status_code == 303
     assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
 
@@ -207,9 +175,9 @@ def test_dashboard_key_is_issued_only_without_oauth_and_on_localhost_or_https() 
     assert not derive_dashboard_key(replace(alone, url="http://a.test"), "token")
     assert not derive_dashboard_key(replace(alone, client_id="id"), "token")
     assert format_dashboard_addresses(alone, "http://h", "k") == "http://h/?key=k"
-    assert format_dashboard_addresses(
-        replace(alone, open=AnonymousAccess.PUBLIC), "http://h", "k"
-    ).startswith("http://h\n")
+    assert format_dashboard_addresses(replace(alone, open=AnonymousAccess.PUBLIC), "http://h", "k").startswith(
+        "http://h\n"
+    )
 
 
 @long
@@ -217,10 +185,7 @@ def test_agent_proposal_to_drop_an_issue_can_be_released_but_not_answered() -> N
     harness = AgentHarness()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Done(CHORE, token, note="Nobody needs it", not_planned=True))
-    asked, operator = (
-        find_open_question(harness.id(CHORE), harness.state),
-        sign_in_with_key(harness),
-    )
+    asked, operator = (find_open_question(harness.id(CHORE), harness.state), sign_in_with_key(harness))
     assert asked is not None
     form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
     assert parse_form_fields(operator.html("/"), "/actions/release")["version"] == asked.text
@@ -255,9 +220,7 @@ def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
 
 
 def test_agent_is_notified_of_a_human_answer_and_its_account_cannot_answer() -> None:
-    harness = RunHarness(
-        policy=replace(build_test_policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),))
-    )
+    harness = RunHarness(policy=replace(build_test_policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),)))
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Ask(CHORE, "May I?", token))
     form = parse_form_fields(Visitor(harness, "anna").html("/"), "/actions/answer")
@@ -269,9 +232,7 @@ def test_agent_is_notified_of_a_human_answer_and_its_account_cannot_answer() -> 
 def test_dashboard_open_to_everyone_grants_no_extra_rights_for_actions() -> None:
     harness = RunHarness()
     harness.job()
-    opened = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
-    )
+    opened = Dashboard(replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key")
     rita, anna = Visitor(harness, "rita", opened), Visitor(harness, "anna", opened)
     assert rita.post("/actions/pause", profile=PROFILE).status_code == 403
     assert "/actions/" not in rita.html("/runs")
@@ -289,9 +250,7 @@ def test_writer_sees_profiles_of_own_repositories_when_the_newest_run_is_elsewhe
     harness.act(acts.SetRole("anna", other, "rita", Permission.WRITE))
     harness.job()
     harness.ask(runs.Set("ada", runs.ProfileLimits(slots=2)))
-    assert [profile["name"] for profile in Visitor(harness, "rita").json("/runs")["profiles"]] == [
-        "ada"
-    ]
+    assert [profile["name"] for profile in Visitor(harness, "rita").json("/runs")["profiles"]] == ["ada"]
 
 
 def test_reviews_are_shown_apart_and_their_cost_only_with_write_access() -> None:

@@ -39,19 +39,13 @@ def search_item_names(visitor: Visitor, **query: object) -> list[str]:
 def test_search_matches_title_words_issue_numbers_and_urls(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
     titled = ["FLUENCE#20", "Vault#7", "WAZAA#32"]
-    assert search_item_names(anna, q=" COEUR  reecri ") == titled, (
-        "the open first, the last changed first"
-    )
+    assert search_item_names(anna, q=" COEUR  reecri ") == titled, "the open first, the last changed first"
     assert search_item_names(anna, q='"coeur, reecri"') == titled
     assert search_item_names(anna, q="31") == ["WAZAA#31", *titled]
     address = "https://github.com/gerivdb/WAZAA/issues/31#issuecomment-1"
     for name in ("#31", "wazaa#31", "gerivdb/WAZAA#31", address, "31 chore"):
         assert search_item_names(anna, q=name) == ["WAZAA#31"]
-    assert (
-        search_item_names(anna, q="fluence coeur")
-        == search_item_names(anna, q="gerivdb/FLUENCE")
-        == ["FLUENCE#20"]
-    )
+    assert search_item_names(anna, q="fluence coeur") == search_item_names(anna, q="gerivdb/FLUENCE") == ["FLUENCE#20"]
     for nothing in ("Vault#31", "coeur chore", "%", ".*", "9" * 40):
         assert not search_item_names(anna, q=nothing)
 
@@ -59,14 +53,10 @@ def test_search_matches_title_words_issue_numbers_and_urls(harness: AgentHarness
 def test_search_filters_by_label_status_repository_and_worker(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
     assert (
-        search_item_names(anna, label="good first issue")
-        == search_item_names(anna, status="Blocked")
-        == ["WAZAA#31"]
+        search_item_names(anna, label="good first issue") == search_item_names(anna, status="Blocked") == ["WAZAA#31"]
     )
     assert (
-        search_item_names(anna, status="done")
-        == search_item_names(anna, q="coeur", repository="wazaa")
-        == ["WAZAA#32"]
+        search_item_names(anna, status="done") == search_item_names(anna, q="coeur", repository="wazaa") == ["WAZAA#32"]
     )
     assert search_item_names(anna, worker="ada") == ["FLUENCE#20"]
     assert search_item_names(anna, worker="@Anna", repository="gerivdb/Vault") == ["Vault#7"]
@@ -76,23 +66,15 @@ def test_search_filters_by_label_status_repository_and_worker(harness: AgentHarn
         assert anna.get(f"/search?{wrong}").status_code == 400
 
 
-def test_search_candidate_set_contains_every_item_matching_the_filters(
-    harness: AgentHarness,
-) -> None:
+def test_search_candidate_set_contains_every_item_matching_the_filters(harness: AgentHarness) -> None:
     audience = harness.run(get_shared_dashboard(harness).viewers.build_viewer(None))[0].audience
-    for asked in product(
-        ("", "wazaa"), ("", "good first issue"), ("", *STATUS_CHOICES), ("", "ada", "tom", "anna")
-    ):
+    for asked in product(("", "wazaa"), ("", "good first issue"), ("", *STATUS_CHOICES), ("", "ada", "tom", "anna")):
         filters = ItemFilters("", *asked)
         passed = {*filter(filters.build_predicate(audience), audience.state.items)}
-        assert passed <= {candidate.id for candidate in filters.find_candidates(audience.work)}, (
-            asked
-        )
+        assert passed <= {candidate.id for candidate in filters.find_candidates(audience.work)}, asked
 
 
-def test_search_pagination_links_keep_the_query(
-    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_search_pagination_links_keep_the_query(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(search, "ROWS_PER_PAGE", 2)
     anna = Visitor(harness, "anna")
     first = anna.json("/search?q=v31")
@@ -105,9 +87,7 @@ def test_search_does_not_find_hidden_items_or_erased_titles(harness: AgentHarnes
     assert "Vault#7" in search_item_names(Visitor(harness, "anna"), q="coeur")
     visitor = Visitor(harness)
     assert search_item_names(visitor, q="coeur") == ["FLUENCE#20", "WAZAA#32"]
-    hidden, absent = (
-        visitor.html(f"/search?repository={repository}") for repository in ("Vault", "Crypt")
-    )
+    hidden, absent = (visitor.html(f"/search?repository={repository}") for repository in ("Vault", "Crypt"))
     assert "Nothing matches" in hidden
     assert hidden.partition("<h1>")[2].replace("Vault", "Crypt") == absent.partition("<h1>")[2]
 

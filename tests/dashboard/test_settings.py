@@ -24,8 +24,6 @@ VALID_SETTINGS = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": 
         ({"DASHBOARD_OPERATORS": "@anna"}, "no list of logins"),
     ],
 )
-def test_doctor_gives_advice_for_each_dashboard_misconfiguration(
-    changes: dict[str, str], advice: str
-) -> None:
+def test_doctor_gives_advice_for_each_dashboard_misconfiguration(changes: dict[str, str], advice: str) -> None:
     environment = {f"ECOS_{name}": value for name, value in (VALID_SETTINGS | changes).items()}
     assert any(advice in finding.words for finding in check_dashboard(environment))

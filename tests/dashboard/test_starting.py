@@ -99,9 +99,7 @@ def test_failing_base_override_persists_while_the_base_branch_keeps_failing():
 @long
 def test_ecos_footer_is_hidden_on_the_issue_page_but_shown_on_the_approval_page():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open(
-        "rita", "WAZAA", "A wish", append_seal("Add a cart.", "A note", b"key", 1, "")
-    )
+    wish = harness.open("rita", "WAZAA", "A wish", append_seal("Add a cart.", "A note", b"key", 1, ""))
     harness.settle()
     anna = Visitor(harness, "anna")
     assert anna.json(path_of(wish))["text"] == "Add a cart."
@@ -125,9 +123,7 @@ def test_issue_page_shows_the_agent_run_and_sends_change_requests_to_the_agent()
     assert "changes requested" in tom.html(page)
     assert "Round half to even." in tom.html(page)
     assert "Round half" not in Visitor(harness, "rita").html(page)
-    (context,) = harness.run(
-        harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW)
-    ).contexts
+    (context,) = harness.run(harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW)).contexts
     assert "Round half to even." in str(context)
     assert "Round half" not in str([entry.entry for entry in harness.history.read()][-8:])
 

@@ -40,24 +40,14 @@ def test_story_has_the_description_each_criterion_and_the_answered_question():
     story = read_issue(night)["story"]
     page = Visitor(night, "anna").html(night.path)
 
-    assert [(row["criterion"], row["status"]) for row in story["criteria"]] == [
-        ("Adds", None),
-        ("Rounds", "not-met"),
-    ]
+    assert [(row["criterion"], row["status"]) for row in story["criteria"]] == [("Adds", None), ("Rounds", "not-met")]
     for words in (ESCAPED_WISH, f"/blob/{commit}/a%20b.py#L7", "anna answered:", "&gt;decimals"):
         assert words in page
     assert "<u>" not in page
 
 
 @pytest.mark.parametrize(
-    "way",
-    [
-        "pull",
-        *(
-            pytest.param(way, marks=pytest.mark.long)
-            for way in ("issue", "review", "check", "conflict")
-        ),
-    ],
+    "way", ["pull", *(pytest.param(way, marks=pytest.mark.long) for way in ("issue", "review", "check", "conflict"))]
 )
 def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
     night = play_night([Work("Sum")])
@@ -68,9 +58,7 @@ def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
     elif way == "check":
         night.act(acts.SetStatus("anna", WAZAA, WISH, "failure", pull.number))
     elif way == "conflict":
-        night.run(
-            night.log_calls.submit_and_await_decision(ConflictSeen(pull, night.state.heads[pull]))
-        )
+        night.run(night.log_calls.submit_and_await_decision(ConflictSeen(pull, night.state.heads[pull])))
     else:
         night.says("anna", pull_name if way == "pull" else night.issue, f"/ecos repair {WISH}")
     night.settle()
@@ -84,10 +72,7 @@ def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
 
     issue = read_issue(night)
     assert [delivery["requests"] for delivery in issue["deliveries"]] == [[], [request]]
-    assert [row["text"].split()[-1] for row in issue["story"]["waiting_requests"]] == [
-        "later",
-        "last",
-    ]
+    assert [row["text"].split()[-1] for row in issue["story"]["waiting_requests"]] == ["later", "last"]
     assert issue["story"]["is_review_outdated"]
     words = "A conflict with" if way == "conflict" else ESCAPED_WISH
     assert words in Visitor(night, "anna").html(night.path)
@@ -96,9 +81,7 @@ def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
 @pytest.mark.long
 def test_request_stands_with_its_own_issue_and_loses_its_words_with_its_comment():
     night = play_night([Work("Sum"), Work("Round")])
-    comment = night.act(
-        acts.Comment("anna", WAZAA, night.id(night.issues[1]).number, f"/ecos repair {WISH}")
-    )
+    comment = night.act(acts.Comment("anna", WAZAA, night.id(night.issues[1]).number, f"/ecos repair {WISH}"))
     night.settle()
     assert read_issue(night)["story"]["waiting_requests"] == []
     push(night, night.job())
@@ -130,8 +113,4 @@ def test_stories_of_a_page_share_its_room_for_text(monkeypatch):
     monkeypatch.setattr("bot.dashboard.review.story.MAX_PAGE_CHARS", 500)
     night = play_night([Work(title, body="word " * 200) for title in "AB"])
     first, second = (read_issue(night, position)["story"] for position in (0, 1))
-    assert (first["is_asked_cut"], second["is_asked_cut"], len(second["asked"])) == (
-        False,
-        True,
-        301,
-    )
+    assert (first["is_asked_cut"], second["is_asked_cut"], len(second["asked"])) == (False, True, 301)

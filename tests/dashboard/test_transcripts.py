@@ -84,24 +84,13 @@ def test_output_is_withheld_from_a_writer_who_cannot_read_a_private_dependency(t
     harness.write(job, "quoted_code\n", sources=(library.id,))
     assert Visitor(harness, "tom").get(harness.path).status_code == 403
     work = runs.PushedWork(
-        branch="b",
-        commit="a" * 40,
-        proof=CommitProof(test_output="quoted_code"),
-        sources=(library.id,),
+        branch="b", commit="a" * 40, proof=CommitProof(test_output="quoted_code"), sources=(library.id,)
     )
-    harness.end(
-        job,
-        AgentAttemptEnding.PULL_REQUEST,
-        pull_request=NUMBER,
-        delivered=work,
-        output="quoted_code",
-    )
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, delivered=work, output="quoted_code")
     harness.act(harness.build_open_pull_act(job))
     harness.settle()
     review = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
-    everything = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
-    )
+    everything = Dashboard(replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key")
 
     for visitor, may_read in (
         (sign_in_with_key(harness), True),
@@ -127,8 +116,7 @@ def test_pages_of_a_long_transcript_have_each_line_once(tmp_path):
     anna = Visitor(harness, "anna")
 
     pages = [
-        "".join(row["text"] or "" for row in anna.json(f"{harness.path}?page={page}")["sections"])
-        for page in (1, 2, 3)
+        "".join(row["text"] or "" for row in anna.json(f"{harness.path}?page={page}")["sections"]) for page in (1, 2, 3)
     ]
 
     assert "".join(pages) == "".join(chunks)

@@ -37,8 +37,7 @@ from tests.features.runs.run_harness import PROFILE, WAZAA
 
 SOUND = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
 WEAKENED = CommitProof(
-    EarlierTestsCheck(EarlierTestsOutcome.FAIL, ("test_vat",), ("test_shop.py",)),
-    "Output of test_shop",
+    EarlierTestsCheck(EarlierTestsOutcome.FAIL, ("test_vat",), ("test_shop.py",)), "Output of test_shop"
 )
 
 
@@ -54,25 +53,14 @@ class Night(PlanHarness):
         job = self.job()
         self.pull = self.join(job, reports=False)
         commit = self.world.store.issues[self.id(self.pull)].branch.head
-        work = runs.PushedWork(
-            branch=job.joint.branch, commit=commit, summary=summary, tests=("make",), proof=proof
-        )
+        work = runs.PushedWork(branch=job.joint.branch, commit=commit, summary=summary, tests=("make",), proof=proof)
         if dies:
             self.ask(runs.Beat(PROFILE, job.token, pushing=work))
             self.end(job, AgentAttemptEnding.PUSH_FAILED)
         else:
-            self.end(
-                job,
-                AgentAttemptEnding.PULL_REQUEST,
-                pull_request=self.id(self.pull).number,
-                delivered=work,
-            )
-        report = Report(
-            profile=PROFILE, summary=summary, tests=["make"], commit=commit, proof=proof
-        )
-        self.description = update_verdicts(
-            job, report, add_issue_section(self.description, job, report, "")
-        )
+            self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=self.id(self.pull).number, delivered=work)
+        report = Report(profile=PROFILE, summary=summary, tests=["make"], commit=commit, proof=proof)
+        self.description = update_verdicts(job, report, add_issue_section(self.description, job, report, ""))
         self.settle()
         return commit
 
@@ -90,9 +78,7 @@ class Night(PlanHarness):
         verdicts = [issue.verdict for issue in self.read_review().pull_requests[0].issues]
         words = [verdict.words for verdict in verdicts]
         assert re.findall("(?m)^## Verdict: (.*)", self.description) == words
-        assert all(
-            reason.words in self.description for verdict in verdicts for reason in verdict.reasons
-        )
+        assert all(reason.words in self.description for verdict in verdicts for reason in verdict.reasons)
         return words
 
     def is_merge_warned(self):
@@ -164,9 +150,7 @@ def test_push_of_a_person_is_not_checked_even_before_ecos_has_read_it():
     night = Night()
     night.push(SOUND)
     night.act(acts.Push("anna", WAZAA, night.id(night.pull).number, {"by_hand.py": "pass"}))
-    assert (
-        Visitor(night, "anna").json(night.path)["verdicts"][0]["verdict"]["result"] == "not-checked"
-    )
+    assert Visitor(night, "anna").json(night.path)["verdicts"][0]["verdict"]["result"] == "not-checked"
     night.settle()
     assert night.read_review().verdicts[0].verdict.result == "not-checked"
 
@@ -175,24 +159,15 @@ def test_push_of_a_person_is_not_checked_even_before_ecos_has_read_it():
 def test_page_of_a_merge_and_reply_to_its_command_warn_of_weakened_tests():
     night = Night()
     night.push(WEAKENED)
-    assert "earlier tests no longer" in Visitor(night, "anna").html(
-        night.path.replace("review", "merge")
-    )
+    assert "earlier tests no longer" in Visitor(night, "anna").html(night.path.replace("review", "merge"))
     night.says("anna", night.plan, "/ecos merge")
-    assert any(
-        "earlier tests no longer" in comment.body for comment in night.world.store.comments.values()
-    )
+    assert any("earlier tests no longer" in comment.body for comment in night.world.store.comments.values())
 
 
 def test_findings_do_not_touch_a_merge_and_their_cost_is_only_for_writers():
     night = Night()
     night.push(
-        replace(
-            SOUND,
-            review=ModelReview(
-                "judge", findings=(ReviewFinding("A stub."),), seconds=9, dollars=1.25
-            ),
-        )
+        replace(SOUND, review=ModelReview("judge", findings=(ReviewFinding("A stub."),), seconds=9, dollars=1.25))
     )
     assert night.list_verdicts() == ["worth a look"]
     assert not night.is_merge_warned()

@@ -44,22 +44,15 @@ class Site:
         callbacks = f"{URL}/sign-in/callback", f"{LOCAL}/sign-in/callback"
         self.app = replace(world.store.app, callbacks=callbacks)
         world.store = replace(world.store, app=self.app)
-        self.github = httpx.ASGITransport(
-            create_sandbox(world, None, None, lambda: self.harness.now)
-        )
+        self.github = httpx.ASGITransport(create_sandbox(world, None, None, lambda: self.harness.now))
 
     def visitor(self, login: str | None = None, key: bytes = b"key", **changes: Any) -> Visitor:
         """Return a visitor with a dashboard server of its own, as if it were at another replica."""
         usual = replace(
-            SETTINGS,
-            open=AnonymousAccess.NO,
-            client_id=self.app.client_id,
-            client_secret=self.app.client_secret,
+            SETTINGS, open=AnonymousAccess.NO, client_id=self.app.client_id, client_secret=self.app.client_secret
         )
         provider = OAuthProvider("http://github.test", "http://github.test/api", self.github)
-        dashboard = Dashboard(
-            replace(usual, **changes), build_dashboard_parts(self.harness), key, provider
-        )
+        dashboard = Dashboard(replace(usual, **changes), build_dashboard_parts(self.harness), key, provider)
         page = Page("/", "Items", "error.html", list_visible_items, action=self.act)
         dashboard.pages = page, replace(page, path="/all", menu=1, operators=True)
         return Visitor(self.harness, login, dashboard)
@@ -73,9 +66,7 @@ class Site:
         return httpx.URL(self.harness.run(picked).headers["location"])
 
     def remove_tom(self) -> None:
-        self.harness.act(
-            acts.SetRole("anna", parse_issue_name("Vault#7").repo, "tom", Permission.NONE)
-        )
+        self.harness.act(acts.SetRole("anna", parse_issue_name("Vault#7").repo, "tom", Permission.NONE))
 
 
 @pytest.fixture(scope="module")
@@ -116,9 +107,7 @@ def test_oauth_state_cookie_does_not_reveal_the_secret_path_prefix(site: Site) -
     assert urlsafe_b64decode(cookie.partition(".")[0] + "==").endswith(b'"/all"]')
 
 
-def test_sign_in_behind_a_host_rewriting_proxy_redirects_without_the_secret_prefix(
-    site: Site,
-) -> None:
+def test_sign_in_behind_a_host_rewriting_proxy_redirects_without_the_secret_prefix(site: Site) -> None:
     browser, headers = site.visitor(), {"host": "127.0.0.1:8040", "accept": "text/html"}
     back = browser.send("GET", str(site.authorize(browser)), headers=headers)
     assert back.headers["location"] == "/?a=b"
@@ -162,9 +151,7 @@ def test_anonymous_visitor_has_read_only_access(site: Site, how: AnonymousAccess
     anybody = site.visitor(open=how, client_id="")
     page, figures = anybody.html("/"), anybody.get("/all").is_success
     assert "WAZAA" in page
-    assert {"Vault" in page, "Inner" in page, "/all" in page, figures} == {
-        how is AnonymousAccess.EVERYTHING
-    }
+    assert {"Vault" in page, "Inner" in page, "/all" in page, figures} == {how is AnonymousAccess.EVERYTHING}
     assert anybody.post("/").status_code == 403
 
 
@@ -181,9 +168,7 @@ def test_error_pages_have_security_headers_and_leak_no_private_names(site: Site)
         assert not re.search("Vault|<b>", answer.text)
 
 
-def test_viewer_permissions_are_rechecked_and_sessions_expire(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_viewer_permissions_are_rechecked_and_sessions_expire(monkeypatch: pytest.MonkeyPatch) -> None:
     site = Site()
     tom, anna = site.visitor("tom"), site.visitor("anna")
     assert "Vault" in tom.html("/")
@@ -248,9 +233,7 @@ def test_burst_of_page_requests_yields_to_the_bot_between_pages(site: Site) -> N
     assert order == ["page", "bot"] * 3
 
 
-def test_live_updates_fire_only_for_changes_visible_to_the_viewer(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_live_updates_fire_only_for_changes_visible_to_the_viewer(monkeypatch: pytest.MonkeyPatch) -> None:
     site = Site()
     tom, anybody = site.visitor("tom"), site.visitor(open=AnonymousAccess.PUBLIC)
     (toms, _), (others, task) = open_event_stream(tom), open_event_stream(anybody)

@@ -16,12 +16,7 @@ from tests.features.claims.harness import AgentHarness
 
 URL = "https://ecos.test"
 SETTINGS = DashboardSettings(
-    0,
-    url=URL,
-    client_id="id",
-    client_secret="secret",
-    operators=("anna",),
-    open=AnonymousAccess.PUBLIC,
+    0, url=URL, client_id="id", client_secret="secret", operators=("anna",), open=AnonymousAccess.PUBLIC
 )
 """The default dashboard settings of tests: public repositories need no sign-in, and anna is an operator."""
 
@@ -56,9 +51,7 @@ class Visitor:
     Without a ``login``, the visitor sees only the public repositories. The user anna is an operator.
     """
 
-    def __init__(
-        self, harness: AgentHarness, login: str | None = None, dashboard: Dashboard | None = None
-    ) -> None:
+    def __init__(self, harness: AgentHarness, login: str | None = None, dashboard: Dashboard | None = None) -> None:
         self.harness, self.dashboard = harness, dashboard or get_shared_dashboard(harness)
         ids = {user.login: UserId(user.id) for user in harness.world.store.users.values()}
         self.user = Actor(ids[login], login) if login else None
@@ -66,9 +59,7 @@ class Visitor:
         self.csrf = ""
         if self.user:
             cookies = self.dashboard.cookies
-            self.client.cookies.set(
-                cookies.get_cookie_name("user"), cookies.build_session_value(self.user, "visit")
-            )
+            self.client.cookies.set(cookies.get_cookie_name("user"), cookies.build_session_value(self.user, "visit"))
             self.csrf = cookies.build_csrf_token("visit")
 
     def send(self, method: str, path: str, **more: Any) -> httpx.Response:

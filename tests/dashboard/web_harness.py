@@ -7,9 +7,7 @@ from typing import Any
 from tests.dashboard.visitor import Visitor
 
 
-def open_event_stream(
-    visitor: Visitor, address: str = "/"
-) -> "tuple[list[bytes], asyncio.Task[None]]":
+def open_event_stream(visitor: Visitor, address: str = "/") -> "tuple[list[bytes], asyncio.Task[None]]":
     """Open a page's live update stream. Return a list that receives its events, and the task that serves it."""
     heard: list[bytes] = []
 
@@ -19,13 +17,7 @@ def open_event_stream(
     asked = visitor.client.build_request("GET", "/", headers={"accept": "text/event-stream"})
     headers = [(name.lower(), value) for name, value in asked.headers.raw]
     path, _, query = address.partition("?")
-    scope = {
-        "type": "http",
-        "method": "GET",
-        "path": path,
-        "query_string": query.encode(),
-        "headers": headers,
-    }
+    scope = {"type": "http", "method": "GET", "path": path, "query_string": query.encode(), "headers": headers}
     more = {"client": None, "server": None, "asgi": {"spec_version": "2.4"}}
     with visitor.harness._life._events.running():
         task = asyncio.create_task(visitor.dashboard(scope | more, asyncio.Future, send))

@@ -76,9 +76,7 @@ def beside(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Beside]:
     """
     home = tmp_path_factory.mktemp("beside")
     (here := home / "here").mkdir()
-    (program := home / "ecos").write_text(
-        f'#!/bin/sh\nexec {shlex.join(get_fork_client_command())} "$@"\n'
-    )
+    (program := home / "ecos").write_text(f'#!/bin/sh\nexec {shlex.join(get_fork_client_command())} "$@"\n')
     program.chmod(0o700)
     own = {
         "PATH": f"{home}{os.pathsep}{os.environ['PATH']}",

@@ -51,10 +51,7 @@ def get_fork_client_command(module: str = "tests.end_to_end.fork_server") -> tup
     folder = TemporaryDirectory(prefix="ecos-")
     address = f"{folder.name}/forks"
     server = subprocess.Popen(
-        [sys.executable, "-m", module, address],
-        cwd=ROOT,
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
+        [sys.executable, "-m", module, address], cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE
     )
 
     def stop_server() -> None:
@@ -107,12 +104,7 @@ async def spawn_ecos(
     if command is None:
         command = await asyncio.to_thread(get_fork_client_command)
     return await asyncio.create_subprocess_exec(
-        *command,
-        *arguments,
-        env=get_inherited_environment() | dict(environment),
-        stdin=stdin,
-        stdout=pipe,
-        stderr=pipe,
+        *command, *arguments, env=get_inherited_environment() | dict(environment), stdin=stdin, stdout=pipe, stderr=pipe
     )
 
 
@@ -148,17 +140,13 @@ async def run_ecos_serve(
 
 
 @asynccontextmanager
-async def run_quick_bot(
-    life: LiveSandbox, github: str
-) -> AsyncIterator[asyncio.subprocess.Process]:
+async def run_quick_bot(life: LiveSandbox, github: str) -> AsyncIterator[asyncio.subprocess.Process]:
     """Run a bot with short timeouts in its own process, send it the sandbox's webhooks, and kill it at the end."""
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-m",
         "tests.end_to_end.quick_bot",
-        env=get_inherited_environment()
-        | life.environment
-        | {"ECOS_GITHUB_API_URL": f"{github}/api"},
+        env=get_inherited_environment() | life.environment | {"ECOS_GITHUB_API_URL": f"{github}/api"},
         stdout=asyncio.subprocess.PIPE,
         cwd=ROOT,
     )
@@ -203,15 +191,11 @@ class DelayingProxy:
         headers = {k: v for k, v in request.headers.items() if k not in ("host", "accept-encoding")}
         url = f"{self.target}{request.url.path}?{request.url.query}"
         async with httpx.AsyncClient(trust_env=False) as client:
-            answer = await client.request(
-                request.method, url, headers=headers, content=await request.body()
-            )
+            answer = await client.request(request.method, url, headers=headers, content=await request.body())
         if request.method == "POST" and request.url.path.endswith("/comments"):
             self.arrived.set()
             await self.open.wait()
-        response_headers = {
-            k: v for k, v in answer.headers.items() if k not in ("content-length", "date")
-        }
+        response_headers = {k: v for k, v in answer.headers.items() if k not in ("content-length", "date")}
         return Response(answer.content, answer.status_code, response_headers)
 
 
@@ -222,9 +206,7 @@ async def run_delaying_proxy(target: str) -> AsyncIterator[DelayingProxy]:
     methods = ["GET", "POST", "PATCH", "PUT", "DELETE"]
     with open_listening_socket("127.0.0.1", 0) as listening:
         proxy.url = get_socket_url(listening)
-        server = HttpServer(
-            Starlette(routes=[Route("/{path:path}", proxy.__call__, methods=methods)])
-        )
+        server = HttpServer(Starlette(routes=[Route("/{path:path}", proxy.__call__, methods=methods)]))
         server_task = asyncio.create_task(server.serve(sockets=[listening]))
         try:
             yield proxy

@@ -22,10 +22,7 @@ SHORT_TIMEOUTS = ReplicaTimeouts(
     hook=HOOK,
     github=GitHubLimits().speed_up(50),
     loop=ReplicaLimits(
-        first_retry=Duration(100),
-        reconcile=Duration(200),
-        grace=Duration(100),
-        timeouts=SHORT_WRITE_TIMEOUTS,
+        first_retry=Duration(100), reconcile=Duration(200), grace=Duration(100), timeouts=SHORT_WRITE_TIMEOUTS
     ),
 )
 

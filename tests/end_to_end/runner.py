@@ -47,9 +47,7 @@ class FakeActionsRunner:
         action = yaml.safe_load(ACTION_FILE.read_text("utf-8"))
         assert inputs.keys() <= action["inputs"].keys()
         for name, row in action["inputs"].items():
-            self.context[f"inputs.{name}"] = self._expand_expressions(
-                str(inputs.get(name, row["default"]))
-            )
+            self.context[f"inputs.{name}"] = self._expand_expressions(str(inputs.get(name, row["default"])))
         for step in action["runs"]["steps"]:
             if "run" in step and step["id"] not in skipped:
                 code = await self._run_step(step)
@@ -61,9 +59,7 @@ class FakeActionsRunner:
         assert step["shell"] == "bash"
         script = self.temp / f"{step['id']}.sh"
         script.write_text(self._expand_expressions(step["run"]))
-        step_environment = {
-            name: self._expand_expressions(value) for name, value in step.get("env", {}).items()
-        }
+        step_environment = {name: self._expand_expressions(value) for name, value in step.get("env", {}).items()}
         process = await asyncio.create_subprocess_exec(
             *("bash", "--noprofile", "--norc", "-eo", "pipefail", str(script)),
             cwd=self.folder,

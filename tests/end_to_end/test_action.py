@@ -29,16 +29,11 @@ def load_example_workflow() -> dict[str, Any]:
     return found
 
 
-def build_job_runner(
-    life: LiveSandbox, folder: Path, event: str, payload: dict[str, Any]
-) -> FakeActionsRunner:
+def build_job_runner(life: LiveSandbox, folder: Path, event: str, payload: dict[str, Any]) -> FakeActionsRunner:
     """Return a runner for a job of the example workflow, whose token has the permissions that the workflow names."""
     (folder / "temp/ecos/bin").mkdir(parents=True)
     (folder / "event.json").write_text(json.dumps(payload))
-    held = {
-        name.replace("-", "_"): level
-        for name, level in load_example_workflow()["permissions"].items()
-    }
+    held = {name.replace("-", "_"): level for name, level in load_example_workflow()["permissions"].items()}
     job = build_token_environment(life, repositories=["KIVA"], permissions=held)
     variables = {
         "GITHUB_API_URL": job["GITHUB_API_URL"],
@@ -98,16 +93,12 @@ async def test_github_action_fails_while_the_pull_request_has_open_dependencies(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
-        job = build_job_runner(
-            life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31")
-        )
+        job = build_job_runner(life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31"))
         provide_ecos(job)
 
         waits = await job.run(get_example_inputs(), "install")
         informs = await job.run({"level": "advise"}, "install")
-        other = await job.run(
-            {**get_example_inputs(), "pull-request": "gerivdb/KIVA#13"}, "install"
-        )
+        other = await job.run({**get_example_inputs(), "pull-request": "gerivdb/KIVA#13"}, "install")
         queued = trigger_event(life, "merge_group", acts.QueuePull("anna", KIVA, 13))
         (tmp_path / "event.json").write_text(json.dumps(queued))
         job.variables["GITHUB_EVENT_NAME"] = "merge_group"
@@ -123,9 +114,7 @@ async def test_github_action_fails_while_the_pull_request_has_open_dependencies(
 async def test_github_action_fails_for_config_errors_only_if_the_file_changed(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    matcher = json.loads(ACTION_FILE.with_name("mistakes.json").read_text("utf-8"))[
-        "problemMatcher"
-    ][0]
+    matcher = json.loads(ACTION_FILE.with_name("mistakes.json").read_text("utf-8"))["problemMatcher"][0]
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
         job = build_job_runner(life, tmp_path, "pull_request", edit_pull_body(life, "A change."))
         provide_ecos(job)
@@ -144,13 +133,9 @@ async def test_github_action_fails_for_config_errors_only_if_the_file_changed(
 
 
 @pytest.mark.long
-async def test_github_action_installs_ecos_and_runs_the_check(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_github_action_installs_ecos_and_runs_the_check(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
-        job = build_job_runner(
-            life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31")
-        )
+        job = build_job_runner(life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31"))
 
         code = await job.run(get_example_inputs())
 

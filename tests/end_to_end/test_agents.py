@@ -13,9 +13,7 @@ from tests.end_to_end.process import ecos, wait_until
 pytestmark = pytest.mark.anyio
 
 
-async def test_cli_agent_can_claim_work_once_confirmed_and_loses_claims_when_revoked(
-    tmp_path: Path,
-) -> None:
+async def test_cli_agent_can_claim_work_once_confirmed_and_loses_claims_when_revoked(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
         added = ("agent", "add", "ada", "--repositories", "FLUENCE", "--as", "anna")
@@ -43,9 +41,7 @@ async def test_cli_agent_can_claim_work_once_confirmed_and_loses_claims_when_rev
 
 
 @pytest.mark.long
-async def test_task_offers_are_withdrawn_automatically_when_a_team_member_is_reset(
-    tmp_path: Path,
-) -> None:
+async def test_task_offers_are_withdrawn_automatically_when_a_team_member_is_reset(tmp_path: Path) -> None:
     assign = ("crewai", "--assign-tasks", "--algorithm", "greedy", "--apply")
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)

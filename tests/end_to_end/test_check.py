@@ -54,9 +54,7 @@ async def test_check_command_gives_the_same_result_as_the_app_check_run(
         (run,) = api.json("GET", f"/repos/gerivdb/KIVA/commits/{head}/check-runs")["check_runs"]
 
         told = {"GITHUB_ACTIONS": "true", "GITHUB_STEP_SUMMARY": str(summary)}
-        code, out, err = await ecos(
-            build_token_environment(life) | shared | told, "check", "gerivdb/KIVA#12"
-        )
+        code, out, err = await ecos(build_token_environment(life) | shared | told, "check", "gerivdb/KIVA#12")
 
     assert (code, err, run["conclusion"]) == (1, "", "failure")
     assert run["output"]["summary"] in summary.read_text("utf-8")
@@ -92,30 +90,22 @@ async def test_check_command_fails_for_dropped_dependencies_and_blockers_of_pare
     async with open_live_sandbox(tmp_path, observer, DROPPED) as life:
         life.world.act(acts.CloseIssue("anna", KIVA, 1, False), wall_clock())
         life.world.act(acts.CloseIssue("anna", KIVA, 2, True), wall_clock())
-        code, out, _ = await ecos(
-            build_token_environment(life), "check", "gerivdb/KIVA#6", "--level", "gate"
-        )
+        code, out, _ = await ecos(build_token_environment(life), "check", "gerivdb/KIVA#6", "--level", "gate")
 
     assert code == 1
     assert "Waits for KIVA#3 and 1 more (failure)" in out
     assert "closed as not planned" in out
 
 
-async def test_pull_request_text_cannot_inject_workflow_commands(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_pull_request_text_cannot_inject_workflow_commands(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
         life.world.act(acts.EditIssue("rita", KIVA, 12, None, WILD), wall_clock())
 
-        code, out, err = await ecos(
-            build_job_environment(life), "check", "gerivdb/KIVA#12", "--github"
-        )
+        code, out, err = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#12", "--github")
 
     assert (code, err) == (0, "")
     assert "100%25##[error]x" in out
-    assert all(
-        line.startswith(("::warning title=", "::notice title=")) for line in out.splitlines()
-    )
+    assert all(line.startswith(("::warning title=", "::notice title=")) for line in out.splitlines())
 
 
 async def test_check_command_does_not_leak_private_items_readable_by_its_token(
@@ -152,9 +142,7 @@ async def test_check_command_reads_repository_settings_and_waivers_from_github(
         life.world.act(acts.EditIssue("rita", KIVA, 12, None, "Depends-On: lib#31"), now)
         life.world.act(acts.Comment("rita", KIVA, 12, "/ecos waive"), now)
         gated = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#12")
-        advised = await ecos(
-            build_job_environment(life), "check", "gerivdb/KIVA#12", "--level", "advise"
-        )
+        advised = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#12", "--level", "advise")
         life.world.act(acts.Comment("anna", KIVA, 12, "/ecos waive it stays compatible"), now)
         waived = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#12")
         life.world.act(acts.WriteFile("anna", KIVA, ".github/ecos.yml", "checks: gates\n"), now)
@@ -179,9 +167,7 @@ async def test_check_command_skips_app_only_requests_for_a_doctor_comment(
 
 
 @pytest.mark.long
-async def test_check_command_survives_a_transient_github_502(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_check_command_survives_a_transient_github_502(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
         life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/issues/13$"),))
 

@@ -7,23 +7,9 @@ from pathlib import Path
 import pytest
 
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
-from tests.end_to_end.process import (
-    FRESH_PROCESS_COMMAND,
-    ROOT,
-    EcosProcess,
-    run_ecos_serve,
-    run_quick_bot,
-    spawn_ecos,
-)
+from tests.end_to_end.process import FRESH_PROCESS_COMMAND, ROOT, EcosProcess, run_ecos_serve, run_quick_bot, spawn_ecos
 
-COMMANDS = (
-    "status",
-    "ready",
-    "why WAZAA#29",
-    "help link",
-    "events --type claim.changed",
-    "rebuild --check",
-)
+COMMANDS = ("status", "ready", "why WAZAA#29", "help link", "events --type claim.changed", "rebuild --check")
 SAY_LATE_KINDS = """
 import importlib, pathlib
 from bot.feature_list import register_features
@@ -44,18 +30,13 @@ def python(*arguments: str) -> subprocess.CompletedProcess[str]:
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_cli_commands_and_the_server_can_read_a_ledger_in_a_fresh_process(
-    tmp_path: Path,
-) -> None:
+async def test_cli_commands_and_the_server_can_read_a_ledger_in_a_fresh_process(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         async with run_bot_in_sandbox(life) as replica:
             await wait_until_bot_idle(life, replica)
             for command in COMMANDS:
                 run = EcosProcess(
-                    await spawn_ecos(
-                        life.environment, *command.split(), command=FRESH_PROCESS_COMMAND
-                    ),
-                    "",
+                    await spawn_ecos(life.environment, *command.split(), command=FRESH_PROCESS_COMMAND), ""
                 )
                 assert await run.wait_for_exit_code() == 0, f"{command}: {run.err}"
         async with run_quick_bot(life, life.box.api_url.removesuffix("/api")) as process:

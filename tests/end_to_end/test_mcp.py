@@ -62,15 +62,9 @@ async def connect_python_client(given: dict[str, str], url: str | None) -> Conne
 
 
 @asynccontextmanager
-async def connect_external_client(
-    name: str, revision: str, given: dict[str, str], url: str | None
-) -> Connected:
+async def connect_external_client(name: str, revision: str, given: dict[str, str], url: str | None) -> Connected:
     programs = {
-        "npm": (
-            "node",
-            ROOT / "tests/clients/with_mcp.mjs",
-            require_mcp_client_path("node_modules"),
-        ),
+        "npm": ("node", ROOT / "tests/clients/with_mcp.mjs", require_mcp_client_path("node_modules")),
         "python": (require_mcp_client_path("venv/bin/python"), ROOT / "tests/clients/with_mcp.py"),
     }
     command = (*map(str, programs[name]), revision)
@@ -117,11 +111,7 @@ async def call_tool_and_validate(call: Call, name: str, ok: bool = True, **argum
     [
         pytest.param(connect_python_client, id="python-2025-11-25"),
         *(
-            pytest.param(
-                partial(connect_external_client, *client),
-                id="-".join(client),
-                marks=pytest.mark.long,
-            )
+            pytest.param(partial(connect_external_client, *client), id="-".join(client), marks=pytest.mark.long)
             for client in (("npm", "2025-11-25"), ("npm", "2026-07-28"), ("python", "2026-07-28"))
         ),
     ],
@@ -135,17 +125,8 @@ async def test_mcp_clients_can_list_and_call_the_tools_over_http_and_stdio(
             reads = {tool.name: tool.annotations.readOnlyHint for tool in listed.tools}
             reading = ("ready", "context", "status", "session_show", "session_list")
             assert reads == {name: name in reading for name in TOOLS}
-            fields = [
-                field_schema
-                for t in listed.tools
-                for field_schema in t.inputSchema["properties"].values()
-            ]
-            assert {field_schema["type"] for field_schema in fields} == {
-                "string",
-                "integer",
-                "boolean",
-                "array",
-            }
+            fields = [field_schema for t in listed.tools for field_schema in t.inputSchema["properties"].values()]
+            assert {field_schema["type"] for field_schema in fields} == {"string", "integer", "boolean", "array"}
 
             assert len((await call_tool_and_validate(call, "ready", limit=None))["ready"]) == 2
             first = await call_tool_and_validate(call, "next")
@@ -155,42 +136,24 @@ async def test_mcp_clients_can_list_and_call_the_tools_over_http_and_stdio(
             await call_tool_and_validate(call, "discovered", title="Lakes", item=item, token=old)
             await call_tool_and_validate(call, "release", item=item, token=old)
             new = (await call_tool_and_validate(call, "claim", item=item, lasting="2h"))["token"]
-            assert [
-                claim["token"] for claim in (await call_tool_and_validate(call, "inbox"))["claims"]
-            ] == [new]
+            assert [claim["token"] for claim in (await call_tool_and_validate(call, "inbox"))["claims"]] == [new]
             await call_tool_and_validate(call, "done", ok=False, item=item, token=old)
             await call_tool_and_validate(call, "done", item=item, token=new)
 
-            await call_tool_and_validate(
-                call, "link", source=item, relation="part-of", target="WAZAA#29"
-            )
-            assert (await call_tool_and_validate(call, "status", item="WAZAA#29"))["progress"][
-                "total"
-            ] == 1
-            await call_tool_and_validate(
-                call, "link", ok=False, source=item, relation="loves", target="WAZAA#29"
-            )
+            await call_tool_and_validate(call, "link", source=item, relation="part-of", target="WAZAA#29")
+            assert (await call_tool_and_validate(call, "status", item="WAZAA#29"))["progress"]["total"] == 1
+            await call_tool_and_validate(call, "link", ok=False, source=item, relation="loves", target="WAZAA#29")
 
             session = (await call_tool_and_validate(call, "session_create", item=item))["session"]
-            note = await call_tool_and_validate(
-                call, "session_note", session=item, text="🐟", kind="finding"
-            )
-            assert (await call_tool_and_validate(call, "session_join", session=item))["findings"][
-                0
-            ]["text"] == "🐟"
-            await call_tool_and_validate(
-                call, "session_restore", session=item, timestamp="2100-01-01"
-            )
+            note = await call_tool_and_validate(call, "session_note", session=item, text="🐟", kind="finding")
+            assert (await call_tool_and_validate(call, "session_join", session=item))["findings"][0]["text"] == "🐟"
+            await call_tool_and_validate(call, "session_restore", session=item, timestamp="2100-01-01")
             await call_tool_and_validate(call, "session_erase", session=session, note=note["id"])
-            assert not (await call_tool_and_validate(call, "session_show", session=item))[
-                "findings"
-            ]
+            assert not (await call_tool_and_validate(call, "session_show", session=item))["findings"]
             await call_tool_and_validate(call, "session_close", session=session)
             assert len((await call_tool_and_validate(call, "session_list"))["sessions"]) == 2
 
-            assert "FLUENCE#99" in str(
-                await call_tool_and_validate(call, "claim", ok=False, item="FLUENCE#99")
-            )
+            assert "FLUENCE#99" in str(await call_tool_and_validate(call, "claim", ok=False, item="FLUENCE#99"))
             assert "`item`" in str(await call_tool_and_validate(call, "claim", ok=False))
             with pytest.raises(McpError, match="no tool 'take'") as unknown:
                 await call("take", {})
@@ -214,9 +177,7 @@ async def test_stdio_mcp_server_survives_bot_restarts_and_requires_a_token(tmp_p
             assert "`ecos serve`" in str(await call_tool_and_validate(call, "next", ok=False))
             async with run_bot_in_sandbox(life):
                 held = await call_tool_and_validate(call, "next")
-                huge = await call_tool_and_validate(
-                    call, "note", ok=False, item=held["item"], text="x" * 10**7
-                )
+                huge = await call_tool_and_validate(call, "note", ok=False, item=held["item"], text="x" * 10**7)
                 assert "send a shorter text" in huge["message"]
             async with run_bot_in_sandbox(life):
                 await call_tool_and_validate(call, "claim", item=held["item"], token=held["token"])
@@ -228,10 +189,7 @@ async def test_rejected_mcp_request_gets_a_reason_and_has_no_side_effects(tmp_pa
     async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_MCP_HOSTS"] = "a.test, B.test"
         life.environment["ECOS_MCP_ORIGINS"] = "https://app.test:443/"
-        async with (
-            run_bot_in_sandbox(life) as bot,
-            http((await register_agent(life, bot))["ECOS_TOKEN"]) as web,
-        ):
+        async with run_bot_in_sandbox(life) as bot, http((await register_agent(life, bot))["ECOS_TOKEN"]) as web:
             url, tokens = f"{bot.url}/mcp", bot.bot.messaging.tokens
             reader = await tokens.add(ApiTokenGrant("r", True))
             unknown = await tokens.add(ApiTokenGrant("u", agent=True))
@@ -287,28 +245,19 @@ async def test_mcp_call_gets_a_response_on_timeout_revocation_crash_or_invalid_u
         return {"title": "half \ud83d"}
 
     settings = McpSettings(deadline=Duration(1) if late else DAY)
-    wire = httpx.ASGITransport(
-        McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), settings)
-    )
+    wire = httpx.ASGITransport(McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), settings))
     async with http(await tokens.add(ApiTokenGrant("a", agent=True)), transport=wire) as web:
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
 
 def test_mcp_settings_reject_wildcard_hosts_and_origins_without_a_scheme() -> None:
-    assert (
-        "ecos.test"
-        in read_mcp_settings(
-            read_variables_with_defaults({"ECOS_URL": "https://Ecos.test:8/bot"})
-        ).hosts
-    )
+    assert "ecos.test" in read_mcp_settings(read_variables_with_defaults({"ECOS_URL": "https://Ecos.test:8/bot"})).hosts
     for name, wrong in (("ECOS_MCP_HOSTS", "*"), ("ECOS_MCP_ORIGINS", "app.test")):
         with pytest.raises(Misconfigured, match=name):
             read_mcp_settings(read_variables_with_defaults({name: wrong}))
 
 
-async def test_oversized_mcp_request_body_is_drained_before_the_413_response(
-    tokens: TokenManager,
-) -> None:
+async def test_oversized_mcp_request_body_is_drained_before_the_413_response(tokens: TokenManager) -> None:
     pieces = [bytes(100_000)] * 100
 
     async def body() -> AsyncIterator[bytes]:
@@ -318,9 +267,7 @@ async def test_oversized_mcp_request_body_is_drained_before_the_413_response(
     async def tool(*_: Any) -> dict[str, Any]:
         return {}
 
-    endpoint = McpEndpoint(
-        TOOLS, tool, tokens, OperatorEndpoint("t", tool), McpSettings(deadline=DAY)
-    )
+    endpoint = McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), McpSettings(deadline=DAY))
     wire = httpx.ASGITransport(endpoint)
     async with http(await tokens.add(ApiTokenGrant("a", agent=True)), transport=wire) as web:
         answer = await web.post("http://localhost/mcp", content=body())

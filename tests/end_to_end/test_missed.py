@@ -24,22 +24,14 @@ async def test_webhooks_missed_during_downtime_are_redelivered_and_processed(
         lost = [
             delivery.guid
             for delivery in life.world.store.deliveries.values()
-            if delivery.event == "issue_comment"
-            and [tried.status for tried in delivery.attempts] == [0]
+            if delivery.event == "issue_comment" and [tried.status for tried in delivery.attempts] == [0]
         ]
         assert len(lost) == 2
 
         async with run_quick_bot(life, life.box.url) as bot:
+            await wait_until(lambda: bool(life.comments()) and bool(load_state_from_ledger(life).links), bot)
             await wait_until(
-                lambda: bool(life.comments()) and bool(load_state_from_ledger(life).links), bot
-            )
-            await wait_until(
-                lambda: (
-                    not (
-                        load_state_from_ledger(life).waiting or load_state_from_ledger(life).outbox
-                    )
-                ),
-                bot,
+                lambda: not (load_state_from_ledger(life).waiting or load_state_from_ledger(life).outbox), bot
             )
 
         assert len([body for body in life.comments() if "<!-- ecos:reply" in body]) == 1

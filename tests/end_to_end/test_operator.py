@@ -10,13 +10,7 @@ from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.wire import Observer
 from bot.log.port import ReplicaRole
 from bot.system.clock import wall_clock
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.operator_harness import park, read_data_folder
 from tests.end_to_end.process import ecos, run_ecos_serve
 
@@ -69,9 +63,7 @@ async def test_receive_command_processes_a_payload_file_like_a_github_webhook(
         await wait_until_bot_idle(life, replica)
         why = await ecos(life.environment, "why", "a-1")
         forged = await ecos(life.environment | {"ECOS_WEBHOOK_SECRET": "other"}, *words)
-        ignored = await ecos(
-            life.environment, "receive", "--event", "star", "--payload", str(payload), "--json"
-        )
+        ignored = await ecos(life.environment, "receive", "--event", "star", "--payload", str(payload), "--json")
 
         assert len(life.comments()) == 1
 
@@ -81,9 +73,7 @@ async def test_receive_command_processes_a_payload_file_like_a_github_webhook(
     assert (ignored[0], json.loads(ignored[1])["status"]) == (0, 204)
 
 
-async def test_receive_dry_run_reads_from_github_and_writes_nothing(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_receive_dry_run_reads_from_github_and_writes_nothing(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
         payload = tmp_path / "payload.json"
@@ -150,9 +140,7 @@ async def test_erase_command_removes_text_from_every_data_file_of_the_running_bo
 
         where = f"{replica.bot.settings.item_link_base_url}/gerivdb/WAZAA/issues/29"
         address = f"{where}#issuecomment-{comment}"
-        comment_erasure = await ecos(
-            life.environment, "erase", address, "--why", "a secret", "--yes"
-        )
+        comment_erasure = await ecos(life.environment, "erase", address, "--why", "a secret", "--yes")
         assert "swordfish" not in read_data_folder(life)
         assert "a good one" in read_data_folder(life)
         again = await ecos(life.environment, "erase", address)
@@ -164,18 +152,11 @@ async def test_erase_command_removes_text_from_every_data_file_of_the_running_bo
 
         checked = await ecos(life.environment, "log", "verify")
         rebuilt = await ecos(life.environment, "rebuild", "--check")
-        erased = [
-            record.entry.key
-            for record in replica.bot.ledger.read()
-            if record.entry.kind == "erased"
-        ]
+        erased = [record.entry.key for record in replica.bot.ledger.read() if record.entry.kind == "erased"]
         why = await ecos(life.environment, "why", erased[0])
 
     name = f"comment {comment} of WAZAA#29 `The plan`"
-    assert comment_erasure[:2] == (
-        0,
-        f"{name}: 1 texts\n    `My password is swordfish.`\n1 texts erased.\n",
-    )
+    assert comment_erasure[:2] == (0, f"{name}: 1 texts\n    `My password is swordfish.`\n1 texts erased.\n")
     assert again[:2] == (0, f"Nothing was erased: ecos keeps no text of {name}.\n")
     assert item[0] == delivered[0] == repository[0] == 0
     assert strange[0] == 1
@@ -199,9 +180,7 @@ async def test_cli_reports_an_unreachable_bot(tmp_path: Path) -> None:
     assert "does `ecos serve` run?" in err
 
 
-async def test_cli_with_a_wrong_operator_token_gets_401(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_cli_with_a_wrong_operator_token_gets_401(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life):
         (tmp_path / "data" / "operator.token").write_text("another one's")
 

@@ -11,13 +11,7 @@ from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.text.section import find_section
 from bot.vocabulary import IssueId
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.provider import Provider, Reply
 from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN
 from tests.end_to_end.process import ecos, wait_until
@@ -40,9 +34,7 @@ async def run_cli_and_settle(life: LiveSandbox, replica: Running, *words: str) -
 
 
 @pytest.mark.long
-async def test_cli_can_request_list_approve_and_reject_docs_drafts(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
         life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
         life.box.touched()
@@ -51,14 +43,10 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(
         drafted = await run_cli_and_settle(life, replica, *DOCS, "--auto-update")
         assert "posted as a proposal in" in drafted.splitlines()[0]
         assert "A theory of everything" in drafted
-        told = re.search(
-            r"`([0-9a-f]{8})` for .*awaits 👍", await run_cli_and_settle(life, replica, "drafts")
-        )
+        told = re.search(r"`([0-9a-f]{8})` for .*awaits 👍", await run_cli_and_settle(life, replica, "drafts"))
         assert told
         assert f"`ecos approve {told[1]}`" in drafted
-        assert re.search(
-            r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string
-        )
+        assert re.search(r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string)
         code, out, _ = await ecos(life.environment, "approve", "0000000f")
         assert (code, "no such open draft" in out) == (1, True)
 
@@ -70,9 +58,7 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(
         assert "approved draft" in await run_cli_and_settle(life, replica, "why", told[1])
         assert "is kept up to date for" in await run_cli_and_settle(life, replica, "drafts")
 
-        assert "no longer kept up to date" in await run_cli_and_settle(
-            life, replica, *DOCS, "--stop"
-        )
+        assert "no longer kept up to date" in await run_cli_and_settle(life, replica, *DOCS, "--stop")
         assert "posted as a proposal in" in await run_cli_and_settle(life, replica, *DOCS)
         assert "was discarded" in await run_cli_and_settle(life, replica, "reject")
         assert "No drafts await approval" in await run_cli_and_settle(life, replica, "drafts")
@@ -82,9 +68,7 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(
         await run_cli_and_settle(life, replica, "approve")
         assert "This issue is **open** (0 of 2 done)" in body(life)
         changelog = ("docs", "--changelog", "--issue", "WAZAA#29", "--since")
-        assert "posted as a proposal in" in await run_cli_and_settle(
-            life, replica, *changelog, "7d"
-        )
+        assert "posted as a proposal in" in await run_cli_and_settle(life, replica, *changelog, "7d")
         code, out, err = await ecos(life.environment, *changelog, "soon")
         assert (code != 0, "YYYY-MM-DD" in out + err) == (True, True)
 
@@ -114,9 +98,7 @@ async def test_cli_docs_command_explains_why_no_draft_was_produced(tmp_path: Pat
 
 
 @pytest.mark.long
-async def test_cli_can_propose_approve_and_undo_a_split(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_cli_can_propose_approve_and_undo_a_split(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
         life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
         life.box.touched()
@@ -131,9 +113,7 @@ async def test_cli_can_propose_approve_and_undo_a_split(
         (new,) = {*life.world.store.issues} - before
         assert life.world.store.issues[new].title == "A theory of everything"
         assert "approved draft" in await run_cli_and_settle(life, replica, "why", draft[1])
-        assert "from the split of" in await run_cli_and_settle(
-            life, replica, "why", f"WAZAA#{new.number}"
-        )
+        assert "from the split of" in await run_cli_and_settle(life, replica, "why", f"WAZAA#{new.number}")
         await run_cli_and_settle(life, replica, "track", "WAZAA#29")
         assert "Nothing to propose" in await run_cli_and_settle(life, replica, "split", "WAZAA#29")
         code, out, _ = await ecos(life.environment, "split")
@@ -152,18 +132,12 @@ async def test_cli_reports_a_model_authentication_failure(tmp_path: Path) -> Non
                 life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
                 life.box.touched()
                 await wait_until_bot_idle(life, replica)
-                await run_cli_and_settle(
-                    life, replica, "link", "WAZAA#29", "part-of", "from", "FLUENCE#21"
-                )
+                await run_cli_and_settle(life, replica, "link", "WAZAA#29", "part-of", "from", "FLUENCE#21")
                 for words in (("docs", "--link-theory"), ("docs", "--lines"), ("split",)):
                     provider.asked.clear()
                     _, out, _ = await ecos(life.environment, *words, "WAZAA#29")
                     assert out.count("ECOS_LLM_KEY_FILE") == 1, out
                     assert "AuthenticationError" in out
 
-                story = await run_cli_and_settle(
-                    life, replica, "why", re.findall("[0-9a-f]{8}", out)[0]
-                )
-                assert re.findall("calls of the model: ([0-9]+)", story) == [
-                    f"{len(provider.asked)}"
-                ]
+                story = await run_cli_and_settle(life, replica, "why", re.findall("[0-9a-f]{8}", out)[0])
+                assert re.findall("calls of the model: ([0-9]+)", story) == [f"{len(provider.asked)}"]

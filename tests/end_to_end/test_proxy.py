@@ -96,15 +96,11 @@ async def run_nginx(ecos: str, folder: Path) -> AsyncIterator[int]:
         await process.wait()
 
 
-async def test_documented_nginx_config_forwards_only_webhooks_and_limits_size_and_connections(
-    tmp_path: Path,
-) -> None:
+async def test_documented_nginx_config_forwards_only_webhooks_and_limits_size_and_connections(tmp_path: Path) -> None:
     trust = create_certificate(tmp_path)
     body = build_comment_created_body()
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    signed = build_signed_headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode()) | {
-        "host": NAME
-    }
+    signed = build_signed_headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode()) | {"host": NAME}
     async with run_ecos_serve(given) as served, run_nginx(served.url, tmp_path) as port:
         transport = httpx.AsyncHTTPTransport(verify=trust)
         url = f"https://127.0.0.1:{port}"
@@ -125,10 +121,7 @@ async def test_documented_nginx_config_forwards_only_webhooks_and_limits_size_an
             held = []
             for _ in range(51):
                 reader, writer = await asyncio.open_connection(
-                    *("127.0.0.1", port),
-                    ssl=trust,
-                    server_hostname=NAME,
-                    local_addr=("127.0.0.2", 0),
+                    *("127.0.0.1", port), ssl=trust, server_hostname=NAME, local_addr=("127.0.0.2", 0)
                 )
                 writer.write(head)
                 held.append((reader, writer))

@@ -27,9 +27,7 @@ class Reader:
 
     async def start(self) -> None:
         program = Path(__file__).with_name("cloudevents_reader.py")
-        self.process = await asyncio.create_subprocess_exec(
-            sys.executable, "-P", program, self.file, *self.where
-        )
+        self.process = await asyncio.create_subprocess_exec(sys.executable, "-P", program, self.file, *self.where)
 
     async def kill(self) -> None:
         self.process.kill()
@@ -45,10 +43,7 @@ class Reader:
 async def all_events(folder: Path) -> list[str]:
     code, out, err = await ecos({"ECOS_DATA_DIR": str(folder)}, "events", "--json")
     assert (code, err) == (0, "")
-    return [
-        f"{event.id} {EVENT_TYPE_PREFIX}{event.type}"
-        for event in map(CLOUD_EVENTS.decode, out.splitlines())
-    ]
+    return [f"{event.id} {EVENT_TYPE_PREFIX}{event.type}" for event in map(CLOUD_EVENTS.decode, out.splitlines())]
 
 
 @pytest.mark.long

@@ -61,14 +61,10 @@ async def test_rebuild_check_passes_an_old_ledger_and_lists_the_skipped_comparis
     assert "\nnot compared: the state, " in before
     assert "start `ecos serve` and stop it" in before
     assert "not compared: the state" not in after
-    assert all(
-        "decisions by the rules of an earlier version" in output for output in (before, after)
-    )
+    assert all("decisions by the rules of an earlier version" in output for output in (before, after))
 
 
-async def test_rebuild_check_fails_on_a_damaged_ledger_of_an_earlier_version(
-    tmp_path: Path,
-) -> None:
+async def test_rebuild_check_fails_on_a_damaged_ledger_of_an_earlier_version(tmp_path: Path) -> None:
     extract_old_ledger(tmp_path / "data")
     with closing(apsw.Connection(str(tmp_path / "data/ledger.sqlite"))) as db:
         db.execute("UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1")

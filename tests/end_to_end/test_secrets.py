@@ -12,9 +12,7 @@ from tests.end_to_end.process import ecos, run_ecos_serve
 from tests.lab.sandbox.client import SECRET, private_key
 
 pytestmark = pytest.mark.anyio
-LOOKS_SECRET = re.compile(
-    r"PRIVATE KEY|\beyJ[\w-]{8,}\.[\w-]{8,}|\bgh[a-z]_\w{8,}|[Bb]earer [\w.-]{8,}"
-)
+LOOKS_SECRET = re.compile(r"PRIVATE KEY|\beyJ[\w-]{8,}\.[\w-]{8,}|\bgh[a-z]_\w{8,}|[Bb]earer [\w.-]{8,}")
 
 
 def list_secrets(life: LiveSandbox, token: str) -> list[str]:
@@ -26,9 +24,7 @@ def list_secrets(life: LiveSandbox, token: str) -> list[str]:
 
 
 @pytest.mark.long
-async def test_no_secret_appears_in_logs_data_files_or_cli_output(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_no_secret_appears_in_logs_data_files_or_cli_output(tmp_path: Path, observer: Observer | None) -> None:
     data, said = tmp_path / "data", ""
     async with open_live_sandbox(tmp_path, observer) as life:
         away = Rule(Status(502), method="POST", path="comments$", times=1)

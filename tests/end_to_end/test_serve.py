@@ -34,9 +34,7 @@ def list_comment_receipts(life: LiveSandbox) -> list[Done]:
     """Return the log's ``Done`` entries for actions that resulted in a comment."""
     with LedgerReader(life.settings().ledger_path) as history:
         payloads = [codec.decode(committed.entry) for committed in history.read()]
-    return [
-        payload for payload in payloads if isinstance(payload, Done) and payload.comment is not None
-    ]
+    return [payload for payload in payloads if isinstance(payload, Done) and payload.comment is not None]
 
 
 @pytest.mark.parametrize(
@@ -70,20 +68,14 @@ def test_serve_exits_with_2_and_names_an_invalid_setting(
     assert told.out == ""
 
 
-def test_serve_reports_a_port_already_in_use(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_serve_reports_a_port_already_in_use(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = str(taken.getsockname()[1])
-        given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api") | {
-            "ECOS_PORT": port
-        }
+        given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api") | {"ECOS_PORT": port}
 
         assert main(["serve"], given) == 2
 
-    assert f"ECOS_PORT: cannot listen on 127.0.0.1 port {port}: Address already in use" in (
-        capsys.readouterr().err
-    )
+    assert f"ECOS_PORT: cannot listen on 127.0.0.1 port {port}: Address already in use" in (capsys.readouterr().err)
 
 
 async def test_second_bot_in_the_same_data_folder_refuses_to_start(tmp_path: Path) -> None:
@@ -98,9 +90,7 @@ async def test_second_bot_in_the_same_data_folder_refuses_to_start(tmp_path: Pat
 
 
 @pytest.mark.parametrize("sign", [SIGTERM, pytest.param(SIGINT, marks=pytest.mark.long)])
-async def test_serve_starts_without_github_and_exits_cleanly_on_a_signal(
-    tmp_path: Path, sign: int
-) -> None:
+async def test_serve_starts_without_github_and_exits_cleanly_on_a_signal(tmp_path: Path, sign: int) -> None:
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     async with run_ecos_serve(given, FRESH_PROCESS_COMMAND) as served:
         async with httpx.AsyncClient(trust_env=False) as client:
@@ -116,9 +106,7 @@ async def test_serve_starts_without_github_and_exits_cleanly_on_a_signal(
 
 
 @pytest.mark.long
-async def test_webhooks_are_accepted_while_stalled_connections_exceed_the_open_file_limit(
-    tmp_path: Path,
-) -> None:
+async def test_webhooks_are_accepted_while_stalled_connections_exceed_the_open_file_limit(tmp_path: Path) -> None:
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (256, hard))  # what it starts from now on inherits
@@ -145,10 +133,7 @@ async def test_webhooks_are_accepted_while_stalled_connections_exceed_the_open_f
 async def test_sigterm_lets_an_in_flight_github_write_finish_and_logs_its_receipt(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with (
-        open_live_sandbox(tmp_path, observer) as life,
-        run_delaying_proxy(life.box.url) as before,
-    ):
+    async with open_live_sandbox(tmp_path, observer) as life, run_delaying_proxy(life.box.url) as before:
         given = life.environment | {"ECOS_GITHUB_API_URL": f"{before.url}/api"}
         async with run_ecos_serve(given) as served:
             life.box.webhook_url = f"{served.url}/webhooks"
@@ -169,10 +154,7 @@ async def test_sigterm_lets_an_in_flight_github_write_finish_and_logs_its_receip
 async def test_serve_shuts_down_during_a_hanging_write_and_posts_no_duplicate_on_restart(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with (
-        open_live_sandbox(tmp_path, observer) as life,
-        run_delaying_proxy(life.box.url) as before,
-    ):
+    async with open_live_sandbox(tmp_path, observer) as life, run_delaying_proxy(life.box.url) as before:
         given = life.environment | {"ECOS_GITHUB_API_URL": f"{before.url}/api"}
         async with run_ecos_serve(given) as served:
             life.box.webhook_url = f"{served.url}/webhooks"
@@ -219,9 +201,7 @@ async def test_serve_exits_with_advice_on_a_log_written_by_a_newer_version(tmp_p
     assert b"Traceback" not in err
 
 
-async def test_idle_bot_exits_when_its_ledger_is_deleted_and_refuses_to_restart_empty(
-    tmp_path: Path,
-) -> None:
+async def test_idle_bot_exits_when_its_ledger_is_deleted_and_refuses_to_restart_empty(tmp_path: Path) -> None:
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     async with run_ecos_serve(given) as served:
         (tmp_path / "data" / "ledger.sqlite").unlink()

@@ -8,18 +8,10 @@ import pytest
 from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
 from tests.cli.living import LiveSandbox, open_live_sandbox
-from tests.end_to_end.process import (
-    load_state_from_ledger,
-    run_delaying_proxy,
-    run_quick_bot,
-    wait_until,
-)
+from tests.end_to_end.process import load_state_from_ledger, run_delaying_proxy, run_quick_bot, wait_until
 
 pytestmark = pytest.mark.anyio
-LATER = [
-    pytest.param(step, marks=pytest.mark.long)
-    for step in ("received", "decided", "attempting", "done")
-]
+LATER = [pytest.param(step, marks=pytest.mark.long) for step in ("received", "decided", "attempting", "done")]
 STEPS = ("written", *LATER)
 """``written``: GitHub has the comment, and its answer never arrives."""
 
@@ -28,22 +20,13 @@ def list_command_entry_kinds(life: LiveSandbox) -> list[str]:
     """Return the kinds of the log entries that belong to the webhook of the command's comment."""
     with LedgerReader(life.settings().ledger_path) as history:
         entries = [record.entry for record in history.read()]
-    hook = [
-        entry.key
-        for entry in entries
-        if entry.kind == "received" and b"comment-written" in entry.payload
-    ]
+    hook = [entry.key for entry in entries if entry.kind == "received" and b"comment-written" in entry.payload]
     return [entry.kind for entry in entries if hook and entry.key == hook[0]]
 
 
 def is_finished_and_idle(life: LiveSandbox) -> bool:
     state = load_state_from_ledger(life)
-    return (
-        life.box.idle()
-        and "done" in list_command_entry_kinds(life)
-        and not state.waiting
-        and not state.outbox
-    )
+    return life.box.idle() and "done" in list_command_entry_kinds(life) and not state.waiting and not state.outbox
 
 
 def replies(life: LiveSandbox) -> list[str]:

@@ -28,10 +28,7 @@ from tests.cli.living import (
 )
 from tests.crews.provider import Provider
 from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN
-from tests.end_to_end.process import (
-    ecos,
-    wait_until,
-)
+from tests.end_to_end.process import ecos, wait_until
 from tests.end_to_end.worker_harness import run_worker
 
 pytestmark = pytest.mark.anyio
@@ -87,9 +84,7 @@ async def test_dropping_a_crew_job_falls_back_to_a_draft_without_a_model(tmp_pat
 
 
 @pytest.mark.long
-async def test_queued_crew_job_reserves_no_budget_and_is_not_dispatched_after_erasure(
-    tmp_path: Path,
-) -> None:
+async def test_queued_crew_job_reserves_no_budget_and_is_not_dispatched_after_erasure(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = "none"
         async with run_bot_in_sandbox(life) as replica:
@@ -101,18 +96,14 @@ async def test_queued_crew_job_reserves_no_budget_and_is_not_dispatched_after_er
             assert first._reserved_budgets == {}
             assert all(other._reserved_budgets is first._reserved_budgets for other in others)
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
-            assert (
-                await replica.bot.messaging.dispatchers["crews"].claim(WorkerInfo("w"), 0) is None
-            )
+            assert await replica.bot.messaging.dispatchers["crews"].claim(WorkerInfo("w"), 0) is None
             await wait_until_bot_idle(life, replica)
             assert not OPEN_DRAFTS.of(replica.bot.state)
 
 
 @pytest.mark.long
 async def test_crew_job_moves_to_another_worker_when_its_worker_is_killed(tmp_path: Path) -> None:
-    timeouts = replace(
-        LONG_TIMEOUTS, jobs=QueueLimits(Duration(3_000), attempts=30, pause=Duration(0))
-    )
+    timeouts = replace(LONG_TIMEOUTS, jobs=QueueLimits(Duration(3_000), attempts=30, pause=Duration(0)))
     async with open_live_sandbox(tmp_path) as life, AsyncExitStack() as stack:
         provider = stack.enter_context(Provider())
         life.environment.update(provider.environment, ECOS_LOCAL_QUEUES="none")

@@ -33,13 +33,8 @@ def summarize_state(run: Running) -> tuple[list[bool], int, bool]:
     return closed, len(CLAIMS.of(state)), state.recorded_at < wall_clock() + HOUR
 
 
-async def test_clock_jumping_a_year_ahead_expires_nothing_and_does_not_affect_log_timestamps(
-    tmp_path: Path,
-) -> None:
-    async with (
-        open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life,
-        bot(life, clock := Clock()) as run,
-    ):
+async def test_clock_jumping_a_year_ahead_expires_nothing_and_does_not_affect_log_timestamps(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life, bot(life, clock := Clock()) as run:
         await wait_until_bot_idle(life, run)
         async with open_session_harness(life, {"a": run}) as served:
             await create_sessions_and_claim(served)
@@ -75,13 +70,8 @@ async def test_first_log_entry_is_not_timestamped_by_a_wrong_local_clock(tmp_pat
 
 
 @pytest.mark.long
-async def test_after_a_long_suspend_sessions_get_their_warning_and_claims_a_grace_period(
-    tmp_path: Path,
-) -> None:
-    async with (
-        open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life,
-        bot(life, clock := Clock()) as run,
-    ):
+async def test_after_a_long_suspend_sessions_get_their_warning_and_claims_a_grace_period(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life, bot(life, clock := Clock()) as run:
         await wait_until_bot_idle(life, run)
         async with open_session_harness(life, {"a": run}) as served:
             await create_sessions_and_claim(served)

@@ -9,9 +9,7 @@ from tests.end_to_end.process import FRESH_PROCESS_COMMAND, EcosProcess, ecos, s
 
 
 @asynccontextmanager
-async def run_worker(
-    life: LiveSandbox, replica: Running, name: str, queue: str
-) -> AsyncIterator[EcosProcess]:
+async def run_worker(life: LiveSandbox, replica: Running, name: str, queue: str) -> AsyncIterator[EcosProcess]:
     """Start ``ecos worker`` for ``queue``, and yield it once it has started its first job."""
     _, token, _ = await ecos(life.environment, "token", "add", name, "--work", queue)
     given = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_REQUEST_DEADLINE": "600"}

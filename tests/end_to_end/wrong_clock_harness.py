@@ -24,8 +24,6 @@ class Clock:
 @asynccontextmanager
 async def bot(life: LiveSandbox, clock: Clock, **changed: str) -> AsyncIterator[Running]:
     settings = replace(life, environment=life.environment | changed).settings()
-    async with run_replica(
-        replace(settings, crews=None), LONG_TIMEOUTS, ReplicaAdapters(clock)
-    ) as run:
+    async with run_replica(replace(settings, crews=None), LONG_TIMEOUTS, ReplicaAdapters(clock)) as run:
         life.box.webhook_url = f"{run.url}/webhooks"
         yield run

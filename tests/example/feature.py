@@ -6,12 +6,7 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.inputs.command_answer import (
-    CommandAnswer,
-    CommandHandler,
-    Speaker,
-    resolve_command_item,
-)
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -87,8 +82,7 @@ def _count_wave(branch: State, fact: Waved, index: Index, now: Instant) -> None:
 
 def _render_wave_reply(message: WavesShown, audience: Audience) -> Markdown:
     return TEXTS[audience.language].waves_shown(
-        name=audience.render_item_link(message.item),
-        count=WAVES.of(audience.state).get(message.item, 0),
+        name=audience.render_item_link(message.item), count=WAVES.of(audience.state).get(message.item, 0)
     )
 
 
@@ -115,8 +109,5 @@ WAVE = Feature(
     folds=(FactFold(Waved, _count_wave),),
     tables=(WAVES,),
     message_renderers=(MessageRenderer(WavesShown, _render_wave_reply),),
-    log_descriptions=(
-        LogDescription(Waved, _describe_wave),
-        LogDescription(WaveCalled, _describe_wave),
-    ),
+    log_descriptions=(LogDescription(Waved, _describe_wave), LogDescription(WaveCalled, _describe_wave)),
 )

@@ -33,11 +33,7 @@ def _build_handler(parts: HandlerParts) -> Handler[Wave, WaveResult]:
         provenance = await caller.fetch_provenance(item.repo)
         await parts[Calls].submit_and_await_decision(WaveCalled(item, provenance))
         waves = WAVES.of(caller.state)[item]
-        return {
-            "ok": True,
-            "message": f"Waves to {caller.format_item_name(item)}: {waves}.",
-            "waves": waves,
-        }
+        return {"ok": True, "message": f"Waves to {caller.format_item_name(item)}: {waves}.", "waves": waves}
 
     return handle_wave
 

@@ -49,9 +49,7 @@ class Agents:
 
     async def add(self, name: str) -> None:
         """Register an agent at the leader, and keep its token."""
-        self._tokens[name] = await self.group.ask(
-            await self.group.wait_for_acting_leader(), "add_agent", name
-        )
+        self._tokens[name] = await self.group.ask(await self.group.wait_for_acting_leader(), "add_agent", name)
 
     async def claim_until_stopped(self, name: str) -> None:
         """Let the agent ``name`` claim and release issues until ``stopping`` is set.
@@ -60,26 +58,18 @@ class Agents:
         inbox.
         """
         while not self.stopping:
-            answer, _ = await self._call_tool(
-                name, "claim", item=f"WAZAA#{self.dice.choice(CONTESTED_ISSUE_NUMBERS)}"
-            )
+            answer, _ = await self._call_tool(name, "claim", item=f"WAZAA#{self.dice.choice(CONTESTED_ISSUE_NUMBERS)}")
             self.refused += not answer["ok"] and answer["holder"] != name
-            claims = (
-                [answer] if answer["ok"] else (await self._call_tool(name, "inbox"))[0]["claims"]
-            )
+            claims = [answer] if answer["ok"] else (await self._call_tool(name, "inbox"))[0]["claims"]
             for claim in claims:
-                await self._hold_and_release(
-                    HeldClaim(claim["item"], claim["token"], name, time.monotonic())
-                )
+                await self._hold_and_release(HeldClaim(claim["item"], claim["token"], name, time.monotonic()))
             await asyncio.sleep(self.dice.uniform(0, 0.3))
 
     def find_claim_failures(self) -> Iterator[str]:
         """Yield a message for each claim that was lost, and for each that was held twice."""
         yield from (f"claim lost: {claim}" for claim in self._lost_claims)
         for first, following in pairwise(sorted(self.held)):
-            if first.item == following.item and (
-                first.token == following.token or following.since < first.until
-            ):
+            if first.item == following.item and (first.token == following.token or following.since < first.until):
                 yield f"claim held twice: {first} and {following}"
 
     async def _hold_and_release(self, held: HeldClaim) -> None:

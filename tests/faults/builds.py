@@ -53,14 +53,10 @@ def _register_new_fact_kind() -> None:
         comments: int
 
     def rule(inbound: object, _: object) -> Decision:
-        return (
-            Decision((Counted(1),), ()) if isinstance(inbound, CommentWritten) else EMPTY_DECISION
-        )
+        return Decision((Counted(1),), ()) if isinstance(inbound, CommentWritten) else EMPTY_DECISION
 
     register_features()
-    register_feature_rows(
-        (*FEATURES, Feature(rules=(rule,), folds=(FactFold(Counted, lambda *_: None),)))
-    )
+    register_feature_rows((*FEATURES, Feature(rules=(rule,), folds=(FactFold(Counted, lambda *_: None),))))
 
 
 async def _call_without_waiting(real: OriginalFunction, *args: object) -> None:
@@ -87,29 +83,15 @@ def _compare_ignoring_version(real: OriginalFunction, own: Report, other: Report
 PATCHES: dict[str, Callable[[], None]] = {
     "higher versions": _raise_versions,
     "one more kind": _register_new_fact_kind,
-    "202 before the commit": lambda: wrap_function(
-        Replica, "_append_proposal", _call_without_waiting
-    ),
+    "202 before the commit": lambda: wrap_function(Replica, "_append_proposal", _call_without_waiting),
     # This removes both guards of a write. With only the confirmation gone, a woken leader sometimes reads its
     # successor's comment first, and then holds its write back as it would for another installation.
-    "writes without confirm": lambda: wrap_function(
-        WorkerContext, "_find_write_objection", _skip_call
-    ),
-    "reads without a majority": lambda: wrap_function(
-        RaftEngine, "fetch_read_index", _return_local_commit_index
-    ),
-    "replies without a look": lambda: wrap_function(
-        reply, "find_posted_replies", _hide_existing_comments
-    ),
+    "writes without confirm": lambda: wrap_function(WorkerContext, "_find_write_objection", _skip_call),
+    "reads without a majority": lambda: wrap_function(RaftEngine, "fetch_read_index", _return_local_commit_index),
+    "replies without a look": lambda: wrap_function(reply, "find_posted_replies", _hide_existing_comments),
     "claims what is taken": lambda: wrap_function(rules, "find_taken_reason", lambda *_: None),
-    "asks no editor": lambda: wrap_function(
-        EditorConnection, "_request_missing_edits", lambda *_: None
-    ),
-    "compares all hashes": lambda: wrap_function(
-        Report, "has_same_state", _compare_ignoring_version
-    ),
-    "acts at any version": lambda: setattr(
-        GroupMember, "can_act", property(lambda member: not member.starting)
-    ),
+    "asks no editor": lambda: wrap_function(EditorConnection, "_request_missing_edits", lambda *_: None),
+    "compares all hashes": lambda: wrap_function(Report, "has_same_state", _compare_ignoring_version),
+    "acts at any version": lambda: setattr(GroupMember, "can_act", property(lambda member: not member.starting)),
 }
 """The functions that apply each patch, by the name of the patch."""

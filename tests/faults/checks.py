@@ -37,11 +37,7 @@ def check_invariants(group: ProcessGroup, github: GroupSandbox, upto: int) -> tu
     assert github.journal_path is not None
     audit_result = audit(github.journal_path, get_ledger_path(group.data(name)), scene, ())
     history = group.trace.history(log, read_group_file(group.files.get_config_path(name)).founded)
-    deliveries = [
-        journal_entry
-        for journal_entry in github.world.journal
-        if isinstance(journal_entry, Delivered)
-    ]
+    deliveries = [journal_entry for journal_entry in github.world.journal if isinstance(journal_entry, Delivered)]
     failures = [
         *(f"the ledger of {n} differs" for n, own in logs.items() if own[:upto] != log[:upto]),
         *_find_unlogged_deliveries(deliveries, log),
@@ -50,10 +46,7 @@ def check_invariants(group: ProcessGroup, github: GroupSandbox, upto: int) -> tu
         *audit_result.failures,
         *(f"not linearizable: {violation!r}" for violation in violations(history)),
     ]
-    statuses, kinds = (
-        Counter(delivery.status for delivery in deliveries),
-        Counter(entry.kind for entry in log),
-    )
+    statuses, kinds = (Counter(delivery.status for delivery in deliveries), Counter(entry.kind for entry in log))
     return failures, (
         f"{github.said.total()} commands in {audit_result.deliveries} deliveries "
         f"(202: {statuses[202]}, 503: {statuses[503]}, no answer: {statuses[0]}); "
@@ -64,9 +57,7 @@ def check_invariants(group: ProcessGroup, github: GroupSandbox, upto: int) -> tu
     )
 
 
-def _find_unlogged_deliveries(
-    deliveries: Sequence[Delivered], log: Sequence[Entry]
-) -> Iterator[str]:
+def _find_unlogged_deliveries(deliveries: Sequence[Delivered], log: Sequence[Entry]) -> Iterator[str]:
     """Yield a failure for each webhook that was answered with 202 before it was in the log.
 
     The time matters, because ecos asks GitHub to send lost webhooks again. All processes read the same clock.
@@ -86,9 +77,7 @@ def _find_wrong_reply_counts(github: GroupSandbox) -> Iterator[str]:
     Unlike the audit, this check does not rely on the log.
     """
     comments = github.world.store.comments.values()
-    replies = Counter(
-        comment.on.number for comment in comments if "<!-- ecos:reply" in comment.body
-    )
+    replies = Counter(comment.on.number for comment in comments if "<!-- ecos:reply" in comment.body)
     for thread, commands in github.said.items():
         if replies[thread] != commands:
             yield f"#{thread} has {replies[thread]} replies to {commands} commands"

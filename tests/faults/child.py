@@ -72,9 +72,7 @@ def send_report(*report: object) -> None:
     os.write(1, f"{json.dumps(report)}\n".encode())
 
 
-async def _append_and_report(
-    real: OriginalFunction, engine: object, batch: Sequence[Proposal]
-) -> object:
+async def _append_and_report(real: OriginalFunction, engine: object, batch: Sequence[Proposal]) -> object:
     numbers = [next(_append_numbers) for _ in batch]
     for number, proposal in zip(numbers, batch, strict=True):
         send_report("append", number, time.monotonic_ns(), compute_entry_digest(proposal))
@@ -95,19 +93,11 @@ async def _run_barrier_and_report(real: OriginalFunction, engine: object) -> obj
     return index
 
 
-def _record_and_report(
-    real: OriginalFunction, context: WorkerContext, committed: CommittedEntry
-) -> object:
+def _record_and_report(real: OriginalFunction, context: WorkerContext, committed: CommittedEntry) -> object:
     entry, waited = committed.entry, context.state.waiting
     payload = real(context, committed)
     decides = entry.key in waited and entry.key not in context.state.waiting
-    send_report(
-        "applied",
-        entry.index,
-        entry.term,
-        compute_entry_digest(entry),
-        entry.key if decides else None,
-    )
+    send_report("applied", entry.index, entry.term, compute_entry_digest(entry), entry.key if decides else None)
     return payload
 
 
@@ -199,9 +189,7 @@ class OrderHandler:
 
 
 @asynccontextmanager
-async def _run_with_order_handler(
-    real: OriginalFunction, settings: Settings, **more: object
-) -> AsyncIterator[Running]:
+async def _run_with_order_handler(real: OriginalFunction, settings: Settings, **more: object) -> AsyncIterator[Running]:
     async with real(settings, TIMEOUTS, **more) as run:
         orders = OrderHandler(run.bot)
         run.bot.supervisor.start_essential("orders", orders._execute_orders())

@@ -92,10 +92,7 @@ async def _cut_links(
     The two slices select from the members without a fault, in random order: ``unheard`` those whose packets
     do not arrive, and ``unreached`` those that get no packets.
     """
-    machines, others = (
-        group.machines,
-        dice.sample(group.members_without_fault, len(group.members_without_fault)),
-    )
+    machines, others = (group.machines, dice.sample(group.members_without_fault, len(group.members_without_fault)))
     assert machines is not None
     machines.cut(name, others[unheard], others[unreached])
     yield

@@ -34,10 +34,7 @@ COMMANDS_PER_THREAD = 10
 
 def _build_world(threads: Sequence[int]) -> World:
     story = yaml.safe_load(STORY)
-    issues = [
-        {"number": number, "by": "anna", "title": "Work"}
-        for number in (*CONTESTED_ISSUE_NUMBERS, *threads)
-    ]
+    issues = [{"number": number, "by": "anna", "title": "Work"} for number in (*CONTESTED_ISSUE_NUMBERS, *threads)]
     story["ecosystem"]["repositories"][str(WAZAA)]["issues"] += issues
     store = world_from(parse_story(yaml.safe_dump(story), "faults.yml"), None).store
     return World(store, allowance=Limits(10**9, None, None))
@@ -115,11 +112,7 @@ class GroupSandbox(shell.Sandbox):
             elif scope.get("method", "GET") != "GET":
                 await self._handle_write_request(scope, await Request(scope, receive).body(), send)
                 return
-            elif (
-                self.awaited
-                and path.endswith("/comments")
-                and self.count_comments_with_marker(self.awaited)
-            ):
+            elif self.awaited and path.endswith("/comments") and self.count_comments_with_marker(self.awaited):
                 await self.woken.wait()
             await self._app(scope, receive, send)
 

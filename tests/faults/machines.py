@@ -59,15 +59,7 @@ class Machines:
             _run_command("unshare", f"--net={space}", "true")
             pair = ("type", "veth", "peer", "name", "eth0", "netns", space)
             _run_command("ip", "link", "add", f"to-{name}", "up", "master", "switch", *pair)
-            _run_command(
-                *self.build_nsenter_prefix(name),
-                "ip",
-                "address",
-                "add",
-                f"{host}/24",
-                "dev",
-                "eth0",
-            )
+            _run_command(*self.build_nsenter_prefix(name), "ip", "address", "add", f"{host}/24", "dev", "eth0")
             _run_command(*self.build_nsenter_prefix(name), "ip", "link", "set", "eth0", "up")
             (folder / name).mkdir()
             _run_command("mount", "-t", "tmpfs", "-o", "size=128m", "disk", folder / name)

@@ -83,9 +83,7 @@ class MemberProcess:
         return await asyncio.shield(self.ended)
 
     async def _read_output_until_exit(self, trace: Trace, log: Path) -> int:
-        await asyncio.gather(
-            self._read_reports(trace, NodeId(next(_process_numbers))), self._copy_stderr(log)
-        )
+        await asyncio.gather(self._read_reports(trace, NodeId(next(_process_numbers))), self._copy_stderr(log))
         self.seen = ReportedStatus(self.seen.url, self.seen.replica)
         return await self._process.wait()
 
@@ -143,9 +141,7 @@ class ProcessGroup:
     async def create_and_start(self, etcd: EtcdAddress | None) -> None:
         """Create the group's files, start all members, and wait until they are healthy."""
         seats = [
-            parse_seat(
-                f"{name}={f'{self._host(name)}:7000' if self.machines else find_free_address()}"
-            )
+            parse_seat(f"{name}={f'{self._host(name)}:7000' if self.machines else find_free_address()}")
             for name in self.github
         ]
         await asyncio.to_thread(init_group, self.data(seats[0].name), self.files, seats, etcd)
@@ -162,10 +158,7 @@ class ProcessGroup:
         variables = {"PATH": PATH, "ECOS_HOST": self._host(name), "ECOS_PORT": port}
         process = await asyncio.create_subprocess_exec(
             *await asyncio.to_thread(get_fork_client_command, "tests.faults.child"),
-            *(
-                self.files.get_config_path(name),
-                self.machines.namespace(name) if self.machines else "",
-            ),
+            *(self.files.get_config_path(name), self.machines.namespace(name) if self.machines else ""),
             *(*self.patches, *patches),
             env=build_bot_environment(self.data(name), self.github[name]) | variables,
             cwd=ROOT,
@@ -173,9 +166,7 @@ class ProcessGroup:
             stdout=PIPE,
             stderr=PIPE,
         )
-        member = self.members[name] = MemberProcess(
-            process, self.trace, self.folder / f"{name}.log"
-        )
+        member = self.members[name] = MemberProcess(process, self.trace, self.folder / f"{name}.log")
         member.seen = ReportedStatus(f"http://{self._host(name)}:{port}")
         return member
 
@@ -196,12 +187,8 @@ class ProcessGroup:
         """Wait until ``condition`` is true. Fail if a member exits unexpectedly or reports that the states differ."""
         while True:
             for name, member in self.members.items():
-                assert member.may_end or not member.ended.done(), (
-                    f"{name} stopped: {member.said[-3_000:]}"
-                )
-                assert not member.seen.differs, (
-                    f"{name} says that its state differs from that of another"
-                )
+                assert member.may_end or not member.ended.done(), f"{name} stopped: {member.said[-3_000:]}"
+                assert not member.seen.differs, f"{name} says that its state differs from that of another"
             if condition():
                 return
             await asyncio.sleep(POLL_INTERVAL_S)
@@ -212,10 +199,7 @@ class ProcessGroup:
     async def wait_for_acting_leader(self) -> str:
         """Wait until a member without a fault acts as the leader, and return its name."""
         await self.until(lambda: any(self.seen(name).acts for name in self.members_without_fault))
-        return max(
-            self.members_without_fault,
-            key=lambda name: (self.seen(name).acts, self.seen(name).term),
-        )
+        return max(self.members_without_fault, key=lambda name: (self.seen(name).acts, self.seen(name).term))
 
     async def wait_for_new_decision(self) -> None:
         """Wait until the group has decided one more cause."""

@@ -68,16 +68,12 @@ async def _set_up_and_run(plan: FaultTestPlan, folder: Path) -> tuple[list[str],
     github = GroupSandbox(folder, plan.commands, plan.seed)
     async with AsyncExitStack() as stack:
         etcd = stack.enter_context(EtcdCluster()) if plan.setting == "etcd" else None
-        await stack.enter_async_context(
-            github.serve_members(BRIDGE_ADDRESS if machines else "127.0.0.1", names)
-        )
+        await stack.enter_async_context(github.serve_members(BRIDGE_ADDRESS if machines else "127.0.0.1", names))
         client = await stack.enter_async_context(httpx.AsyncClient(trust_env=False))
         group = ProcessGroup(folder, github.urls, machines, plan.bugs)
         stack.push_async_callback(group.kill)
         # ecos asks for a delivery only a few times in a term, so that goes where a proxy would send it.
-        github.route = lambda again: (
-            group.seen(dice.choice(group.members_without_fault if again else names)).url
-        )
+        github.route = lambda again: group.seen(dice.choice(group.members_without_fault if again else names)).url
         await group.create_and_start(etcd.address() if etcd else None)
         faults = PROCESS_FAULTS | NETWORK_FAULTS | (build_etcd_faults(etcd) if etcd else {})
         scenarios = Scenarios(group, github, faults, plan.commands, Random(plan.seed))
@@ -90,9 +86,7 @@ async def _set_up_and_run(plan: FaultTestPlan, folder: Path) -> tuple[list[str],
     return failures, ""
 
 
-async def _play_and_check(
-    plan: FaultTestPlan, scenarios: Scenarios, agents: Agents
-) -> tuple[list[str], str]:
+async def _play_and_check(plan: FaultTestPlan, scenarios: Scenarios, agents: Agents) -> tuple[list[str], str]:
     group, github = scenarios.group, scenarios.github
     await wait_until_settled(group, github)
     for name in AGENTS:
@@ -138,7 +132,5 @@ async def wait_until_settled(group: ProcessGroup, github: GroupSandbox) -> int:
 
 if __name__ == "__main__":
     register_features()
-    result = asyncio.run(
-        _set_up_and_run(FaultTestPlan(**json.loads(sys.argv[1])), Path(sys.argv[2]))
-    )
+    result = asyncio.run(_set_up_and_run(FaultTestPlan(**json.loads(sys.argv[1])), Path(sys.argv[2])))
     Path(sys.argv[2], "result.json").write_text(json.dumps(result))

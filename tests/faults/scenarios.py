@@ -47,16 +47,12 @@ class Scenarios:
             share = (self.commands - self.github.said.total()) // (len(kinds) - position)
             both = len(self.group.members) >= 5 and kind in further and self.dice.random() < 0.7
             now = [kind, self.dice.choice(further)] if both else [kind]
-            await self._inject_during_commands(
-                now, share, leader=kind not in at_leader or self.dice.random() < 0.5
-            )
+            await self._inject_during_commands(now, share, leader=kind not in at_leader or self.dice.random() < 0.5)
             at_leader.add(kind)
             done.update(now)
         return ", ".join(f"{kind}: {times}" for kind, times in sorted(done.items()))
 
-    async def _inject_during_commands(
-        self, kinds: Sequence[str], commands: int, *, leader: bool
-    ) -> None:
+    async def _inject_during_commands(self, kinds: Sequence[str], commands: int, *, leader: bool) -> None:
         """Inject the faults ``kinds`` at once, post commands before, during and after them, and wait for the
         recovery.
         """
@@ -69,11 +65,7 @@ class Scenarios:
                 dice, name = Random(self.dice.random()), await group.wait_for_acting_leader()
                 if not leader:
                     name = dice.choice(
-                        [
-                            member_name
-                            for member_name in group.members_without_fault
-                            if member_name != name
-                        ]
+                        [member_name for member_name in group.members_without_fault if member_name != name]
                     )
                 print(f"{kind} at {name}, entry {group.seen(name).applied}", flush=True)
                 group.troubled.add(name)
@@ -88,9 +80,7 @@ class Scenarios:
     async def _wait_for_recovery(self) -> None:
         group = self.group
         head = max(member.seen.applied for member in group.members.values())
-        await group.until(
-            lambda: all(member.seen.applied > head for member in group.members.values())
-        )
+        await group.until(lambda: all(member.seen.applied > head for member in group.members.values()))
         await group.wait_until_all_healthy()
         group.troubled.clear()
 
@@ -113,12 +103,7 @@ class Scenarios:
             await group.until(lambda: github.count_comments_with_marker(github.awaited))
         else:
             await group.until(
-                lambda: (
-                    not any(
-                        group.seen(member_name).pending
-                        for member_name in group.members_without_fault
-                    )
-                )
+                lambda: not any(group.seen(member_name).pending for member_name in group.members_without_fault)
             )
         before = github.writes[name]
         group.members[name].thaw()
@@ -136,9 +121,7 @@ class Scenarios:
         github.tokens.clear()
         await github.post_commands(self.commands, pause=0)
         await group.until(lambda: group.seen("a").pending >= self.commands)
-        await group.until(
-            lambda: any(group.seen(member_name).acts for member_name in github.waiting)
-        )
+        await group.until(lambda: any(group.seen(member_name).acts for member_name in github.waiting))
         name = await group.wait_for_acting_leader()
         if moment == "token":
             group.members[name].freeze()
@@ -181,17 +164,12 @@ class Scenarios:
             group.troubled.add(name)
             assert await member.end(SIGTERM) == 0, member.said
             await group.until(
-                lambda: any(
-                    group.seen(member_name).elected for member_name in group.members_without_fault
-                )
+                lambda: any(group.seen(member_name).elected for member_name in group.members_without_fault)
             )
             await group.start(name, *build)
         await self._wait_for_recovery()
         await group.wait_for_new_decision()
-        wrong = _count_decisions_by_version(read_verified_log(group, name)).keys() - {
-            (False, 0),
-            (True, 1),
-        }
+        wrong = _count_decisions_by_version(read_verified_log(group, name)).keys() - {(False, 0), (True, 1)}
         assert not wrong, "decisions by the wrong rules"
 
     def _check_version_switch(self, before: int) -> str:
@@ -210,12 +188,8 @@ class Scenarios:
 
 def _find_upgrade_index(log: Sequence[Entry]) -> float:
     """Return the index of the entry from which the newer version applies, or infinity if there is none."""
-    changes = {
-        entry.index: json.loads(entry.payload) for entry in log if entry.kind == "group-changed"
-    }
-    rules = {
-        at: change["agreed"]["rules"] for at, change in changes.items() if change.get("agreed")
-    }
+    changes = {entry.index: json.loads(entry.payload) for entry in log if entry.kind == "group-changed"}
+    rules = {at: change["agreed"]["rules"] for at, change in changes.items() if change.get("agreed")}
     return min((at for at in rules if rules[at] > RULES_VERSION), default=math.inf)
 
 

@@ -54,9 +54,7 @@ class Play:
     tally: Counter[str] = field(default_factory=Counter)
 
     async def run(self, faults: Sequence[str]) -> None:
-        self.session = (await self._call_session_tool("a", "create", item="WAZAA#29", replicas=3))[
-            "session"
-        ]
+        self.session = (await self._call_session_tool("a", "create", item="WAZAA#29", replicas=3))["session"]
         for fault in self.dice.sample(faults, len(faults)):
             await self._edit_during_fault(fault, self.dice.choice(MEMBER_NAMES))
         await self._wait_until_copies_converge()
@@ -76,9 +74,7 @@ class Play:
             await self._make_random_edits(name, 20)
         self.group.troubled = {victim}
         async with (PROCESS_FAULTS | NETWORK_FAULTS)[fault](self.group, victim, self.dice):
-            await self._take_random_steps(
-                MEMBER_NAMES if fault in CUTS else self.group.members_without_fault
-            )
+            await self._take_random_steps(MEMBER_NAMES if fault in CUTS else self.group.members_without_fault)
         self.group.troubled = set()
         await self.group.wait_until_all_healthy()
 
@@ -89,9 +85,7 @@ class Play:
                 await self._move_to_random_member(name)
             elif roll < 0.15:
                 word = self._make_unique_word("note by tool")
-                await self._call_session_tool(
-                    self.dice.choice(running), "note", session=self.session, text=word
-                )
+                await self._call_session_tool(self.dice.choice(running), "note", session=self.session, text=word)
                 self.notes.append(f"tools: {word}")
             else:
                 await self._make_random_edits(name, 1)
@@ -104,10 +98,7 @@ class Play:
 
     async def _make_random_edits(self, name: str, times: int) -> None:
         kinds = self.dice.choices(("note", "insert", "delete"), (3, 5, 2), k=times)
-        edits = [
-            (operation, self._make_unique_word(operation), self.dice.random())
-            for operation in kinds
-        ]
+        edits = [(operation, self._make_unique_word(operation), self.dice.random()) for operation in kinds]
         self.notes += (f"{name}: {word}" for operation, word, _ in edits if operation == "note")
         self.words.update(word for operation, word, _ in edits if operation == "insert")
         self.words.difference_update(await self.editors[name]("edit", edits))
@@ -124,9 +115,7 @@ class Play:
         while True:
             copies = {name: await editor("read", None) for name, editor in self.editors.items()}
             for name in MEMBER_NAMES:
-                shown = await self._call_session_tool(
-                    name, "show", session=self.session, size=10**7
-                )
+                shown = await self._call_session_tool(name, "show", session=self.session, size=10**7)
                 copies[name] = shown["pad"], [f"{n['by']}: {n['text']}" for n in shown["notes"]]
             wrong = {
                 name: [*{*pad.split(), *notes} ^ {*self.words, *self.notes}][:5]
@@ -166,9 +155,7 @@ async def run_session_fault_test(folder: str, setting: str, seed: str, *bugs: st
         await group.create_and_start(None)
         await wait_until_settled(group, github)
         tokens = {
-            agent_name: await group.ask(
-                await group.wait_for_acting_leader(), "add_agent", agent_name
-            )
+            agent_name: await group.ask(await group.wait_for_acting_leader(), "add_agent", agent_name)
             for agent_name in ("tools", *EDITORS)
         }
         editors = {name: await enter(start(name, tokens[name])) for name, start in EDITORS.items()}
@@ -178,14 +165,10 @@ async def run_session_fault_test(folder: str, setting: str, seed: str, *bugs: st
         await fault_test.run((*KILLS, *CUTS) if machines else KILLS)
     for name in MEMBER_NAMES:
         log_text = (group.folder / f"{name}.log").read_text()
-        assert not [
-            forbidden for forbidden in ("Traceback", *tokens.values()) if forbidden in log_text
-        ], log_text[-3_000:]
-    print(
-        ", ".join(
-            f"{operation}: {count:,}" for operation, count in sorted(fault_test.tally.items())
-        )
-    )
+        assert not [forbidden for forbidden in ("Traceback", *tokens.values()) if forbidden in log_text], log_text[
+            -3_000:
+        ]
+    print(", ".join(f"{operation}: {count:,}" for operation, count in sorted(fault_test.tally.items())))
 
 
 if __name__ == "__main__":

@@ -41,19 +41,14 @@ def test_group_of_three_processes_survives_sigkill_of_the_leader(passes: Passes)
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("members", "setting"),
-    [(3, "loopback"), (5, "loopback"), (3, "namespaces"), (5, "namespaces"), (3, "etcd")],
+    ("members", "setting"), [(3, "loopback"), (5, "loopback"), (3, "namespaces"), (5, "namespaces"), (3, "etcd")]
 )
-def test_group_loses_and_duplicates_nothing_under_random_faults(
-    members: int, setting: str, passes: Passes
-) -> None:
+def test_group_loses_and_duplicates_nothing_under_random_faults(members: int, setting: str, passes: Passes) -> None:
     passes(FaultTestPlan("faults", FAULTS[setting], COMMANDS, members, setting, SEED))
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("moment", "wakes"), [("token", "late"), ("confirmed", "late"), ("leaving", "soon")]
-)
+@pytest.mark.parametrize(("moment", "wakes"), [("token", "late"), ("confirmed", "late"), ("leaving", "soon")])
 def test_frozen_leader_sends_at_most_its_in_flight_github_write_after_waking(
     moment: str, wakes: str, passes: Passes
 ) -> None:
@@ -63,14 +58,10 @@ def test_frozen_leader_sends_at_most_its_in_flight_github_write_after_waking(
 @pytest.mark.long
 def test_duplicate_reply_from_a_leader_that_wakes_late_is_not_removed(tmp_path: Path) -> None:
     """A known limit, see docs/dev/consensus.md. Nothing else may go wrong."""
-    failures, tally = run_fault_test(
-        FaultTestPlan("frozen", ("leaving", "late"), 5, setting="namespaces"), tmp_path
-    )
+    failures, tally = run_fault_test(FaultTestPlan("frozen", ("leaving", "late"), 5, setting="namespaces"), tmp_path)
 
     assert "0 lost, 1 twice" in tally, failures
-    assert [
-        failure for failure in failures if not re.search("shows 2 times|replies to", failure)
-    ] == []
+    assert [failure for failure in failures if not re.search("shows 2 times|replies to", failure)] == []
 
 
 @pytest.mark.long
@@ -80,24 +71,12 @@ def test_rolling_upgrade_of_group_members_succeeds_under_load(passes: Passes) ->
 
 PLANTED = {
     "202 before the commit": (FaultTestPlan("faults", ("SIGSTOP",), 30), "202 and not in the log"),
-    "reads without a majority": (
-        FaultTestPlan("faults", ("SIGSTOP",), 30),
-        "not linearizable: Stale",
-    ),
+    "reads without a majority": (FaultTestPlan("faults", ("SIGSTOP",), 30), "not linearizable: Stale"),
     "claims what is taken": (FaultTestPlan("faults", ("SIGKILL",), 30), "claim held twice"),
-    "writes without confirm": (
-        FaultTestPlan("frozen", ("token", "late"), 5, 3, "namespaces"),
-        "former leader",
-    ),
-    "replies without a look": (
-        FaultTestPlan("frozen", ("leaving", "soon"), 5, 3, "namespaces"),
-        "shows 2 times",
-    ),
+    "writes without confirm": (FaultTestPlan("frozen", ("token", "late"), 5, 3, "namespaces"), "former leader"),
+    "replies without a look": (FaultTestPlan("frozen", ("leaving", "soon"), 5, 3, "namespaces"), "shows 2 times"),
     "compares all hashes": (UPGRADE, "differs from that of a"),
-    "acts at any version": (
-        FaultTestPlan("upgrade", ("higher versions",), 35),
-        "wrong rules|newer ecos .rules",
-    ),
+    "acts at any version": (FaultTestPlan("upgrade", ("higher versions",), 35), "wrong rules|newer ecos .rules"),
 }
 
 

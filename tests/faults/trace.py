@@ -75,9 +75,7 @@ class Trace:
         )
         return History(tuple(self._appends.values()), tuple(self._barriers), applied)
 
-    def _match_entries_to_appends(
-        self, places: set[EntryPosition]
-    ) -> dict[EntryPosition, CommandId]:
+    def _match_entries_to_appends(self, places: set[EntryPosition]) -> dict[EntryPosition, CommandId]:
         """Return, for each entry, the id of the append call that produced it.
 
         Equal proposals may be appended twice. Each entry uses up one call: the one that was answered with its

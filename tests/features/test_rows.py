@@ -43,25 +43,17 @@ def test_each_command_has_exactly_one_spec_and_one_handler() -> None:
 
 def test_each_fact_has_one_fold_and_each_logged_type_has_one_description() -> None:
     facts = Counter(list_record_subclasses(Fact))
-    told = (
-        facts
-        + Counter(list_record_subclasses(WriteOutcomeDetail))
-        + Counter(list_record_subclasses(FeatureInbound))
-    )
+    told = facts + Counter(list_record_subclasses(WriteOutcomeDetail)) + Counter(list_record_subclasses(FeatureInbound))
 
     assert Counter(row.fact for row in FOLDS.rows) == facts
     assert Counter(row.fact for row in LOG_DESCRIPTIONS.rows) == told
 
 
 def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> None:
-    actions = {
-        (noun, None) for noun in list_record_subclasses(Action) if noun is not RefreshItemAspect
-    }
+    actions = {(noun, None) for noun in list_record_subclasses(Action) if noun is not RefreshItemAspect}
     rows = Counter((row.action, row.aspect) for row in WRITE_KINDS.rows)
 
-    assert rows == Counter(
-        actions | {(RefreshItemAspect, aspect) for aspect in get_maintained_aspects()}
-    )
+    assert rows == Counter(actions | {(RefreshItemAspect, aspect) for aspect in get_maintained_aspects()})
 
 
 def test_each_message_type_has_exactly_one_renderer() -> None:
@@ -79,9 +71,7 @@ def test_feature_rule_runs_after_the_core_rules() -> None:
         )
 
     with register_extra_feature(Feature(rules=(rule,))):
-        decided = Decider().build_decided_entry(
-            "1/0", TerminalCommandSubmitted("root", ("help",)), ()
-        )
+        decided = Decider().build_decided_entry("1/0", TerminalCommandSubmitted("root", ("help",)), ())
 
     assert decided.facts[1:] == (TerminalCommandAnswered(()),)
 

@@ -19,10 +19,7 @@ def main(folder: str, target: str, *options: str) -> None:
     corpus.mkdir(parents=True, exist_ok=True)
     for index, seed in enumerate(build_seed_inputs(target)):
         (corpus / f"seed-{index}").write_bytes(seed)
-    escaped_fragments = (
-        fragment.encode(errors="surrogatepass").hex(" ").replace(" ", r"\x")
-        for fragment in FRAGMENTS
-    )
+    escaped_fragments = (fragment.encode(errors="surrogatepass").hex(" ").replace(" ", r"\x") for fragment in FRAGMENTS)
     dictionary.write_text("".join(f'"\\x{escaped}"\n' for escaped in escaped_fragments))
     default_options = (f"-dict={dictionary}", f"-artifact_prefix={corpus}-", "-max_len=2000")
     atheris.Setup([target, str(corpus), *default_options, *options], TARGETS[target])

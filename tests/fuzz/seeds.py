@@ -40,16 +40,12 @@ def _collect_seed_texts(target: str) -> list[str]:
     if target == "commands":
         return [example for row in list_command_specs() for example in row.examples]
     if target == "configuration":
-        pages = "".join(
-            page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/**/*.md"))
-        )
+        pages = "".join(page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/**/*.md")))
         needed = "ECOS_APP_ID=1\nECOS_PRIVATE_KEY=k\nECOS_WEBHOOK_SECRET=s\n"
         settings = (f"{needed}{variable.name}='{variable.default}'" for variable in VARIABLES[4:])
         return [*re.findall(r"(?s)```ya?ml\n(.*?)```", pages), *settings]
     if target == "papers":
-        labelled = yaml.safe_load(
-            (TESTS / "features/drafts/research/references.yml").read_text("utf-8")
-        )
+        labelled = yaml.safe_load((TESTS / "features/drafts/research/references.yml").read_text("utf-8"))
         return [f"# References\n{reference['line']}" for reference in labelled["references"]]
     files = sorted(TESTS.glob("scenarios/comments/*.txt"))
     scenarios = "".join(file.read_text("utf-8") for file in files)

@@ -102,9 +102,7 @@ def plans(data: bytes) -> None:
         assert 0 <= entry.start < entry.end <= len(text)
         assert entry.ticked is None or entry.kind is OutlineEntryKind.TASK
         assert entry.under is None or entry.under < index
-        assert all(
-            entry.start <= mention.start < mention.end <= len(text) for mention in entry.mentions
-        )
+        assert all(entry.start <= mention.start < mention.end <= len(text) for mention in entry.mentions)
         assert sanitize_quotation(quotation := sanitize_quotation(entry.words)) == quotation
         assert all(extract_keywords(entry.words))
     codec.encode_document(build_assignee_and_label_marks((), text.split("\n")[:5], None))
@@ -116,9 +114,7 @@ def papers(data: bytes) -> None:
     for reference in find_references(text):
         assert reference.id or reference.title
         assert not reference.id or Paper(reference.id, "").url
-        codec.encode_document(
-            match_closest_paper(reference, [Paper("10.5555/1", reference.title, reference.authors)])
-        )
+        codec.encode_document(match_closest_paper(reference, [Paper("10.5555/1", reference.title, reference.authors)]))
     codec.encode_document(find_unparsed_entries(text))
 
 
@@ -135,9 +131,7 @@ def configuration(data: bytes) -> None:
             get_settings_path(Path(folder)).write_bytes(data)
             saved = read_settings_file(Path(folder))
             # without paths, so that no input opens a file of this machine
-            read_settings(
-                normalize_environment({name: saved[name] for name in saved.keys() - PATH_VARIABLES})
-            )
+            read_settings(normalize_environment({name: saved[name] for name in saved.keys() - PATH_VARIABLES}))
 
 
 def updates(data: bytes) -> None:
@@ -150,9 +144,7 @@ def updates(data: bytes) -> None:
     accepted: list[bytes] = []
     with suppress(UserMistake):
         while True:
-            checked = check_update(
-                decode_update(reader.read_block()), document, "anna", (1, 2, 3), NOW
-            )
+            checked = check_update(decode_update(reader.read_block()), document, "anna", (1, 2, 3), NOW)
             accepted += (parts := [*map(encode_update, split_update(checked.accepted))])
             _apply_accepted_updates(document, parts)
     _apply_accepted_updates(replica := SessionDocument(), accepted[::-1])

@@ -70,9 +70,7 @@ def test_long_yaml_comment_between_brackets_does_not_take_quadratic_time() -> No
 def test_depends_on_trailer_with_many_numbers_does_not_take_quadratic_time() -> None:
     source = "Depends-On: wazaa " + " ".join(map(str, range(7, 12_000)))
 
-    assert [
-        unread_link.meant for unread_link in read_links(parse_markdown(source), GRAMMAR).unread
-    ] == ["wazaa#7"]
+    assert [unread_link.meant for unread_link in read_links(parse_markdown(source), GRAMMAR).unread] == ["wazaa#7"]
 
 
 @pytest.mark.parametrize(
@@ -106,9 +104,7 @@ def test_forged_section_markers_do_not_cost_a_function_call_per_line(kind: str) 
     assert sum(function.callcount for function in profile.getstats()) < len(body)
 
 
-@pytest.mark.parametrize(
-    ("number", "meant"), [("31", "#31"), ("9" * 60_000, None), ("٣", None)], ids=range(3)
-)
+@pytest.mark.parametrize(("number", "meant"), [("31", "#31"), ("9" * 60_000, None), ("٣", None)], ids=range(3))
 def test_bare_number_in_a_trailer_gets_a_suggestion_only_if_it_is_a_valid_issue_number(
     number: str, meant: str | None
 ) -> None:
@@ -118,14 +114,7 @@ def test_bare_number_in_a_trailer_gets_a_suggestion_only_if_it_is_a_valid_issue_
 
 
 @pytest.mark.parametrize(
-    "form",
-    [
-        "\u00a0\n{}",
-        "\f\r\n\u3000\r\n{}\r\n\u00a0",
-        "- \u00a0\n  {}",
-        "- [x] \u00a0\n{}",
-        "\f\n{}\n===",
-    ],
+    "form", ["\u00a0\n{}", "\f\r\n\u3000\r\n{}\r\n\u00a0", "- \u00a0\n  {}", "- [x] \u00a0\n{}", "\f\n{}\n==="]
 )
 def test_link_offsets_are_correct_after_a_line_of_unicode_whitespace(form: str) -> None:
     source = form.format("Depends on #1")

@@ -21,9 +21,7 @@ def send(pacer: Pacer, call: Call, now: Instant) -> None:
     pacer.record_outcome(call, GitHubAnswer(200), now)
 
 
-def send_until_throttled(
-    pacer: Pacer, call: Call, now: Instant, *, background: bool = False
-) -> int:
+def send_until_throttled(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -> int:
     """Send ``call`` at ``now`` as often as the pacer allows, and return how many were sent."""
     sent = 0
     while pacer.find_send_time(call, now, background=background) == now:

@@ -38,9 +38,7 @@ def comment_as_app(stage: ActionHarness, body: str) -> CommentId:
     return CommentId(heard.outcome.body["id"])
 
 
-def run_attempt(
-    stage: ActionHarness, performance: Coroutine[Call, TimedOutcome | None, Any]
-) -> Any:
+def run_attempt(stage: ActionHarness, performance: Coroutine[Call, TimedOutcome | None, Any]) -> Any:
     """Drive one attempt against the simulated GitHub, without crashes, and return its result."""
     stage.calls.clear()
     try:

@@ -30,9 +30,7 @@ CALLS = {
     "/repos/acme/WAZAA/issues/29": build_item_call(HERE, IssueRef(WAZAA, 29)),
     "/repos/acme/WAZAA/issues/comments/7": build_comment_call(HERE, WAZAA, at(CommentKind.COMMENT)),
     "/repos/acme/WAZAA/pulls/29/reviews/7": build_comment_call(HERE, WAZAA, at(CommentKind.REVIEW)),
-    "/repos/acme/WAZAA/pulls/comments/7": build_comment_call(
-        HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)
-    ),
+    "/repos/acme/WAZAA/pulls/comments/7": build_comment_call(HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)),
     "/repos/acme/WAZAA": build_repository_call(HERE, WAZAA),
     "/repos/acme/WAZAA/collaborators": reader.build_collaborators_call(HERE, WAZAA),
     "/app": build_app_call(),

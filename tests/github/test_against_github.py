@@ -40,9 +40,7 @@ def github(conformance_data: Path) -> GitHubSchema:
     return GitHubSchema.load(str(conformance_data.parent))
 
 
-def examples(
-    github: GitHubSchema, path: str, method: str = "get", status: str = "200"
-) -> list[Any]:
+def examples(github: GitHubSchema, path: str, method: str = "get", status: str = "200") -> list[Any]:
     responses = github.api["paths"][path][method]["responses"]
     content = responses[status]["content"]["application/json"]
     return [resolved(github, each)["value"] for each in content["examples"].values()]
@@ -58,9 +56,7 @@ def resolved(github: GitHubSchema, node: Any) -> Any:
 
 
 @pytest.mark.parametrize("path", CALLS)
-def test_each_read_request_exists_in_githubs_openapi_description(
-    github: GitHubSchema, path: str
-) -> None:
+def test_each_read_request_exists_in_githubs_openapi_description(github: GitHubSchema, path: str) -> None:
     github.check_request("GET", path, b"")
     template, operation = github._find_operation("GET", path)
     known = [resolved(github, each)["name"] for each in operation.get("parameters", [])]
@@ -68,9 +64,7 @@ def test_each_read_request_exists_in_githubs_openapi_description(
 
 
 @pytest.mark.parametrize("path", EXAMPLES)
-def test_example_responses_from_githubs_openapi_description_are_parsed(
-    github: GitHubSchema, path: str
-) -> None:
+def test_example_responses_from_githubs_openapi_description_are_parsed(github: GitHubSchema, path: str) -> None:
     found = examples(github, path)
     assert found
     for each in found:
@@ -87,9 +81,7 @@ async def _never(call: Call) -> Outcome:
     raise AssertionError(call)
 
 
-def test_token_request_matches_the_openapi_description_and_its_example_is_accepted(
-    github: GitHubSchema,
-) -> None:
+def test_token_request_matches_the_openapi_description_and_its_example_is_accepted(github: GitHubSchema) -> None:
     template = "/app/installations/{installation_id}/access_tokens"
     asked: list[Call] = []
 

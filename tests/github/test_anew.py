@@ -23,9 +23,7 @@ def stage() -> ActionHarness:
     return ActionHarness()
 
 
-def test_recreating_a_rollup_deletes_and_reposts_it_without_counting_a_duplicate(
-    stage: ActionHarness,
-) -> None:
+def test_recreating_a_rollup_deletes_and_reposts_it_without_counting_a_duplicate(stage: ActionHarness) -> None:
     known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
     done = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
@@ -36,9 +34,7 @@ def test_recreating_a_rollup_deletes_and_reposts_it_without_counting_a_duplicate
     assert (done.status, done.twins_removed) == (201, 0)
 
 
-def test_recreating_a_rollup_replaces_it_even_if_its_text_is_up_to_date(
-    stage: ActionHarness,
-) -> None:
+def test_recreating_a_rollup_replaces_it_even_if_its_text_is_up_to_date(stage: ActionHarness) -> None:
     known = comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
 
     done = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
@@ -47,35 +43,27 @@ def test_recreating_a_rollup_replaces_it_even_if_its_text_is_up_to_date(
     assert stage.comments() == [TEXT]
 
 
-def test_retry_of_an_unconfirmed_rollup_recreation_finds_and_keeps_the_new_comment(
-    stage: ActionHarness,
-) -> None:
+def test_retry_of_an_unconfirmed_rollup_recreation_finds_and_keeps_the_new_comment(stage: ActionHarness) -> None:
     known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     first = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
     stage.now = Instant(stage.now + 1_000)
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 
-    again = run_attempt(
-        stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
-    )
+    again = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries)))
 
     assert list_http_methods(stage) == ["GET", "GET"]
     assert again.comment == first.comment
     assert stage.comments() == [TEXT]
 
 
-def test_retry_of_a_rollup_recreation_is_postponed_while_the_first_post_may_still_land(
-    stage: ActionHarness,
-) -> None:
+def test_retry_of_a_rollup_recreation_is_postponed_while_the_first_post_may_still_land(stage: ActionHarness) -> None:
     known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     late = faults.Rule(faults.LateWrite(Duration(24_000)), "POST")
     stage.inject_faults(faults.FaultPlan((late,)))
     run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 
-    again = run_attempt(
-        stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
-    )
+    again = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries)))
 
     assert isinstance(again, WritePostponed)
     stage.do(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
@@ -93,10 +81,7 @@ def test_recreating_a_rollup_without_text_only_deletes_it(stage: ActionHarness) 
 def test_recheck_does_not_edit_a_rollup_that_is_to_be_recreated(stage: ActionHarness) -> None:
     known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
-    assert (
-        run_attempt(stage, settle_task(build_roll_up_task(stage, comment=known, anew=True)))
-        == FinalCheckResult()
-    )
+    assert run_attempt(stage, settle_task(build_roll_up_task(stage, comment=known, anew=True))) == FinalCheckResult()
 
     assert "PATCH" not in list_http_methods(stage)
     assert stage.comments() == [OTHER]

@@ -81,21 +81,13 @@ def minting(*values: str, expires_at: object = IN_AN_HOUR) -> Script:
     left = list(values)
 
     async def script(asked: ReceivedRequest) -> Say:
-        return (
-            build_token_response(left.pop(0), expires_at)
-            if is_token_request(asked)
-            else Say(200, {})
-        )
+        return build_token_response(left.pop(0), expires_at) if is_token_request(asked) else Say(200, {})
 
     return script
 
 
 def bearers(server: TinyServer) -> list[str]:
-    return [
-        a.headers["authorization"].removeprefix("Bearer ")
-        for a in server.asked
-        if not is_token_request(a)
-    ]
+    return [a.headers["authorization"].removeprefix("Bearer ") for a in server.asked if not is_token_request(a)]
 
 
 def mints(server: TinyServer) -> int:
@@ -104,9 +96,7 @@ def mints(server: TinyServer) -> int:
 
 def test_jwt_is_backdated_a_minute_and_expires_within_nine_minutes() -> None:
     auth = AppAuth("12", get_app_key(), Clock())
-    read = decode_jwt_claims(
-        ReceivedRequest("GET", "/", {"authorization": f"Bearer {auth.get_jwt().value}"})
-    )
+    read = decode_jwt_claims(ReceivedRequest("GET", "/", {"authorization": f"Bearer {auth.get_jwt().value}"}))
     assert read["iss"] == "12"
     assert read["iat"] == CLOCK_START // 1000 - 60
     assert CLOCK_START // 1000 < read["exp"] <= CLOCK_START // 1000 + 9 * 60
@@ -124,9 +114,7 @@ def test_the_jwt_is_signed_again_only_after_some_minutes() -> None:
 
 def test_fifty_calls_on_a_cold_cache_fetch_one_token() -> None:
     async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
-        return list(
-            await asyncio.gather(*(github.send(build_get_call(f"/x/{n}")) for n in range(50)))
-        )
+        return list(await asyncio.gather(*(github.send(build_get_call(f"/x/{n}")) for n in range(50))))
 
     outcomes, server = scene(minting("one"), play)
     assert {outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)} == {200}
@@ -174,12 +162,9 @@ def test_token_is_refreshed_a_minute_before_it_expires() -> None:
 
 
 @pytest.mark.parametrize(
-    "expires_at",
-    [None, 5, "soon", "1970-01-01T00:00:00Z", "9999-12-31T23:59:59Z", "0001-01-01T00:00:00+23:59"],
+    "expires_at", [None, 5, "soon", "1970-01-01T00:00:00Z", "9999-12-31T23:59:59Z", "0001-01-01T00:00:00+23:59"]
 )
-def test_token_with_an_invalid_expiry_is_cached_between_a_minute_and_an_hour(
-    expires_at: object,
-) -> None:
+def test_token_with_an_invalid_expiry_is_cached_between_a_minute_and_an_hour(expires_at: object) -> None:
     async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         outcomes = []
         for step in (0, MINUTE - 1, 59 * MINUTE):
@@ -218,10 +203,7 @@ def test_a_refused_token_is_replaced_and_the_write_is_sent_once_more() -> None:
         return [await github.send(build_comment_call()), await github.send(build_comment_call())]
 
     outcomes, server = scene(refusing("two"), play)
-    assert [outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)] == [
-        200,
-        200,
-    ]
+    assert [outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)] == [200, 200]
     assert bearers(server) == ["one", "two", "two"]
 
 
@@ -237,9 +219,7 @@ def test_second_401_after_a_token_refresh_is_returned_to_the_caller() -> None:
 
 def test_concurrent_401_responses_cause_only_one_token_refresh() -> None:
     async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
-        return list(
-            await asyncio.gather(*(github.send(build_get_call(f"/x/{n}")) for n in range(20)))
-        )
+        return list(await asyncio.gather(*(github.send(build_get_call(f"/x/{n}")) for n in range(20))))
 
     outcomes, server = scene(refusing("two"), play)
     assert {outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)} == {200}
@@ -255,9 +235,7 @@ def test_request_is_not_sent_when_fetching_the_token_fails(status: int) -> None:
         return [await github.send(build_comment_call())]
 
     [outcome], server = scene(script, play)
-    assert outcome == NoAnswer(
-        f"no token for installation {INSTALLATION}: GitHub answered {status}", sent=False
-    )
+    assert outcome == NoAnswer(f"no token for installation {INSTALLATION}: GitHub answered {status}", sent=False)
     assert bearers(server) == []
 
 
@@ -279,9 +257,7 @@ def test_cached_token_is_discarded_when_its_installation_is_suspended() -> None:
     answers = [Say(200, {}), Say(403, shut), Say(200, {})]
 
     async def script(asked: ReceivedRequest) -> Say:
-        return (
-            build_token_response(f"t{len(answers)}") if is_token_request(asked) else answers.pop(0)
-        )
+        return build_token_response(f"t{len(answers)}") if is_token_request(asked) else answers.pop(0)
 
     async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(build_comment_call()) for _ in range(3)]
@@ -293,9 +269,7 @@ def test_cached_token_is_discarded_when_its_installation_is_suspended() -> None:
 
 
 @pytest.mark.parametrize(("older", "used"), [(59_000, ["1", "1"]), (60_000, ["1", "1", "2"])])
-def test_token_at_least_a_minute_old_is_refreshed_on_resource_not_accessible(
-    older: int, used: list[str]
-) -> None:
+def test_token_at_least_a_minute_old_is_refreshed_on_resource_not_accessible(older: int, used: list[str]) -> None:
     """GitHub refuses it where ecos was installed only after it was made."""
     made = iter("12")
 
@@ -353,10 +327,7 @@ def test_jwt_clock_skew_is_corrected_from_githubs_date_header() -> None:
         return [await github.send(Call(None, "GET", "/app")) for _ in range(2)]
 
     outcomes, server = scene(script, play)
-    assert [outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)] == [
-        200,
-        200,
-    ]
+    assert [outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)] == [200, 200]
     assert len(server.asked) == 3
 
 

@@ -41,8 +41,7 @@ def test_permanent_4xx_errors_are_classified_as_denied(status: int) -> None:
 
 
 @pytest.mark.parametrize(
-    "outcome",
-    [GitHubAnswer(500), GitHubAnswer(502), GitHubAnswer(408), NoAnswer("time-out", sent=True)],
+    "outcome", [GitHubAnswer(500), GitHubAnswer(502), GitHubAnswer(408), NoAnswer("time-out", sent=True)]
 )
 def test_timeout_or_5xx_makes_a_write_uncertain_but_not_a_read(outcome: Outcome) -> None:
     written, read = meaning(outcome), meaning(outcome, READ)
@@ -101,9 +100,7 @@ def test_retry_backoff_doubles_up_to_15_minutes() -> None:
 
 def test_403_reason_names_the_missing_permission() -> None:
     needed = {"x-accepted-github-permissions": "issues=write"}
-    denied = meaning(
-        GitHubAnswer(403, needed, {"message": "Resource not accessible by integration"})
-    )
+    denied = meaning(GitHubAnswer(403, needed, {"message": "Resource not accessible by integration"}))
 
     assert isinstance(denied, PermanentRefusal)
     assert denied.reason == "403 Resource not accessible by integration (needs issues=write)"
@@ -140,9 +137,7 @@ def test_uncertain_write_stays_uncertain_after_a_later_definite_failure() -> Non
         ("none", "422 No"),
     ],
 )
-def test_denial_reason_includes_githubs_error_details_as_one_sanitized_line(
-    errors: Any, reason: str
-) -> None:
+def test_denial_reason_includes_githubs_error_details_as_one_sanitized_line(errors: Any, reason: str) -> None:
     denied = meaning(GitHubAnswer(422, body={"message": "No", "errors": errors}))
 
     assert denied == PermanentRefusal(422, reason, NOW, None)

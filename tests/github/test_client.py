@@ -44,10 +44,7 @@ def test_request_carries_the_token_the_api_version_and_its_body() -> None:
     assert isinstance(outcome, GitHubAnswer)
     assert (outcome.status, outcome.body, outcome.headers["x-thing"]) == (201, {"id": 5}, "a")
     asked = server.asked[-1]
-    assert (asked.method, asked.path, asked.body) == (
-        *("POST", build_comment_call().path),
-        {"body": "hello"},
-    )
+    assert (asked.method, asked.path, asked.body) == (*("POST", build_comment_call().path), {"body": "hello"})
     assert asked.headers["authorization"] == "Bearer ghs_secret"
     assert asked.headers["x-github-api-version"] == API_VERSION
     assert asked.headers["accept"] == "application/vnd.github+json"
@@ -207,9 +204,7 @@ def test_304_response_returns_the_cached_body_with_updated_headers() -> None:
             return build_token_response()
         known = asked.headers.get("if-none-match") == 'W/"abc"'
         fresh = {"etag": 'W/"abc"', "x-ratelimit-remaining": "9" if known else "10"}
-        return (
-            Say(304, headers=fresh) if known else Say(200, {"title": "t"}, fresh | {"link": "<x>"})
-        )
+        return Say(304, headers=fresh) if known else Say(200, {"title": "t"}, fresh | {"link": "<x>"})
 
     [first, second, other], server = ask(
         script, build_get_call(), build_get_call(), build_get_call("/repos/o/r/issues/2")
@@ -219,10 +214,7 @@ def test_304_response_returns_the_cached_body_with_updated_headers() -> None:
     assert isinstance(other, GitHubAnswer)
     assert (second.status, second.body) == (200, {"title": "t"})
     assert (second.headers["link"], second.headers["x-ratelimit-remaining"]) == ("<x>", "9")
-    assert (first.headers.get(NOT_MODIFIED_HEADER), second.headers[NOT_MODIFIED_HEADER]) == (
-        None,
-        "1",
-    )
+    assert (first.headers.get(NOT_MODIFIED_HEADER), second.headers[NOT_MODIFIED_HEADER]) == (None, "1")
     assert [a.headers.get("if-none-match") for a in server.asked[1:]] == [None, 'W/"abc"', None]
     assert NOT_MODIFIED_HEADER not in other.headers
 
@@ -273,8 +265,7 @@ def test_write_request_does_not_follow_a_redirect() -> None:
 
 
 @pytest.mark.parametrize(
-    "location",
-    ["http://localhost/x", "https://{host}/api/v3/x", "//evil.example/x", "http://[", ""],
+    "location", ["http://localhost/x", "https://{host}/api/v3/x", "//evil.example/x", "http://[", ""]
 )
 def test_redirect_to_another_origin_is_not_followed_with_the_token(location: str) -> None:
     [outcome], server = ask(moved(301, location), build_get_call())
@@ -302,9 +293,7 @@ def test_endless_redirect_chain_is_aborted() -> None:
 @pytest.mark.parametrize("content", [b"<html>", b"", b"\xff\xfe", b"[" * 100_000, b"{" * 10])
 def test_response_with_invalid_json_has_no_body(content: bytes) -> None:
     [outcome], _ = ask(answers(Say(200, content=content)), build_get_call())
-    assert outcome == GitHubAnswer(
-        200, outcome.headers if isinstance(outcome, GitHubAnswer) else {}, None
-    )
+    assert outcome == GitHubAnswer(200, outcome.headers if isinstance(outcome, GitHubAnswer) else {}, None)
 
 
 def test_response_body_over_the_size_limit_is_discarded(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -330,26 +319,18 @@ def test_a_full_page_of_the_longest_comments_is_read() -> None:
     assert {parsed_comment.body for parsed_comment in read} == {"é" * 65_536}
 
 
-def test_concurrent_large_responses_are_all_read_completely(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_concurrent_large_responses_are_all_read_completely(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.github.client.LARGE_RESPONSE_BYTES", 100_000)
     say = Say(200, ["a" * 1_000_000])
 
     async def scene() -> list[Outcome]:
         async with TinyServer(answers(say)) as server, create_app_client(server) as github:
-            return await asyncio.gather(
-                *(github.send(build_get_call(f"/{nth}")) for nth in range(8))
-            )
+            return await asyncio.gather(*(github.send(build_get_call(f"/{nth}")) for nth in range(8)))
 
-    assert [
-        isinstance(outcome, GitHubAnswer) and outcome.body for outcome in asyncio.run(scene())
-    ] == [say.body] * 8
+    assert [isinstance(outcome, GitHubAnswer) and outcome.body for outcome in asyncio.run(scene())] == [say.body] * 8
 
 
-def test_timeout_excludes_the_wait_for_the_large_response_lock(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_timeout_excludes_the_wait_for_the_large_response_lock(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.github.client.LARGE_RESPONSE_BYTES", 100_000)
     say = Say(200, ["a" * 1_000_000])
 
@@ -411,13 +392,9 @@ def test_no_secret_reaches_a_log_or_an_outcome(caplog: pytest.LogCaptureFixture)
             raise HangUp
         return Say(401, {"message": "Bad credentials"})
 
-    outcomes, server = ask(
-        script, build_get_call(), build_get_call("/hang-up"), Call(None, "GET", "/app")
-    )
+    outcomes, server = ask(script, build_get_call(), build_get_call("/hang-up"), Call(None, "GET", "/app"))
     told = caplog.text + repr(outcomes)
-    signed = (
-        next(a for a in server.asked if is_token_request(a)).headers["authorization"].split()[1]
-    )
+    signed = next(a for a in server.asked if is_token_request(a)).headers["authorization"].split()[1]
     assert caplog.records
     assert "s3cret" not in told
     assert signed not in told

@@ -5,12 +5,7 @@ from typing import Any
 import pytest
 
 from bot.errors import Outage
-from bot.github.app_permissions import (
-    EVENTS,
-    PERMISSIONS,
-    build_installation_grant_call,
-    read_missing_grants,
-)
+from bot.github.app_permissions import EVENTS, PERMISSIONS, build_installation_grant_call, read_missing_grants
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.record.observed import MissingAppPermissions
 from bot.vocabulary import InstallationId
@@ -30,19 +25,9 @@ def test_installation_permissions_are_requested_with_app_authentication() -> Non
     ("permissions", "events", "lacks"),
     [
         (PERMISSIONS, EVENTS, MissingAppPermissions()),
-        (
-            dict(PERMISSIONS, metadata="write", checks="write"),
-            (*EVENTS, "push"),
-            MissingAppPermissions(),
-        ),
+        (dict(PERMISSIONS, metadata="write", checks="write"), (*EVENTS, "push"), MissingAppPermissions()),
         (dict(PERMISSIONS, issues="read"), EVENTS, MissingAppPermissions(("issues: write",))),
-        (
-            {},
-            None,
-            MissingAppPermissions(
-                tuple(f"{name}: {PERMISSIONS[name]}" for name in PERMISSIONS), EVENTS
-            ),
-        ),
+        ({}, None, MissingAppPermissions(tuple(f"{name}: {PERMISSIONS[name]}" for name in PERMISSIONS), EVENTS)),
         (PERMISSIONS, EVENTS[1:], MissingAppPermissions((), EVENTS[:1])),
     ],
 )
@@ -54,13 +39,7 @@ def test_missing_permissions_and_events_of_an_installation_are_listed(
 
 @pytest.mark.parametrize(
     "outcome",
-    [
-        GitHubAnswer(404),
-        GitHubAnswer(502),
-        NoAnswer("time-out", sent=True),
-        GitHubAnswer(200, body=[]),
-        told([], []),
-    ],
+    [GitHubAnswer(404), GitHubAnswer(502), NoAnswer("time-out", sent=True), GitHubAnswer(200, body=[]), told([], [])],
 )
 def test_failed_or_malformed_installation_response_raises_outage(outcome: Any) -> None:
     with pytest.raises(Outage):

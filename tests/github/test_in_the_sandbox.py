@@ -32,29 +32,11 @@ from bot.github.reader import (
     read_user,
 )
 from bot.lab.sandbox import shell
-from bot.lab.sandbox.faults import (
-    Fault,
-    FaultPlan,
-    LateWrite,
-    Rule,
-    Status,
-    TimeoutAfter,
-    TimeoutBefore,
-)
+from bot.lab.sandbox.faults import Fault, FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import (
-    DAY,
-    Duration,
-    InstallationId,
-    IssueRef,
-    ItemKind,
-    Permission,
-    RepoName,
-    UserId,
-    Visibility,
-)
+from bot.vocabulary import DAY, Duration, InstallationId, IssueRef, ItemKind, Permission, RepoName, UserId, Visibility
 from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.github.app import Clock
@@ -65,9 +47,7 @@ WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN = IssueRef(WAZAA, 29)
 
 
-def in_the_sandbox(
-    play: Callable[[HttpGitHub, World], Awaitable[None]], fault: Fault | None = None
-) -> World:
+def in_the_sandbox(play: Callable[[HttpGitHub, World], Awaitable[None]], fault: Fault | None = None) -> World:
     """Play with the bot's clock standing at the story's start; a fault meets the first comment."""
     data = os.environ.get("ECOS_CONFORMANCE_DATA")
     observer = GitHubObserver(GitHubSchema.load(data)) if data else None
@@ -118,9 +98,7 @@ def test_app_reads_its_identity_bot_user_installation_and_repositories() -> None
         assert where is not None
         assert where.id == here
         abroad = RepoName("elsewhere", "Open")
-        assert (
-            read_installation(await github.send(build_repository_installation_call(abroad))) is None
-        )
+        assert read_installation(await github.send(build_repository_installation_call(abroad))) is None
 
     in_the_sandbox(play)
 
@@ -149,9 +127,7 @@ def test_items_and_repositories_are_read() -> None:
         pull = read_item(await github.send(build_item_call(here, IssueRef(WAZAA, 30))))
         assert pull is not None
         assert pull.kind is ItemKind.PULL_REQUEST
-        inner = read_repository(
-            await github.send(build_repository_call(here, RepoName("GERIVDB", "inner")))
-        )
+        inner = read_repository(await github.send(build_repository_call(here, RepoName("GERIVDB", "inner"))))
         assert inner is not None
         assert (inner.visibility, inner.name) == (Visibility.INTERNAL, RepoName("gerivdb", "Inner"))
         for hidden in (RepoName("elsewhere", "Closed"), RepoName("..", "..")):
@@ -221,8 +197,7 @@ def silence(fault: Fault) -> tuple[Outcome, World]:
 
 
 @pytest.mark.parametrize(
-    ("fault", "comments"),
-    [(TimeoutBefore(), 0), (TimeoutAfter(), 1), (LateWrite(Duration(5_000)), 0)],
+    ("fault", "comments"), [(TimeoutBefore(), 0), (TimeoutAfter(), 1), (LateWrite(Duration(5_000)), 0)]
 )
 def test_timed_out_write_is_reported_as_sent_and_not_retried(fault: Fault, comments: int) -> None:
     outcome, world = silence(fault)

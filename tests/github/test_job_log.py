@@ -17,13 +17,7 @@ def stamp(*lines, second=0):
 def test_only_the_failed_step_remains_without_timestamps_and_escapes():
     log = "\ufeff" + stamp(
         *("##[group]Run pip install", "installed"),
-        *(
-            "##[group]Run pytest",
-            "##[endgroup]",
-            "10%\r100%",
-            "\x1b[31m<b> != 1\x1b[0m\u202e",
-            EXIT,
-        ),
+        *("##[group]Run pytest", "##[endgroup]", "10%\r100%", "\x1b[31m<b> != 1\x1b[0m\u202e", EXIT),
         *("##[group]Run docker logs", "noise", "##[error]no container", "Post job cleanup."),
     )
     assert extract_failed_step_lines(log) == ["Run pytest", "100%", "<b> != 1", EXIT]
@@ -38,10 +32,7 @@ def test_error_logged_before_the_failed_step_started_is_skipped():
 
 def test_multiline_error_message_is_kept_whole():
     log = stamp("##[group]Run an/action", "##[error]Missing input:") + "path\n"
-    assert extract_failed_step_lines(log + stamp("Post job cleanup."))[1:] == [
-        "##[error]Missing input:",
-        "path",
-    ]
+    assert extract_failed_step_lines(log + stamp("Post job cleanup."))[1:] == ["##[error]Missing input:", "path"]
 
 
 def test_secrets_are_masked_also_in_colour_and_over_several_lines():
@@ -51,9 +42,7 @@ def test_secrets_are_masked_also_in_colour_and_over_several_lines():
 
 
 @pytest.mark.parametrize("size", [400, 1_200, 8_000])
-@pytest.mark.parametrize(
-    "cause", ["--- FAIL: TestCents", "##[error]a.ts(3): no such name", "E   assert 1 == 2"]
-)
+@pytest.mark.parametrize("cause", ["--- FAIL: TestCents", "##[error]a.ts(3): no such name", "E   assert 1 == 2"])
 def test_shortened_log_keeps_a_failure_line_far_above_the_final_error(cause, size):
     shown = shorten_log(["Run tests", *PASSING, cause, *PASSING, "x" * 9_000, EXIT], size)
     assert len(shown) <= size

@@ -48,11 +48,7 @@ def test_issue_and_comment_lists_are_requested_unfiltered_and_oldest_first() -> 
 
 
 def test_a_page_of_items_holds_issues_and_pull_requests() -> None:
-    merged = {
-        "number": 30,
-        "state": "closed",
-        "pull_request": {"merged_at": "2026-01-02T03:04:05Z"},
-    }
+    merged = {"number": 30, "state": "closed", "pull_request": {"merged_at": "2026-01-02T03:04:05Z"}}
     found = read_items(GitHubAnswer(200, body=[ITEM, ITEM | merged]))
 
     assert [(item.number, item.kind, item.state) for item in found] == [
@@ -62,15 +58,11 @@ def test_a_page_of_items_holds_issues_and_pull_requests() -> None:
 
 
 def test_listed_comment_is_parsed_with_its_issue_number_and_author() -> None:
-    found = read_comments(
-        GitHubAnswer(200, body=[COMMENT, COMMENT | {"id": 4, "user": None, "body": ""}])
-    )
+    found = read_comments(GitHubAnswer(200, body=[COMMENT, COMMENT | {"id": 4, "user": None, "body": ""}]))
 
     at = Instant(1_767_323_045_000)
     bob = Actor(UserId(6), "bob")
-    assert found[0] == FetchedComment(
-        CommentId(3), 29, bob, "Depends on #1", at, Instant(at + 1_000)
-    )
+    assert found[0] == FetchedComment(CommentId(3), 29, bob, "Depends on #1", at, Instant(at + 1_000))
     assert (found[1].author, found[1].body) == (GHOST, None)
 
 

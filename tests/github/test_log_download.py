@@ -7,12 +7,7 @@ import pytest
 
 from bot.github.evidence import log_download
 from bot.github.port import GitHubAnswer, NoAnswer
-from tests.github.app import (
-    build_get_call,
-    build_token_response,
-    create_app_client,
-    is_token_request,
-)
+from tests.github.app import build_get_call, build_token_response, create_app_client, is_token_request
 from tests.github.tiny_server import HangUp, Say, TinyServer
 
 LOGS = "/repos/o/r/actions/jobs/7/logs"

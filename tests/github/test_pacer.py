@@ -5,28 +5,14 @@ from bot.github.limits import RateLimits
 from bot.github.pacer import Pacer, creates_content, get_point_cost
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.vocabulary import Duration, Instant
-from tests.github.pacer_harness import (
-    COMMENT,
-    ONE,
-    READ,
-    TWO,
-    T,
-    instant_after,
-    send,
-    send_until_throttled,
-)
+from tests.github.pacer_harness import COMMENT, ONE, READ, TWO, T, instant_after, send, send_until_throttled
 
 EDIT = Call(ONE, "PATCH", "/repos/o/r/issues/comments/5")
 REACTION = Call(ONE, "POST", "/repos/o/r/issues/comments/5/reactions")
 DELETE = Call(ONE, "DELETE", "/repos/o/r/issues/comments/5")
 
 SMALL = RateLimits(
-    minute=Duration(60),
-    hour=Duration(600),
-    points_per_minute=23,
-    content_per_hour=7,
-    write_gap=Duration(5),
-    burst=3,
+    minute=Duration(60), hour=Duration(600), points_per_minute=23, content_per_hour=7, write_gap=Duration(5), burst=3
 )
 
 
@@ -54,9 +40,7 @@ def test_adding_or_removing_issue_relations_counts_as_content_creation() -> None
 def test_ten_writes_go_at_once_and_then_one_each_second() -> None:
     pacer = Pacer()
     assert send_until_throttled(pacer, REACTION, T) == 10
-    assert [pacer.find_send_time(call, T) for call in (COMMENT, REACTION, EDIT, DELETE)] == [
-        instant_after(1000)
-    ] * 4
+    assert [pacer.find_send_time(call, T) for call in (COMMENT, REACTION, EDIT, DELETE)] == [instant_after(1000)] * 4
     assert send_until_throttled(pacer, COMMENT, instant_after(1000)) == 1
     assert pacer.find_send_time(READ, instant_after(1000)) == instant_after(1000)
     assert send_until_throttled(pacer, REACTION, instant_after(11_000)) == 10
@@ -67,9 +51,7 @@ def test_a_background_write_leaves_half_of_the_burst_to_others() -> None:
     assert send_until_throttled(pacer, COMMENT, T, background=True) == 5
     assert pacer.find_send_time(COMMENT, T, background=True) == instant_after(1000)
     for second in range(1, 100):
-        assert (
-            send_until_throttled(pacer, COMMENT, instant_after(1000 * second), background=True) == 1
-        )
+        assert send_until_throttled(pacer, COMMENT, instant_after(1000 * second), background=True) == 1
     assert send_until_throttled(pacer, COMMENT, instant_after(99_000)) == 5
 
 
@@ -80,15 +62,8 @@ def test_one_installation_does_not_wait_for_another() -> None:
     assert pacer.find_send_time(Call(TWO, "POST", COMMENT.path), T) == T
 
 
-@given(
-    st.lists(
-        st.tuples(st.sampled_from([READ, COMMENT, EDIT, REACTION, DELETE]), st.integers(0, 40)),
-        max_size=80,
-    )
-)
-def test_requests_sent_when_the_pacer_allows_never_exceed_a_rate_limit(
-    plan: list[tuple[Call, int]],
-) -> None:
+@given(st.lists(st.tuples(st.sampled_from([READ, COMMENT, EDIT, REACTION, DELETE]), st.integers(0, 40)), max_size=80))
+def test_requests_sent_when_the_pacer_allows_never_exceed_a_rate_limit(plan: list[tuple[Call, int]]) -> None:
     pacer, now = Pacer(SMALL), T
     sent: list[tuple[Instant, Call]] = []
     for call, pause in plan:
@@ -121,10 +96,7 @@ def test_default_limits_match_githubs_secondary_rate_limits() -> None:
         send(pacer, EDIT, now)
         sent.append(now)
     assert sent.index(instant_after(3_600_000)) == 500
-    assert (
-        max(len([sent_at for sent_at in sent if at <= sent_at < at + 60_000]) for at in sent[:100])
-        <= 80
-    )
+    assert max(len([sent_at for sent_at in sent if at <= sent_at < at + 60_000]) for at in sent[:100]) <= 80
 
 
 def test_a_background_call_leaves_a_fifth_of_each_allowance_to_others() -> None:
@@ -249,11 +221,7 @@ def test_rate_limit_wait_is_derived_from_status_headers_and_message() -> None:
 
 def test_new_leader_counts_earlier_writes_against_the_hourly_limit() -> None:
     pacer = Pacer(SMALL)
-    written = [
-        instant_after(-600),
-        *(instant_after(-100 * nth) for nth in range(1, 6)),
-        Instant(T + 10**9),
-    ]
+    written = [instant_after(-600), *(instant_after(-100 * nth) for nth in range(1, 6)), Instant(T + 10**9)]
     pacer.restore_write_history({ONE: written}, T)
     assert send_until_throttled(pacer, COMMENT, T) == 2, "five of seven were within the hour"
     assert pacer.find_send_time(COMMENT, T) == instant_after(100)

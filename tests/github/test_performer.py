@@ -58,9 +58,7 @@ def build_label_task(stage: ActionHarness, present: bool, **more: Any) -> WriteT
     return stage.task(aspect, **{"plan": Label(LABEL), "present": present} | more)
 
 
-def run_with_outcomes(
-    performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outcome
-) -> Any:
+def run_with_outcomes(performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outcome) -> Any:
     """Drive one attempt whose requests get exactly ``outcomes``, and return its result."""
     try:
         performance.send(None)
@@ -98,9 +96,7 @@ def test_reply_without_text_raises_broken_invariant(stage: ActionHarness) -> Non
 
 def test_retry_does_not_repost_a_reply_that_already_exists(stage: ActionHarness) -> None:
     first = run_attempt(stage, perform_task(build_reply_task(stage)))
-    again = run_attempt(
-        stage, perform_task(build_reply_task(stage, text="worded anew", tries=UNCERTAIN))
-    )
+    again = run_attempt(stage, perform_task(build_reply_task(stage, text="worded anew", tries=UNCERTAIN)))
 
     assert list_http_methods(stage) == ["GET"]
     assert (again.already, again.comment, again.text) == (True, first.comment, first.text)
@@ -118,9 +114,7 @@ def test_a_reply_is_found_on_the_second_page(stage: ActionHarness) -> None:
     assert list_http_methods(stage) == ["GET"] * 2
 
 
-def test_persons_comment_with_a_copied_marker_is_not_taken_for_the_bots_reply(
-    stage: ActionHarness,
-) -> None:
+def test_persons_comment_with_a_copied_marker_is_not_taken_for_the_bots_reply(stage: ActionHarness) -> None:
     comment_as_person(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
     stage.now = Instant(START + 20_000)
 
@@ -128,23 +122,17 @@ def test_persons_comment_with_a_copied_marker_is_not_taken_for_the_bots_reply(
     assert stage.comments() == [TEXT]
 
 
-def test_reply_retry_is_postponed_while_the_first_attempt_may_still_appear(
-    stage: ActionHarness,
-) -> None:
+def test_reply_retry_is_postponed_while_the_first_attempt_may_still_appear(stage: ActionHarness) -> None:
     stage.now = Instant(START + 19_000)
 
-    assert run_attempt(
-        stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))
-    ) == WritePostponed(
+    assert run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))) == WritePostponed(
         "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
     )
     assert list_http_methods(stage) == ["GET"]
 
 
 @pytest.mark.parametrize("outcome", [NoAnswer("time-out", sent=True), GitHubAnswer(502)])
-def test_reply_that_times_out_or_gets_502_is_retried_after_20_seconds(
-    stage: ActionHarness, outcome: Outcome
-) -> None:
+def test_reply_that_times_out_or_gets_502_is_retried_after_20_seconds(stage: ActionHarness, outcome: Outcome) -> None:
     result = run_with_outcomes(perform_task(build_reply_task(stage)), outcome)
 
     assert isinstance(result, WritePostponed)
@@ -165,9 +153,7 @@ def test_found_reply_is_rechecked_for_duplicates_only_after_several_attempts(
 ) -> None:
     run_attempt(stage, perform_task(build_reply_task(stage)))
 
-    found = run_attempt(
-        stage, perform_task(build_reply_task(stage, tries=replace(UNCERTAIN, count=attempts)))
-    )
+    found = run_attempt(stage, perform_task(build_reply_task(stage, tries=replace(UNCERTAIN, count=attempts))))
 
     assert (found.settle_at is not None) == looks_again
 
@@ -176,16 +162,14 @@ def test_recheck_keeps_the_recorded_reply_and_deletes_its_duplicate(stage: Actio
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     late, kept = comment_as_app(stage, body), comment_as_app(stage, body)
 
-    assert run_attempt(
-        stage, settle_task(build_reply_task(stage, comment=kept, tries=UNCERTAIN))
-    ) == FinalCheckResult(1)
+    assert run_attempt(stage, settle_task(build_reply_task(stage, comment=kept, tries=UNCERTAIN))) == FinalCheckResult(
+        1
+    )
     assert stage.comment_ids() == [kept]
     assert late not in stage.comment_ids()
 
 
-def test_oldest_duplicate_reply_is_kept_when_no_comment_id_was_recorded(
-    stage: ActionHarness,
-) -> None:
+def test_oldest_duplicate_reply_is_kept_when_no_comment_id_was_recorded(stage: ActionHarness) -> None:
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     oldest, *_ = [comment_as_app(stage, body) for _ in range(3)]
 
@@ -199,23 +183,17 @@ def test_a_reply_that_a_person_deleted_stays_deleted(stage: ActionHarness) -> No
     done = run_attempt(stage, perform_task(build_reply_task(stage)))
     stage.world.act(DeleteComment("anna", done.comment), stage.now)
 
-    assert run_attempt(
-        stage, settle_task(build_reply_task(stage, comment=done.comment))
-    ) == FinalCheckResult(0)
+    assert run_attempt(stage, settle_task(build_reply_task(stage, comment=done.comment))) == FinalCheckResult(0)
     assert stage.comments() == []
 
 
-def test_timed_out_deletion_of_a_duplicate_is_retried_and_counted_once(
-    stage: ActionHarness,
-) -> None:
+def test_timed_out_deletion_of_a_duplicate_is_retried_and_counted_once(stage: ActionHarness) -> None:
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     comment_as_app(stage, body)
     comment_as_app(stage, body)
     stage.inject_faults(faults.FaultPlan((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
 
-    assert run_attempt(
-        stage, settle_task(build_reply_task(stage, tries=UNCERTAIN))
-    ) == FinalCheckResult(1)
+    assert run_attempt(stage, settle_task(build_reply_task(stage, tries=UNCERTAIN))) == FinalCheckResult(1)
     assert list_http_methods(stage) == ["GET", "DELETE", "DELETE"]
 
 
@@ -236,9 +214,7 @@ def test_duplicate_comment_whose_deletion_fails_is_deleted_on_the_next_attempt(
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
 @pytest.mark.parametrize("make", [build_reply_task, build_roll_up_task])
-def test_comment_on_a_deleted_issue_is_given_up(
-    stage: ActionHarness, attempt: Any, make: Any
-) -> None:
+def test_comment_on_a_deleted_issue_is_given_up(stage: ActionHarness, attempt: Any, make: Any) -> None:
     gone = GitHubAnswer(410, body={"message": "This issue was deleted"})
 
     result = run_with_outcomes(attempt(make(stage, tries=UNCERTAIN)), gone)
@@ -247,9 +223,7 @@ def test_comment_on_a_deleted_issue_is_given_up(
 
 
 def test_reply_that_github_rejects_as_too_long_is_given_up(stage: ActionHarness) -> None:
-    assert isinstance(
-        run_attempt(stage, perform_task(build_reply_task(stage, text="x" * 70_000))), GivenUp
-    )
+    assert isinstance(run_attempt(stage, perform_task(build_reply_task(stage, text="x" * 70_000))), GivenUp)
 
 
 @pytest.mark.parametrize("body", [None, [], {"id": "one"}, "<html>"])
@@ -264,13 +238,9 @@ def test_comment_without_an_author_is_not_taken_for_the_bots_reply(stage: Action
     ghost = {"id": 1, "created_at": DATE, "user": None, "body": None}
     tries = EarlierAttempts(1, START, START, uncertain=True)
 
-    result = run_with_outcomes(
-        perform_task(build_reply_task(stage, tries=tries)), GitHubAnswer(200, body=[ghost])
-    )
+    result = run_with_outcomes(perform_task(build_reply_task(stage, tries=tries)), GitHubAnswer(200, body=[ghost]))
 
-    assert result == WritePostponed(
-        "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
-    )
+    assert result == WritePostponed("an earlier attempt may still show", Instant(START + 20_000), uncertain=True)
 
 
 # --------------------------------------------------------------------------------------- links
@@ -284,9 +254,7 @@ def test_rollup_is_posted_once_and_edited_only_when_its_text_differs(stage: Acti
     assert list_http_methods(stage) == ["GET"]
     assert (same.already, same.comment, same.text) == (True, first.comment, first.text)
 
-    other = run_attempt(
-        stage, perform_task(build_roll_up_task(stage, comment=first.comment, text=OTHER))
-    )
+    other = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=first.comment, text=OTHER)))
     assert list_http_methods(stage) == ["GET", "PATCH"]
     assert (other.comment, other.as_of) == (first.comment, Index(7))
     assert stage.comments() == [OTHER]
@@ -297,9 +265,7 @@ def test_persons_edit_of_the_rollup_is_overwritten(stage: ActionHarness) -> None
     (ours,) = stage.world.store.comments_on(stage.item)
     stage.world.act(EditComment("anna", ours.id, f"First!\n\n{ours.body}"), stage.now)
 
-    assert not run_attempt(
-        stage, perform_task(build_roll_up_task(stage, comment=done.comment))
-    ).already
+    assert not run_attempt(stage, perform_task(build_roll_up_task(stage, comment=done.comment))).already
     assert stage.comments() == [TEXT]
 
 
@@ -322,15 +288,8 @@ def test_rollup_update_never_edits_another_users_comment(stage: ActionHarness) -
     assert stage.comments() == [TEXT]
 
 
-def test_reply_that_quotes_a_rollup_marker_is_not_taken_for_the_rollup(
-    stage: ActionHarness,
-) -> None:
-    run_attempt(
-        stage,
-        perform_task(
-            build_reply_task(stage, text=f"quoted {build_kept_comment_marker('links', TEXT)}")
-        ),
-    )
+def test_reply_that_quotes_a_rollup_marker_is_not_taken_for_the_rollup(stage: ActionHarness) -> None:
+    run_attempt(stage, perform_task(build_reply_task(stage, text=f"quoted {build_kept_comment_marker('links', TEXT)}")))
     run_attempt(stage, perform_task(build_roll_up_task(stage)))
 
     assert len(stage.comments()) == 2
@@ -339,12 +298,8 @@ def test_reply_that_quotes_a_rollup_marker_is_not_taken_for_the_rollup(
 def test_rollup_without_text_is_deleted(stage: ActionHarness) -> None:
     done = run_attempt(stage, perform_task(build_roll_up_task(stage)))
 
-    gone = run_attempt(
-        stage, perform_task(build_roll_up_task(stage, comment=done.comment, text=None))
-    )
-    again = run_attempt(
-        stage, perform_task(build_roll_up_task(stage, comment=done.comment, text=None))
-    )
+    gone = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=done.comment, text=None)))
+    again = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=done.comment, text=None)))
 
     assert (gone.status, gone.comment, gone.text) == (204, None, None)
     assert again.already
@@ -359,32 +314,22 @@ def test_404_during_a_rollup_write_completes_a_deletion_and_postpones_an_edit(
     seen = GitHubAnswer(200, body=mine)
 
     result = run_with_outcomes(
-        perform_task(build_roll_up_task(stage, comment=CommentId(5), text=text)),
-        seen,
-        GitHubAnswer(404),
+        perform_task(build_roll_up_task(stage, comment=CommentId(5), text=text)), seen, GitHubAnswer(404)
     )
 
     if text is None:
         assert isinstance(result, WritePerformed)
     else:
-        assert result == WritePostponed(
-            "the comment went before it was written", START, uncertain=False
-        )
+        assert result == WritePostponed("the comment went before it was written", START, uncertain=False)
 
 
-def test_rollup_update_is_postponed_when_fetching_the_comment_times_out(
-    stage: ActionHarness,
-) -> None:
+def test_rollup_update_is_postponed_when_fetching_the_comment_times_out(stage: ActionHarness) -> None:
     task = build_roll_up_task(stage, comment=CommentId(5))
 
-    assert isinstance(
-        run_with_outcomes(perform_task(task), NoAnswer("time-out", sent=True)), WritePostponed
-    )
+    assert isinstance(run_with_outcomes(perform_task(task), NoAnswer("time-out", sent=True)), WritePostponed)
 
 
-def test_rollup_is_not_posted_while_an_earlier_uncertain_write_may_still_appear(
-    stage: ActionHarness,
-) -> None:
+def test_rollup_is_not_posted_while_an_earlier_uncertain_write_may_still_appear(stage: ActionHarness) -> None:
     result = run_attempt(stage, perform_task(build_roll_up_task(stage, tries=UNCERTAIN)))
 
     assert isinstance(result, WritePostponed)
@@ -405,9 +350,7 @@ def test_stale_rollup_edit_that_lands_late_is_overwritten(stage: ActionHarness) 
     assert stage.comments() == [TEXT]
 
 
-def test_up_to_date_rollup_is_rechecked_while_an_older_edit_may_still_land(
-    stage: ActionHarness,
-) -> None:
+def test_up_to_date_rollup_is_rechecked_while_an_older_edit_may_still_land(stage: ActionHarness) -> None:
     known = run_attempt(stage, perform_task(build_roll_up_task(stage))).comment
     stage.inject_faults(delay_next_write("PATCH"))
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
@@ -465,9 +408,7 @@ def test_label_with_special_characters_is_added_and_removed(stage: ActionHarness
     assert stage.calls[0].path.endswith("/labels/blocked%3A%20by%20others")
 
 
-def test_label_that_is_already_present_is_not_recorded_as_added_by_the_bot(
-    stage: ActionHarness,
-) -> None:
+def test_label_that_is_already_present_is_not_recorded_as_added_by_the_bot(stage: ActionHarness) -> None:
     run_attempt(stage, perform_task(build_label_task(stage, present=True)))
 
     theirs = run_attempt(stage, perform_task(build_label_task(stage, present=True)))
@@ -476,9 +417,7 @@ def test_label_that_is_already_present_is_not_recorded_as_added_by_the_bot(
     assert (theirs.already, theirs.text) == (True, None)
 
 
-def test_label_found_after_an_uncertain_attempt_is_recorded_as_added_by_the_bot(
-    stage: ActionHarness,
-) -> None:
+def test_label_found_after_an_uncertain_attempt_is_recorded_as_added_by_the_bot(stage: ActionHarness) -> None:
     run_attempt(stage, perform_task(build_label_task(stage, present=True)))
 
     ours = run_attempt(stage, perform_task(build_label_task(stage, present=True, tries=UNCERTAIN)))
@@ -487,9 +426,7 @@ def test_label_found_after_an_uncertain_attempt_is_recorded_as_added_by_the_bot(
 
 
 @pytest.mark.parametrize("present", [True, False])
-def test_recheck_corrects_a_label_changed_by_a_late_request(
-    stage: ActionHarness, present: bool
-) -> None:
+def test_recheck_corrects_a_label_changed_by_a_late_request(stage: ActionHarness, present: bool) -> None:
     run_attempt(stage, perform_task(build_label_task(stage, present=not present)))
 
     first = run_attempt(stage, settle_task(build_label_task(stage, present=present)))
@@ -515,15 +452,11 @@ UNLABELLED = GitHubAnswer(200, body={"labels": []})
 def test_adding_a_label_is_postponed_on_502_and_given_up_on_404_or_422(
     stage: ActionHarness, attempt: Any, outcomes: tuple[Outcome, ...], end: type
 ) -> None:
-    assert isinstance(
-        run_with_outcomes(attempt(build_label_task(stage, present=True)), *outcomes), end
-    )
+    assert isinstance(run_with_outcomes(attempt(build_label_task(stage, present=True)), *outcomes), end)
 
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
-def test_a_label_that_the_policy_no_longer_names_is_given_up(
-    stage: ActionHarness, attempt: Any
-) -> None:
+def test_a_label_that_the_policy_no_longer_names_is_given_up(stage: ActionHarness, attempt: Any) -> None:
     result = run_attempt(stage, attempt(build_label_task(stage, present=True, plan=Label(None))))
 
     assert result == GivenUp("the policy names no label", uncertain=False)
@@ -562,16 +495,10 @@ FAULTS = st.one_of(
     st.builds(faults.LateWrite, st.integers(0, 24_000).map(Duration)),
 )
 RULES = st.lists(
-    st.builds(
-        faults.Rule, FAULTS, st.sampled_from(["*", "POST", "GET", "DELETE"]), skip=st.integers(0, 2)
-    ),
-    max_size=8,
+    st.builds(faults.Rule, FAULTS, st.sampled_from(["*", "POST", "GET", "DELETE"]), skip=st.integers(0, 2)), max_size=8
 )
 PLANS = st.builds(
-    faults.FaultPlan,
-    RULES.map(tuple),
-    stale_lists=st.integers(0, 3_000).map(Duration),
-    seed=st.integers(0, 99),
+    faults.FaultPlan, RULES.map(tuple), stale_lists=st.integers(0, 3_000).map(Duration), seed=st.integers(0, 99)
 )
 
 

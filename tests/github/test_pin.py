@@ -44,9 +44,7 @@ def pin_of(done: WriteResult) -> PinEnd | None:
 
 def known(stage: ActionHarness, before: WritePerformed, **more: object) -> WriteTask:
     """The next task, which knows of the receipt ``before``."""
-    return build_roll_up_task(
-        stage, **{"comment": before.comment, "plan": PinPlan(True, pin_of(before))} | more
-    )
+    return build_roll_up_task(stage, **{"comment": before.comment, "plan": PinPlan(True, pin_of(before))} | more)
 
 
 def test_new_rollup_is_pinned_and_later_edits_send_no_pin_request(stage: ActionHarness) -> None:
@@ -61,9 +59,7 @@ def test_new_rollup_is_pinned_and_later_edits_send_no_pin_request(stage: ActionH
 
 
 @pytest.mark.parametrize("text", [TEXT, OTHER])
-def test_existing_rollup_that_was_never_pinned_is_pinned_on_the_next_refresh(
-    stage: ActionHarness, text: str
-) -> None:
+def test_existing_rollup_that_was_never_pinned_is_pinned_on_the_next_refresh(stage: ActionHarness, text: str) -> None:
     first = run_attempt(stage, perform_task(build_roll_up_task(stage)))
 
     assert pin_of(run_attempt(stage, perform_task(known(stage, first, text=text)))) is PinEnd.PINNED
@@ -80,9 +76,7 @@ def test_rollup_does_not_replace_a_comment_pinned_by_a_person(stage: ActionHarne
     assert (pin_of(first), pinned(stage)) == (PinEnd.LEFT, theirs)
 
 
-def test_rollup_pinned_by_a_person_is_recorded_as_pinned_without_a_write(
-    stage: ActionHarness,
-) -> None:
+def test_rollup_pinned_by_a_person_is_recorded_as_pinned_without_a_write(stage: ActionHarness) -> None:
     first = run_attempt(stage, perform_task(build_roll_up_task(stage)))
     stage.world.act(PinComment("anna", first.comment), stage.now)
 
@@ -91,18 +85,13 @@ def test_rollup_pinned_by_a_person_is_recorded_as_pinned_without_a_write(
 
 
 @pytest.mark.parametrize("anew", [False, True])
-def test_rollup_unpinned_by_a_person_stays_unpinned_when_edited_or_recreated(
-    stage: ActionHarness, anew: bool
-) -> None:
+def test_rollup_unpinned_by_a_person_stays_unpinned_when_edited_or_recreated(stage: ActionHarness, anew: bool) -> None:
     first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=PinPlan(True))))
     stage.world.act(UnpinComment("anna", first.comment), stage.now)
 
     second = run_attempt(stage, perform_task(known(stage, first, text=OTHER, anew=anew)))
     third = run_attempt(
-        stage,
-        perform_task(
-            known(stage, second, plan=PinPlan(True, pin_of(second) or pin_of(first)), anew=anew)
-        ),
+        stage, perform_task(known(stage, second, plan=PinPlan(True, pin_of(second) or pin_of(first)), anew=anew))
     )
 
     assert stage.comments() == [TEXT]
@@ -122,16 +111,11 @@ def test_replacement_of_a_pinned_rollup_is_pinned_too(stage: ActionHarness, gone
     assert (pin_of(second), pinned(stage)) == (PinEnd.PINNED, second.comment)
 
 
-def test_unsupported_pin_is_tried_once_and_the_rollup_is_still_updated(
-    stage: ActionHarness,
-) -> None:
+def test_unsupported_pin_is_tried_once_and_the_rollup_is_still_updated(stage: ActionHarness) -> None:
     stage.inject_faults(faults.FaultPlan(natives_missing=True))
 
     first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=PinPlan(True))))
-    assert (pin_of(first), first.refusal) == (
-        PinEnd.REFUSED,
-        "the comment is not pinned: 404 Not Found",
-    )
+    assert (pin_of(first), first.refusal) == (PinEnd.REFUSED, "the comment is not pinned: 404 Not Found")
     second = run_attempt(stage, perform_task(known(stage, first, text=OTHER)))
 
     assert list_http_methods(stage) == ["GET", "PATCH"]
@@ -140,9 +124,7 @@ def test_unsupported_pin_is_tried_once_and_the_rollup_is_still_updated(
 
 
 @pytest.mark.parametrize("status", [403, 404, 410, 422])
-def test_refused_pin_request_does_not_fail_the_rollup_write(
-    stage: ActionHarness, status: int
-) -> None:
+def test_refused_pin_request_does_not_fail_the_rollup_write(stage: ActionHarness, status: int) -> None:
     rule = faults.Rule(faults.Status(status, retry_after_s=None), "PUT")
     stage.inject_faults(faults.FaultPlan((rule,)))
 
@@ -156,9 +138,7 @@ def test_refused_pin_request_does_not_fail_the_rollup_write(
 
 
 def test_rate_limited_pin_is_retried_without_posting_a_second_rollup(stage: ActionHarness) -> None:
-    stage.inject_faults(
-        faults.FaultPlan((faults.Rule(faults.Status(429, retry_after_s=5), "PUT"),)),
-    )
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(429, retry_after_s=5), "PUT"),)))
 
     first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=PinPlan(True))))
 
@@ -170,9 +150,7 @@ def test_rate_limited_pin_is_retried_without_posting_a_second_rollup(stage: Acti
     assert stage.count_created_comments() == 1
 
 
-def test_remaining_rollup_is_pinned_when_its_pinned_duplicate_is_deleted(
-    stage: ActionHarness,
-) -> None:
+def test_remaining_rollup_is_pinned_when_its_pinned_duplicate_is_deleted(stage: ActionHarness) -> None:
     """The pin was on the copy that goes."""
     oldest = comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
     later = comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))

@@ -32,16 +32,7 @@ from bot.record.comment import CommentKind
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection
-from bot.vocabulary import (
-    Instant,
-    ItemKind,
-    ItemState,
-    Permission,
-    RepoId,
-    RepoName,
-    UserId,
-    Visibility,
-)
+from bot.vocabulary import Instant, ItemKind, ItemState, Permission, RepoId, RepoName, UserId, Visibility
 from tests.github.reader_harness import CALLS, HERE, WAZAA
 
 ANN = {"id": 5, "login": "ann", "type": "User"}
@@ -179,11 +170,7 @@ def test_an_issue_is_read() -> None:
         ({"state": "closed"}, ItemKind.ISSUE, ItemState.CLOSED),
         ({"pull_request": None}, ItemKind.ISSUE, ItemState.OPEN),
         ({"pull_request": {}}, ItemKind.PULL_REQUEST, ItemState.OPEN),
-        (
-            {"pull_request": {"merged_at": None}, "state": "closed"},
-            ItemKind.PULL_REQUEST,
-            ItemState.CLOSED,
-        ),
+        ({"pull_request": {"merged_at": None}, "state": "closed"}, ItemKind.PULL_REQUEST, ItemState.CLOSED),
         (
             {"pull_request": {"merged_at": "2026-01-02T03:04:05Z"}, "state": "closed"},
             ItemKind.PULL_REQUEST,
@@ -241,9 +228,7 @@ def test_forbidden_missing_or_gone_resource_is_read_as_none(read: Any, status: i
 def test_repository_visibility_is_parsed_and_is_private_when_in_doubt(
     changes: dict[str, Any], visibility: Visibility
 ) -> None:
-    assert read_repository(ok(REPOSITORY | changes)) == RepositorySnapshot(
-        RepoId(3), WAZAA, UserId(9), visibility
-    )
+    assert read_repository(ok(REPOSITORY | changes)) == RepositorySnapshot(RepoId(3), WAZAA, UserId(9), visibility)
 
 
 def test_archived_flag_of_a_repository_is_parsed() -> None:
@@ -274,10 +259,7 @@ def test_installations_and_repositories_are_read() -> None:
 @pytest.mark.parametrize(
     ("link", "query"),
     [
-        (
-            '<https://api.github.com/x?per_page=100&page=2>; rel="next"',
-            (("per_page", "100"), ("page", "2")),
-        ),
+        ('<https://api.github.com/x?per_page=100&page=2>; rel="next"', (("per_page", "100"), ("page", "2"))),
         ('<https://h/x?page=1>; rel="prev", <https://h/x?page=3>; rel="next"', (("page", "3"),)),
         ('<https://h/x?page=3>; rel="next", <https://h/x?page=9>; rel="last"', (("page", "3"),)),
         ('<https://h/x?page=1>; rel="prev", <https://h/x?page=9>; rel="last"', None),
@@ -315,25 +297,15 @@ def test_timed_out_request_has_no_next_page() -> None:
         GitHubAnswer(200, {}, [5]),
     ],
 )
-def test_every_reader_raises_outage_for_a_transient_error_or_malformed_response(
-    read: Any, outcome: Outcome
-) -> None:
+def test_every_reader_raises_outage_for_a_transient_error_or_malformed_response(read: Any, outcome: Outcome) -> None:
     with pytest.raises(Outage):
         read(outcome)
 
 
 @pytest.mark.parametrize("read", READERS)
-def test_missing_installation_token_makes_resources_absent_and_other_reads_raise_outage(
-    read: Any,
-) -> None:
+def test_missing_installation_token_makes_resources_absent_and_other_reads_raise_outage(read: Any) -> None:
     shut = NoToken(HERE, "no token: GitHub answered 403")
-    if read in (
-        read_item,
-        read_comment_body,
-        comment.read_current_comment,
-        read_repository,
-        read_installation,
-    ):
+    if read in (read_item, read_comment_body, comment.read_current_comment, read_repository, read_installation):
         assert read(shut) is None
     elif read is selected:
         assert not read(shut)
@@ -352,10 +324,7 @@ def test_error_for_an_incomplete_issue_names_the_missing_field(field: str) -> No
 
 
 @given(
-    st.sampled_from(
-        [(read_item, ISSUE), (read_repository, REPOSITORY), (read_installation, INSTALLATION)]
-    ),
-    st.data(),
+    st.sampled_from([(read_item, ISSUE), (read_repository, REPOSITORY), (read_installation, INSTALLATION)]), st.data()
 )
 def test_field_of_a_wrong_type_raises_nothing_but_outage(known: Any, data: st.DataObject) -> None:
     read, body = known
@@ -367,11 +336,7 @@ def test_field_of_a_wrong_type_raises_nothing_but_outage(known: Any, data: st.Da
 
 @pytest.mark.parametrize(
     ("text", "expected"),
-    [
-        ("1970-01-01T00:00:01Z", 1000),
-        ("1970-01-01T01:00:01+01:00", 1000),
-        ("1970-01-01T00:00:01", 1000),
-    ],
+    [("1970-01-01T00:00:01Z", 1000), ("1970-01-01T01:00:01+01:00", 1000), ("1970-01-01T00:00:01", 1000)],
 )
 def test_iso_timestamps_are_parsed_with_utc_as_the_default_zone(text: str, expected: int) -> None:
     assert to_instant(parse_shape(text, datetime, "a time")) == expected

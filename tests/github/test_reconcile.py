@@ -37,9 +37,7 @@ def page(*attempts: dict[str, Any], more: bool = False) -> GitHubAnswer:
 def found(*pages: Outcome, since: int = 0, here: str = "") -> tuple[list[str], int]:
     """The deliveries that are missing, and how many pages were asked for."""
     window = DeliveryWindow(Instant(NINE + since), Instant(NINE + 40_000))
-    work = find_missed_deliveries(
-        window, lambda attempt: attempt.delivery in here.split(), yield_call
-    )
+    work = find_missed_deliveries(window, lambda attempt: attempt.delivery in here.split(), yield_call)
     work.send(None)
     asked = 0
     try:
@@ -51,14 +49,9 @@ def found(*pages: Outcome, since: int = 0, here: str = "") -> tuple[list[str], i
 
 
 def test_unreceived_deliveries_are_listed_oldest_first_whatever_their_status() -> None:
-    attempts = [
-        listed(9 - n, f"d{status}", 20 - n, status) for n, status in enumerate((202, 0, 500))
-    ]
+    attempts = [listed(9 - n, f"d{status}", 20 - n, status) for n, status in enumerate((202, 0, 500))]
 
-    assert found(page(*attempts, listed(1, "known", 2)), here="known") == (
-        ["d500", "d0", "d202"],
-        1,
-    )
+    assert found(page(*attempts, listed(1, "known", 2)), here="known") == (["d500", "d0", "d202"], 1)
 
 
 def test_delivery_in_the_first_second_of_the_window_is_included() -> None:
@@ -117,15 +110,11 @@ def test_failing_later_page_of_deliveries_is_retried_twice() -> None:
 
 def test_delivery_without_a_payload_raises_not_offered() -> None:
     with pytest.raises(NotOffered):
-        read_delivery_payload(
-            GitHubAnswer(200, {}, {"request": {"headers": None, "payload": None}})
-        )
+        read_delivery_payload(GitHubAnswer(200, {}, {"request": {"headers": None, "payload": None}}))
 
 
 def test_reconcile_returns_none_when_the_deliveries_endpoint_answers_404() -> None:
-    work = find_missed_deliveries(
-        DeliveryWindow(NINE, Instant(NINE + 1)), lambda _: False, yield_call
-    )
+    work = find_missed_deliveries(DeliveryWindow(NINE, Instant(NINE + 1)), lambda _: False, yield_call)
     work.send(None)
     with pytest.raises(StopIteration) as end:
         work.send(GitHubAnswer(404))

@@ -34,24 +34,14 @@ def read_for(pacer, duration, takes, *, at_once, background):
 
 
 def sum_busiest_minute(sent):
-    return max(
-        sum(took for began, took in sent if start <= began < start + MINUTE) for start, _ in sent
-    )
+    return max(sum(took for began, took in sent if start <= began < start + MINUTE) for start, _ in sent)
 
 
 @pytest.mark.parametrize(("least", "most"), [(400, 400), (50, 3_000), (9_000, 10_000)])
 @pytest.mark.parametrize(("at_once", "background"), [(4, True), (16, False)])
-def test_pacer_keeps_total_response_time_under_90_seconds_a_minute(
-    least, most, at_once, background
-):
+def test_pacer_keeps_total_response_time_under_90_seconds_a_minute(least, most, at_once, background):
     dice = random.Random(1)
-    sent = read_for(
-        Pacer(),
-        2 * MINUTE,
-        lambda: dice.randint(least, most),
-        at_once=at_once,
-        background=background,
-    )
+    sent = read_for(Pacer(), 2 * MINUTE, lambda: dice.randint(least, most), at_once=at_once, background=background)
     assert 60_000 < sum_busiest_minute(sent) < 90_000
 
 
@@ -70,8 +60,7 @@ def test_writes_and_foreground_reads_proceed_while_background_reads_are_throttle
 
 
 @pytest.mark.parametrize(
-    ("outcome", "took"),
-    [(GitHubAnswer(200), 8 * HOUR), (NoAnswer("ConnectTimeout", sent=False), 5_000)],
+    ("outcome", "took"), [(GitHubAnswer(200), 8 * HOUR), (NoAnswer("ConnectTimeout", sent=False), 5_000)]
 )
 def test_system_sleep_and_failed_connections_do_not_count_as_response_time(outcome, took):
     pacer = Pacer()
@@ -83,18 +72,16 @@ def test_system_sleep_and_failed_connections_do_not_count_as_response_time(outco
 def test_user_token_requests_share_one_budget_with_or_without_an_installation():
     pacer = Pacer(RateLimits(shared=True))
     read_for(pacer, 30_000, lambda: 400, at_once=4, background=True)
-    assert pacer.find_send_time(
-        Call(None, "GET", "/user"), instant_after(30_000), background=True
-    ) > instant_after(30_000)
+    assert pacer.find_send_time(Call(None, "GET", "/user"), instant_after(30_000), background=True) > instant_after(
+        30_000
+    )
 
 
 def test_a_secondary_limit_halves_the_speed_which_recovers_gradually():
     pacer = Pacer()
     for _ in range(4):  # they were under way together
         pacer.record_outcome(READ, SECONDARY, T)
-    affordable = [
-        pacer.count_affordable_reads(240, instant_after(n * MINUTE)) for n in (1, 6, 11, 16, 60)
-    ]
+    affordable = [pacer.count_affordable_reads(240, instant_after(n * MINUTE)) for n in (1, 6, 11, 16, 60)]
     assert affordable == pytest.approx([120, 160, 200, 240, 240])
     assert send_until_throttled(pacer, READ, instant_after(MINUTE), background=True) == 360
     assert send_until_throttled(pacer, COMMENT, instant_after(MINUTE)) == 5

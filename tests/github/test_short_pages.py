@@ -71,15 +71,10 @@ def test_existing_dependency_is_found_on_a_later_page() -> None:
     home = min(harness.world.store.installations)
     call = build_related_items_call(home, plan, Relation.DEPENDS_ON)
 
-    found = [
-        asyncio.run(has_native_relation(Direct(harness).send, call, parse_issue_name(other)))
-        for other in others
-    ]
+    found = [asyncio.run(has_native_relation(Direct(harness).send, call, parse_issue_name(other))) for other in others]
 
     assert found == [True] * 4
-    assert not asyncio.run(
-        has_native_relation(Direct(harness).send, call, parse_issue_name("Extension#1"))
-    )
+    assert not asyncio.run(has_native_relation(Direct(harness).send, call, parse_issue_name("Extension#1")))
 
 
 def test_existing_dependency_is_not_added_again_when_pages_are_short() -> None:
@@ -94,9 +89,7 @@ def test_existing_dependency_is_not_added_again_when_pages_are_short() -> None:
     harness.run_until_idle()
 
     asked = [entry for entry in harness.world.journal if isinstance(entry, Requested)]
-    assert [
-        request for request in asked if request.method == "POST" and "dependencies" in request.path
-    ] == []
+    assert [request for request in asked if request.method == "POST" and "dependencies" in request.path] == []
 
 
 def test_doctor_lists_all_installations_when_pages_are_short() -> None:

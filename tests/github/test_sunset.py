@@ -19,16 +19,12 @@ ENDED = (
 GONE = (
     GitHubAnswer(410, {}, {"message": "This issue was deleted"}),
     GitHubAnswer(410, {"sunset": AFTER, "date": BEFORE}, {"message": "Gone"}),
-    GitHubAnswer(
-        410, {"sunset": BEFORE, "date": AFTER}, {"message": "Issues are disabled for this repo"}
-    ),
+    GitHubAnswer(410, {"sunset": BEFORE, "date": AFTER}, {"message": "Issues are disabled for this repo"}),
 )
 
 
 @pytest.mark.parametrize("answer", ENDED)
-def test_410_for_a_retired_api_version_is_an_outage_and_not_a_deleted_issue(
-    answer: GitHubAnswer,
-) -> None:
+def test_410_for_a_retired_api_version_is_an_outage_and_not_a_deleted_issue(answer: GitHubAnswer) -> None:
     with pytest.raises(Outage, match="update ecos"):
         read_item(answer)
     assert isinstance(classify_outcome(CALL, TimedOutcome(answer, Instant(0)), 0), RetryLater)
@@ -44,9 +40,7 @@ def test_upcoming_api_sunset_is_logged_once_with_its_date() -> None:
     warned: list[str] = []
     notices = ApiWarningTracker(warned.append)
     for _ in range(3):
-        notices.observe_outcome(
-            CALL, GitHubAnswer(200, {"sunset": AFTER, "date": "Mon, 01 Jun 2020 00:00:00 GMT"})
-        )
+        notices.observe_outcome(CALL, GitHubAnswer(200, {"sunset": AFTER, "date": "Mon, 01 Jun 2020 00:00:00 GMT"}))
         notices.observe_outcome(CALL, GitHubAnswer(200))
 
     assert warned == [notices.sunset_notice]

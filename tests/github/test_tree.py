@@ -21,9 +21,7 @@ def test_files_are_listed_and_read_at_one_commit(observer):
     assert tree.read_tree(port.send(tree.build_tree_call(installation, VAULT), START)).sizes == {}
 
     world.act(acts.WriteFile("anna", VAULT, ODD_PATH, "old"), START)
-    commit = tree.read_newest_commit(
-        port.send(tree.build_newest_commit_call(installation, VAULT), START)
-    )
+    commit = tree.read_newest_commit(port.send(tree.build_newest_commit_call(installation, VAULT), START))
     world.act(acts.WriteFile("anna", VAULT, ODD_PATH, "newer"), START)
 
     then = tree.read_tree(port.send(tree.build_tree_call(installation, VAULT, commit), START))
@@ -34,10 +32,7 @@ def test_files_are_listed_and_read_at_one_commit(observer):
     paths = ["missing.md", ODD_PATH]
     call = tree.build_file_texts_call(installation, VAULT, commit, paths)
     assert not call.is_write
-    assert tree.read_file_texts(port.send(call, START), paths) == {
-        "missing.md": None,
-        ODD_PATH: "old",
-    }
+    assert tree.read_file_texts(port.send(call, START), paths) == {"missing.md": None, ODD_PATH: "old"}
 
 
 def test_tree_listing_omits_submodules_and_symlinks_which_could_lead_to_credentials():

@@ -60,10 +60,7 @@ class TinyServer:
         return self
 
     async def __aexit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        traceback: TracebackType | None,
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self._server.close()
         for task in self._connection_tasks:
@@ -79,9 +76,7 @@ class TinyServer:
         """Return the paths of the received requests with the HTTP method ``method``, in order."""
         return [request.path for request in self.asked if request.method == method]
 
-    async def _handle_connection(
-        self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
-    ) -> None:
+    async def _handle_connection(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         task = asyncio.current_task()
         assert task is not None
         task.set_name(f"serving {id(self)}")
@@ -113,9 +108,7 @@ class TinyServer:
             else:
                 return
 
-    async def _build_response_bytes(
-        self, http: h11.Connection, request: h11.Request, received: bytes
-    ) -> bytes:
+    async def _build_response_bytes(self, http: h11.Connection, request: h11.Request, received: bytes) -> bytes:
         """Record the request, run the script on it, and return the response as bytes to send."""
         headers = {name.decode(): value.decode() for name, value in request.headers}
         parsed_request = ReceivedRequest(
@@ -129,10 +122,7 @@ class TinyServer:
         content = response.content
         if content is None:
             content = b"" if response.body is None else json.dumps(response.body).encode()
-        response_headers = {
-            "content-type": "application/json",
-            "content-length": str(len(content)),
-        } | response.headers
+        response_headers = {"content-type": "application/json", "content-length": str(len(content))} | response.headers
         head = h11.Response(status_code=response.status, headers=list(response_headers.items()))
         wire = http.send(head) or b""
         if response.status != 304:

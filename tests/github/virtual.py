@@ -144,9 +144,7 @@ class ActionHarness:
         self.item = IssueId(repo.id, 29)
         self.other: IssueId | None = None
 
-    def inject_faults(
-        self, plan: FaultPlan, lost_answers: int = 0, crashes: tuple[int, ...] = ()
-    ) -> None:
+    def inject_faults(self, plan: FaultPlan, lost_answers: int = 0, crashes: tuple[int, ...] = ()) -> None:
         """Apply these faults, lost responses and crashes from now on, and reset the step count and recorded
         requests.
         """
@@ -157,14 +155,7 @@ class ActionHarness:
     def task(self, action: Action, **more: Any) -> WriteTask:
         """Return a task for ``action`` in the test repository. ``more`` sets further fields of the task."""
         return WriteTask(
-            ActionId("abc123"),
-            action,
-            REPOSITORY_NAME,
-            self.installation,
-            self.me,
-            Index(7),
-            send=yield_call,
-            **more,
+            ActionId("abc123"), action, REPOSITORY_NAME, self.installation, self.me, Index(7), send=yield_call, **more
         )
 
     def do(self, task: WriteTask) -> ActionEnding:
@@ -177,9 +168,7 @@ class ActionHarness:
             now = replace(task, tries=life.tries)
             self.now = Instant(max(self.now, compute_earliest_repeat_time(now)))
             result = self._run_attempt_with_recovery(perform_task(now), life)
-        settled = (
-            self._run_recheck(task, result, life) if isinstance(result, WritePerformed) else None
-        )
+        settled = self._run_recheck(task, result, life) if isinstance(result, WritePerformed) else None
         self.now = Instant(self.now + 60_000)
         self.world.advance(self.now)
         return ActionEnding(result, settled, life.tries)
@@ -188,9 +177,7 @@ class ActionHarness:
         """Send one request to the simulated GitHub, advance the clock by its duration, and return the outcome."""
         self.calls.append(call)
         headers = {"authorization": f"Bearer {TOKEN}"}
-        request = Request(
-            call.method, unquote(call.path), dict(call.query), headers, encode(call.body)
-        )
+        request = Request(call.method, unquote(call.path), dict(call.query), headers, encode(call.body))
         answer = self.world.handle(request, self.now)
         took = ROUND_TRIP
         outcome: Outcome
@@ -236,9 +223,7 @@ class ActionHarness:
             for entry in self.world.journal
         )
 
-    def _run_recheck(
-        self, task: WriteTask, done: WritePerformed, history: AttemptHistory
-    ) -> FinalCheckResult | None:
+    def _run_recheck(self, task: WriteTask, done: WritePerformed, history: AttemptHistory) -> FinalCheckResult | None:
         """Run the recheck that ``done`` asks for until it succeeds. Return None if none is asked for or allowed."""
         if done.settle_at is None or not self.settles:
             return None
@@ -247,19 +232,13 @@ class ActionHarness:
         while not isinstance(result, FinalCheckResult):
             comment_id = task.comment if done.comment is None else done.comment
             result = self._run_attempt_with_recovery(
-                settle_task(replace(task, tries=history.tries, comment=comment_id)),
-                history,
-                settling=True,
+                settle_task(replace(task, tries=history.tries, comment=comment_id)), history, settling=True
             )
             assert not isinstance(result, GivenUp), result
         return result
 
     def _run_attempt_with_recovery(
-        self,
-        performance: Coroutine[Call, TimedOutcome | None, Any],
-        history: AttemptHistory,
-        *,
-        settling: bool = False,
+        self, performance: Coroutine[Call, TimedOutcome | None, Any], history: AttemptHistory, *, settling: bool = False
     ) -> object:
         """Run one attempt and return its result, or None if the process crashed.
 
@@ -280,11 +259,7 @@ class ActionHarness:
         return result
 
     def _drive_attempt(
-        self,
-        performance: Coroutine[Call, TimedOutcome | None, Any],
-        history: AttemptHistory,
-        *,
-        settling: bool,
+        self, performance: Coroutine[Call, TimedOutcome | None, Any], history: AttemptHistory, *, settling: bool
     ) -> object:
         """Send each request that the coroutine yields, pass the outcome back to it, and return its result."""
         try:

@@ -9,9 +9,7 @@ from bot.vocabulary import Index, Instant, Term
 def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[LogSlot]:
     """Return log slots with the indexes ``first`` to ``last``, each of which carries ``texts``."""
     return [
-        LogSlot(
-            Index(i), Term(1), "received", f"key {i}", f"{i:04} ".encode() * size, Instant(i), texts
-        )
+        LogSlot(Index(i), Term(1), "received", f"key {i}", f"{i:04} ".encode() * size, Instant(i), texts)
         for i in range(first, last + 1)
     ]
 

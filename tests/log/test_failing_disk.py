@@ -38,9 +38,7 @@ def slot(index: int) -> LogSlot:
     return LogSlot(Index(index), Term(1), "received", str(index), b"payload", Instant(0))
 
 
-@pytest.mark.parametrize(
-    ("trouble", "error"), [(full, NotCommitted), (broken, OutcomeUnknown)], ids=["full", "broken"]
-)
+@pytest.mark.parametrize(("trouble", "error"), [(full, NotCommitted), (broken, OutcomeUnknown)], ids=["full", "broken"])
 def test_failed_ledger_write_reports_whether_outcome_is_known_and_stops_further_writes(
     tmp_path: Path, trouble: Trouble, error: type[Exception]
 ) -> None:
@@ -95,9 +93,7 @@ def test_failed_background_checkpoint_stops_further_ledger_writes(
         ledger.close()
 
 
-@pytest.mark.parametrize(
-    ("trouble", "error"), [(full, NotCommitted), (broken, OutcomeUnknown)], ids=["full", "broken"]
-)
+@pytest.mark.parametrize(("trouble", "error"), [(full, NotCommitted), (broken, OutcomeUnknown)], ids=["full", "broken"])
 def test_disk_failure_fails_all_pending_appends_and_stops_the_replica(
     tmp_path: Path, trouble: Trouble, error: type[Exception]
 ) -> None:

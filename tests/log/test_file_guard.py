@@ -56,9 +56,7 @@ HARMS: dict[str, Callable[[Path], object]] = {
 
 
 @pytest.mark.parametrize("harm", HARMS)
-def test_writes_fail_after_ledger_files_are_deleted_moved_or_overwritten(
-    ledger: Ledger, harm: str
-) -> None:
+def test_writes_fail_after_ledger_files_are_deleted_moved_or_overwritten(ledger: Ledger, harm: str) -> None:
     HARMS[harm](ledger.path)
     with pytest.raises(OutcomeUnknown, match="while ecos ran"):
         commit_entries(ledger, 41, 41)
@@ -67,9 +65,7 @@ def test_writes_fail_after_ledger_files_are_deleted_moved_or_overwritten(
 
 
 @pytest.mark.parametrize("harm", ["deleted", "replaced", "overwritten", "wal deleted"])
-def test_lost_ledger_file_is_detected_without_a_write_and_blocks_the_next_start(
-    ledger: Ledger, harm: str
-) -> None:
+def test_lost_ledger_file_is_detected_without_a_write_and_blocks_the_next_start(ledger: Ledger, harm: str) -> None:
     HARMS[harm](ledger.path)
     with pytest.raises(Stopped, match="while ecos ran"):
         ledger.check_usable()
@@ -78,9 +74,7 @@ def test_lost_ledger_file_is_detected_without_a_write_and_blocks_the_next_start(
         Ledger(ledger.path)
 
 
-def test_replaced_ledger_is_saved_to_a_rescue_file_and_the_replacement_stays_intact(
-    ledger: Ledger,
-) -> None:
+def test_replaced_ledger_is_saved_to_a_rescue_file_and_the_replacement_stays_intact(ledger: Ledger) -> None:
     HARMS["replaced"](path := ledger.path)
     ledger.close()
     rescued = path.with_name("ledger.rescued")
@@ -111,9 +105,7 @@ def test_touch_or_checkpoint_by_another_program_does_not_stop_ledger_writes(ledg
     assert count_verified_entries(ledger.path) == 42
 
 
-def test_copied_or_restored_ledger_reports_the_last_index_taken_from_the_original(
-    tmp_path: Path,
-) -> None:
+def test_copied_or_restored_ledger_reports_the_last_index_taken_from_the_original(tmp_path: Path) -> None:
     def start(path: Path) -> int:
         with closing(Ledger(path, synchronous="OFF")) as started:
             copied_upto = started.detect_copy()

@@ -43,29 +43,19 @@ class HistoryModel(RuleBasedStateMachine):
         kept = self.slots[: self.committed + keep]
         start, term = len(kept) + 1, Term(len(self.slots))
         new = [
-            LogSlot(
-                Index(start + nth), term, kind, key, payload, Instant(time), (text(start + nth),)
-            )
+            LogSlot(Index(start + nth), term, kind, key, payload, Instant(time), (text(start + nth),))
             for nth, (kind, key, payload, time) in enumerate(writes)
         ]
         cut = Index(len(kept)) if len(kept) < len(self.slots) else None
         self.slots = kept + new
         before, self.committed = self.committed, min(len(self.slots), self.committed + commit)
         done = self.history.write(Change(cut_after=cut, slots=new, commit_to=Index(self.committed)))
-        assert [committed_entry.entry.index for committed_entry in done] == list(
-            range(before + 1, self.committed + 1)
-        )
+        assert [committed_entry.entry.index for committed_entry in done] == list(range(before + 1, self.committed + 1))
 
     @invariant()
     def reads_as_the_list(self) -> None:
         read = [
-            (
-                done.entry.kind,
-                done.entry.key,
-                done.entry.payload,
-                done.entry.recorded_at,
-                done.first,
-            )
+            (done.entry.kind, done.entry.key, done.entry.payload, done.entry.recorded_at, done.first)
             for done in self.history.read()
         ]
         assert read == self.expected()

@@ -103,9 +103,7 @@ def test_ledger_with_schema_version_1_can_be_read_and_appended_to(tmp_path: Path
 
 
 @pytest.mark.parametrize("open_it", [Ledger, LedgerReader])
-def test_foreign_sqlite_database_is_refused_and_left_unchanged(
-    tmp_path: Path, open_it: type[LedgerReader]
-) -> None:
+def test_foreign_sqlite_database_is_refused_and_left_unchanged(tmp_path: Path, open_it: type[LedgerReader]) -> None:
     path = tmp_path / "ledger"
     db = apsw.Connection(str(path))
     db.execute("CREATE TABLE meta (name, value)")
@@ -146,9 +144,7 @@ def test_reader_of_a_missing_ledger_fails_without_creating_files(tmp_path: Path)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_opening_a_ledger_in_a_missing_folder_fails_with_the_folder_in_the_error(
-    tmp_path: Path,
-) -> None:
+def test_opening_a_ledger_in_a_missing_folder_fails_with_the_folder_in_the_error(tmp_path: Path) -> None:
     with pytest.raises(Misconfigured, match="nowhere"):
         Ledger(tmp_path / "nowhere" / "ledger")
 
@@ -187,9 +183,7 @@ def test_verify_reports_the_index_of_the_entry_with_a_flipped_bit(tmp_path: Path
         ("UPDATE texts SET salt = x'00'", 1),
     ],
 )
-def test_verify_reports_the_index_of_an_altered_or_deleted_row(
-    tmp_path: Path, change: str, bad: int
-) -> None:
+def test_verify_reports_the_index_of_an_altered_or_deleted_row(tmp_path: Path, change: str, bad: int) -> None:
     path = tmp_path / "ledger"
     ledger = Ledger(path)
     commit_entries(ledger, 1, 9, SECRET)
@@ -297,9 +291,7 @@ def test_write_ahead_log_size_is_bounded_without_explicit_checkpoints(
     assert not wal.exists()
 
 
-def test_long_read_transaction_does_not_block_ledger_writes(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_long_read_transaction_does_not_block_ledger_writes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.log.checkpoint.MAX_WAL_PAGES", 20)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")
     commit_entries(ledger, 1, 1)

@@ -44,9 +44,7 @@ def proposal(key: str, payload: bytes = b"") -> Proposal:
     return Proposal("received", key, payload)
 
 
-def run_as_leader(
-    story: Callable[[ConsensusLog], Awaitable[Any]], history: History | None = None
-) -> Any:
+def run_as_leader(story: Callable[[ConsensusLog], Awaitable[Any]], history: History | None = None) -> Any:
     """Run ``story`` with a single replica that has claimed leadership, then close the replica."""
 
     async def whole() -> Any:
@@ -96,12 +94,7 @@ def test_each_leadership_claim_starts_a_new_term_and_logs_the_start() -> None:
     run_as_leader(story, history)
     run_as_leader(story_of_a_restart, history)
     kinds = [(done.entry.kind, done.entry.term) for done in history.read()]
-    assert kinds == [
-        (TERM_STARTED, 1),
-        (TERM_STARTED, 2),
-        ("received", 2),
-        (TERM_STARTED, 3),
-    ]
+    assert kinds == [(TERM_STARTED, 1), (TERM_STARTED, 2), ("received", 2), (TERM_STARTED, 3)]
 
 
 async def story_of_a_restart(solo: ConsensusLog) -> None:
@@ -144,9 +137,7 @@ def test_append_and_barrier_fail_before_leadership_is_claimed() -> None:
     ],
     ids=["entry", "batch", "long key", "key", "kind", "protocol"],
 )
-def test_oversized_or_invalid_proposal_makes_the_log_refuse_the_whole_batch(
-    batch: list[Proposal],
-) -> None:
+def test_oversized_or_invalid_proposal_makes_the_log_refuse_the_whole_batch(batch: list[Proposal]) -> None:
     async def story(solo: ConsensusLog) -> None:
         with pytest.raises(Refused):
             await solo.append([proposal("good"), *batch])
@@ -171,12 +162,8 @@ def test_concurrent_appends_are_grouped_into_few_writes_within_count_and_size_li
         history.gate.set()
         await claim
         history.gate.clear()
-        asked = asyncio.gather(
-            *(solo.append([proposal(str(n))]) for n in range(MAX_PROPOSALS_PER_SYNC * 3))
-        )
-        large = asyncio.gather(
-            *(solo.append([proposal("l", bytes(MAX_ENTRY_BYTES))]) for _ in range(6))
-        )
+        asked = asyncio.gather(*(solo.append([proposal(str(n))]) for n in range(MAX_PROPOSALS_PER_SYNC * 3)))
+        large = asyncio.gather(*(solo.append([proposal("l", bytes(MAX_ENTRY_BYTES))]) for _ in range(6)))
         await asyncio.sleep(0)
         history.gate.set()
         await asked
@@ -185,10 +172,7 @@ def test_concurrent_appends_are_grouped_into_few_writes_within_count_and_size_li
 
     history = GatedHistory()
     asyncio.run(story())
-    assert all(
-        count <= MAX_PROPOSALS_PER_SYNC and size <= MAX_BATCH_BYTES
-        for count, size in history.groups
-    )
+    assert all(count <= MAX_PROPOSALS_PER_SYNC and size <= MAX_BATCH_BYTES for count, size in history.groups)
     assert len(history.groups) <= 8
 
 

@@ -16,9 +16,7 @@ def erases(entry: Entry) -> list[TextId]:
     return [TextId("t")] if entry.kind == "erased" else []
 
 
-@pytest.mark.parametrize(
-    ("kind", "heads"), [("received", {2, 3}), ("erased", {3}), (MEMBERSHIP_CHANGED, {3})]
-)
+@pytest.mark.parametrize(("kind", "heads"), [("received", {2, 3}), ("erased", {3}), (MEMBERSHIP_CHANGED, {3})])
 def test_power_loss_may_undo_last_unsynced_commit_but_not_an_erasure_or_membership_change(
     tmp_path: Path, kind: str, heads: set[int]
 ) -> None:

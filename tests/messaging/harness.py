@@ -5,9 +5,7 @@ from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue
 
 
 def close_issue(harness: ReplicaHarness, where: str) -> None:
-    harness.act(
-        acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
-    )
+    harness.act(acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number))
     harness.run_until_idle()
 
 

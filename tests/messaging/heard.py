@@ -39,10 +39,7 @@ def make_user_grant(harness: ReplicaHarness, login: str) -> ApiTokenGrant:
 
 
 def request_events(
-    harness: ReplicaHarness,
-    grant: ApiTokenGrant = OPERATOR_GRANT,
-    query: str = "",
-    store: Path | None = None,
+    harness: ReplicaHarness, grant: ApiTokenGrant = OPERATOR_GRANT, query: str = "", store: Path | None = None
 ) -> httpx.Response:
     """Request ``/events`` with ``grant`` and ``query``, without following, and return the HTTP response.
 
@@ -50,13 +47,9 @@ def request_events(
     """
 
     async def fetch_response() -> httpx.Response:
-        access = RepositoryAccess(
-            lambda: harness.state, HarnessGitHub(harness), lambda: harness.now
-        )
+        access = RepositoryAccess(lambda: harness.state, HarnessGitHub(harness), lambda: harness.now)
         feed = EventFeed(harness.history, EventStore(store, harness.history), access.state)
-        transport = httpx.ASGITransport(
-            EventStreamEndpoint(feed, access, lambda _: grant, ReplicaGroup())
-        )
+        transport = httpx.ASGITransport(EventStreamEndpoint(feed, access, lambda _: grant, ReplicaGroup()))
         async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
             feed_task = tasks.create_task(feed.run())
             response = await client.get(f"http://localhost/events?follow=false&{query}")
@@ -71,16 +64,10 @@ def parse_events(response: httpx.Response) -> list[FeedEvent]:
     """Return the events in a response of ``/events``, and assert that the stream ended normally."""
     assert response.text.endswith("event: end\ndata: no more events at present\n\n"), response.text
     lines = response.text.splitlines()
-    return [
-        CLOUD_EVENTS.decode(stream_line[6:])
-        for stream_line in lines
-        if stream_line.startswith("data: {")
-    ]
+    return [CLOUD_EVENTS.decode(stream_line[6:]) for stream_line in lines if stream_line.startswith("data: {")]
 
 
-def read_event_lines(
-    harness: ReplicaHarness, grant: ApiTokenGrant = OPERATOR_GRANT, query: str = ""
-) -> list[str]:
+def read_event_lines(harness: ReplicaHarness, grant: ApiTokenGrant = OPERATOR_GRANT, query: str = "") -> list[str]:
     """Let the harness finish its pending work, then return the events that ``grant`` may see, as lines of text.
 
     The lines are those that the terminal shows, without the times and the repositories' owner.

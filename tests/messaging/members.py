@@ -45,14 +45,10 @@ def get_member_address(group: BotGroup, name: str, token: str = "") -> BotAddres
     """Return the URL of the member ``name`` together with ``token``, which defaults to the one in the
     member's folder.
     """
-    return BotAddress(
-        group.up[name].url, token or get_operator_token_path(group.folder / name).read_text()
-    )
+    return BotAddress(group.up[name].url, token or get_operator_token_path(group.folder / name).read_text())
 
 
-async def call_operation(
-    address: BotAddress, method: Operation[Params, Result], params: Params
-) -> Result:
+async def call_operation(address: BotAddress, method: Operation[Params, Result], params: Params) -> Result:
     """Call an API operation at ``address``, and retry if a leader election interrupts the call."""
     async with aclosing(HttpxRpcClient(address, MAX_DEADLINE_MS)) as client:
         while True:
@@ -66,10 +62,7 @@ async def call_operation(
 async def fetch_events(address: BotAddress, after: str = "0") -> list[str]:
     """Return the JSON of each event after the cursor ``after``, retrying while the member is cut off from its group."""
     async with create_http_client(address) as web:
-        while (
-            NO_MAJORITY_MESSAGE
-            in (response := await web.get(f"events?follow=false&after={after}")).text
-        ):
+        while NO_MAJORITY_MESSAGE in (response := await web.get(f"events?follow=false&after={after}")).text:
             pass
     assert response.status_code == 200, response.text
     return [line[6:] for line in response.text.splitlines() if line.startswith("data: {")]

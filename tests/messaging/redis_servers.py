@@ -73,9 +73,7 @@ class RedisServer:
         if self.password:
             command += ["--requirepass", self.password, "--masterauth", self.password]
         with (self.folder / "log").open("w") as log:
-            self.process = subprocess.Popen(
-                [*command, *self.options], cwd=self.folder, stdout=log, stderr=log
-            )
+            self.process = subprocess.Popen([*command, *self.options], cwd=self.folder, stdout=log, stderr=log)
         self.until(self._is_answering_ping)
 
     def kill(self) -> None:
@@ -91,9 +89,7 @@ class RedisServer:
         The reply is bytes, a number, ``None`` or a list.
         """
         connection_class: Any = redis.UnixDomainSocketConnection
-        connection = connection_class(
-            str(self.socket), None, password=self.password, protocol=2, driver_info=None
-        )
+        connection = connection_class(str(self.socket), None, password=self.password, protocol=2, driver_info=None)
         try:
             connection.send_command(*command)
             return connection.read_response()
@@ -128,17 +124,12 @@ def run_redis_cluster(primaries: int = 3, spare: int = 0) -> Iterator[list[Redis
             node = stack.enter_context(RedisServer(*options))
             node.call("CLUSTER", "SET-CONFIG-EPOCH", n + 1)
             if n < primaries:
-                first, end = (
-                    CLUSTER_HASH_SLOTS * n // primaries,
-                    CLUSTER_HASH_SLOTS * (n + 1) // primaries,
-                )
+                first, end = (CLUSTER_HASH_SLOTS * n // primaries, CLUSTER_HASH_SLOTS * (n + 1) // primaries)
                 node.call("CLUSTER", "ADDSLOTSRANGE", first, end - 1)
             for other in nodes:
                 other.call("CLUSTER", "MEET", "127.0.0.1", node.port, gossip_port)
             nodes.append(node)
-        nodes[0].until(
-            lambda: all(b"state:ok" in member.call("CLUSTER", "INFO") for member in nodes)
-        )
+        nodes[0].until(lambda: all(b"state:ok" in member.call("CLUSTER", "INFO") for member in nodes))
         yield nodes
 
 

@@ -12,14 +12,7 @@ from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jobs.board import InProcessJobSource, JobBoard
 from bot.messaging.jobs.dispatcher import JobDispatcher
-from bot.messaging.jobs.worker import (
-    JobAssignment,
-    JobPerformer,
-    JobStage,
-    JobWorker,
-    ProgressCallback,
-    Report,
-)
+from bot.messaging.jobs.worker import JobAssignment, JobPerformer, JobStage, JobWorker, ProgressCallback, Report
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.vocabulary import Duration, Instant
 
@@ -38,12 +31,8 @@ class QueueHarness:
         self.start()
 
     def start(self) -> None:
-        self.dispatcher = JobDispatcher(
-            JobQueue(self.bus, "q", lambda: Instant(self.now), TERMS), ReplicaGroup()
-        )
-        self.done = asyncio.create_task(
-            self.dispatcher.submit_and_wait(QueuedJob("a", "key"), self)
-        )
+        self.dispatcher = JobDispatcher(JobQueue(self.bus, "q", lambda: Instant(self.now), TERMS), ReplicaGroup())
+        self.done = asyncio.create_task(self.dispatcher.submit_and_wait(QueuedJob("a", "key"), self))
         self.tasks.append(self.done)
 
     async def build_input(self, *, remote: bool) -> Any:
@@ -87,9 +76,7 @@ async def endless(*_: object) -> None:
     await asyncio.Event().wait()
 
 
-async def test_next_worker_resumes_from_reported_progress_after_a_lease_expires(
-    harness: QueueHarness,
-) -> None:
+async def test_next_worker_resumes_from_reported_progress_after_a_lease_expires(harness: QueueHarness) -> None:
     first = await harness.claim()
     assert await harness.dispatcher.handle_report(Report(first.lease, output="half"))
     harness.now += TERMS.lease
@@ -103,9 +90,7 @@ async def test_next_worker_resumes_from_reported_progress_after_a_lease_expires(
     assert await harness.dispatcher.list_jobs() == []
 
 
-async def test_worker_renews_the_lease_of_a_long_job_and_releases_the_job_when_stopped(
-    harness: QueueHarness,
-) -> None:
+async def test_worker_renews_the_lease_of_a_long_job_and_releases_the_job_when_stopped(harness: QueueHarness) -> None:
     worker = harness.work(endless)
     for _ in range(5):
         job = await harness.job(lambda job: job.until == harness.now + TERMS.lease)
@@ -117,9 +102,7 @@ async def test_worker_renews_the_lease_of_a_long_job_and_releases_the_job_when_s
     assert await harness.dispatcher.list_jobs() == [QueuedJob("a", "key")]
 
 
-async def test_dead_letter_job_stays_dead_across_a_bot_restart_until_retried(
-    harness: QueueHarness,
-) -> None:
+async def test_dead_letter_job_stays_dead_across_a_bot_restart_until_retried(harness: QueueHarness) -> None:
     async def wrong(*_: object) -> str:
         return "nonsense"
 
@@ -161,9 +144,7 @@ async def test_job_is_claimable_before_lease_expiry_after_a_bot_restart_or_bus_l
     assert not await harness.dispatcher.handle_report(Report(first.lease))
 
 
-async def test_cancelling_a_dispatched_job_stops_the_work_and_removes_the_job(
-    harness: QueueHarness,
-) -> None:
+async def test_cancelling_a_dispatched_job_stops_the_work_and_removes_the_job(harness: QueueHarness) -> None:
     started, stopped = asyncio.Event(), asyncio.Event()
 
     async def perform(*_: object) -> None:
@@ -181,9 +162,7 @@ async def test_cancelling_a_dispatched_job_stops_the_work_and_removes_the_job(
     assert await harness.dispatcher.list_jobs() == []
 
 
-async def test_misconfigured_worker_exits_without_using_up_a_job_attempt(
-    harness: QueueHarness,
-) -> None:
+async def test_misconfigured_worker_exits_without_using_up_a_job_attempt(harness: QueueHarness) -> None:
     async def unfit(*_: object) -> None:
         raise Misconfigured("no price")
 

@@ -13,28 +13,19 @@ from bot.messaging.access import ROLE_CACHE_TTL_MS, RepositoryAccess
 from bot.record.clients import ApiTokenGrant
 from bot.vocabulary import Visibility
 from tests.messaging.harness import close_issue, make_harness_with_bodies
-from tests.messaging.heard import (
-    HarnessGitHub,
-    make_user_grant,
-    parse_events,
-    read_event_lines,
-    request_events,
-)
+from tests.messaging.heard import HarnessGitHub, make_user_grant, parse_events, read_event_lines, request_events
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
 def make_harness_with_private_blocker() -> ReplicaHarness:
-    harness = make_harness_with_bodies(
-        ("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20")
-    )
+    harness = make_harness_with_bodies(("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20"))
     close_issue(harness, "FLUENCE#20")
     return harness
 
 
 def test_blocked_event_comes_with_first_open_blocker_and_free_event_when_the_last_closes() -> None:
     harness = make_harness_with_bodies(
-        ("DevTools#162", "Depends on FLUENCE#20"),
-        ("DevTools#162", "Depends on Extension#1 and WAZAA#31"),
+        ("DevTools#162", "Depends on FLUENCE#20"), ("DevTools#162", "Depends on Extension#1 and WAZAA#31")
     )
     close_issue(harness, "Extension#1")
     close_issue(harness, "WAZAA#31")
@@ -55,15 +46,11 @@ def test_strangers_mention_emits_a_linked_event_only_after_confirmation() -> Non
     harness.say("stranger", "WAZAA#31", "Uses FLUENCE#20")
     assert read_event_lines(harness, query="type=linked") == []
     harness.say("anna", "WAZAA#31", "/ecos confirm FLUENCE#20")
-    assert read_event_lines(harness, query="type=ecos.linked") == [
-        "linked WAZAA#31 uses FLUENCE#20"
-    ]
+    assert read_event_lines(harness, query="type=ecos.linked") == ["linked WAZAA#31 uses FLUENCE#20"]
 
 
 def test_edit_adding_several_plan_items_emits_a_single_progress_event() -> None:
-    harness = make_harness_with_bodies(
-        ("WAZAA#29", "Coordinates FLUENCE#20 and Extension#1. Uses DevTools#162.")
-    )
+    harness = make_harness_with_bodies(("WAZAA#29", "Coordinates FLUENCE#20 and Extension#1. Uses DevTools#162."))
     close_issue(harness, "DevTools#162")
     close_issue(harness, "FLUENCE#20")
 
@@ -74,20 +61,13 @@ def test_edit_adding_several_plan_items_emits_a_single_progress_event() -> None:
 
 
 def test_check_changed_event_is_emitted_only_when_the_check_result_changes() -> None:
-    harness = make_harness_with_bodies(
-        ("WAZAA#30", "Depends-On: FLUENCE#20\nDepends-On: Extension#1")
-    )
+    harness = make_harness_with_bodies(("WAZAA#30", "Depends-On: FLUENCE#20\nDepends-On: Extension#1"))
     close_issue(harness, "FLUENCE#20")
     close_issue(harness, "Extension#1")
 
     assert [
-        re.sub(".* conclusion=", "", event_line)
-        for event_line in read_event_lines(harness, query="type=check.changed")
-    ] == [
-        "success waits=false",
-        "failure waits=true",
-        "success waits=false",
-    ]
+        re.sub(".* conclusion=", "", event_line) for event_line in read_event_lines(harness, query="type=check.changed")
+    ] == ["success waits=false", "failure waits=true", "success waits=false"]
 
 
 def test_draft_approved_event_names_the_approver() -> None:
@@ -104,8 +84,7 @@ def test_draft_approved_event_names_the_approver() -> None:
 def test_blocked_and_free_events_depend_only_on_items_visible_to_the_reader() -> None:
     harness, query = make_harness_with_private_blocker(), "type=blocked,free,plan.progressed"
     public, private = (
-        ApiTokenGrant("r", repository=harness.id(reference).repo)
-        for reference in ("WAZAA#29", "Vault#7")
+        ApiTokenGrant("r", repository=harness.id(reference).repo) for reference in ("WAZAA#29", "Vault#7")
     )
 
     for grant in (make_user_grant(harness, "rita"), public):
@@ -118,16 +97,12 @@ def test_blocked_and_free_events_depend_only_on_items_visible_to_the_reader() ->
 
 
 def test_plan_progress_events_count_only_items_visible_to_the_reader() -> None:
-    harness = make_harness_with_bodies(
-        ("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29")
-    )
+    harness = make_harness_with_bodies(("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29"))
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
     counts = {
         login: [
             event_line[25:]
-            for event_line in read_event_lines(
-                harness, make_user_grant(harness, login), "type=plan.progressed"
-            )
+            for event_line in read_event_lines(harness, make_user_grant(harness, login), "type=plan.progressed")
         ]
         for login in ("rita", "tom")
     }
@@ -137,14 +112,10 @@ def test_plan_progress_events_count_only_items_visible_to_the_reader() -> None:
 
 
 def test_making_a_repository_private_hides_past_events_but_their_ids_remain_valid_cursors() -> None:
-    harness = make_harness_with_bodies(
-        ("WAZAA#31", "Uses FLUENCE#20"), ("DevTools#162", "Uses Extension#1")
-    )
+    harness = make_harness_with_bodies(("WAZAA#31", "Uses FLUENCE#20"), ("DevTools#162", "Uses Extension#1"))
     rita = make_user_grant(harness, "rita")
     first, second = parse_events(request_events(harness, rita, "type=linked"))
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     harness.run_until_idle()
 
     assert parse_events(request_events(harness, rita, "type=linked")) == [second]
@@ -173,27 +144,16 @@ def test_event_stream_resumes_after_any_event_id_sequence_or_log_index() -> None
         index = str(event.sequence)[:12]
         later = [other for other in events if str(other.sequence)[:12] > index]
         assert parse_events(request_events(harness, query=f"after={event.id}")) == events[nth:]
-        assert (
-            parse_events(request_events(harness, query=f"after={event.sequence}")) == events[nth:]
-        )
+        assert parse_events(request_events(harness, query=f"after={event.sequence}")) == events[nth:]
         assert parse_events(request_events(harness, query=f"after={int(index)}")) == later
-    assert (
-        f"id: {events[-1].id}\ndata: connected\n\nevent: end"
-        in request_events(harness, query="after=now").text
-    )
+    assert f"id: {events[-1].id}\ndata: connected\n\nevent: end" in request_events(harness, query="after=now").text
 
 
-def test_event_store_resumes_with_the_same_log_and_is_rebuilt_for_a_different_log(
-    tmp_path: Path,
-) -> None:
+def test_event_store_resumes_with_the_same_log_and_is_rebuilt_for_a_different_log(tmp_path: Path) -> None:
     store, harness = tmp_path / "events", make_harness_with_private_blocker()
     before = parse_events(request_events(harness, store=store))
     close_issue(harness, "Vault#7")
-    assert (
-        before
-        != parse_events(request_events(harness, store=store))
-        == parse_events(request_events(harness))
-    )
+    assert before != parse_events(request_events(harness, store=store)) == parse_events(request_events(harness))
 
     restored = make_harness_with_bodies(("Vault#7", "Needed-By: WAZAA#29"))
     assert request_events(restored, store=store).text == request_events(restored).text
@@ -219,18 +179,12 @@ def test_invalid_events_query_returns_400_with_an_explanation(query: str, error:
     assert error in answer.json()["error"]
 
 
-def test_app_suspension_is_an_outage_only_for_readers_who_could_see_the_private_repository() -> (
-    None
-):
+def test_app_suspension_is_an_outage_only_for_readers_who_could_see_the_private_repository() -> None:
     harness = make_harness_with_bodies()
     access = RepositoryAccess(lambda: harness.state, HarnessGitHub(harness), lambda: harness.now)
 
     def sees(login: str) -> bool:
-        return bool(
-            asyncio.run(
-                access.filter_visible(make_user_grant(harness, login), [harness.id("Vault#7").repo])
-            )
-        )
+        return bool(asyncio.run(access.filter_visible(make_user_grant(harness, login), [harness.id("Vault#7").repo])))
 
     assert (sees("tom"), sees("rita")) == (True, False)
     harness.act(acts.Suspend("anna", "gerivdb"))

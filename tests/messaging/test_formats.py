@@ -67,10 +67,7 @@ def build_example_events() -> list[FeedEvent]:
         paths = ClaimPaths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
         harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
-    last = {
-        event.type: event
-        for event in (*_events_of_a_repair(), *parse_events(request_events(harness)))
-    }
+    last = {event.type: event for event in (*_events_of_a_repair(), *parse_events(request_events(harness)))}
     return [
         replace(event, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
         for n, event in enumerate((last[name] for name in list_event_types()), 1)
@@ -89,16 +86,12 @@ def _events_of_a_repair() -> list[FeedEvent]:
 def read_golden_lines(name: str) -> list[bytes]:
     path = GOLDEN / f"{name}.jsonl"
     if os.environ.get("REWRITE"):
-        path.write_bytes(
-            b"".join(FORMATS[name].encode(event) + b"\n" for event in build_example_events())
-        )
+        path.write_bytes(b"".join(FORMATS[name].encode(event) + b"\n" for event in build_example_events()))
     return path.read_bytes().splitlines()
 
 
 @pytest.mark.parametrize(("source", "target"), [*product(FORMATS, FORMATS)])
-def test_events_convert_between_every_pair_of_formats_as_in_the_golden_files(
-    source: str, target: str
-) -> None:
+def test_events_convert_between_every_pair_of_formats_as_in_the_golden_files(source: str, target: str) -> None:
     events = [*map(FORMATS[source].decode, read_golden_lines(source))]
 
     assert events == build_example_events()
@@ -131,12 +124,6 @@ def test_event_with_arbitrary_text_serializes_to_a_single_line_and_round_trips(
 def test_every_event_format_rejects_malformed_input(name: str) -> None:
     line = read_golden_lines(name)[0]
     changes = ((b"ecos.", b"com."), (b"250Z", b"250"), (b'"item"', b'"x"'), (b'"1.0"', b'"0.3"'))
-    for wrong in (
-        b"",
-        b"\xff",
-        b"[]",
-        b"[" * 99_999,
-        *(line.replace(*replacement) for replacement in changes),
-    ):
+    for wrong in (b"", b"\xff", b"[]", b"[" * 99_999, *(line.replace(*replacement) for replacement in changes)):
         with pytest.raises(UserMistake, match="no event of ecos"):
             FORMATS[name].decode(wrong)

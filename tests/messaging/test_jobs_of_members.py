@@ -48,9 +48,7 @@ class Seat:
     def __init__(self, team: "Team", peers: Mesh) -> None:
         self.team, self.peers, self.leader = team, peers, team.leader
         self.group = group = ReplicaGroup()
-        self.dispatcher = JobDispatcher(
-            JobQueue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group
-        )
+        self.dispatcher = JobDispatcher(JobQueue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group)
         self.board = JobBoard({"q": self.dispatcher}, group)
         group.join(self)
         peers.on_member_lost(self.dispatcher.on_member_lost)
@@ -86,10 +84,7 @@ class Team:
         return [Seat(self, mesh) for mesh in self.meshes.all]
 
     def want(self, seat: Seat, *keys: str) -> None:
-        self.tasks += (
-            asyncio.create_task(seat.dispatcher.submit_and_wait(QueuedJob(key, key), self))
-            for key in keys
-        )
+        self.tasks += (asyncio.create_task(seat.dispatcher.submit_and_wait(QueuedJob(key, key), self)) for key in keys)
 
     async def takers(self, count: int) -> str:
         await until(lambda: len(self.started) >= count)
@@ -120,9 +115,7 @@ async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
     await team.bus.close()
 
 
-async def test_unreadable_peer_messages_from_another_version_are_logged_only_once(
-    team: Team,
-) -> None:
+async def test_unreadable_peer_messages_from_another_version_are_logged_only_once(team: Team) -> None:
     a, b, _ = team.seats()
     heard = list[QueuedJob]()
     b.group.register_broadcast("news", QueuedJob, heard.append)
@@ -173,9 +166,7 @@ async def test_former_leader_stops_dispatching_from_the_shared_queue(team: Team)
 
 async def test_job_is_reassigned_when_a_worker_disconnects_from_a_follower(team: Team) -> None:
     a, b, c = team.seats()
-    asking = asyncio.create_task(
-        b.board.claim_for_remote_worker(Take("q", WorkerInfo("w"), DAY, __version__))
-    )
+    asking = asyncio.create_task(b.board.claim_for_remote_worker(Take("q", WorkerInfo("w"), DAY, __version__)))
     await until(lambda: a.dispatcher._waiting_workers)
     asking.cancel()
     team.want(a, "o/x")
@@ -195,9 +186,7 @@ async def test_followers_run_import_and_crew_jobs_and_forward_job_requests_to_th
     pages, take = list[type](), _PageJobHandler.accept_output
     monkeypatch.setattr(_PageJobHandler, "accept_output", taken)
     monkeypatch.setattr("bot.messaging.jobs.pages.WORKER_TIMEOUT_SECONDS", None)
-    monkeypatch.setattr(
-        "bot.messaging.jobs.dispatcher.is_best_worker", lambda _, to, *__: to.name != "a"
-    )
+    monkeypatch.setattr("bot.messaging.jobs.dispatcher.is_best_worker", lambda _, to, *__: to.name != "a")
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     story = STORY.replace("acts:", f"{many}acts:")
     async with open_live_sandbox(tmp_path, story=story) as life, AsyncExitStack() as stack:

@@ -95,9 +95,7 @@ async def test_token_changes_apply_on_all_members_and_a_member_without_quorum_re
 
 
 @pytest.mark.long
-async def test_agent_sees_consistent_state_when_each_call_goes_to_a_different_member(
-    tmp_path: Path,
-) -> None:
+async def test_agent_sees_consistent_state_when_each_call_goes_to_a_different_member(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, *"abc") as group:
         terminal = get_member_address(group, "a")
         added = await call_operation(terminal, ADD_AGENT, AgentRow("ada", ("FLUENCE",)))
@@ -107,17 +105,10 @@ async def test_agent_sees_consistent_state_when_each_call_goes_to_a_different_me
         second = await call_agent_tool(c, tools.Next())
         assert second["item"] != first["item"]
 
-        finds = (
-            call_agent_tool(to, tools.Discovered(title))
-            for to, title in ((a, "X"), (b, "Y"), (c, "Y"))
-        )
+        finds = (call_agent_tool(to, tools.Discovered(title)) for to, title in ((a, "X"), (b, "Y"), (c, "Y")))
         assert all(result["ok"] for result in await asyncio.gather(*finds))
         await call_agent_tool(terminal, tools.Release(second["item"]))
-        assert [len((await call_agent_tool(to, tools.Inbox()))["events"]) for to in (b, c, a)] == [
-            1,
-            0,
-            0,
-        ]
+        assert [len((await call_agent_tool(to, tools.Inbox()))["events"]) for to in (b, c, a)] == [1, 0, 0]
         await group.settled()
         assert len(life.world.store.issues) == 3 + 2
 
@@ -147,9 +138,7 @@ async def test_lagging_new_leader_resumes_publishing_to_redis_without_gaps_or_du
     async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_REDIS_URL"] = redis_server.url
         async with open_bot_group(life, tmp_path, *"abc") as group:
-            await call_operation(
-                get_member_address(group, "c"), ADD_TOKEN, TokenRow("r", True, stream=True)
-            )
+            await call_operation(get_member_address(group, "c"), ADD_TOKEN, TokenRow("r", True, stream=True))
             await claim("b", "FLUENCE#20")
             held.add(group.up["b"].bot.ledger)
             claiming = asyncio.create_task(claim("a", "FLUENCE#21"))
@@ -171,22 +160,15 @@ async def test_concurrent_agent_claims_on_all_members_stay_consistent_across_lea
     """Afterwards, a member with an empty disk serves no events until it has caught up with the others."""
 
     async def agent(name: str, members: str) -> None:
-        added = await call_operation(
-            get_member_address(group, "a"), ADD_AGENT, AgentRow(name, ("FLUENCE",))
-        )
+        added = await call_operation(get_member_address(group, "a"), ADD_AGENT, AgentRow(name, ("FLUENCE",)))
         for member in members * 5:
-            result = await call_agent_tool(
-                get_member_address(group, member, added.token), tools.Next()
-            )
+            result = await call_agent_tool(get_member_address(group, member, added.token), tools.Next())
             got.append((name, result["token"]))
 
     monkeypatch.setattr("bot.messaging.events.feed.MAX_BUFFERED_ENTRIES", 5)
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 199))
     story, got = STORY.replace("acts:", f"{many}acts:"), list[tuple[str, int]]()
-    async with (
-        open_live_sandbox(tmp_path, story=story) as life,
-        open_bot_group(life, tmp_path, *"abc") as group,
-    ):
+    async with open_live_sandbox(tmp_path, story=story) as life, open_bot_group(life, tmp_path, *"abc") as group:
         racing = asyncio.gather(*(agent(f"n{n}", ("abc" * 3)[n : n + 3]) for n in range(6)))
         names = cycle("bca")
         while not racing.done():
@@ -205,7 +187,4 @@ async def test_concurrent_agent_claims_on_all_members_stay_consistent_across_lea
         async with create_http_client(get_member_address(group, "c")) as web:
             assert (await web.get("events?follow=false")).status_code == 503
         held.clear()
-        assert (
-            await fetch_events(get_member_address(group, "c"), json.loads(heard[9])["id"])
-            == heard[10:]
-        )
+        assert await fetch_events(get_member_address(group, "c"), json.loads(heard[9])["id"]) == heard[10:]

@@ -91,22 +91,15 @@ class Decider(LogBuilder):
         self.write(Received(inbound), cause)
         self.write(self.build_decided_entry(cause, inbound, rights), cause)
 
-    def build_decided_entry(
-        self, cause: str, inbound: Inbound, rights: tuple[PermissionSeen, ...]
-    ) -> Decided:
+    def build_decided_entry(self, cause: str, inbound: Inbound, rights: tuple[PermissionSeen, ...]) -> Decided:
         """Run the rules on ``inbound`` and the current state, and return the decision without appending it to
         the log.
         """
         observed = DecisionObservations(self.state.recorded_at, APP, rights)
         inbound_item = get_ordering_item(inbound)
-        slice_keys = (
-            *ALWAYS_READ_KEYS,
-            *map(keys.make_item_key, {*ITEMS, *([inbound_item] if inbound_item else [])}),
-        )
+        slice_keys = (*ALWAYS_READ_KEYS, *map(keys.make_item_key, {*ITEMS, *([inbound_item] if inbound_item else [])}))
         state_slice = build_slice(self.state, slice_keys)
-        parsed_texts = fetch_and_parse_texts(
-            build_text_request(inbound, state_slice, APP), self.words
-        )
+        parsed_texts = fetch_and_parse_texts(build_text_request(inbound, state_slice, APP), self.words)
         situation = build_situation_if_current(cause, inbound, observed, state_slice, parsed_texts)
         assert situation is not None
         decision = decide(inbound, situation)
@@ -125,9 +118,7 @@ class Decider(LogBuilder):
         self.write(PolicyAdopted("0f", POLICY), "policy")
         source = Source(DeliveryId("0"), HERE, None, OWNER)
         added = tuple(REPOSITORIES.values())
-        self.receive_and_decide(
-            InstallationChanged(source, HERE, OWNER, InstallationChange.CREATED, added)
-        )
+        self.receive_and_decide(InstallationChanged(source, HERE, OWNER, InstallationChange.CREATED, added))
         for item in ITEMS:
             self.open(item, "")
 
@@ -136,23 +127,16 @@ class Decider(LogBuilder):
         delivery = DeliveryId(f"{len(self.entries)}")
         return Source(delivery, HERE, REPOSITORIES[item.repo], by)
 
-    def open(
-        self, item: IssueId, body: str, state: ItemState = ItemState.OPEN, by: Actor = ANNA
-    ) -> None:
+    def open(self, item: IssueId, body: str, state: ItemState = ItemState.OPEN, by: Actor = ANNA) -> None:
         """Deliver the event that ``item`` was opened, or that it was edited if the state already has it."""
         is_known = item in self.state.items
         change = ItemChange.EDITED if is_known else ItemChange.OPENED
         snapshot = self.snapshot(item, body, state)
-        self.receive_and_decide(
-            ItemWritten(self.source(item, by), snapshot, change), *self.list_permissions_seen(item)
-        )
+        self.receive_and_decide(ItemWritten(self.source(item, by), snapshot, change), *self.list_permissions_seen(item))
 
     def snapshot(self, item: IssueId, body: str, state: ItemState) -> ItemSnapshot:
         """Return a snapshot of the issue ``item``, and store its title and body in the side table."""
-        title, now = (
-            self.store_salted_text(f"title {item.number}"),
-            Instant(START + len(self.entries)),
-        )
+        title, now = (self.store_salted_text(f"title {item.number}"), Instant(START + len(self.entries)))
         text = self.store_salted_text(body) if body else None
         return ItemSnapshot(item, ItemKind.ISSUE, state, title, text, ANNA, START, now)
 
@@ -160,9 +144,7 @@ class Decider(LogBuilder):
         """Deliver the event that the comment with the id ``number`` was written. An id above 1 is marked as an edit."""
         item_snapshot = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
         now = Instant(START + len(self.entries))
-        comment = CommentSnapshot(
-            CommentId(number), by, self.store_salted_text(body) if body else None, START, now
-        )
+        comment = CommentSnapshot(CommentId(number), by, self.store_salted_text(body) if body else None, START, now)
         inbound = CommentWritten(self.source(item, by), item_snapshot, comment, edited=number > 1)
         self.receive_and_decide(inbound, *self.list_permissions_seen(item))
 
@@ -174,15 +156,10 @@ class Decider(LogBuilder):
         """
         item_snapshot = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
         now = Instant(START + len(self.entries))
-        comment = CommentSnapshot(
-            CommentId(10 + len(self.entries)), ANNA, self.store_salted_text(body), now, now
-        )
-        updated_snapshot = replace(
-            item_snapshot, updated_at=now, state=state or item_snapshot.state
-        )
+        comment = CommentSnapshot(CommentId(10 + len(self.entries)), ANNA, self.store_salted_text(body), now, now)
+        updated_snapshot = replace(item_snapshot, updated_at=now, state=state or item_snapshot.state)
         self.receive_and_decide(
-            CommentWritten(self.source(item), updated_snapshot, comment),
-            *self.list_permissions_seen(item),
+            CommentWritten(self.source(item), updated_snapshot, comment), *self.list_permissions_seen(item)
         )
 
     def remove(self, item: IssueId, number: int | None = None) -> None:
@@ -193,13 +170,9 @@ class Decider(LogBuilder):
         if number is None or item_snapshot is None:
             self.receive_and_decide(ItemDeleted(self.source(item), item))
         else:
-            self.receive_and_decide(
-                CommentDeleted(self.source(item), item_snapshot, CommentId(number))
-            )
+            self.receive_and_decide(CommentDeleted(self.source(item), item_snapshot, CommentId(number)))
 
-    def set_repository_visibility(
-        self, repository: RepositorySnapshot, visibility: Visibility
-    ) -> None:
+    def set_repository_visibility(self, repository: RepositorySnapshot, visibility: Visibility) -> None:
         """Deliver the event that ``repository`` now has ``visibility``."""
         source = replace(self.source(PLAN), repository=replace(repository, visibility=visibility))
         self.receive_and_decide(RepositoryChanged(source, RepositoryChange.CHANGED))

@@ -7,13 +7,7 @@ from types import FrameType
 from typing import Any
 
 from bot.record.action import Action
-from bot.record.fact import (
-    Fact,
-    InstallationObserved,
-    ItemObserved,
-    RepositoryImportCompleted,
-    RepositoryObserved,
-)
+from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryImportCompleted, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.payload import PolicyAdopted
@@ -60,9 +54,7 @@ def build_log_with_outbox(*actions: Action) -> LogBuilder:
     log = LogBuilder()
     masters = tuple(IssueRef(WAZAA.name, master.number) for master in make_issue_ids(5))
     log.write(PolicyAdopted("0f", replace(POLICY, masters=masters)), "policy")
-    log.record_decision(
-        InstallationObserved(HERE, OWNER.id, OWNER.login), RepositoryObserved(WAZAA, HERE)
-    )
+    log.record_decision(InstallationObserved(HERE, OWNER.id, OWNER.login), RepositoryObserved(WAZAA, HERE))
     log.record_decision(RepositoryImportCompleted(WAZAA.id, log.state.imports[WAZAA.id]))
     waiting = sorted({action.item for action in actions})
     log.record_decision(*(fact for item in waiting for fact in blocked(item)), do=actions)
@@ -71,9 +63,7 @@ def build_log_with_outbox(*actions: Action) -> LogBuilder:
 
 def blocked(item: IssueId) -> tuple[Fact, ...]:
     chore = IssueId(WAZAA.id, CHORES + item.number)
-    seen = ItemSnapshot(
-        chore, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, OWNER, START, START
-    )
+    seen = ItemSnapshot(chore, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, OWNER, START, START)
     by = Provenance(OWNER.id, OWNER.login, Permission.ADMIN)
     link = LinkAddedByCommand(Link(item, Relation.DEPENDS_ON, chore), None, by)
     return ItemObserved(replace(seen, id=item)), ItemObserved(seen), link

@@ -96,9 +96,7 @@ def _deeds(harness: ReplicaHarness, deeds: list[Effect]) -> Iterator[str]:
         if deed.by != "ecos[bot]" or deed.kind == "label-created":
             continue
         assert deed.repo is not None
-        place = (
-            f"{harness.world.store.repositories[deed.repo].name}#{deed.number or ' in its queue'}"
-        )
+        place = f"{harness.world.store.repositories[deed.repo].name}#{deed.number or ' in its queue'}"
         if deed.kind.endswith(("pinned", "minimized")):
             heading = _ADDRESS.sub(r"[\1]", unmarked(strip_marker(deed.content))).splitlines()[0]
             yield f"  {deed.kind} on {place}: {heading}"
@@ -111,9 +109,7 @@ def _deeds(harness: ReplicaHarness, deeds: list[Effect]) -> Iterator[str]:
             yield f"  {deed.kind} on {place}: {deed.check.conclusion}, {unmarked(str(output.title))}"
             text = _ADDRESS.sub(r"[\1]", unmarked(str(output.summary)))
             notes = [f"! {note.title}: {note.message}" for note in output.annotations]
-            yield from (
-                f"    {line}".rstrip() for line in (*text.splitlines(), *map(unmarked, notes))
-            )
+            yield from (f"    {line}".rstrip() for line in (*text.splitlines(), *map(unmarked, notes)))
         elif deed.kind.startswith(("sub-issue", "blocker")):
             repo, _, number = deed.content.partition("#")
             other = harness.world.store.repositories[RepoId(int(repo))].name
@@ -129,11 +125,7 @@ def _links(harness: ReplicaHarness) -> Iterator[str]:
         standing = "" if record.is_in_effect else " (overruled)"
         if record.is_in_effect and not record.is_confirmed:
             standing = " (unconfirmed)"
-        ends = (
-            harness.format_issue_name(link.source),
-            link.relation.value,
-            harness.format_issue_name(link.target),
-        )
+        ends = (harness.format_issue_name(link.source), link.relation.value, harness.format_issue_name(link.target))
         yield f"  {' '.join(ends)}{standing}"
 
 
@@ -147,14 +139,10 @@ def cases() -> list[Any]:
 
 @pytest.mark.usefixtures("marked")
 @pytest.mark.parametrize(("path", "nth"), cases())
-def test_conversation_matches_recorded_transcript(
-    path: Path, nth: int, observer: Observer | None
-) -> None:
+def test_conversation_matches_recorded_transcript(path: Path, nth: int, observer: Observer | None) -> None:
     text = path.read_text("utf-8")
     case = list(_CASE.finditer(text))[nth]
-    harness = ReplicaHarness(
-        observer=observer, policy=build_test_policy(**POLICIES.get(path.stem, {}))
-    )
+    harness = ReplicaHarness(observer=observer, policy=build_test_policy(**POLICIES.get(path.stem, {})))
     said = transcript(harness, yaml.safe_load(case[2]))
     if os.environ.get("REWRITE"):
         path.write_text(text[: case.start(3)] + said + "\n" + text[case.end(3) :], "utf-8")

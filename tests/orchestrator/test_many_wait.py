@@ -30,15 +30,7 @@ from bot.record.fact import InstallationObserved
 from bot.record.inbound import ItemDeleted, Source
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Decided, DeliveryMissed, Received
-from bot.vocabulary import (
-    AttemptId,
-    DeliveryId,
-    Index,
-    Instant,
-    IssueId,
-    ReplicaId,
-    Term,
-)
+from bot.vocabulary import AttemptId, DeliveryId, Index, Instant, IssueId, ReplicaId, Term
 from tests.conftest import LONG
 from tests.orchestrator.decider import APP, HERE, OWNER, WAZAA
 from tests.orchestrator.harness import build_log_with_outbox, count_function_calls, make_issue_ids
@@ -72,9 +64,7 @@ class Replica:
             ports = Ports(lambda: self._now, MemoryHistory(), self, self, warn=lambda _: None)
             context = WorkerContext(ports, Pacer(), "https://github.com", ReplicaLimits())
             around = GatherDependencies(lambda: context.state, lambda: b"salt", "github.com")
-            inbox = WebhookInbox(
-                1, lambda *_: True, lambda _: False, lambda *_: asyncio.sleep(0, 202)
-            )
+            inbox = WebhookInbox(1, lambda *_: True, lambda _: False, lambda *_: asyncio.sleep(0, 202))
             shell = Shell(context, Leader(context, around, inbox))
             context.state = log.state
             context.inbounds = {
@@ -108,15 +98,11 @@ class Replica:
         (proposal,) = batch
         self.proposals.append(proposal)
         if proposal.key.startswith(("policy:", "rules:", "follow-up:")):
-            await (
-                self._events.create_future()
-            )  # a sweep looks at all there is, and is not what is asked here
+            await self._events.create_future()  # a sweep looks at all there is, and is not what is asked here
         await asyncio.sleep(0.001)
         self._index = Index(self._index + 1)
         said = (proposal.kind, proposal.key, proposal.payload)
-        self._runs.put_nowait(
-            (CommittedEntry(Entry(self._index, Term(1), *said, self._now), True),)
-        )
+        self._runs.put_nowait((CommittedEntry(Entry(self._index, Term(1), *said, self._now), True),))
         return (Receipt(self._index, Term(1)),)
 
     async def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
@@ -152,26 +138,18 @@ def at_work(log: LogBuilder, answer: Callable[[Call], GitHubAnswer | None]) -> R
 def well(call: Call) -> GitHubAnswer:
     if call.method == "GET":
         return GitHubAnswer(200, {}, {"labels": []} if call.path[-1].isdigit() else [])
-    return GitHubAnswer(
-        201, {}, {"id": 1, "user": {"id": APP.user, "login": "ecos[bot]"}, "body": ""}
-    )
+    return GitHubAnswer(201, {}, {"id": 1, "user": {"id": APP.user, "login": "ecos[bot]"}, "body": ""})
 
 
 def attempted(log: LogBuilder, replica: Replica) -> list[Action]:
     """What was begun, in order."""
     kind = codec.get_kind_name(Attempting)
-    begun = [
-        codec.from_bytes(kind, proposal.payload)
-        for proposal in replica.proposals
-        if proposal.kind == kind
-    ]
+    begun = [codec.from_bytes(kind, proposal.payload) for proposal in replica.proposals if proposal.kind == kind]
     return [log.state.outbox[attempt.action].action for attempt in begun]
 
 
 def decided(replica: Replica) -> list[Proposal]:
-    return [
-        proposal for proposal in replica.proposals if proposal.kind == codec.get_kind_name(Decided)
-    ]
+    return [proposal for proposal in replica.proposals if proposal.kind == codec.get_kind_name(Decided)]
 
 
 ACTIONS: dict[str, Callable[[IssueId], Action]] = {
@@ -184,9 +162,7 @@ ACTIONS: dict[str, Callable[[IssueId], Action]] = {
 
 @pytest.mark.long
 @pytest.mark.parametrize("action", ACTIONS.values(), ids=ACTIONS)
-def test_event_cost_does_not_grow_with_outbox_length(
-    action: Callable[[IssueId], Action],
-) -> None:
+def test_event_cost_does_not_grow_with_outbox_length(action: Callable[[IssueId], Action]) -> None:
     logs = [build_log_with_outbox(*map(action, make_issue_ids(number))) for number in (FEW, MANY)]
     few, many = (at_work(log, well) for log in logs)
     begun = [attempted(*both)[:5] for both in zip(logs, (few, many), strict=True)]
@@ -195,9 +171,7 @@ def test_event_cost_does_not_grow_with_outbox_length(
     assert many.dearest <= few.dearest * 1.1
 
 
-def test_reply_text_is_rendered_only_for_started_actions(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_reply_text_is_rendered_only_for_started_actions(monkeypatch: pytest.MonkeyPatch) -> None:
     made = 0
     whole = replies.render_reply
 
@@ -216,9 +190,7 @@ def test_reply_text_is_rendered_only_for_started_actions(
 
 ANSWERS: dict[str, Callable[[Call], GitHubAnswer | None]] = {
     "the survey is not answered": lambda _: None,
-    "nobody says who we are": lambda call: (
-        GitHubAnswer(503) if "installations" in call.path else None
-    ),
+    "nobody says who we are": lambda call: GitHubAnswer(503) if "installations" in call.path else None,
     "github is away": lambda _: GitHubAnswer(503),
 }
 
@@ -247,9 +219,7 @@ def missing(number: int) -> LogBuilder:
 
 
 @pytest.mark.parametrize("answer", [well, lambda _: None, lambda _: GitHubAnswer(503)])
-def test_event_cost_does_not_grow_with_number_of_missed_webhooks(
-    answer: Callable[[Call], GitHubAnswer | None],
-) -> None:
+def test_event_cost_does_not_grow_with_number_of_missed_webhooks(answer: Callable[[Call], GitHubAnswer | None]) -> None:
     few = at_work(missing(FEW), answer)
     many = at_work(missing(MANY), answer)
 
@@ -263,18 +233,14 @@ WAITS = {
 
 
 @pytest.mark.parametrize("waits", WAITS.values(), ids=WAITS)
-def test_event_cost_does_not_grow_with_backlog_of_suspended_installation(
-    waits: Callable[[int], LogBuilder],
-) -> None:
+def test_event_cost_does_not_grow_with_backlog_of_suspended_installation(waits: Callable[[int], LogBuilder]) -> None:
     def shut_out(number: int) -> Replica:
         log = waits(number)
         log.record_decision(SHUT)
         return at_work(log, unlisted)
 
     few, many = shut_out(FEW), shut_out(MANY)
-    assert not [
-        proposal for proposal in many.proposals if proposal.kind == codec.get_kind_name(Attempting)
-    ]
+    assert not [proposal for proposal in many.proposals if proposal.kind == codec.get_kind_name(Attempting)]
     assert not decided(many)
     assert many.dearest <= few.dearest * 1.1
 

@@ -19,9 +19,7 @@ def answered(*words: str) -> str:
     assert isinstance(decided, Decided)
     messages = told(decided)
     assert messages is not None
-    return render_reply(
-        messages, Audience(decider.state, add_terminal_line(words, decider.words), "")
-    )
+    return render_reply(messages, Audience(decider.state, add_terminal_line(words, decider.words), ""))
 
 
 @pytest.mark.parametrize(
@@ -55,7 +53,5 @@ def test_terminal_error_message_quotes_the_invalid_input(line: str, said: str) -
         ("docs --link-theory", "`--issue <item>`. Write it as `ecos docs --link-theory"),
     ],
 )
-def test_terminal_reports_missing_argument_that_is_implicit_in_a_thread(
-    line: str, lacks: str
-) -> None:
+def test_terminal_reports_missing_argument_that_is_implicit_in_a_thread(line: str, lacks: str) -> None:
     assert answered(*line.split()).startswith(f"An argument is missing: {lacks}")

@@ -70,16 +70,7 @@ from bot.record.policy import Alias, FileKind
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.text.section import hash_section_content, set_section
-from bot.vocabulary import (
-    CommentId,
-    DraftId,
-    Duration,
-    IssueId,
-    Language,
-    Permission,
-    Relation,
-    TextId,
-)
+from bot.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Permission, Relation, TextId
 from tests.github.virtual import REPOSITORY_NAME, START, TOKEN, ActionHarness
 
 TEXT, OLDER = "Links of this item", "Links as they were"
@@ -134,18 +125,12 @@ def a_withdrawal(stage: ActionHarness) -> WriteTask:
 
 def an_outdated_reply(stage: ActionHarness) -> WriteTask:
     stage.do(a_reply(stage))
-    (reply,) = (
-        comment
-        for comment in stage.world.store.comments_on(stage.item)
-        if comment.author == stage.me
-    )
+    (reply,) = (comment for comment in stage.world.store.comments_on(stage.item) if comment.author == stage.me)
     return stage.task(MinimizeComment(stage.item, reply.id))
 
 
 def a_rerun(stage: ActionHarness) -> WriteTask:
-    run = stage.world.act(
-        acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started"), stage.now
-    )
+    run = stage.world.act(acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started"), stage.now)
     store = stage.world.store
     token = store.tokens[TOKEN]
     token = replace(token, permissions={**token.permissions, "actions": "write"})
@@ -158,10 +143,7 @@ def count_attempts(stage: ActionHarness) -> list[int]:
 
 
 def shown_and_folded(stage: ActionHarness) -> list[tuple[str, bool]]:
-    return [
-        (strip_marker(comment.body), comment.minimized)
-        for comment in stage.world.store.comments_on(stage.item)
-    ]
+    return [(strip_marker(comment.body), comment.minimized) for comment in stage.world.store.comments_on(stage.item)]
 
 
 def brought_along(stage: ActionHarness) -> WriteTask:
@@ -207,9 +189,7 @@ def older_links(stage: ActionHarness) -> CommentId:
 
 
 def label(stage: ActionHarness, present: bool) -> WriteTask:
-    return stage.task(
-        RefreshItemAspect(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present
-    )
+    return stage.task(RefreshItemAspect(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present)
 
 
 def label_off(stage: ActionHarness) -> WriteTask:
@@ -219,9 +199,7 @@ def label_off(stage: ActionHarness) -> WriteTask:
 
 def planned(stage: ActionHarness, action: Action, method: str, path: str, **body: Any) -> WriteTask:
     task = stage.task(action)
-    return replace(
-        task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body)
-    )
+    return replace(task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body))
 
 
 def an_assignment_taken_back(stage: ActionHarness) -> WriteTask:
@@ -254,9 +232,7 @@ def an_undone_part(stage: ActionHarness) -> WriteTask:
     stage.do(a_part(stage))
     (new,) = (issue for issue in stage.world.store.issues.values() if issue.title == "New")
     action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
-    return stage.task(
-        action, plan=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT
-    )
+    return stage.task(action, plan=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT)
 
 
 def new_issues(stage: ActionHarness) -> int:
@@ -317,9 +293,7 @@ def section(stage: ActionHarness, text: str | None = TEXT, **more: Any) -> Write
     """The plan has a body, and a person's last word in it."""
     if not body(stage):
         written(stage, PLAN)
-    return stage.task(
-        RefreshItemAspect(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more)
-    )
+    return stage.task(RefreshItemAspect(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more))
 
 
 def other_section(stage: ActionHarness, text: str | None = TEXT) -> WriteTask:
@@ -428,11 +402,7 @@ def newest_check(stage: ActionHarness) -> object:
 
 
 LINKS, BLOCKED = (RefreshItemAspect, ROLL_UP_ASPECT), (RefreshItemAspect, BLOCKED_LABEL)
-MIRROR, SECTION, RESTORE = (
-    (MirrorLink, None),
-    (RefreshItemAspect, LINK_THEORY_ASPECT),
-    (Restore, None),
-)
+MIRROR, SECTION, RESTORE = ((MirrorLink, None), (RefreshItemAspect, LINK_THEORY_ASPECT), (Restore, None))
 CASES = {
     "a reply": Case((Reply, None), "POST", a_reply, ActionHarness.comments, [TEXT]),
     "a remark on a line": Case((PostRemark, None), "POST", a_line_remark, list_remarks, [TEXT]),
@@ -440,29 +410,15 @@ CASES = {
     "a reaction to a comment": Case(
         (React, None), "POST", a_reaction_to_a_comment, reactions_to_the_comment, ["rocket"]
     ),
-    "a reaction taken back": Case(
-        (Unreact, None), "DELETE", a_reaction_taken_back, ActionHarness.reactions, []
-    ),
-    "a withdrawal": Case(
-        (WithdrawOwnComment, None), "DELETE", a_withdrawal, ActionHarness.comments, []
-    ),
+    "a reaction taken back": Case((Unreact, None), "DELETE", a_reaction_taken_back, ActionHarness.reactions, []),
+    "a withdrawal": Case((WithdrawOwnComment, None), "DELETE", a_withdrawal, ActionHarness.comments, []),
     "a re-run": Case((RerunFailedJobs, None), "POST", a_rerun, count_attempts, [2]),
-    "a folded reply": Case(
-        (MinimizeComment, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
-    ),
+    "a folded reply": Case((MinimizeComment, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]),
     "a closed proposal": Case(
-        (CloseProposal, None),
-        "PATCH",
-        a_closed_proposal,
-        ActionHarness.comments,
-        [f"{TEXT}\n\n<sub>Approved.</sub>"],
+        (CloseProposal, None), "PATCH", a_closed_proposal, ActionHarness.comments, [f"{TEXT}\n\n<sub>Approved.</sub>"]
     ),
     "an edited proposal": Case(
-        (EditProposal, None),
-        "PATCH",
-        an_edited_proposal,
-        ActionHarness.comments,
-        [set_section("", "draft", TEXT)],
+        (EditProposal, None), "PATCH", an_edited_proposal, ActionHarness.comments, [set_section("", "draft", TEXT)]
     ),
     "an ended question": Case(
         (EndQuestion, None),
@@ -471,33 +427,19 @@ CASES = {
         ActionHarness.comments,
         ["Ada asks:\n\n> Why?\n\nEnded. <!-- ecos:ended -->"],
     ),
-    "no replies": Case(
-        (DeleteReplies, None), "DELETE", replies_deleted, ActionHarness.comments, []
-    ),
-    "old comments": Case(
-        (CleanUpAfterTransfer, None), "DELETE", brought_along, restored, (PLAN, []), anew=True
-    ),
-    "an old section": Case(
-        (CleanUpAfterTransfer, None), "PATCH", brought_along, restored, (PLAN, []), anew=True
-    ),
+    "no replies": Case((DeleteReplies, None), "DELETE", replies_deleted, ActionHarness.comments, []),
+    "old comments": Case((CleanUpAfterTransfer, None), "DELETE", brought_along, restored, (PLAN, []), anew=True),
+    "an old section": Case((CleanUpAfterTransfer, None), "PATCH", brought_along, restored, (PLAN, []), anew=True),
     "new links": Case(LINKS, "POST", lambda s: links(s, text=TEXT), ActionHarness.comments, [TEXT]),
     "other links": Case(
-        LINKS,
-        "PATCH",
-        lambda s: links(s, text=TEXT, comment=older_links(s)),
-        ActionHarness.comments,
-        [TEXT],
+        LINKS, "PATCH", lambda s: links(s, text=TEXT, comment=older_links(s)), ActionHarness.comments, [TEXT]
     ),
     "pinned links": Case(LINKS, "POST", pinned_links, shown_and_pinned, [(TEXT, True)]),
     "a pin on new links": Case(LINKS, "PUT", pinned_links, shown_and_pinned, [(TEXT, True)]),
     "a pin on other links": Case(LINKS, "PUT", links_pinned_late, shown_and_pinned, [(TEXT, True)]),
-    "pinned links anew": Case(
-        LINKS, "POST", pinned_links_anew, shown_and_pinned, [(TEXT, True)], anew=True
-    ),
+    "pinned links anew": Case(LINKS, "POST", pinned_links_anew, shown_and_pinned, [(TEXT, True)], anew=True),
     "forgotten links": Case(LINKS, "PATCH", forgotten_links, ActionHarness.comments, [TEXT]),
-    "no links": Case(
-        LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), ActionHarness.comments, []
-    ),
+    "no links": Case(LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), ActionHarness.comments, []),
     "the comment of a run": Case(
         (RefreshItemAspect, RUN_COMMENT),
         "POST",
@@ -505,16 +447,12 @@ CASES = {
         ActionHarness.comments,
         [TEXT],
     ),
-    "a label": Case(
-        BLOCKED, "POST", lambda s: label(s, present=True), ActionHarness.labels, [LABEL]
-    ),
+    "a label": Case(BLOCKED, "POST", lambda s: label(s, present=True), ActionHarness.labels, [LABEL]),
     "no label": Case(BLOCKED, "DELETE", label_off, ActionHarness.labels, []),
     "the label of a claim": Case(
         (RefreshItemAspect, CLAIM_LABEL_ASPECT),
         "POST",
-        lambda s: s.task(
-            RefreshItemAspect(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True
-        ),
+        lambda s: s.task(RefreshItemAspect(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True),
         ActionHarness.labels,
         [LABEL],
     ),
@@ -540,11 +478,7 @@ CASES = {
         False,
     ),
     "an issue that was closed without its work": Case(
-        (ReopenUnfinished, None),
-        "PATCH",
-        a_reopening,
-        lambda s: s.world.store.issues[s.item].open,
-        True,
+        (ReopenUnfinished, None), "PATCH", a_reopening, lambda s: s.world.store.issues[s.item].open, True
     ),
     "a dropped issue": Case(
         (CloseDropped, None),
@@ -581,18 +515,9 @@ CASES = {
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),
-    "a discovered issue": Case(
-        (FileIssue, None),
-        "POST",
-        a_discovery,
-        new_issues,
-        1,
-        anew=True,
-    ),
+    "a discovered issue": Case((FileIssue, None), "POST", a_discovery, new_issues, 1, anew=True),
     "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
-    "the master issue of a file": Case(
-        (FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True
-    ),
+    "the master issue of a file": Case((FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True),
     "an undone issue of a split": Case((ClosePart, None), "PATCH", an_undone_part, new_issues, 0),
     "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
     "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),
@@ -624,31 +549,15 @@ CASES = {
         (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
     ),
     "an edit put back": Case(
-        RESTORE,
-        "PATCH",
-        a_lost_edit,
-        restored,
-        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), []),
+        RESTORE, "PATCH", a_lost_edit, restored, (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [])
     ),
     "another edit put back": Case(
-        RESTORE,
-        "PATCH",
-        another_lost_edit,
-        restored,
-        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
+        RESTORE, "PATCH", another_lost_edit, restored, (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED])
     ),
-    "an edit that crossed": Case(
-        RESTORE, "POST", an_edit_that_crossed, restored, ("Other words again.", [CROSSED])
-    ),
-    "a check": Case(
-        (RefreshItemAspect, DEPENDENCIES_CHECK), "POST", a_check, newest_check, ("failure", 0)
-    ),
+    "an edit that crossed": Case(RESTORE, "POST", an_edit_that_crossed, restored, ("Other words again.", [CROSSED])),
+    "a check": Case((RefreshItemAspect, DEPENDENCIES_CHECK), "POST", a_check, newest_check, ("failure", 0)),
     "another check": Case(
-        (RefreshItemAspect, DEPENDENCIES_CHECK),
-        "PATCH",
-        another_check,
-        newest_check,
-        ("failure", 0),
+        (RefreshItemAspect, DEPENDENCIES_CHECK), "PATCH", another_check, newest_check, ("failure", 0)
     ),
     "a check with many remarks": Case(
         (RefreshItemAspect, QUEUE_CHECK),
@@ -658,11 +567,7 @@ CASES = {
         ("failure", 60),
     ),
     "a check of a file": Case(
-        (RefreshItemAspect, CONFIGURATION_CHECK),
-        "POST",
-        a_configuration_check,
-        newest_check,
-        ("failure", 1),
+        (RefreshItemAspect, CONFIGURATION_CHECK), "POST", a_configuration_check, newest_check, ("failure", 1)
     ),
     "a parent": Case(MIRROR, "POST", lambda s: related(s, Relation.PART_OF), relations, 1),
     "no parent": Case(MIRROR, "DELETE", lambda s: unrelated(s, Relation.PART_OF), relations, 0),
@@ -679,10 +584,7 @@ class Trouble:
     lost_answers: int = 0
 
     def plan(self, write: str, stale_lists: int) -> FaultPlan:
-        rules = (
-            Rule(r.fault, write if r.method == "WRITE" else r.method, times=r.times)
-            for r in self.rules
-        )
+        rules = (Rule(r.fault, write if r.method == "WRITE" else r.method, times=r.times) for r in self.rules)
         return FaultPlan(rules=tuple(rules), stale_lists=Duration(stale_lists))
 
 
@@ -705,8 +607,6 @@ TROUBLES = {
     "429": once(Status(429, retry_after_s=60)),
     "secondary limit": once(Status(403, retry_after_s=30)),
     "secondary limit without a date": once(Status(403)),
-    "time-out after, and then no lookup": Trouble(
-        (Rule(TimeoutAfter(), "WRITE"), Rule(Status(502), "GET", times=3))
-    ),
+    "time-out after, and then no lookup": Trouble((Rule(TimeoutAfter(), "WRITE"), Rule(Status(502), "GET", times=3))),
     "in flight when the process died": once(LateWrite(CRASHED_IN_FLIGHT)),
 }

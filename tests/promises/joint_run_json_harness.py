@@ -26,14 +26,7 @@ from tests.runner.attempts_harness import list_attempt_endings
 
 API = RepoName("shop", "api")
 WEB = RepoName("shop", "web")
-TYPE_NAMES = {
-    dict: "object",
-    list: "array",
-    str: "string",
-    bool: "boolean",
-    int: "number",
-    float: "number",
-}
+TYPE_NAMES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
 
 def list_fields(value: object, path: str = "") -> Iterator[str]:
@@ -85,9 +78,7 @@ async def _check_profiles(recorder: FieldRecorder) -> None:
     profiles = recorder.lab.folder / "failing.yml"
     failing = {"command": [sys.executable, "-c", "print('Bad Gateway')"]}
     profiles.write_text(json.dumps({PROFILE: failing}), "utf-8")
-    await recorder.run_command(
-        "run check", PROFILE, "--profiles", str(profiles), "--repository", str(API)
-    )
+    await recorder.run_command("run check", PROFILE, "--profiles", str(profiles), "--repository", str(API))
 
 
 async def _deliver_two_issues(lab: Lab) -> None:

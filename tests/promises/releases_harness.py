@@ -19,9 +19,7 @@ def unpack_release(commit: str, folder: Path) -> dict[str, str]:
 
     The test is skipped if the checkout lacks ``commit``.
     """
-    archive = subprocess.run(
-        ["git", "archive", commit, "bot"], cwd=ROOT, capture_output=True, check=False
-    )
+    archive = subprocess.run(["git", "archive", commit, "bot"], cwd=ROOT, capture_output=True, check=False)
     if archive.returncode:
         pytest.skip(f"this checkout lacks the commit {commit}")
     with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:

@@ -8,16 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 from enum import Enum
 from types import NoneType, UnionType
-from typing import (
-    Annotated,
-    Any,
-    Literal,
-    Union,
-    get_args,
-    get_origin,
-    get_type_hints,
-    is_typeddict,
-)
+from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints, is_typeddict
 
 import msgspec
 
@@ -54,9 +45,7 @@ def describe_type(name: str, hint: Any, *, defaults: bool = False) -> list[str]:
     ]
 
 
-def _walk_type(
-    hint: Any, path: str, enclosing_types: tuple[type, ...]
-) -> Iterator[tuple[str, str]]:
+def _walk_type(hint: Any, path: str, enclosing_types: tuple[type, ...]) -> Iterator[tuple[str, str]]:
     """Yield a path and a description for everything that the type ``hint`` contains, recursively."""
     origin, arguments = get_origin(hint), get_args(hint)
     if hasattr(hint, "__supertype__"):
@@ -115,10 +104,7 @@ def _list_fields(kind: Any) -> list[tuple[str, str, object]]:
         return [(f.name, f.encode_name, _get_default(f)) for f in msgspec.structs.fields(kind)]
     if dataclasses.is_dataclass(kind):
         return [(f.name, f.name, _get_default(f)) for f in dataclasses.fields(kind)]
-    return [
-        (name, name, kind._field_defaults.get(name, dataclasses.MISSING))
-        for name in getattr(kind, "_fields", ())
-    ]
+    return [(name, name, kind._field_defaults.get(name, dataclasses.MISSING)) for name in getattr(kind, "_fields", ())]
 
 
 def _get_default(field: Any) -> object:

@@ -116,10 +116,7 @@ def test_append_receipts_give_index_and_term_of_each_proposal(play: Callable[[St
         batches = [[proposal(f"{n}.{m}") for m in range(n)] for n in range(5)]
         receipts = await asyncio.gather(*(agreement.append(batch) for batch in batches))
         await agreement.append([proposal("last")])
-        log = {
-            committed.entry.index: committed.entry
-            for committed in await follow(agreement, 0, "last")
-        }
+        log = {committed.entry.index: committed.entry for committed in await follow(agreement, 0, "last")}
         for batch, got in zip(batches, receipts, strict=True):
             for wanted, receipt in zip(batch, got, strict=True):
                 assert log[receipt.index].key == wanted.key
@@ -143,9 +140,7 @@ def test_appended_proposal_is_read_back_unchanged(play: Callable[[Story], Any]) 
     play(story)
 
 
-def test_entry_with_duplicate_key_is_logged_but_not_flagged_as_first(
-    play: Callable[[Story], Any],
-) -> None:
+def test_entry_with_duplicate_key_is_logged_but_not_flagged_as_first(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         for key in ("k", "k", "end"):
             await agreement.append([proposal(key)])
@@ -168,9 +163,7 @@ def test_entry_with_duplicate_key_is_logged_but_not_flagged_as_first(
     ],
     ids=["entry", "batch", "long key", "key", "kind", "protocol", "membership"],
 )
-def test_oversized_or_invalid_batch_is_rejected_entirely(
-    play: Callable[[Story], Any], batch: list[Proposal]
-) -> None:
+def test_oversized_or_invalid_batch_is_rejected_entirely(play: Callable[[Story], Any], batch: list[Proposal]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         with pytest.raises(Refused):
             await agreement.append([proposal("good"), *batch])
@@ -190,9 +183,7 @@ def test_entries_and_batch_at_size_limit_are_accepted(play: Callable[[Story], An
 
 
 @pytest.mark.long
-def test_append_raises_overloaded_when_too_many_proposals_are_pending(
-    play: Callable[[Story], Any],
-) -> None:
+def test_append_raises_overloaded_when_too_many_proposals_are_pending(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         batch = [proposal("k")] * (MAX_WAITING_PROPOSALS // 10)
         asked = [asyncio.ensure_future(agreement.append(batch)) for _ in range(11)]
@@ -205,9 +196,7 @@ def test_append_raises_overloaded_when_too_many_proposals_are_pending(
 
 
 @pytest.mark.long
-def test_tail_yields_every_entry_once_in_order_from_requested_index(
-    play: Callable[[Story], Any],
-) -> None:
+def test_tail_yields_every_entry_once_in_order_from_requested_index(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         early = asyncio.create_task(follow(agreement, 0, "end"))
         for n in range(50):
@@ -215,17 +204,13 @@ def test_tail_yields_every_entry_once_in_order_from_requested_index(
         await agreement.append([proposal("end")])
         indexes = [committed.entry.index for committed in await early]
         assert indexes == list(range(1, len(indexes) + 1))
-        assert [
-            committed.entry.index for committed in await follow(agreement, 70, "end")
-        ] == indexes[70:]
+        assert [committed.entry.index for committed in await follow(agreement, 70, "end")] == indexes[70:]
 
     play(story)
 
 
 @pytest.mark.long
-def test_tail_reads_entries_that_are_no_longer_in_the_memory_buffer(
-    play: Callable[[Story], Any],
-) -> None:
+def test_tail_reads_entries_that_are_no_longer_in_the_memory_buffer(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         payload = bytes(MAX_ENTRY_BYTES // 2)
         for n in range(2 * MAX_CACHE_BYTES // len(payload)):
@@ -245,9 +230,7 @@ def test_barrier_index_covers_acknowledged_appends(play: Callable[[Story], Any])
     play(story)
 
 
-def test_close_commits_pending_appends_ends_tails_and_rejects_new_appends(
-    play: Callable[[Story], Any],
-) -> None:
+def test_close_commits_pending_appends_ends_tails_and_rejects_new_appends(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         following = asyncio.create_task(follow(agreement, 0, "never"))
         asked = [asyncio.ensure_future(agreement.append([proposal(str(n))])) for n in range(9)]
@@ -269,9 +252,7 @@ def test_close_commits_pending_appends_ends_tails_and_rejects_new_appends(
 def test_reported_durability_matches_storage_backend(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         guarantees = agreement.guarantees
-        assert guarantees.durable == isinstance(agreement, EtcdEngine), (
-            "these histories are in memory"
-        )
+        assert guarantees.durable == isinstance(agreement, EtcdEngine), "these histories are in memory"
         assert guarantees.replicas > guarantees.tolerated_crashes
 
     play(story)
@@ -351,9 +332,7 @@ def test_members_on_disk_have_identical_valid_logs_after_restart(tmp_path: Path)
 
     async def second_life() -> None:
         group = RaftTestGroup(0)
-        group.founders = Configuration(
-            JointMajority(MajorityQuorum(frozenset(map(NodeId, (1, 2, 3)))))
-        )
+        group.founders = Configuration(JointMajority(MajorityQuorum(frozenset(map(NodeId, (1, 2, 3))))))
         for node in map(NodeId, (1, 2, 3)):
             group.histories[node] = disk(node)
             group.start(node)
@@ -361,9 +340,7 @@ def test_members_on_disk_have_identical_valid_logs_after_restart(tmp_path: Path)
         await group.members[2].append([proposal("end")])
         logs = [await follow(member, 0, "end") for member in group.members]
         assert logs[0] == logs[1] == logs[2]
-        assert [
-            committed.entry.key for committed in logs[0] if committed.entry.kind == "received"
-        ] == [
+        assert [committed.entry.key for committed in logs[0] if committed.entry.kind == "received"] == [
             *map(str, range(20)),
             "end",
         ]

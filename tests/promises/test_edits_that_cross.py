@@ -76,9 +76,7 @@ def survives(harness: SectionHarness, lines: int, plan: str) -> bool:
 @pytest.mark.parametrize("replaced", [False, True], ids=["new", "replaced"])
 @pytest.mark.parametrize("plan", PLANS)
 @pytest.mark.long
-def test_user_edit_racing_with_section_write_is_kept_along_with_the_section(
-    plan: str, replaced: bool
-) -> None:
+def test_user_edit_racing_with_section_write_is_kept_along_with_the_section(plan: str, replaced: bool) -> None:
     crossings = 0
     for moment in range(0, steps(PLANS[plan], replaced), 1 if LONG else 3):
         harness = edited(PLANS[plan], (moment,), replaced=replaced)
@@ -91,11 +89,7 @@ def test_user_edit_racing_with_section_write_is_kept_along_with_the_section(
 
 
 @settings(max_examples=settings().max_examples // 4)
-@given(
-    st.sampled_from(sorted(PLANS)),
-    st.lists(st.integers(0, 12), min_size=2, max_size=4).map(tuple),
-    st.booleans(),
-)
+@given(st.sampled_from(sorted(PLANS)), st.lists(st.integers(0, 12), min_size=2, max_size=4).map(tuple), st.booleans())
 @example("late write", (6, 6), True)
 @example(LATE_TWICE, (10, 2), False)
 @example("late news", (3, 4), True)
@@ -123,9 +117,7 @@ def test_later_user_edit_is_kept_and_overwritten_edit_gets_one_conflict_notice()
 
 @pytest.mark.long
 @pytest.mark.parametrize("plan", ["none", "late write"])
-def test_racing_user_edit_is_lost_when_restore_is_disabled(
-    plan: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_racing_user_edit_is_lost_when_restore_is_disabled(plan: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(edit_conflict, "find_lost_edits", lambda *_: ())
     lost = [
         moment
@@ -137,9 +129,7 @@ def test_racing_user_edit_is_lost_when_restore_is_disabled(
 
 
 @pytest.mark.long
-def test_body_restore_loops_when_earlier_restores_are_not_tracked(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_body_restore_loops_when_earlier_restores_are_not_tracked(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(edit_conflict, "_list_deliberate_restores", lambda *_: [])
     with pytest.raises(AssertionError, match="a quarrel"):
         quarrel()

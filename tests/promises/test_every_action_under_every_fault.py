@@ -15,16 +15,10 @@ from bot.features.merging.write import MergePull
 from bot.github.writes import maintained_comment, reply
 from bot.github.writes.own_comments import Found
 from bot.github.writes.task import GivenUp, WritePerformed, WriteTask, WriteTimeouts
-from bot.lab.sandbox.faults import (
-    FaultPlan,
-    LateWrite,
-)
+from bot.lab.sandbox.faults import FaultPlan, LateWrite
 from bot.lab.sandbox.wire import Observer
 from bot.orchestrator.act.write_table import index_write_kinds
-from bot.vocabulary import (
-    Duration,
-    Instant,
-)
+from bot.vocabulary import Duration, Instant
 from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.github.virtual import START, ActionEnding, ActionHarness
@@ -48,10 +42,7 @@ def observer() -> Observer | None:
 
 def test_every_action_kind_has_a_fault_injection_case() -> None:
     """A merge is judged from the whole state, so ``tests/features/merging`` gives it its faults and kills."""
-    assert index_write_kinds().keys() == {
-        (MergePull, None),
-        *(case.kind for case in CASES.values()),
-    }
+    assert index_write_kinds().keys() == {(MergePull, None), *(case.kind for case in CASES.values())}
 
 
 @pytest.mark.each_choice(1)
@@ -76,9 +67,7 @@ def test_action_takes_effect_exactly_once_under_any_fault_and_crash(
 
 
 @pytest.mark.parametrize("case", ["a reply", "new links"])
-def test_duplicate_comment_from_late_request_of_crashed_process_is_deleted_and_counted(
-    case: str,
-) -> None:
+def test_duplicate_comment_from_late_request_of_crashed_process_is_deleted_and_counted(case: str) -> None:
     stage, ending = play(case, "in flight when the process died", crashes=THE_PROCESS_DIES[case])
 
     assert stage.count_created_comments() == 2
@@ -90,17 +79,13 @@ def test_duplicate_comment_from_late_request_of_crashed_process_is_deleted_and_c
 def test_late_request_leaves_duplicate_comment_when_recheck_is_disabled(case: str) -> None:
     stage = ActionHarness(settles=False)
     task = CASES[case].task(stage)
-    stage.inject_faults(
-        once(LateWrite(CRASHED_IN_FLIGHT)).plan("POST", 0), 0, THE_PROCESS_DIES[case]
-    )
+    stage.inject_faults(once(LateWrite(CRASHED_IN_FLIGHT)).plan("POST", 0), 0, THE_PROCESS_DIES[case])
     stage.do(task)
 
     assert stage.comments() == [TEXT, TEXT]
 
 
-@pytest.mark.parametrize(
-    ("case", "action"), [("a reply", reply), ("new links", maintained_comment)]
-)
+@pytest.mark.parametrize(("case", "action"), [("a reply", reply), ("new links", maintained_comment)])
 def test_lost_response_leaves_duplicate_comment_when_lookup_is_disabled(
     case: str, action: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -114,10 +99,7 @@ def test_lost_response_leaves_duplicate_comment_when_lookup_is_disabled(
 @pytest.mark.parametrize("case", ["a reply", "new links"])
 def test_retrying_broken_request_without_delay_creates_duplicate_comment(case: str) -> None:
     hasty, patient = ActionHarness(), ActionHarness()
-    for stage, timeouts in (
-        (hasty, WriteTimeouts(Duration(0), Duration(0))),
-        (patient, WriteTimeouts()),
-    ):
+    for stage, timeouts in ((hasty, WriteTimeouts(Duration(0), Duration(0))), (patient, WriteTimeouts())):
         task = replace(CASES[case].task(stage), timeouts=timeouts)
         stage.inject_faults(once(LateWrite(Duration(15_000))).plan("POST", 0))
         stage.do(task)
@@ -149,11 +131,7 @@ FAR_FUTURE = Instant(START * 2)
 
 
 def play(
-    case: str,
-    trouble: str,
-    stale_lists: int = 0,
-    crashes: tuple[int, ...] = (),
-    observer: Observer | None = None,
+    case: str, trouble: str, stale_lists: int = 0, crashes: tuple[int, ...] = (), observer: Observer | None = None
 ) -> tuple[ActionHarness, ActionEnding]:
     stage = ActionHarness(observer)
     task, wrong = CASES[case].task(stage), TROUBLES[trouble]

@@ -9,50 +9,27 @@ from struct import pack
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.log.history import (
-    DEDUPLICATION_WINDOW_MS,
-    Change,
-    History,
-    LogCheck,
-    LogSlot,
-    LogTip,
-    StoredSnapshot,
-    Vote,
-)
+from bot.log.history import DEDUPLICATION_WINDOW_MS, Change, History, LogCheck, LogSlot, LogTip, StoredSnapshot, Vote
 from bot.log.jsonl_export import verify_export
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.record.entry import CommittedEntry, Entry
 from bot.record.text import Place, Text, make_salted_text
-from bot.vocabulary import (
-    CommentId,
-    Index,
-    Instant,
-    IssueId,
-    ReplicaId,
-    RepoId,
-    StateHash,
-    Term,
-    TextId,
-)
+from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, StateHash, Term, TextId
 
 HELLO = make_salted_text("hello \ud83d", b"s" * 16)
 
 
 def erases(entry: Entry) -> list[TextId]:
     """In these logs the payload of such an entry lists the ids."""
-    return (
-        [TextId(name) for name in entry.payload.decode().split()] if entry.kind == "erased" else []
-    )
+    return [TextId(name) for name in entry.payload.decode().split()] if entry.kind == "erased" else []
 
 
 @pytest.fixture(params=["memory", "sqlite"])
 def history(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[History]:
     once = {"received"}
     opened: History = (
-        MemoryHistory(once, erases)
-        if request.param == "memory"
-        else Ledger(tmp_path / "l", once, erases=erases)
+        MemoryHistory(once, erases) if request.param == "memory" else Ledger(tmp_path / "l", once, erases=erases)
     )
     yield opened
     opened.close()
@@ -82,9 +59,7 @@ def test_committed_entries_are_read_back_in_order(history: History) -> None:
     assert history.get_entry(Index(0)) is history.get_entry(Index(600)) is None
 
 
-def test_uncommitted_entries_are_invisible_and_can_be_truncated_and_replaced(
-    history: History,
-) -> None:
+def test_uncommitted_entries_are_invisible_and_can_be_truncated_and_replaced(history: History) -> None:
     commit(history, slot(1))
     history.write(Change(slots=[slot(2, 0, HELLO), slot(3)]))
     assert history.get_tip() == LogTip(Index(3), Term(1))
@@ -122,20 +97,13 @@ def test_one_write_can_truncate_append_and_commit(history: History) -> None:
     ],
     ids=str,
 )
-def test_write_violating_log_invariants_raises_and_changes_nothing(
-    history: History, change: Change
-) -> None:
+def test_write_violating_log_invariants_raises_and_changes_nothing(history: History, change: Change) -> None:
     commit(history, slot(1), slot(2))
     history.write(Change(vote=Vote(Term(7), ReplicaId("a")), slots=[slot(3)]))
     before = history.get_head(), history.get_tip(), history.get_vote(), tuple(history.read())
     with pytest.raises(BrokenInvariant):
         history.write(change)
-    assert (
-        history.get_head(),
-        history.get_tip(),
-        history.get_vote(),
-        tuple(history.read()),
-    ) == before
+    assert (history.get_head(), history.get_tip(), history.get_vote(), tuple(history.read())) == before
 
 
 def test_entry_timestamps_never_decrease(history: History) -> None:
@@ -147,23 +115,11 @@ def test_entry_timestamps_never_decrease(history: History) -> None:
 
 def test_lookup_by_time_returns_last_log_index_at_that_time(history: History) -> None:
     commit(history, slot(1, 10), slot(2, 10), slot(3, 30))
-    assert [history.find_index_at_time(Instant(time)) for time in (9, 10, 29, 30, 99)] == [
-        0,
-        2,
-        2,
-        3,
-        3,
-    ]
+    assert [history.find_index_at_time(Instant(time)) for time in (9, 10, 29, 30, 99)] == [0, 2, 2, 3, 3]
 
 
 def test_repeated_key_is_a_duplicate_until_retention_expires_in_log_time(history: History) -> None:
-    times = [
-        5,
-        6,
-        DEDUPLICATION_WINDOW_MS + 4,
-        DEDUPLICATION_WINDOW_MS + 5,
-        DEDUPLICATION_WINDOW_MS + 6,
-    ]
+    times = [5, 6, DEDUPLICATION_WINDOW_MS + 4, DEDUPLICATION_WINDOW_MS + 5, DEDUPLICATION_WINDOW_MS + 6]
     slots = [slot(nth, time, key="k") for nth, time in enumerate(times, 1)]
     alone = [commit(history, next_slot)[0].first for next_slot in slots]
     assert alone == [True, False, False, True, False]
@@ -176,18 +132,14 @@ def test_repeated_key_within_one_commit_is_a_duplicate(history: History) -> None
     assert [committed.first for committed in done] == [True, False, False]
 
 
-def test_duplicate_detection_is_per_entry_kind_and_only_for_configured_kinds(
-    history: History,
-) -> None:
+def test_duplicate_detection_is_per_entry_kind_and_only_for_configured_kinds(history: History) -> None:
     done = commit(history, slot(1, key="k"), slot(2, kind="x", key="k"), slot(3, kind="x", key="k"))
     assert all(committed.first for committed in done)
 
 
 def test_key_of_truncated_entry_does_not_count_as_duplicate(history: History) -> None:
     history.write(Change(slots=[slot(1, key="k")]))
-    (done,) = history.write(
-        Change(cut_after=Index(0), slots=[slot(1, key="k")], commit_to=Index(1))
-    )
+    (done,) = history.write(Change(cut_after=Index(0), slots=[slot(1, key="k")], commit_to=Index(1)))
     assert done.first
 
 
@@ -237,20 +189,13 @@ def test_truncated_erasure_entry_erases_no_text(history: History) -> None:
 def test_texts_are_found_by_repository_issue_and_comment(history: History) -> None:
     def text(*where: int) -> Text:
         repo, number, comment = where
-        return make_salted_text(
-            str(where), bytes((*where, *b"salt")), Place(RepoId(repo), number, CommentId(comment))
-        )
+        return make_salted_text(str(where), bytes((*where, *b"salt")), Place(RepoId(repo), number, CommentId(comment)))
 
     title, first_comment, other, next_door, elsewhere = (
         *(text(1, 29, 0), text(1, 29, 5), text(1, 29, 6)),
         *(text(1, 30, 5), text(2, 29, 5)),
     )
-    commit(
-        history,
-        slot(1, 0, title, first_comment, HELLO),
-        slot(2, 0, next_door, elsewhere),
-        slot(3, 0, other),
-    )
+    commit(history, slot(1, 0, title, first_comment, HELLO), slot(2, 0, next_door, elsewhere), slot(3, 0, other))
 
     def at(place: Place, upto: int = 3, limit: int = 9) -> set[TextId]:
         return set(history.find_texts_at_place(place, Index(upto), limit))
@@ -268,9 +213,7 @@ def test_texts_are_found_by_repository_issue_and_comment(history: History) -> No
 
 def test_texts_are_found_by_case_insensitive_literal_substring(history: History) -> None:
     contents = ("Uses A_b#1", "Uses Axb#1 100%", "\ud800 a_B")
-    named, other, odd = (
-        make_salted_text(text, bytes((nth, *b"salt"))) for nth, text in enumerate(contents)
-    )
+    named, other, odd = (make_salted_text(text, bytes((nth, *b"salt"))) for nth, text in enumerate(contents))
     commit(history, slot(1, 0, named), slot(2, 0, other), slot(3, 0, odd))
 
     def holding(*words: str, after: int = 0, upto: int = 3) -> list[TextId]:
@@ -283,9 +226,7 @@ def test_texts_are_found_by_case_insensitive_literal_substring(history: History)
     assert holding() == holding("!") == []
 
 
-def test_entries_for_replication_are_read_back_unchanged_including_uncommitted(
-    history: History,
-) -> None:
+def test_entries_for_replication_are_read_back_unchanged_including_uncommitted(history: History) -> None:
     slots = (slot(1, 5, HELLO), slot(2, 3), slot(3, 9, make_salted_text("x", b"1" * 16)))
     commit(history, *slots[:2])
     history.write(Change(slots=slots[2:]))
@@ -302,9 +243,7 @@ def test_verify_reports_text_that_does_not_match_its_digest(history: History) ->
 
 def test_the_last_three_snapshots_are_kept(history: History) -> None:
     for index, version in [(1, 1), (2, 2), (3, 1), (4, 2)]:
-        history.save_snapshot(
-            StoredSnapshot(Index(index), version, StateHash(f"h{index}"), b"state")
-        )
+        history.save_snapshot(StoredSnapshot(Index(index), version, StateHash(f"h{index}"), b"state"))
     assert history.get_latest_snapshot(1) == StoredSnapshot(Index(3), 1, StateHash("h3"), b"state")
     assert history.get_latest_snapshot(2) == StoredSnapshot(Index(4), 2, StateHash("h4"), b"state")
     history.save_snapshot(StoredSnapshot(Index(5), 2, StateHash("h5"), b"state"))

@@ -37,9 +37,7 @@ POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766"))]
 
 def marked(names: Iterable[str]) -> list[object]:
     """Each takes a second or more, so only those of the first release are quick tests."""
-    return [
-        pytest.param(name, marks=[pytest.mark.long] * ("8268549" not in name)) for name in names
-    ]
+    return [pytest.param(name, marks=[pytest.mark.long] * ("8268549" not in name)) for name in names]
 
 
 @pytest.fixture(params=marked(LEFT))
@@ -87,23 +85,17 @@ def test_state_rebuilt_from_old_ledger_contains_everything_in_its_snapshot(data:
 
 
 @pytest.mark.parametrize("left", POLLED)
-def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own(
-    data: Path,
-) -> None:
+def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own(data: Path) -> None:
     texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
     seals = [seal for row in texts if (seal := find_seal(row[2].decode()))]
-    own_writes = journal.OwnWriteJournal(
-        partial(query_file, data / "own-writes.sqlite"), b"another key"
-    )
+    own_writes = journal.OwnWriteJournal(partial(query_file, data / "own-writes.sqlite"), b"another key")
 
     assert own_writes.key == bytes(32)
     assert seals
     assert all(seal.is_intact and own_writes.find_first_text_with_seal(seal.mac) for seal in seals)
 
 
-async def test_status_verify_and_drafts_commands_read_old_ledger_without_loss(
-    left: str, data: Path
-) -> None:
+async def test_status_verify_and_drafts_commands_read_old_ledger_without_loss(left: str, data: Path) -> None:
     """Fields that a later version added are no difference."""
     environment = {"ECOS_DATA_DIR": str(data)}
     then = json.loads((LEDGERS / f"{left}.json").read_text("utf-8"))
@@ -158,9 +150,7 @@ def events_in(data: Path) -> list[tuple[int, int, str]]:
 
 @pytest.mark.long
 @pytest.mark.parametrize("left", [name for name in LEFT if name not in ALONE])
-async def test_new_replica_group_is_initialized_from_backup_of_old_member_ledger(
-    data: Path, tmp_path: Path
-) -> None:
+async def test_new_replica_group_is_initialized_from_backup_of_old_member_ledger(data: Path, tmp_path: Path) -> None:
     backup, group = str(tmp_path / "backup.sqlite"), str(tmp_path / "group")
     saved = await ecos({"ECOS_DATA_DIR": str(data)}, "backup", backup)
     new = {"ECOS_DATA_DIR": str(tmp_path / "new")}

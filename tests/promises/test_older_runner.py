@@ -82,8 +82,7 @@ class JointRun:
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("merge_command", "runner_at_merge"),
-    [("today", "running"), ("today", "stopped"), ("released", "running")],
+    ("merge_command", "runner_at_merge"), [("today", "running"), ("today", "stopped"), ("released", "running")]
 )
 async def test_released_runner_finishes_joint_run_and_its_pull_requests_are_merged(
     tmp_path: Path, merge_command: str, runner_at_merge: str
@@ -91,10 +90,7 @@ async def test_released_runner_finishes_joint_run_and_its_pull_requests_are_merg
     release = unpack_release(RELEASE, tmp_path / "release")
     policy = {"share_code": [["shop/*"]], "merge": True, "master_issues": [PLAN]}
     story = shop("api", "web", policy=policy)
-    async with (
-        run_lab(tmp_path / "lab", story, Variant(poll=PollAs.TOKEN)) as lab,
-        AsyncExitStack() as running,
-    ):
+    async with run_lab(tmp_path / "lab", story, Variant(poll=PollAs.TOKEN)) as lab, AsyncExitStack() as running:
         plan = JointRun(lab)
         version = await plan.run_command(release, "version", "--json")
         assert json.loads(version.out)["rules"] == RELEASE_RULES_VERSION

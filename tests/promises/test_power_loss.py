@@ -57,9 +57,7 @@ async def use_until_dark(disk: Disk, ledger: Ledger, history: Any, seed: int) ->
     async def client(number: int) -> None:
         dice = Random(seed * CLIENTS + number)
         while disk.survivors is None:
-            proposal = Proposal(
-                "received", str(dice.random()), dice.randbytes(dice.randrange(3000))
-            )
+            proposal = Proposal("received", str(dice.random()), dice.randbytes(dice.randrange(3000)))
             (receipt,) = await solo.append([proposal])
             answered[receipt.index] = proposal
             if dice.random() < 0.05:

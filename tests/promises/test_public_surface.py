@@ -139,12 +139,7 @@ def test_cli_commands_and_options_match_golden_file() -> None:
     context = click.Context(ecos, info_name="ecos", terminal_width=100, **ecos.context_settings)
     listing = click.unstyle(ecos.get_help(context)).splitlines()
 
-    compare(
-        terminal=[
-            *command_lines(context),
-            *(f"ecos --help: {' '.join(line.split())}" for line in listing),
-        ],
-    )
+    compare(terminal=[*command_lines(context), *(f"ecos --help: {' '.join(line.split())}" for line in listing)])
 
 
 def comment_lines() -> Iterator[str]:
@@ -157,10 +152,7 @@ def comment_lines() -> Iterator[str]:
             *(f"place {place.value}" for place in row.places),
             *(f"alias {alias}" for alias in row.aliases),
             *(f"example {spelled(example)}" for example in (*row.examples, *row.natural)),
-            *(
-                f"help {code.value} {row.render_help(code)} {row.render_permission_note(code)}"
-                for code in Language
-            ),
+            *(f"help {code.value} {row.render_help(code)} {row.render_permission_note(code)}" for code in Language),
         ]
         yield from (f"/ecos {row.name}: {fact}" for fact in facts)
 
@@ -176,10 +168,7 @@ def test_stored_data_schemas_match_golden_file() -> None:
         lines += describe_type(f"table {table.name} key", table.key)
         lines += describe_type(f"table {table.name} value", table.value)
     for kind, noun in CLASS_BY_KIND.items():
-        lines += [
-            f"log {kind}",
-            *(x for x in describe_type(f"log {kind}", noun) if " one of " in x),
-        ]
+        lines += [f"log {kind}", *(x for x in describe_type(f"log {kind}", noun) if " one of " in x)]
 
     compare(stored=lines)
 
@@ -187,9 +176,7 @@ def test_stored_data_schemas_match_golden_file() -> None:
 def test_wire_message_schemas_match_golden_file() -> None:
     acts = {f"sandbox act {name}": act for name, act in ACT_TYPES.items()}
 
-    compare(
-        sent=(line for name, hint in (SENT | acts).items() for line in describe_type(name, hint))
-    )
+    compare(sent=(line for name, hint in (SENT | acts).items() for line in describe_type(name, hint)))
 
 
 def test_rpc_params_and_results_match_golden_file() -> None:
@@ -237,9 +224,7 @@ def metric_lines(text: str) -> Iterator[str]:
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_mcp_tools_rights_json_metrics_and_files_of_running_bot_match_golden_files(
-    tmp_path: Path,
-) -> None:
+async def test_mcp_tools_rights_json_metrics_and_files_of_running_bot_match_golden_files(tmp_path: Path) -> None:
     async with start_probed_bot(tmp_path) as bot:
         tools, rights = await tool_lines(bot), await right_lines(bot)
         await bot.use_tools()
@@ -248,10 +233,4 @@ async def test_mcp_tools_rights_json_metrics_and_files_of_running_bot_match_gold
         await bot.use_dashboard()
         metrics = (await bot.client.get("/metrics")).text + _render_group_metrics()
 
-    compare(
-        mcp=tools,
-        rights=rights,
-        json=bot.lines,
-        metrics=metric_lines(metrics),
-        files=bot.describe_data_files(),
-    )
+    compare(mcp=tools, rights=rights, json=bot.lines, metrics=metric_lines(metrics), files=bot.describe_data_files())

@@ -11,14 +11,7 @@ from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import find_free_address
-from tests.end_to_end.process import (
-    FRESH_PROCESS_COMMAND,
-    EcosProcess,
-    ecos,
-    run_ecos_serve,
-    spawn_ecos,
-    wait_until,
-)
+from tests.end_to_end.process import FRESH_PROCESS_COMMAND, EcosProcess, ecos, run_ecos_serve, spawn_ecos, wait_until
 from tests.promises.releases_harness import RELEASED, unpack_release
 
 pytestmark = pytest.mark.anyio
@@ -38,17 +31,13 @@ class Group:
     async def found(self) -> None:
         seats = (f"{name}={find_free_address()}" for name in MEMBERS)
         words = "group", "init", *seats, "--folder", str(self.folder / "files")
-        run = EcosProcess(
-            await spawn_ecos(self.environment("a") | self.release, *words, command=RELEASED), ""
-        )
+        run = EcosProcess(await spawn_ecos(self.environment("a") | self.release, *words, command=RELEASED), "")
         assert await run.wait_for_exit_code() == 0, run.err
 
     async def start(self, name: str, *, old: bool) -> None:
         environment = self.environment(name) | (self.release if old else {})
         member = run_ecos_serve(
-            environment,
-            RELEASED if old else FRESH_PROCESS_COMMAND,
-            f"--group={self.folder}/files/{name}.yml",
+            environment, RELEASED if old else FRESH_PROCESS_COMMAND, f"--group={self.folder}/files/{name}.yml"
         )
         self.served[name] = await self.stacks[name].enter_async_context(member)
 
@@ -57,9 +46,7 @@ class Group:
             assert all(member.process.returncode is None for member in self.served.values())
             code, out, _ = await ecos(self.environment("a"), "group", "status", "--json")
             if code == 0:
-                return [
-                    member["version"].partition(" ")[2] for member in json.loads(out)["members"]
-                ]
+                return [member["version"].partition(" ")[2] for member in json.loads(out)["members"]]
             await asyncio.sleep(0.2)
 
     async def command(self, at: str, words: str, reply: str) -> None:

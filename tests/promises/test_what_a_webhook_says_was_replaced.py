@@ -22,10 +22,7 @@ from tests.replica.virtual import SimulationSettings
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())
 Field = Callable[[str, list[str]], str | None]
 """What is told instead of the text that was replaced; the other texts are all that people wrote, oldest first."""
-RIGHT: dict[str, Field] = {
-    "right": lambda said, _: said,
-    "other line ends": lambda said, _: said.replace("\n", "\r\n"),
-}
+RIGHT: dict[str, Field] = {"right": lambda said, _: said, "other line ends": lambda said, _: said.replace("\n", "\r\n")}
 WRONG: dict[str, Field] = {
     "wrong": lambda *_: "Words of nobody.",
     "empty": lambda *_: "",
@@ -36,9 +33,7 @@ WRONG: dict[str, Field] = {
 }
 NEWS = {
     "in time": FaultPlan(),
-    "late, twice, out of order": FaultPlan(
-        webhooks=WebhookRates(delayed=0.5, reordered=0.3, duplicated=0.3), seed=7
-    ),
+    "late, twice, out of order": FaultPlan(webhooks=WebhookRates(delayed=0.5, reordered=0.3, duplicated=0.3), seed=7),
     "lost": FaultPlan(webhooks=WebhookRates(dropped=0.5), seed=5),
 }
 
@@ -81,9 +76,7 @@ class Misled(SectionHarness):
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("news", NEWS)
 @pytest.mark.parametrize("field", [*RIGHT, *WRONG])
-def test_user_text_is_unchanged_without_racing_edit_even_if_webhook_misreports_old_body(
-    field: str, news: str
-) -> None:
+def test_user_text_is_unchanged_without_racing_edit_even_if_webhook_misreports_old_body(field: str, news: str) -> None:
     harness = Misled((RIGHT | WRONG)[field])
     harness.run_until_idle()
     for words in ("The plan.\n\n- one\n- two", "The plan.\n\n- one", "The plan.\n\n- one\n- three"):
@@ -100,9 +93,7 @@ def test_user_text_is_unchanged_without_racing_edit_even_if_webhook_misreports_o
 
 
 @pytest.mark.parametrize("field", mark_long_except(WRONG, "wrong"))
-def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_body(
-    field: str,
-) -> None:
+def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_body(field: str) -> None:
     lost = 0
     for moment in range(1, 12):
         harness = Misled(WRONG[field])
@@ -119,14 +110,7 @@ def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_bo
 
 
 deeds = st.sampled_from(("add", "go back", "empty", "approve", "comment"))
-LATE_RESTORE = [
-    ("add", 10),
-    ("empty", 5),
-    ("approve", 0),
-    ("comment", 10),
-    ("add", 8),
-    ("comment", 3),
-]
+LATE_RESTORE = [("add", 10), ("empty", 5), ("approve", 0), ("comment", 10), ("add", 8), ("comment", 3)]
 """ecos overwrites two edits, and hears of the first one only after the second."""
 
 

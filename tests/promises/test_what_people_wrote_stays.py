@@ -40,8 +40,7 @@ CLOSING = (
 EDITING = "edited lines"
 NUMBERS = r"(?: \(#[0-9]+(?:, #[0-9]+)*\))?"
 FORGED = append_marker(
-    "Mine, whatever it looks like.",
-    build_kept_comment_marker("links", "Mine, whatever it looks like."),
+    "Mine, whatever it looks like.", build_kept_comment_marker("links", "Mine, whatever it looks like.")
 )
 QUOTED = append_marker("> quoted", build_reply_marker(ActionId("abc123")))
 
@@ -110,18 +109,14 @@ class Watched(ActionHarness):
             for reaction in store.reactions.values()
             if reaction.author != self.me
         }
-        shown: set[object] = {
-            ("label", store.labels[label_id].name) for label_id in store.issues[self.item].labels
-        }
+        shown: set[object] = {("label", store.labels[label_id].name) for label_id in store.issues[self.item].labels}
         shown |= {("part", self.item, of) for of in [store.relations.parents.get(self.item)] if of}
         shown |= {("waits", self.item, on) for on in store.relations.blocked_by(self.item)}
         return found | dict.fromkeys(shown & self.by_hand)
 
 
 def edits_the_issue(stage: Watched) -> None:
-    stage.person(
-        acts.EditIssue("anna", REPOSITORY_NAME, 29, title="The plan, anew", body="New words.\n")
-    )
+    stage.person(acts.EditIssue("anna", REPOSITORY_NAME, 29, title="The plan, anew", body="New words.\n"))
 
 
 def comments(stage: Watched) -> None:
@@ -183,20 +178,12 @@ def relates_it_elsewhere(stage: Watched) -> None:
 
 def takes_the_relations(stage: Watched) -> None:
     store = stage.world.store
-    stage.by_hand = {
-        addition
-        for addition in stage.by_hand
-        if isinstance(addition, tuple) and addition[0] == "label"
-    }
+    stage.by_hand = {addition for addition in stage.by_hand if isinstance(addition, tuple) and addition[0] == "label"}
     for on in store.relations.blocked_by(stage.item):
-        stage.person(
-            acts.Unblock("anna", REPOSITORY_NAME, 29, IssueRef(REPOSITORY_NAME, on.number))
-        )
+        stage.person(acts.Unblock("anna", REPOSITORY_NAME, 29, IssueRef(REPOSITORY_NAME, on.number)))
     of = store.relations.parents.get(stage.item)
     if of is not None:
-        stage.person(
-            acts.RemoveSubIssue("anna", REPOSITORY_NAME, 29, IssueRef(REPOSITORY_NAME, of.number))
-        )
+        stage.person(acts.RemoveSubIssue("anna", REPOSITORY_NAME, 29, IssueRef(REPOSITORY_NAME, of.number)))
 
 
 MEDDLING = (
@@ -207,18 +194,12 @@ MEDDLING = (
 
 
 def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int) -> Watched:
-    stage = Watched(
-        at=at, meddles=meddles, may_close=case in CLOSING, may_edit_lines=case == EDITING
-    )
-    stage.person(
-        acts.EditIssue("anna", REPOSITORY_NAME, 29, body="What I want:\r\n\r\n- all of it  \n")
-    )
+    stage = Watched(at=at, meddles=meddles, may_close=case in CLOSING, may_edit_lines=case == EDITING)
+    stage.person(acts.EditIssue("anna", REPOSITORY_NAME, 29, body="What I want:\r\n\r\n- all of it  \n"))
     for written in ("First!", FORGED, QUOTED):
         stage.person(acts.Comment("anna", REPOSITORY_NAME, 29, written))
     task = CASES[case].task(stage)
-    stage.inject_faults(
-        TROUBLES[trouble].plan(CASES[case].write, 0), TROUBLES[trouble].lost_answers
-    )
+    stage.inject_faults(TROUBLES[trouble].plan(CASES[case].write, 0), TROUBLES[trouble].lost_answers)
     stage.watch()
     ending = stage.do(task)
     assert isinstance(ending.result, WritePerformed | GivenUp)
@@ -266,9 +247,7 @@ def test_no_request_modifies_user_content_despite_concurrent_user_actions(
 def test_user_content_check_fails_when_ecos_mistakes_forged_comment_for_its_own(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    def by_marker_alone(
-        task: WriteTask, wanted: Callable[[str | None], bool], since: object
-    ) -> Any:
+    def by_marker_alone(task: WriteTask, wanted: Callable[[str | None], bool], since: object) -> Any:
         return find_own_comments(replace(task, me=anna), wanted, None)
 
     anna = ActionHarness().world.store.logins["anna"]
@@ -288,7 +267,5 @@ def test_user_content_check_fails_when_ecos_mistakes_forged_comment_for_its_own(
         ("- [ ] one  \r\n- [x] two", False),
     ],
 )
-def test_line_edit_check_allows_only_ticked_boxes_and_appended_issue_numbers(
-    new: str, allowed: bool
-) -> None:
+def test_line_edit_check_allows_only_ticked_boxes_and_appended_issue_numbers(new: str, allowed: bool) -> None:
     assert only_ticked_or_numbered("- [ ] one  \r\n- [x] two (#2)", new) is allowed

@@ -106,17 +106,14 @@ def comment(line: str) -> bool:
     needed = {alternative for part in choices for alternative in part.split("|")}
     today = (_syntax(row.usage) for row in list_command_specs())
     return any(
-        said <= known and all(needed & {*required_part.split("|")} for required_part in needs)
-        for known, needs in today
+        said <= known and all(needed & {*required_part.split("|")} for required_part in needs) for known, needs in today
     )
 
 
 @cache
 def _syntax(usage: str) -> tuple[set[str], set[str]]:
     """All parts of a command, each alternative by itself; and those that it needs."""
-    optional = {
-        alternative for part in re.findall(r"\[(.*?)\]", usage) for alternative in part.split("|")
-    }
+    optional = {alternative for part in re.findall(r"\[(.*?)\]", usage) for alternative in part.split("|")}
     needed = set(re.sub(r"\[.*?\]", "", usage).split())
     return {alternative for part in needed for alternative in part.split("|")} | optional, needed
 
@@ -124,19 +121,12 @@ def _syntax(usage: str) -> tuple[set[str], set[str]]:
 def policy(line: str) -> bool:
     """``agents  repositories as``: a key, and those of its rows."""
     key, *fields = line.split()
-    known = {
-        "agents": AGENT_KEYS,
-        "people": PROFILE_KEYS,
-        "select": SELECT_KEYS,
-        "agent_rules": RULE_KEYS,
-    }.get(key, ())
+    known = {"agents": AGENT_KEYS, "people": PROFILE_KEYS, "select": SELECT_KEYS, "agent_rules": RULE_KEYS}.get(key, ())
     return key in KEYS_BY_FILE_KIND[FileKind.SERVER] and {*fields} <= {*known}
 
 
 def repofile(line: str) -> bool:
-    return (
-        line in KEYS_BY_FILE_KIND[FileKind.OWNER] and line in KEYS_BY_FILE_KIND[FileKind.REPOSITORY]
-    )
+    return line in KEYS_BY_FILE_KIND[FileKind.OWNER] and line in KEYS_BY_FILE_KIND[FileKind.REPOSITORY]
 
 
 def event(line: str) -> bool:
@@ -282,18 +272,14 @@ async def live(folder: Path) -> AsyncIterator[Live]:
             add = ("agent", "add", "ada", "--repositories", "gerivdb/WAZAA")
             (agent, *_) = re.findall(r"ecos_[0-9a-f]+", (await run(life.environment, *add))[1])
             signed = {"authorization": f"Bearer {agent}"}
-            async with httpx.AsyncClient(
-                base_url=replica.url, headers=signed, trust_env=False, timeout=None
-            ) as client:
+            async with httpx.AsyncClient(base_url=replica.url, headers=signed, trust_env=False, timeout=None) as client:
                 yield Live(life, replica, client, agent)
 
 
 def _fields(params: type) -> tuple[set[str], set[str]]:
     """All fields, and those without a default."""
     known = inspect.signature(params).parameters
-    return {*known}, {
-        name for name, parameter in known.items() if parameter.default is parameter.empty
-    }
+    return {*known}, {name for name, parameter in known.items() if parameter.default is parameter.empty}
 
 
 def story(line: str) -> bool:
@@ -369,9 +355,7 @@ def lines() -> list[str]:
     return sorted({line for kept in lists for line in kept.read_text("utf-8").splitlines()})
 
 
-async def test_commands_settings_and_formats_of_earlier_releases_still_exist(
-    lines: list[str],
-) -> None:
+async def test_commands_settings_and_formats_of_earlier_releases_still_exist(lines: list[str]) -> None:
     asked = [line for line in lines if not line.startswith(OF_A_BOT)]
 
     assert asked
@@ -390,9 +374,7 @@ async def test_routes_tools_metrics_and_json_fields_of_earlier_releases_still_ex
 
 
 @pytest.mark.long
-async def test_json_from_split_to_merge_keeps_nested_fields_and_types_of_earlier_releases(
-    tmp_path: Path,
-) -> None:
+async def test_json_from_split_to_merge_keeps_nested_fields_and_types_of_earlier_releases(tmp_path: Path) -> None:
     lists = (OWN_DATA / "offered/fields").glob("*.txt")
     released = {line for kept in lists for line in kept.read_text("utf-8").splitlines()}
 

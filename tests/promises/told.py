@@ -50,9 +50,7 @@ def _describe_links(state: State) -> Iterator[str]:
 def _list_link_authors(row: LinkRow) -> list[str]:
     """Return the users who stated a link, in a text or on GitHub itself, each with their permission."""
     authors = {_format_author(reason.provenance) for reason in row.reasons}
-    return sorted(
-        authors | ({f"{_format_author(row.native)} on GitHub itself"} if row.native else set())
-    )
+    return sorted(authors | ({f"{_format_author(row.native)} on GitHub itself"} if row.native else set()))
 
 
 def _format_author(provenance: Provenance | None) -> str:

@@ -17,21 +17,13 @@ from mcp.client.streamable_http import streamable_http_client
 from bot.cli.client import local_bot
 from bot.replica_lifecycle import Running
 from bot.vocabulary import Duration
-from tests.cli.living import (
-    LONG_TIMEOUTS,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 from tests.programs import find_free_ports
 from tests.promises.shapes import list_key_paths
 
 FAST_TIMEOUTS = replace(
-    LONG_TIMEOUTS,
-    github=LONG_TIMEOUTS.github.speed_up(1000),
-    loop=replace(LONG_TIMEOUTS.loop, roll_up_gap=Duration(1)),
+    LONG_TIMEOUTS, github=LONG_TIMEOUTS.github.speed_up(1000), loop=replace(LONG_TIMEOUTS.loop, roll_up_gap=Duration(1))
 )
 STORY = """
 name: surface
@@ -185,18 +177,14 @@ class BotProbe:
     async def rpc(self, holder: str, method: str, params: object) -> Any:
         """Call a JSON-RPC method with the token of ``holder``, and return the whole response."""
         request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
-        return (
-            await self.client.post("/rpc", json=request, headers=self.build_auth_headers(holder))
-        ).json()
+        return (await self.client.post("/rpc", json=request, headers=self.build_auth_headers(holder))).json()
 
     @asynccontextmanager
     async def mcp(self) -> AsyncIterator[ClientSession]:
         """Open an MCP session with the agent's token. The caller initializes it."""
         url = f"{self.replica.url}/mcp"
         async with (
-            httpx.AsyncClient(
-                headers=self.build_auth_headers("agent"), trust_env=False, timeout=None
-            ) as http,
+            httpx.AsyncClient(headers=self.build_auth_headers("agent"), trust_env=False, timeout=None) as http,
             streamable_http_client(url, http_client=http) as (reading, writing, _),
             ClientSession(reading, writing) as session,
         ):
@@ -211,13 +199,9 @@ class BotProbe:
                 await self._record_tool_response(f"mcp {tool}", result.structuredContent)
         for tool, arguments in self._fill_tool_calls("FLUENCE#2"):
             method = tool.replace("_", ".") if "_" in tool else f"work.{tool}"
-            await self._record_tool_response(
-                f"rpc {method}", await self.rpc("agent", method, arguments)
-            )
+            await self._record_tool_response(f"rpc {method}", await self.rpc("agent", method, arguments))
         for method, params in RPC_CALLS:
-            await self._record_tool_response(
-                f"rpc {method}", await self.rpc("terminal", method, params)
-            )
+            await self._record_tool_response(f"rpc {method}", await self.rpc("terminal", method, params))
 
     def _fill_tool_calls(self, item: str) -> Iterator[tuple[str, dict[str, Any]]]:
         """Yield each of ``TOOL_CALLS`` for ``item``, with its placeholders filled from the latest responses."""
@@ -250,9 +234,7 @@ class BotProbe:
     async def use_routes(self) -> None:
         """Call ``/operator``, ``/readyz`` and ``/events``, and record the responses."""
         for act in OPERATOR_REQUESTS:
-            answer = await self.client.post(
-                "/operator", json=act, headers=self.build_auth_headers("terminal")
-            )
+            answer = await self.client.post("/operator", json=act, headers=self.build_auth_headers("terminal"))
             source, document = f"operator {json.dumps(act)} ({answer.status_code})", answer.json()
             if "ask" in act:
                 document = dict.fromkeys(document)  # the rest is GitHub's
@@ -261,9 +243,7 @@ class BotProbe:
             await wait_until_bot_idle(self.life, self.replica)
         self.record("GET /readyz", (await self.client.get("/readyz")).json())
         stream = await self.client.get(
-            "/events",
-            params={"after": "0", "follow": "false"},
-            headers=self.build_auth_headers("reader"),
+            "/events", params={"after": "0", "follow": "false"}, headers=self.build_auth_headers("reader")
         )
         for data in re.findall(r"(?m)^data: ({.*)", stream.text):
             event = json.loads(data)
@@ -277,10 +257,7 @@ class BotProbe:
             await http.get(f"{github.headers['location']}&as=anna")
             for page in PAGES:
                 url = f"{home}{page.format_map(self.values)}"
-                html, json_response = (
-                    await http.get(url.removesuffix("index")),
-                    await http.get(f"{url}.json"),
-                )
+                html, json_response = (await http.get(url.removesuffix("index")), await http.get(f"{url}.json"))
                 self.record(f"page {page} ({html.status_code})", None)
                 self.record(f"page {page}.json ({json_response.status_code})", json_response.json())
 
@@ -321,9 +298,7 @@ async def start_probed_bot(folder: Path) -> AsyncIterator[BotProbe]:
             await wait_until_bot_idle(life, replica)
             life.say("anna", "/ecos track")
             await wait_until_bot_idle(life, replica)
-            bot = BotProbe(
-                life, replica, client, {"terminal": local_bot.read_terminal_token(life.environment)}
-            )
+            bot = BotProbe(life, replica, client, {"terminal": local_bot.read_terminal_token(life.environment)})
             await _add_tokens(bot)
             assert (await bot.rpc("other", "work.claim", {"item": "FLUENCE#4"}))["result"]["ok"]
             await wait_until_bot_idle(life, replica)
@@ -340,9 +315,7 @@ async def _add_tokens(bot: BotProbe) -> None:
     """Create tokens for two agents, a reader and a worker, and store them in ``bot.tokens``."""
     repositories = ["gerivdb/WAZAA", "gerivdb/FLUENCE"]
     for holder, name in (("agent", "ada"), ("other", "bob")):
-        added = await bot.rpc(
-            "terminal", "agents.add", {"name": name, "repositories": repositories}
-        )
+        added = await bot.rpc("terminal", "agents.add", {"name": name, "repositories": repositories})
         bot.tokens[holder] = added["result"]["token"]
     for holder, rights in (("reader", {"everything": True}), ("worker", {"queues": ["crews"]})):
         added = await bot.rpc("terminal", "tokens.add", {"name": holder, **rights})

@@ -65,9 +65,7 @@ def populate_agent_runs(harness: AgentHarness, text: str) -> list[PathParameters
         assert token
         if slot == 1:
             assert harness.call("coder/laptop-1", tools.Ask(item, text, token))["ok"]
-            harness.call(
-                "terminal", runs.End("coder", token, AgentAttemptEnding.ASKED, 9, 0.5, output=text)
-            )
+            harness.call("terminal", runs.End("coder", token, AgentAttemptEnding.ASKED, 9, 0.5, output=text))
         examples.append(build_item_path_parameters(item))
     return examples
 
@@ -78,9 +76,7 @@ def start_agent_attempt(harness: AgentHarness, caller: str, output: str, **more:
     ``caller`` may be the terminal, which then acts as ``coder``. A new attempt reports ``output`` in one
     heartbeat.
     """
-    request = runs.Next(
-        "coder", "laptop", limits=runs.ProfileLimits(slots=9), lasting=86_400, **more
-    )
+    request = runs.Next("coder", "laptop", limits=runs.ProfileLimits(slots=9), lasting=86_400, **more)
     if (job := harness.run(harness.request(build_grant(caller), request)).job) is None:
         return None
     harness.call(caller, runs.Beat("coder", job.token, 5, 0.25, output))

@@ -87,9 +87,7 @@ class UserAction:
     by: str
 
 
-def list_possible_states(
-    issue: IssueModel, steps: tuple[Call | UserAction, ...]
-) -> Iterator[IssueModel]:
+def list_possible_states(issue: IssueModel, steps: tuple[Call | UserAction, ...]) -> Iterator[IssueModel]:
     """Yield the states that the concurrent ``steps`` can lead to, for each order that is consistent with
     their responses.
     """
@@ -97,9 +95,7 @@ def list_possible_states(
         yield _resolve_done_claim(issue)
     for position, step in enumerate(steps):
         for after in (
-            {_apply_user_action(issue, step)}
-            if isinstance(step, UserAction)
-            else _list_states_after_call(issue, step)
+            {_apply_user_action(issue, step)} if isinstance(step, UserAction) else _list_states_after_call(issue, step)
         ):
             yield from list_possible_states(after, steps[:position] + steps[position + 1 :])
 
@@ -121,10 +117,7 @@ def _list_states_after_call(issue: IssueModel, call: Call) -> set[IssueModel]:
     """Return the states after ``call`` that are consistent with its response. The set is empty if the
     response is impossible.
     """
-    is_holder = issue.claim and (issue.claim.holder, issue.claim.instance) == (
-        call.by,
-        call.instance,
-    )
+    is_holder = issue.claim and (issue.claim.holder, issue.claim.instance) == (call.by, call.instance)
     renewed = _renew_claim(issue) if is_holder else issue
     after = _apply_call(renewed, call)
     if call.ok is None:
@@ -210,11 +203,7 @@ def _resolve_done_claim(issue: IssueModel) -> IssueModel:
     """Close the issue if its claim is marked as done, or only clear that mark if a pull request is open."""
     if issue.claim is None or not issue.claim.done:
         return issue
-    return (
-        replace(issue, claim=replace(issue.claim, done=False))
-        if issue.pull
-        else _close_issue(issue)
-    )
+    return replace(issue, claim=replace(issue.claim, done=False)) if issue.pull else _close_issue(issue)
 
 
 def _close_issue(issue: IssueModel) -> IssueModel:

@@ -47,16 +47,9 @@ World = tuple[Turn, ...]
 
 
 def played(
-    opened: VisibleSetup,
-    turns: tuple[Turn, ...],
-    hidden: World,
-    *,
-    exists: bool,
-    course: SimulationSettings = UNPACED,
+    opened: VisibleSetup, turns: tuple[Turn, ...], hidden: World, *, exists: bool, course: SimulationSettings = UNPACED
 ) -> ReplicaHarness:
-    store = build_github_store(
-        opened.here, opened.there, opened.namesake, HiddenSetup(exists=exists)
-    )
+    store = build_github_store(opened.here, opened.there, opened.namesake, HiddenSetup(exists=exists))
     harness = ReplicaHarness(course, policy=build_visible_setup_policy(opened), store=store)
     harness.run_until_idle()
     start = Instant(START + TURN)  # what was imported until then took longer in one world
@@ -144,9 +137,7 @@ DOINGS = ("close", "reopen", "title", "label", "part", "no part", "wait", "no wa
 GAPS = (0, 1, 250, 700, 3_000, 35_000)
 
 
-def doings(
-    whats: tuple[str, ...], numbers: tuple[int, ...], texts: tuple[str, ...]
-) -> st.SearchStrategy[Turn]:
+def doings(whats: tuple[str, ...], numbers: tuple[int, ...], texts: tuple[str, ...]) -> st.SearchStrategy[Turn]:
     single_doing = st.builds(
         Doing,
         what=st.sampled_from((*["say"] * len(whats), "edit", "body", *whats)),
@@ -175,9 +166,7 @@ BETWEEN_DECISIONS = 10_000
 def move_repository_changes_between_decisions(turn: Turn) -> Turn:
     """A change of any repository starts the decisions under way again, since it may change who sees what."""
     return tuple(
-        replace(doing, after=doing.after + BETWEEN_DECISIONS)
-        if doing.what in REPOSITORY_CHANGES
-        else doing
+        replace(doing, after=doing.after + BETWEEN_DECISIONS) if doing.what in REPOSITORY_CHANGES else doing
         for doing in turn
     )
 

@@ -169,9 +169,7 @@ class LinkOracle:
         if by == BOT and not is_bots_own_pull and self._is_protected_from_bot_edits(origin):
             return
         if is_bots_own_pull:
-            claims = tuple(
-                claim for claim in claims if resolve_stated_link(PULL, claim)[:2] == (PULL, DEPENDS)
-            )
+            claims = tuple(claim for claim in claims if resolve_stated_link(PULL, claim)[:2] == (PULL, DEPENDS))
         self.texts[origin] = WrittenText(
             claims, self.has_triage_at(by, origin[0]), by == BOT and not is_bots_own_pull, nth
         )
@@ -182,11 +180,7 @@ class LinkOracle:
         """
         text = self.texts.pop(origin)
         if by == BOT and origin[0] == PULL:
-            kept = (
-                claim
-                for claim in text.claims
-                if resolve_stated_link(PULL, claim)[:2] == (PULL, DEPENDS)
-            )
+            kept = (claim for claim in text.claims if resolve_stated_link(PULL, claim)[:2] == (PULL, DEPENDS))
             self.texts[origin] = replace(text, claims=tuple(kept))
 
     def _is_protected_from_bot_edits(self, origin: Origin) -> bool:
@@ -205,9 +199,7 @@ class LinkOracle:
         Return False if there was nothing to confirm, or if ``by`` may not confirm it.
         """
         is_visible = self.setting.may_be_named(ITEMS[other][0], ITEMS[here][0])
-        links = [
-            mention for mention in self.mentions() if {mention[0], mention[2]} == {here, other}
-        ]
+        links = [mention for mention in self.mentions() if {mention[0], mention[2]} == {here, other}]
         if not (self.has_triage_at(by, here) and is_visible and here != other):
             return False
         for link in links:
@@ -217,9 +209,7 @@ class LinkOracle:
     def proofs(self, link: Link) -> Iterator[tuple[Origin, WrittenText]]:
         """Yield each text that states ``link`` and is not ignored, with its origin."""
         for origin, text in self.texts.items():
-            if not text.mute and link in {
-                resolve_stated_link(origin[0], claim) for claim in text.claims
-            }:
+            if not text.mute and link in {resolve_stated_link(origin[0], claim) for claim in text.claims}:
                 yield origin, text
 
     def links(self) -> set[Link]:
@@ -237,10 +227,7 @@ class LinkOracle:
         return {
             link
             for link in self.links()
-            if any(
-                text.weight or (link, origin, text.nth) in self.vouched
-                for origin, text in self.proofs(link)
-            )
+            if any(text.weight or (link, origin, text.nth) in self.vouched for origin, text in self.proofs(link))
         }
 
     def mentions(self) -> set[Link]:
@@ -257,10 +244,7 @@ class LinkOracle:
             link
             for link in self.confirmed()
             if link[1] in (DEPENDS, PART)
-            and (
-                link[1] == PART
-                or link[2] not in self.find_reachable_items(link[0], (PART,), ITEMS[link[0]][0])
-            )
+            and (link[1] == PART or link[2] not in self.find_reachable_items(link[0], (PART,), ITEMS[link[0]][0]))
             and PULL not in (link[0], link[2])
             and self.setting.are_mutually_visible(ITEMS[link[0]][0], ITEMS[link[2]][0])
             and 2 not in (ITEMS[link[0]][0], ITEMS[link[2]][0])
@@ -284,19 +268,13 @@ class LinkOracle:
         if any(self._names_hidden_blocker(holder, readers) for holder in (item, *wholes)):
             return True
         if item == PULL and (PULL, 0) not in dict(self.proofs((PULL, PART, 0))):
-            wholes = (
-                set()
-            )  # only its own description frees a pull request from waiting for its whole
+            wholes = set()  # only its own description frees a pull request from waiting for its whole
         return any(
             other not in wholes
-            and (
-                dependent == item
-                or dependent not in self.find_reachable_items(other, (PART,), readers)
-            )
+            and (dependent == item or dependent not in self.find_reachable_items(other, (PART,), readers))
             for dependent in (item, *wholes)
             for other in self.find_reachable_items(dependent, (DEPENDS,), readers, steps=1)
-            if dependent == item
-            or other not in self.find_reachable_items(dependent, (PART,), readers)
+            if dependent == item or other not in self.find_reachable_items(dependent, (PART,), readers)
         )
 
     def _names_hidden_blocker(self, item: int, readers: int) -> bool:
@@ -311,17 +289,13 @@ class LinkOracle:
             if resolve_stated_link(item, claim)[:2] == (item, DEPENDS)
         )
 
-    def find_reachable_items(
-        self, item: int, relations: Collection[str], readers: int, steps: int = 9
-    ) -> set[int]:
+    def find_reachable_items(self, item: int, relations: Collection[str], readers: int, steps: int = 9) -> set[int]:
         """Return the items that confirmed links of ``relations`` lead to from ``item``, through items visible
         to ``readers``.
         """
         reachable = {item}
         for _ in range(steps):
-            ends = (
-                b for a, relation, b in self.confirmed() if a in reachable and relation in relations
-            )
+            ends = (b for a, relation, b in self.confirmed() if a in reachable and relation in relations)
             reachable |= {end for end in ends if self.setting.may_be_named(ITEMS[end][0], readers)}
         return reachable - {item}
 
@@ -336,9 +310,7 @@ def build_sandbox_store(setting: WorldSetup) -> Store:
     issues: list[list[dict[str, object]]] = [[], [], []]
     for nth, ((repo, number), (by, claims)) in enumerate(zip(ITEMS, setting.bodies, strict=True)):
         body = render_link_text(nth, claims, -1)
-        issues[repo].append(
-            {"number": number, "by": by, "title": f"Item {nth}", "body": body, "pull": nth == PULL}
-        )
+        issues[repo].append({"number": number, "by": by, "title": f"Item {nth}", "body": body, "pull": nth == PULL})
     repositories = {
         full: {
             "visibility": setting.visibility[repo],

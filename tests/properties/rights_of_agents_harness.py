@@ -40,9 +40,7 @@ ASKED = (*DRAWN, *(name for name in DRAWN if "session" not in name))
 ACTING = {tool for tool in TOOLS.values() if tool.effect is not OperationEffect.READS} - {LINK}
 """Their answer names an item that they acted on."""
 RELATIONS = ("Depends on", "Needed-By:", "Part of", "Contains")
-ASIDE = re.compile(
-    r'(?<=token )\d+|(?<="token": )\d+|(?<=issuecomment-)\d+|T\d\d:[\d:.]+Z|[0-9a-f]{8,24}'
-)
+ASIDE = re.compile(r'(?<=token )\d+|(?<="token": )\d+|(?<=issuecomment-)\d+|T\d\d:[\d:.]+Z|[0-9a-f]{8,24}')
 """Tokens, GitHub's numbers of comments, times of day, and the ids of events, sessions and notes."""
 
 
@@ -101,12 +99,9 @@ class World:
         self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
         self.hidden, self.side = parse_issue_name(case.hidden), side
         agents = case.agent, Agent("insider", (self.hidden.repo,))
-        rules = dict.fromkeys(
-            ("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1
-        )
+        rules = dict.fromkeys(("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1)
         self.harness = harness(
-            replace(build_test_policy(agent_rules=rules), agents=agents),
-            course=SimulationSettings(seed),
+            replace(build_test_policy(agent_rules=rules), agents=agents), course=SimulationSettings(seed)
         )
         self.who = "eve/left" if seed % 2 else "eve"
         self.heard: list[str] = []
@@ -130,9 +125,7 @@ class World:
             harness.settle()
             harness.staff(ProfileChange("eve", capacity=str(2 + nth)) if nth else AssignTasks())
             harness.wait(end - 6 * MINUTE - harness.now)
-            harness.says(
-                "rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}"
-            )
+            harness.says("rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}")
             self.heard.append(harness.list_reply_texts(PLAN)[-1])
             for tool in dice.sample(ASKED, len(ASKED)):
                 self.ask(self.request(tool))
@@ -161,8 +154,7 @@ class World:
             with suppress(UserMistake):
                 self.tokens[item] = harness.call(self.who, tools.Claim(item))["token"]
         self.sessions = [
-            harness.call("terminal", session_tools.SessionCreate(item))["session"]
-            for item in (case.hidden, ECO, PLAN)
+            harness.call("terminal", session_tools.SessionCreate(item))["session"] for item in (case.hidden, ECO, PLAN)
         ]
         harness.open("anna", self.hidden.repo.name, "On offer")
         harness.settle()
@@ -189,9 +181,7 @@ class World:
     def as_runner(self) -> None:
         """It starts an attempt, and asks about it and about what is hidden."""
         plan = self.dice.choice((None, None, PLAN, self.case.hidden))
-        asked = runs.Next(
-            "eve", "laptop", plan=plan, limits=runs.ProfileLimits(open_pull_requests=3)
-        )
+        asked = runs.Next("eve", "laptop", plan=plan, limits=runs.ProfileLimits(open_pull_requests=3))
         self.operate(PREVIEW, asked)
         if job := getattr(self.operate(NEXT, asked), "job", None):
             self.operate(BEAT, runs.Beat("eve", job.token, 1))
@@ -212,9 +202,7 @@ class World:
         harness.staff(AssignTasks(apply=True))
         self.ask(tools.Inbox())
 
-    def operate(
-        self, operation: Operation[Any, Any], asked: Arguments, grant: ApiTokenGrant = EVE
-    ) -> Any:
+    def operate(self, operation: Operation[Any, Any], asked: Arguments, grant: ApiTokenGrant = EVE) -> Any:
         end, answer = self.harness.now + 7_000, None
         try:
             answer = self.harness.run(self.harness.request(grant, asked, operation))
@@ -231,10 +219,7 @@ class World:
         dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
         there, target = ("anna", repo, self.hidden.number), dice.choice((PLAN, CHORE, OTHER))
         link = f"{dice.choice(RELATIONS)} {target}"
-        linking: list[acts.Act] = [
-            acts.Comment(*there, link),
-            acts.OpenIssue("anna", repo, "A secret", link),
-        ]
+        linking: list[acts.Act] = [acts.Comment(*there, link), acts.OpenIssue("anna", repo, "A secret", link)]
         choices: tuple[acts.Act | Arguments, ...] = (
             *linking * 4,
             *[acts.OpenPull("anna", repo, "A secret", f"Closes gerivdb/{target}")] * 2,
@@ -271,9 +256,7 @@ class World:
             "session_close": session_tools.SessionClose(session),
             "ready": tools.Ready(plan, repository),
             "next": tools.Next(plan, repository, wait=2),
-            "claim": tools.Claim(
-                item, dice.choice((None, "5m")), dice.choice((None, token)), ("src",)
-            ),
+            "claim": tools.Claim(item, dice.choice((None, "5m")), dice.choice((None, token)), ("src",)),
             "context": tools.Context(item, untrusted=True),
             "note": tools.Note(item, "so far"),
             "discovered": tools.Discovered(

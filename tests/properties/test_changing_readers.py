@@ -41,9 +41,7 @@ def test_private_issue_appears_in_comments_and_relations_only_while_all_readers_
 
         outsiders = guests["core"] - guests["app"]
         assert shows_other_repository_title(harness) == (not outsiders)
-        assert any(harness.world.store.relations.blockers.values()) == (
-            guests["core"] == guests["app"]
-        )
+        assert any(harness.world.store.relations.blockers.values()) == (guests["core"] == guests["app"])
         # Only somebody who has just left the other repository may see one more text that names it.
         if outsiders and (restarts or outsiders - earlier_guests):
             for deed in [*harness.iter_app_writes()][written:]:

@@ -38,10 +38,7 @@ BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
 
 
 def received(harness: ReplicaHarness) -> list[bytes]:
-    user, repository = (
-        make_user_grant(harness, "rita"),
-        ApiTokenGrant("r", repository=harness.id("WAZAA#29").repo),
-    )
+    user, repository = (make_user_grant(harness, "rita"), ApiTokenGrant("r", repository=harness.id("WAZAA#29").repo))
     asked = ((user, ""), (repository, ""), (user, "after=now"), (user, "repository=Vault"))
     return [request_events(harness, grant, query).content for grant, query in asked]
 
@@ -49,9 +46,7 @@ def received(harness: ReplicaHarness) -> list[bytes]:
 def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     links, blocked = set[Link](), set[IssueId]()
     for event in parse_events(request_events(harness, query="type=linked,unlinked,blocked,free")):
-        item, other = (
-            IssueId(end.repository_id, end.number) for end in (event.item, event.other) if end
-        )
+        item, other = (IssueId(end.repository_id, end.number) for end in (event.item, event.other) if end)
         if event.type.endswith("linked"):
             link = Link(item, Relation(str(event.data["relation"])), other)
             assert (link in links) == (event.type == "unlinked")
@@ -67,18 +62,13 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
         item
         for item in here
         if work.find_unmet_dependencies(item)
-        or any(
-            found.is_unresolved(work.sees)
-            for found in work.find_possibly_unresolved_blocker_references(item)
-        )
+        or any(found.is_unresolved(work.sees) for found in work.find_possibly_unresolved_blocker_references(item))
     }
 
 
 @given(opened, openly, hidden, hidden, st.booleans())
 @example(VisibleSetup(), FREED, BLOCKER, (), False)
-@example(
-    VisibleSetup(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False
-)
+@example(VisibleSetup(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False)
 def test_event_stream_is_identical_regardless_of_activity_hidden_from_reader(
     opened: VisibleSetup, turns: tuple[Turn, ...], world: World, other_world: World, exists: bool
 ) -> None:
@@ -104,8 +94,6 @@ def test_event_stream_comparison_detects_injected_leak_of_private_data(
 
     monkeypatch.setattr(EventRecord, "build_event", leaking)
     turns, world = (PROGRESS, PART) if leak == "sums" else (FREED, BLOCKER)
-    with_hidden, without_hidden = (
-        played(VisibleSetup(), turns, world, exists=exists) for exists in (True, False)
-    )
+    with_hidden, without_hidden = (played(VisibleSetup(), turns, world, exists=exists) for exists in (True, False))
 
     assert received(with_hidden) != received(without_hidden)

@@ -12,15 +12,7 @@ from bot.record.action import Action, Aspect, DesiredStateAction, RefreshItemAsp
 from bot.record.detail import Details
 from bot.record.entry import CommittedEntry
 from bot.record.fact import Fact, ItemRemoved, LinkEvidenceStated
-from bot.record.link import (
-    Evidence,
-    Link,
-    LinkDeclinedByCommand,
-    LinkMentionConfirmed,
-    MirrorEnd,
-    Origin,
-    Provenance,
-)
+from bot.record.link import Evidence, Link, LinkDeclinedByCommand, LinkMentionConfirmed, MirrorEnd, Origin, Provenance
 from bot.record.payload import Attempting, Done, RepeatedWriteChecked
 from bot.record.text import Span
 from bot.state import snapshot
@@ -78,28 +70,20 @@ def test_applying_log_entries_does_not_mutate_earlier_states(log: LogBuilder) ->
 
 
 @given(random_logs(), st.data())
-def test_resuming_from_snapshot_gives_same_state_as_applying_whole_log(
-    log: LogBuilder, data: st.DataObject
-) -> None:
+def test_resuming_from_snapshot_gives_same_state_as_applying_whole_log(log: LogBuilder, data: st.DataObject) -> None:
     upto = Index(data.draw(st.integers(0, len(log.entries))))
     half = snapshot.deserialize_state(
-        snapshot.serialize_state(
-            evolve.fold_entries_up_to(map(CommittedEntry.to_row, log.entries), upto)
-        )
+        snapshot.serialize_state(evolve.fold_entries_up_to(map(CommittedEntry.to_row, log.entries), upto))
     )
 
     assert half == log.states[upto]
-    whole = evolve.fold_entries_up_to(
-        map(CommittedEntry.to_row, log.entries[upto:]), Index(len(log.entries)), half
-    )
+    whole = evolve.fold_entries_up_to(map(CommittedEntry.to_row, log.entries[upto:]), Index(len(log.entries)), half)
     assert whole == log.state
     assert snapshot.compute_state_hash(whole) == snapshot.compute_state_hash(log.state)
 
 
 @given(random_logs(), st.data())
-def test_applying_entries_in_batch_equals_applying_them_one_by_one(
-    log: LogBuilder, data: st.DataObject
-) -> None:
+def test_applying_entries_in_batch_equals_applying_them_one_by_one(log: LogBuilder, data: st.DataObject) -> None:
     """On tables that are written in place, which nobody else may have or get: neither before nor after."""
     upto, last = data.draw(st.integers(0, len(log.entries))), Index(len(log.entries))
     start = log.states[upto]
@@ -129,9 +113,7 @@ def test_duplicate_log_entry_changes_only_index_and_time(log: LogBuilder, fact: 
 
 
 @given(random_logs(), facts)
-def test_decision_based_on_stale_version_has_no_effect_and_event_stays_pending(
-    log: LogBuilder, fact: Fact
-) -> None:
+def test_decision_based_on_stale_version_has_no_effect_and_event_stays_pending(log: LogBuilder, fact: Fact) -> None:
     log.receive("1/new")
     before = log.state
     decided = log.build_decision("1/new", fact)
@@ -144,9 +126,7 @@ def test_decision_based_on_stale_version_has_no_effect_and_event_stays_pending(
 
 
 @given(random_logs(), st.lists(facts, max_size=4), st.lists(actions, max_size=3))
-def test_dry_run_predicts_state_keys_written_by_decision(
-    log: LogBuilder, found: list[Fact], do: list[Action]
-) -> None:
+def test_dry_run_predicts_state_keys_written_by_decision(log: LogBuilder, found: list[Fact], do: list[Action]) -> None:
     log.receive("1/new")
     decided = log.build_decision("1/new", *found, do=tuple(do))
     tried = evolve.predict_written_keys(log.state, decided)
@@ -173,16 +153,10 @@ def test_dry_run_predicts_state_keys_written_by_done_entry(
 
 
 @given(random_logs(), some(sorted(get_maintained_aspects())), st.booleans())
-def test_dry_run_predicts_state_keys_written_by_settled_entry(
-    log: LogBuilder, aspect: Aspect, rewritten: bool
-) -> None:
+def test_dry_run_predicts_state_keys_written_by_settled_entry(log: LogBuilder, aspect: Aspect, rewritten: bool) -> None:
     log.receive("1/new")
     log.decide("1/new", do=(RefreshItemAspect(ITEMS[0], aspect),))
-    action, term, later = (
-        make_action_id("1/new", 0),
-        log.state.term,
-        Instant(log.state.recorded_at + 9),
-    )
+    action, term, later = (make_action_id("1/new", 0), log.state.term, Instant(log.state.recorded_at + 9))
     log.write(Attempting("1/new", action, term, ()), "1/new")
     done = Done("1/new", action, term, 200, None, "0f", log.state.applied, settle_at=later)
     before = log.write(done, "1/new")
@@ -195,15 +169,11 @@ def test_dry_run_predicts_state_keys_written_by_settled_entry(
 
 
 @given(random_logs())
-def test_every_link_has_supporting_evidence_and_is_indexed_under_both_items(
-    log: LogBuilder,
-) -> None:
+def test_every_link_has_supporting_evidence_and_is_indexed_under_both_items(log: LogBuilder) -> None:
     state = log.state
     for link, record in state.links.items():
         assert record.proofs or record.declaration or record.native != NO_NATIVE_RELATION
-        assert list(record.proofs) == sorted(
-            record.proofs, key=lambda proof: (proof.origin, proof.words)
-        )
+        assert list(record.proofs) == sorted(record.proofs, key=lambda proof: (proof.origin, proof.words))
         assert set(record.declined) <= {proof.words.text for proof in record.proofs}
         for proof in record.proofs:
             stated = state.statements[proof.origin]
@@ -236,9 +206,7 @@ def test_state_indexes_are_consistent_with_their_tables(log: LogBuilder) -> None
 
 
 @given(random_logs())
-def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(
-    log: LogBuilder,
-) -> None:
+def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(log: LogBuilder) -> None:
     outbox = log.state.outbox
     places = [pending.place for pending in outbox.values()]
     assert len(set(places)) == len(places)
@@ -246,9 +214,7 @@ def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(
     untouched = [
         ((pending.action.item, pending.action.updated_property_key), action)
         for action, pending in outbox.items()
-        if isinstance(pending.action, DesiredStateAction)
-        and not pending.attempting
-        and pending.settle_at is None
+        if isinstance(pending.action, DesiredStateAction) and not pending.attempting and pending.settle_at is None
     ]
     found = dict(log.state.desired.items())
     assert dict(untouched) == found, "the one that waits is found by what it will bring about"
@@ -256,9 +222,7 @@ def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(
 
 
 @given(random_logs(), st.data())
-def test_state_slice_is_unchanged_while_its_key_versions_are_unchanged(
-    log: LogBuilder, data: st.DataObject
-) -> None:
+def test_state_slice_is_unchanged_while_its_key_versions_are_unchanged(log: LogBuilder, data: st.DataObject) -> None:
     """What a decision is based on cannot change unseen: this is why a stale one is always noticed."""
     wanted = {*KEYS[:2], *data.draw(st.sets(some(KEYS)))}
     seen: dict[tuple[Index, ...], State] = {}
@@ -276,9 +240,7 @@ def test_applying_same_link_statement_twice_is_idempotent(
 
 
 @given(st.lists(evidence_facts(), max_size=4, unique_by=lambda said: said.origin))
-def test_links_do_not_depend_on_order_of_statements_from_different_texts(
-    said: list[LinkEvidenceStated],
-) -> None:
+def test_links_do_not_depend_on_order_of_statements_from_different_texts(said: list[LinkEvidenceStated]) -> None:
     first, *others = (links(after(*order)) for order in permutations(said))
 
     assert all(other == first for other in others)
@@ -293,30 +255,16 @@ def test_link_is_removed_with_its_last_evidence(log: LogBuilder, data: st.DataOb
 
     left = log.state.links
     assert not any(record.is_in_effect or record.proofs for record in left.values())
-    assert all(record.native != NO_NATIVE_RELATION for record in left.values()), (
-        "news of it is not forgotten"
-    )
+    assert all(record.native != NO_NATIVE_RELATION for record in left.values()), "news of it is not forgotten"
     assert set(log.state.links_of) == {
         end for remaining_link in left for end in (remaining_link.source, remaining_link.target)
     }
 
 
 @given(some(ORIGINS), st.data())
-def test_declined_link_stays_inactive_until_a_different_text_states_it(
-    origin: Origin, data: st.DataObject
-) -> None:
-    link = data.draw(
-        some(
-            [
-                candidate
-                for candidate in LINKS
-                if origin.item in (candidate.source, candidate.target)
-            ]
-        )
-    )
-    other = data.draw(
-        some([candidate for candidate in ORIGINS if candidate.item in (link.source, link.target)])
-    )
+def test_declined_link_stays_inactive_until_a_different_text_states_it(origin: Origin, data: st.DataObject) -> None:
+    link = data.draw(some([candidate for candidate in LINKS if origin.item in (candidate.source, candidate.target)]))
+    other = data.draw(some([candidate for candidate in ORIGINS if candidate.item in (link.source, link.target)]))
     refused = (statement(origin, 0, link), LinkDeclinedByCommand(link, SAM))
 
     assert not after(*refused).links[link].is_in_effect
@@ -330,18 +278,8 @@ def test_declined_link_stays_inactive_until_a_different_text_states_it(
 
 
 @given(some(ORIGINS), st.data())
-def test_link_confirmation_is_lost_when_the_text_changes(
-    origin: Origin, data: st.DataObject
-) -> None:
-    link = data.draw(
-        some(
-            [
-                candidate
-                for candidate in LINKS
-                if origin.item in (candidate.source, candidate.target)
-            ]
-        )
-    )
+def test_link_confirmation_is_lost_when_the_text_changes(origin: Origin, data: st.DataObject) -> None:
+    link = data.draw(some([candidate for candidate in LINKS if origin.item in (candidate.source, candidate.target)]))
     said, other = (statement(origin, text, link, by=RITA) for text in (0, 1))
     vouched = (said, LinkMentionConfirmed(link, SAM, (TEXTS[0],)))
 
@@ -350,25 +288,13 @@ def test_link_confirmation_is_lost_when_the_text_changes(
     assert after(*vouched, said).links[link].is_confirmed
     assert not after(*vouched, other).links[link].is_confirmed
     assert not after(*vouched, other, said).links[link].is_confirmed
-    assert (
-        not after(*vouched, LinkDeclinedByCommand(link, SAM), other, said).links[link].is_confirmed
-    )
+    assert not after(*vouched, LinkDeclinedByCommand(link, SAM), other, said).links[link].is_confirmed
     assert link not in after(*vouched, statement(origin, 1)).links
 
 
 @given(some(ORIGINS), st.data())
-def test_removing_an_issue_removes_links_to_it_stated_in_other_issues(
-    origin: Origin, data: st.DataObject
-) -> None:
-    link = data.draw(
-        some(
-            [
-                candidate
-                for candidate in LINKS
-                if origin.item in (candidate.source, candidate.target)
-            ]
-        )
-    )
+def test_removing_an_issue_removes_links_to_it_stated_in_other_issues(origin: Origin, data: st.DataObject) -> None:
+    link = data.draw(some([candidate for candidate in LINKS if origin.item in (candidate.source, candidate.target)]))
     (gone,) = {link.source, link.target} - {origin.item}
     state = after(statement(origin, 0, link), ItemRemoved(gone))
 

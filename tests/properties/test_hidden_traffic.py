@@ -41,10 +41,7 @@ from tests.properties.hidden_traffic_harness import (
     played,
     says,
 )
-from tests.properties.who_may_know_harness import (
-    VisibleSetup,
-    disable_visibility_checks,
-)
+from tests.properties.who_may_know_harness import VisibleSetup, disable_visibility_checks
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
@@ -115,29 +112,11 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
 
 
 @given(opened, openly, hidden, hidden, st.booleans())
-@example(
-    VisibleSetup(),
-    ((), does("close")),
-    (says("Depends on WAZAA#30\n\nUses WAZAA#29", 7),),
-    (),
-    False,
-)
+@example(VisibleSetup(), ((), does("close")), (says("Depends on WAZAA#30\n\nUses WAZAA#29", 7),), (), False)
 @example(VisibleSetup(), ((), does("close")), (says("Needed-By: WAZAA#30", 7),), (), False)
-@example(
-    VisibleSetup(),
-    (says("/ecos mute"), says("/ecos unmute")),
-    (says("Needed-By: WAZAA#30", 7),),
-    (),
-    False,
-)
+@example(VisibleSetup(), (says("/ecos mute"), says("/ecos unmute")), (says("Needed-By: WAZAA#30", 7),), (), False)
 @example(VisibleSetup(), HAS_ANOTHER_PARENT, (says("See WAZAA#30", 7), does("rename")), (), False)
-@example(
-    VisibleSetup(),
-    HAS_ANOTHER_PARENT,
-    (does("part", 7, other=30), does("no part", 7, other=30)),
-    (),
-    False,
-)
+@example(VisibleSetup(), HAS_ANOTHER_PARENT, (does("part", 7, other=30), does("no part", 7, other=30)), (), False)
 @example(
     VisibleSetup(),
     (says("Depends on #7"), (), ()),
@@ -159,9 +138,7 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
     (),
     False,
 )
-@example(
-    VisibleSetup(), FOLLOWS, ((), (), (), says("Part of WAZAA#29", 7), does("close", 7)), (), False
-)
+@example(VisibleSetup(), FOLLOWS, ((), (), (), says("Part of WAZAA#29", 7), does("close", 7)), (), False)
 @example(
     VisibleSetup(),
     ((), ()),
@@ -170,11 +147,7 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
     False,
 )
 @example(
-    VisibleSetup(),
-    (says("Depends on #29"), (), ()),
-    ((), says("Depends on WAZAA#29", 7), does("leave", 7)),
-    (),
-    False,
+    VisibleSetup(), (says("Depends on #29"), (), ()), ((), says("Depends on WAZAA#29", 7), does("leave", 7)), (), False
 )
 @example(VisibleSetup(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
 @pytest.mark.long
@@ -216,17 +189,11 @@ def test_archiving_a_hidden_repository_during_a_decision_changes_only_the_order_
 
 
 @pytest.mark.parametrize("number", [7, 8], ids=["a known item", "no such item"])
-def test_looking_up_hidden_and_nonexistent_repositories_makes_the_same_api_calls(
-    number: int,
-) -> None:
+def test_looking_up_hidden_and_nonexistent_repositories_makes_the_same_api_calls(number: int) -> None:
     turns = (says(f"/ecos status gerivdb/Vault#{number}", by="rita"),)
     for exists in (True, False):
         journal = played(VisibleSetup(), turns, (), exists=exists).world.journal
-        paths = [
-            entry.path
-            for entry in journal
-            if isinstance(entry, Requested) and entry.at > START + TURN
-        ]
+        paths = [entry.path for entry in journal if isinstance(entry, Requested) and entry.at > START + TURN]
         assert [path for path in paths if "Vault" in path] == [
             "/repos/gerivdb/Vault",
             f"/repos/gerivdb/Vault/issues/{number}",

@@ -35,14 +35,7 @@ class Step:
 
 
 MOVE = "move"
-TEXTS = (
-    "Depends on {}",
-    "/ecos link {} as uses",
-    "/ecos status {}",
-    "/ecos graph {}",
-    "/ecos why {}",
-    "/ecos status",
-)
+TEXTS = ("Depends on {}", "/ecos link {} as uses", "/ecos status {}", "/ecos graph {}", "/ecos why {}", "/ecos status")
 steps = st.lists(
     st.builds(
         Step,
@@ -82,9 +75,7 @@ expect: []
 
 def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
     masters = [f"gerivdb/{name}#1" for name in REPOS]
-    harness = ReplicaHarness(
-        store=store_of(visible), policy=build_test_policy(master_issues=masters)
-    )
+    harness = ReplicaHarness(store=store_of(visible), policy=build_test_policy(master_issues=masters))
     harness.run_until_idle()
     for step in steps:
         item, other = (at(harness, title) for title in (step.item, step.other))
@@ -95,13 +86,9 @@ def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
             elif step.what == MOVE:
                 ref = written(harness, item)
                 repo, _, number = ref.partition("#")
-                harness.act(
-                    acts.TransferIssue("anna", RepoName("gerivdb", repo), int(number), name)
-                )
+                harness.act(acts.TransferIssue("anna", RepoName("gerivdb", repo), int(number), name))
             else:
-                harness.say(
-                    "anna", written(harness, item), step.what.format(written(harness, other))
-                )
+                harness.say("anna", written(harness, item), step.what.format(written(harness, other)))
         except Refusal:
             continue  # GitHub moves nothing to where more people may read it, nor to where it is
         harness.run_until_idle()
@@ -111,9 +98,7 @@ def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
 
 def at(harness: ReplicaHarness, title: int) -> IssueId:
     """Where the item is now."""
-    (found,) = (
-        issue.at for issue in harness.world.store.issues.values() if issue.title == TITLES[title]
-    )
+    (found,) = (issue.at for issue in harness.world.store.issues.values() if issue.title == TITLES[title])
     return found
 
 
@@ -124,11 +109,7 @@ def written(harness: ReplicaHarness, item: IssueId) -> str:
 def told_too_much(harness: ReplicaHarness) -> Iterator[str]:
     """What ecos shows to people who may not see it: titles of items, and names of repositories that it links."""
     store = harness.world.store
-    seen = [
-        (comment.on.repo, comment.body)
-        for comment in store.comments.values()
-        if comment.author == store.app.user
-    ]
+    seen = [(comment.on.repo, comment.body) for comment in store.comments.values() if comment.author == store.app.user]
     seen += [(item.at.repo, item.body or "") for item in store.issues.values()]
     for where, text in seen:
         for nth, title in enumerate(TITLES):
@@ -142,8 +123,7 @@ def told_too_much(harness: ReplicaHarness) -> Iterator[str]:
 def may_see(store: Store, where: int, repo: int) -> bool:
     """Whether all who read ``where`` may read ``repo``, which is of the same owner."""
     here, there = (
-        next(repository for id_, repository in store.repositories.items() if id_ == of)
-        for of in (where, repo)
+        next(repository for id_, repository in store.repositories.items() if id_ == of) for of in (where, repo)
     )
     if here.id == there.id or there.visibility is Visibility.PUBLIC:
         return True
@@ -151,11 +131,7 @@ def may_see(store: Store, where: int, repo: int) -> bool:
 
 
 OPEN, HIDDEN = Visibility.PUBLIC, Visibility.PRIVATE
-BETWEEN_PRIVATE = [
-    Step("/ecos status {}", 0, 1),
-    Step("Depends on {}", 0, 1),
-    Step(MOVE, 0, repo=1),
-]
+BETWEEN_PRIVATE = [Step("/ecos status {}", 0, 1), Step("Depends on {}", 0, 1), Step(MOVE, 0, repo=1)]
 INTO_HIDING = [Step("/ecos status {}", 2, 0), Step("/ecos status {}", 1, 0), Step(MOVE, 0, repo=2)]
 
 
@@ -163,10 +139,7 @@ INTO_HIDING = [Step("/ecos status {}", 2, 0), Step("/ecos status {}", 1, 0), Ste
 @example((HIDDEN, HIDDEN, OPEN), BETWEEN_PRIVATE)
 @example((OPEN, OPEN, HIDDEN), INTO_HIDING)
 @example((OPEN, OPEN, OPEN), [*INTO_HIDING, Step(HIDDEN, repo=2)])
-@example(
-    (OPEN, OPEN, OPEN),
-    [Step("/ecos link {} as uses", 4, 0), Step(MOVE, 4), Step(Visibility.INTERNAL, repo=2)],
-)
+@example((OPEN, OPEN, OPEN), [Step("/ecos link {} as uses", 4, 0), Step(MOVE, 4), Step(Visibility.INTERNAL, repo=2)])
 @example((OPEN, OPEN, OPEN), [Step("/ecos status {}", 5, 2), Step(MOVE, 5), Step(HIDDEN, repo=1)])
 def test_bot_texts_name_no_hidden_item_after_transfers_and_visibility_changes(
     visible: tuple[Visibility, ...], steps: list[Step]
@@ -177,26 +150,20 @@ def test_bot_texts_name_no_hidden_item_after_transfers_and_visibility_changes(
 @pytest.mark.parametrize("hidden", [False, True], ids=["moved away", "hidden"])
 def test_in_flight_reply_is_withdrawn_when_the_issue_it_names_becomes_hidden(hidden: bool) -> None:
     for moment in range(150, 400, 25):
-        harness = ReplicaHarness(
-            store=store_of((OPEN, OPEN, HIDDEN)), policy=build_test_policy(master_issues=[])
-        )
+        harness = ReplicaHarness(store=store_of((OPEN, OPEN, HIDDEN)), policy=build_test_policy(master_issues=[]))
         harness.run_until_idle()
         harness.say("anna", written(harness, at(harness, 2)), "/ecos status Alder#1")
         harness.wait(moment)
         name, cedar = RepoName("gerivdb", "Alder"), RepoName("gerivdb", "Cedar")
         harness.act(
-            acts.ChangeVisibility("anna", name, HIDDEN)
-            if hidden
-            else acts.TransferIssue("anna", name, 1, cedar)
+            acts.ChangeVisibility("anna", name, HIDDEN) if hidden else acts.TransferIssue("anna", name, 1, cedar)
         )
         harness.run_until_idle()
 
         assert list(told_too_much(harness)) == []
 
 
-def test_leak_check_detects_bot_comments_left_on_a_transferred_issue(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_leak_check_detects_bot_comments_left_on_a_transferred_issue(monkeypatch: pytest.MonkeyPatch) -> None:
     def leave(_: object) -> Generator[object, object, DeletedComments]:
         yield from ()
         return DeletedComments(0)

@@ -24,13 +24,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.properties.claim_model import (
-    Call,
-    IssueModel,
-    UserAction,
-    advance_time,
-    list_possible_states,
-)
+from tests.properties.claim_model import Call, IssueModel, UserAction, advance_time, list_possible_states
 from tests.properties.one_holder_harness import AGENTS, GAPS, ModelMismatch
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -94,15 +88,9 @@ class Play:
         assert crash or all(task.done() for _, _, task in begun)
         for item in ITEMS:
             calls = (self.call(item, begun_call) for begun_call in begun)
-            steps: tuple[Call | UserAction, ...] = (
-                *calls,
-                *([deed] if deed and item == where else []),
-            )
+            steps: tuple[Call | UserAction, ...] = (*calls, *([deed] if deed and item == where else []))
             self.story[item].append((*steps, "crash") if crash else steps)
-            self.keep(
-                item,
-                {new for old in self.possible[item] for new in list_possible_states(old, steps)},
-            )
+            self.keep(item, {new for old in self.possible[item] for new in list_possible_states(old, steps)})
 
     def request(self) -> tuple[str, Arguments]:
         """One name may call twice at once, and with a token that is old, or of another agent or issue."""
@@ -114,11 +102,7 @@ class Play:
         owner, of, token = dice.choice(self.tokens[-dice.choice((1, 2, 6)) :])
         who, item = dice.choice((owner, owner, who)), dice.choice((of, of, of, item))
         keeping = tools.Claim(item, token=token), tools.Note(item, "so far", token)
-        ending = (
-            tools.Release(item, token),
-            tools.Release(item, token),
-            tools.Done(item, token),
-        )
+        ending = (tools.Release(item, token), tools.Release(item, token), tools.Done(item, token))
         return who, dice.choice((*keeping, *ending))
 
     def call(self, item: str, begun: Begun) -> Call:
@@ -131,28 +115,18 @@ class Play:
             return Call("elsewhere", who, True if answer else None, instance=instance)
         told = "".join(re.findall(r"(?:by|to|work of) `(@?\w+)`", answer.get("message", "")))
         if token := getattr(asked, "token", None):
-            what = ENDINGS.get(
-                type(asked).__name__, "check" if isinstance(asked, tools.Claim) else "keep"
-            )
+            what = ENDINGS.get(type(asked).__name__, "check" if isinstance(asked, tools.Claim) else "keep")
             return Call(what, who, ok, token, told=told, instance=instance)
         if ok:
             self.tokens.append((who, item, answer["token"]))
         return Call("claim", who, ok, answer.get("token"), int(asked.lasting[:-1]), told, instance)
 
     def deed(self, item: str) -> UserAction:
-        harness, number, by = (
-            self.harness,
-            parse_issue_name(item).number,
-            self.dice.choice(("tom", "anna")),
-        )
+        harness, number, by = (self.harness, parse_issue_name(item).number, self.dice.choice(("tom", "anna")))
         assigned, pull = harness.assignees(item), self.pulls.get(item)
         choices = [*COMMENTS * 2, *(("abandon", "abandon", "merge") * 3 if pull else ("pull",))]
         choices += ["unassign"] * 8 if assigned else []
-        choices += (
-            []
-            if by in assigned or any(issue.assigned for issue in self.possible[item])
-            else ["assign"]
-        )
+        choices += [] if by in assigned or any(issue.assigned for issue in self.possible[item]) else ["assign"]
         choices += [] if harness.labels(item) or item != ITEMS[0] else ["label"]
         match what := self.dice.choice(choices) if harness.is_open(item) else "reopen":
             case "assign":
@@ -194,9 +168,7 @@ class Play:
     def keep(self, item: str, left: set[IssueModel]) -> None:
         if not left:
             story = "\n".join(map(str, self.story[item][-9:]))
-            raise ModelMismatch(
-                f"{item}:\n{story}\nThe last line fits none of {self.possible[item]}"
-            )
+            raise ModelMismatch(f"{item}:\n{story}\nThe last line fits none of {self.possible[item]}")
         self.possible[item] = left
 
 
@@ -245,9 +217,7 @@ def test_concurrent_claims_with_block_and_ask_calls_match_the_reference_model(se
 @pytest.mark.long
 @pytest.mark.parametrize("play", [Play, HoldingPlay])
 @pytest.mark.parametrize("seed", range(20))
-def test_concurrent_claims_on_a_replica_group_match_the_reference_model(
-    play: type[Play], seed: int
-) -> None:
+def test_concurrent_claims_on_a_replica_group_match_the_reference_model(play: type[Play], seed: int) -> None:
     play(seed, GroupHarness).run()
 
 
@@ -258,31 +228,17 @@ def forgetful(replica: Replica, recover: Any = Replica.recover) -> None:
 
 
 BUGS: dict[str, tuple[object, str, object]] = {
-    "stale token accepted": (
-        rules,
-        "is_called_by_holder",
-        lambda call, claim: claim and claim.holder == call.by,
-    ),
-    "foreign token accepted": (
-        rules,
-        "is_called_by_holder",
-        lambda call, claim: claim and claim.token == call.token,
-    ),
+    "stale token accepted": (rules, "is_called_by_holder", lambda call, claim: claim and claim.holder == call.by),
+    "foreign token accepted": (rules, "is_called_by_holder", lambda call, claim: claim and claim.token == call.token),
     "claimed twice": (rules, "_find_claim_refusal_reason", lambda *_: None),
-    "lease renewed by another": (
-        activity,
-        "_renew_claims_of_actor",
-        lambda items, *_: map(ClaimRenewed, items),
-    ),
+    "lease renewed by another": (activity, "_renew_claims_of_actor", lambda items, *_: map(ClaimRenewed, items)),
     "claim lost at a restart": (Replica, "recover", forgetful),
 }
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("bug", BUGS)
-def test_reference_model_detects_a_planted_bug_in_claim_handling(
-    bug: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_reference_model_detects_a_planted_bug_in_claim_handling(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(*BUGS[bug])
 
     with pytest.raises(ModelMismatch):  # noqa: PT012 any of the seeds may find it

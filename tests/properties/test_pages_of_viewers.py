@@ -114,17 +114,13 @@ class World:
         rules = build_test_policy(master_issues=[str(parse_issue_name(PLAN)), str(self.hidden)])
         team = Agent("ada", (WAZAA,)), Agent("insider", (self.hidden.repo,))
         self.harness = harness = AgentHarness(
-            replace(rules, agents=team),
-            course=SimulationSettings(seed),
-            store=build_seeded_store(STORY),
+            replace(rules, agents=team), course=SimulationSettings(seed), store=build_seeded_store(STORY)
         )
         harness.says("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
         own = populate_dashboard(harness, "A title")
         other = harness.call("insider", session_tools.SessionCreate(case.hidden))["session"]
         self.examples: list[PathParameters] = [{"session": own}, {"session": other}]
-        self.examples += map(
-            build_item_path_parameters, (PLAN, case.hidden, f"Crypt#{self.hidden.number}")
-        )
+        self.examples += map(build_item_path_parameters, (PLAN, case.hidden, f"Crypt#{self.hidden.number}"))
         self.examples.append({"cause": [*harness.history.read()][-1].entry.key})
         self.examples += populate_agent_runs(harness, "A title")
         self.times: list[int] = []
@@ -159,9 +155,7 @@ class World:
             with suppress(UserMistake):
                 start_agent_attempt(harness, "insider", SECRET, slot=len(self.times) + 1)
             if not early:
-                self.hide(
-                    acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Needs {FAR}#{self.busy}")
-                )
+                self.hide(acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Needs {FAR}#{self.busy}"))
         for _ in range(0 if early else self.busy):
             self.hide(self.secret.choice(self.choices()))
         harness.wait(end - 3 * MINUTE - harness.now)
@@ -220,9 +214,7 @@ class World:
                 if link not in (*ahead, *closed) and ".json" not in link:
                     ahead.append(link)
         for address in closed:
-            for link in re.findall('"url": "(/[^"]+)', self.read(visitor, to_json_path(address)))[
-                :9
-            ]:
+            for link in re.findall('"url": "(/[^"]+)', self.read(visitor, to_json_path(address)))[:9]:
                 self.read(visitor, to_json_path(link))
         self.harness.wait(MINUTE - self.harness.now % MINUTE)
 
@@ -232,9 +224,7 @@ class World:
         for repo, number in ((self.hidden.repo, self.hidden.number), (FAR, self.busy)):
             for address in map(to_json_path, NAMING):
                 answers = {
-                    visitor.get(
-                        address.format(owner=repo.owner, name=name, number=number)
-                    ).text.replace(name, "")
+                    visitor.get(address.format(owner=repo.owner, name=name, number=number)).text.replace(name, "")
                     for name in (repo.name, "Nothing")
                 }
                 if len(answers) > 1:
@@ -249,12 +239,7 @@ class World:
             name = state.repositories[item.repo].snapshot.name
             if item.repo != repo and name.name in (self.hidden.repo.name, "Crypt"):
                 draft, body = next(
-                    (
-                        (key, open_draft.body)
-                        for key, open_draft in drafts
-                        if open_draft.item == item
-                    ),
-                    ("", ""),
+                    ((key, open_draft.body) for key, open_draft in drafts if open_draft.item == item), ("", "")
                 )
                 yield {
                     "item": f"{name}/{item.number}",
@@ -267,10 +252,7 @@ class World:
     def posts(self) -> Iterator[str]:
         """The answers of all forms. One about something hidden is that about nothing, and adds nothing to the log."""
         visitor, forms = self.visitor, [*self.hidden_forms()]
-        for path in (
-            *actions.FORM_HANDLERS,
-            *(page.path for page in list_all_pages() if page.action),
-        ):
+        for path in (*actions.FORM_HANDLERS, *(page.path for page in list_all_pages() if page.action)):
             applied = self.harness.state.applied
             sent = [visitor.post(path, text="Yes", verdict="reject", **form) for form in forms]
             if (
@@ -302,15 +284,11 @@ class World:
         return f"{address}: {answer.status_code}\n{COMMENT.sub('', answer.text)}"
 
 
-def compare(
-    worlds: tuple[World, World], answers: Callable[[World], Iterator[str]] = World.answers
-) -> None:
+def compare(worlds: tuple[World, World], answers: Callable[[World], Iterator[str]] = World.answers) -> None:
     for here, there in zip(*map(answers, worlds), strict=True):
         if here != there:
             start = max(0, len(commonprefix((here, there))) - 300)  # noqa: RUF071 no paths
-            raise PropertyViolated(
-                f"{here.split()[0]}\n{here[start:][:600]}\nbut\n{there[start:][:600]}"
-            )
+            raise PropertyViolated(f"{here.split()[0]}\n{here[start:][:600]}\nbut\n{there[start:][:600]}")
 
 
 def parted(seed: int) -> tuple[World, World]:
@@ -323,9 +301,7 @@ def parted(seed: int) -> tuple[World, World]:
 @pytest.fixture(autouse=True)
 def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(activity, "EVENTS_PER_PAGE", 15)
-    monkeypatch.setattr(
-        "bot.features.sessions.yjs.service.PRESENCE_SECONDS", DAY
-    )  # by the real clock
+    monkeypatch.setattr("bot.features.sessions.yjs.service.PRESENCE_SECONDS", DAY)  # by the real clock
 
 
 @pytest.mark.parametrize("seed", range(8 if LONG else 1))
@@ -355,9 +331,7 @@ def test_live_dashboard_pages_get_no_events_for_hidden_activity(seed: int) -> No
     world = World(seed, 6)
     harness = world.harness
     harness.wait(60 * MINUTE)  # claims expire
-    shown = [
-        path for page, path in list_page_paths(world.examples) if page.live and not page.operators
-    ]
+    shown = [path for page, path in list_page_paths(world.examples) if page.live and not page.operators]
     shown = [path for path in (*shown, "/search?q=Login") if world.visitor.get(path).is_success]
     heard = {path: open_event_stream(world.visitor, path)[0] for path in shown}
     harness.wait(MINUTE - harness.now % MINUTE + 20_000)
@@ -378,11 +352,7 @@ async def counted(_: Viewer, request: Request) -> dict[str, Any]:
 
 
 async def found(viewer: Viewer, request: Request) -> dict[str, Any]:
-    raise (
-        Forbidden
-        if len(request.parts.state.items) > len(viewer.audience.state.items) + 2
-        else NotFound
-    )
+    raise (Forbidden if len(request.parts.state.items) > len(viewer.audience.state.items) + 2 else NotFound)
 
 
 def everything(audience: Any) -> Any:
@@ -391,18 +361,12 @@ def everything(audience: Any) -> Any:
         getattr(table, "_whole", table) for table in (state.items, state.links, state.links_of)
     )
     for item in state.items:
-        state.repositories = state.repositories.set(
-            item.repo, next(iter(state.repositories.values()))
-        )
+        state.repositories = state.repositories.set(item.repo, next(iter(state.repositories.values())))
     return replace(audience, state=state)
 
 
 LEAKS: dict[str, tuple[object, str, object]] = {
-    "a new page counts all items": (
-        agents,
-        "PAGES",
-        (Page("/new", "New", "error.html", counted), *agents.PAGES),
-    ),
+    "a new page counts all items": (agents, "PAGES", (Page("/new", "New", "error.html", counted), *agents.PAGES)),
     "a status code differs": (agents, "PAGES", (Page("/new", "New", "error.html", found),)),
     "the state is not filtered": (viewers, "filter_visible_state", lambda state, *_: state),
     "the past is not filtered": (
@@ -434,22 +398,14 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "the map counts hidden work": (
         ecosystem,
         "DependencyMap",
-        lambda viewer, real=DependencyMap: real(
-            replace(viewer, audience=everything(viewer.audience))
-        ),
+        lambda viewer, real=DependencyMap: real(replace(viewer, audience=everything(viewer.audience))),
     ),
     "the home page counts hidden pull requests": (
         home,
         "group_needs",
         lambda viewer, entries, real=home.group_needs: (
             real(viewer, entries)
-            | {
-                "reviews": {
-                    "rows": [],
-                    "plans": [],
-                    "total": len(everything(viewer.audience).state.items),
-                }
-            }
+            | {"reviews": {"rows": [], "plans": [], "total": len(everything(viewer.audience).state.items)}}
         ),
     ),
     "removed rights stay": (viewers, "ROLE_CACHE_DURATION", DAY),
@@ -458,9 +414,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
 
 @pytest.mark.long
 @pytest.mark.parametrize("leak", LEAKS)
-def test_page_comparison_detects_a_planted_leak_of_hidden_data(
-    leak: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_page_comparison_detects_a_planted_leak_of_hidden_data(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(*LEAKS[leak])
     if LEAKS[leak][0] is deliveries:
         monkeypatch.setattr(deliveries, "can_read_all_repositories", lambda *_: True)
@@ -470,9 +424,7 @@ def test_page_comparison_detects_a_planted_leak_of_hidden_data(
 
 
 @pytest.mark.long
-def test_form_comparison_detects_a_planted_leak_of_a_hidden_profile(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_form_comparison_detects_a_planted_leak_of_a_hidden_profile(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(actions, "can_see_profile", lambda *_: True)
 
     with pytest.raises(PropertyViolated):
@@ -480,12 +432,8 @@ def test_form_comparison_detects_a_planted_leak_of_a_hidden_profile(
 
 
 @pytest.mark.long
-def test_name_probing_detects_a_planted_leak_of_a_repository_name(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(
-        viewers, "filter_visible_state", lambda state, sees, *_: filter_visible_state(state, sees)
-    )
+def test_name_probing_detects_a_planted_leak_of_a_repository_name(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(viewers, "filter_visible_state", lambda state, sees, *_: filter_visible_state(state, sees))
     world = World(0, 6)
     world.round()
 

@@ -155,11 +155,7 @@ class Play:
         what = dice.choice(("claim", "claim", "claim", "done", "release"))
         if what == "claim":
             by_name = who in self.releasers or dice.random() < 0.7
-            return (
-                what,
-                who,
-                tools.Claim(ISSUE, "1d") if by_name else tools.Next(None, "WAZAA", "1d"),
-            )
+            return (what, who, tools.Claim(ISSUE, "1d") if by_name else tools.Next(None, "WAZAA", "1d"))
         who, token = dice.choice(self.tokens[-2:])
         self.releasers |= {who} if what == "release" else set()
         return what, who, (tools.Done if what == "done" else tools.Release)(ISSUE, token)
@@ -182,9 +178,7 @@ def test_repair_claims_on_a_replica_group_match_the_reference_model(seed: int) -
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("name", "bug"), [("may_take_repair", lambda *_: True), ("finish_repair", lambda *_: ())]
-)
+@pytest.mark.parametrize(("name", "bug"), [("may_take_repair", lambda *_: True), ("finish_repair", lambda *_: ())])
 def test_reference_model_detects_a_planted_bug_in_the_repair_rules(
     name: str, bug: object, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -202,9 +196,7 @@ class RepairWorld(World):
         issue = harness.open("anna", repo.name, "A secret", "Part of WAZAA#29")
         harness.settle()
         token = harness.call("insider", tools.Claim(issue))["token"]
-        self.pull = (
-            harness.act(acts.OpenPull("anna", repo, "A secret", "Uses WAZAA#31")).number or 0
-        )
+        self.pull = harness.act(acts.OpenPull("anna", repo, "A secret", "Uses WAZAA#31")).number or 0
         harness.settle()
         harness.call("insider", tools.Done(issue, token, pull_request=f"{repo.name}#{self.pull}"))
         harness.call("insider", tools.Release(issue, token))
@@ -236,16 +228,11 @@ def test_answers_to_an_agent_do_not_depend_on_repairs_in_a_hidden_repository(see
 
 
 @pytest.mark.long
-def test_comparison_of_agent_answers_detects_a_planted_leak_of_a_hidden_repair(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_comparison_of_agent_answers_detects_a_planted_leak_of_a_hidden_repair(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "bot.features.claims.tools.context.add_pull_report_to_context",
         lambda result, caller, _, size: add_pull_report_to_context(
-            result,
-            replace(caller, sees=caller.state.repositories),
-            max(REPAIRS.of(caller.state)),
-            size,
+            result, replace(caller, sees=caller.state.repositories), max(REPAIRS.of(caller.state)), size
         ),
     )
     with pytest.raises(PropertyViolated):

@@ -37,15 +37,7 @@ from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, AgentHarness, find_operation
-from tests.properties.rights_of_agents_harness import (
-    ASKED,
-    CASES,
-    CHORE,
-    PLAN,
-    ROUNDS,
-    PropertyViolated,
-    World,
-)
+from tests.properties.rights_of_agents_harness import ASKED, CASES, CHORE, PLAN, ROUNDS, PropertyViolated, World
 
 SEEDS = range(len(CASES))
 """These find each planted bug, so they also find it in the shipped code."""
@@ -56,10 +48,7 @@ class WorldOfOneIssue(World):
 
     def __init__(self, seed: int, side: int) -> None:
         super().__init__(seed * len(CASES), side)
-        self.dice, self.item = (
-            Random(seed),
-            self.harness.open("anna", "WAZAA", "Own", f"Part of {PLAN}"),
-        )
+        self.dice, self.item = (Random(seed), self.harness.open("anna", "WAZAA", "Own", f"Part of {PLAN}"))
         self.harness.settle()
         self.harness.run(self.harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
         self.harness.says("anna", CHORE, "/ecos stop")
@@ -84,17 +73,11 @@ class WorldOfOneIssue(World):
                 *(tools.Discovered("A find", repository=name) for name in ("Vault", "Crypt")),
             )
             for request in (*own, *map(self.request, ASKED)):
-                if (
-                    not isinstance(request, tools.Ask | tools.Block)
-                    or request in own
-                    or request.item != self.item
-                ):
+                if not isinstance(request, tools.Ask | tools.Block) or request in own or request.item != self.item:
                     self.operate(find_operation(request), request, grant)
         for payload in harness.payloads()[logged:]:
             match payload:
-                case Received(WorkCalled(item, _, by) as call) if (
-                    by.agent == "coder" and item != grant.only
-                ):
+                case Received(WorkCalled(item, _, by) as call) if by.agent == "coder" and item != grant.only:
                     raise PropertyViolated(f"it acted on another issue: {call}")
                 case _:
                     pass
@@ -103,9 +86,7 @@ class WorldOfOneIssue(World):
 
 def compare_runs(seed: int) -> None:
     if (busy := WorldOfOneIssue(seed, 0).play(4)) != (other := WorldOfOneIssue(seed, 1).play(0)):
-        raise PropertyViolated(
-            next(f"{a}\n{b}" for a, b in zip(busy, other, strict=True) if a != b)
-        )
+        raise PropertyViolated(next(f"{a}\n{b}" for a, b in zip(busy, other, strict=True) if a != b))
 
 
 @pytest.mark.parametrize("seed", mark_long_except(range(8), 0, 1, 2))
@@ -118,10 +99,7 @@ def test_issue_scoped_token_reveals_nothing_hidden_and_acts_only_on_its_issue(se
     "bug",
     [
         [(access, "may_readers_know", lambda *_: True)],
-        [
-            (Caller, "require_workable", lambda _, item: item),
-            (claim_tools, "resolve_claim_token", lambda *_: None),
-        ],
+        [(Caller, "require_workable", lambda _, item: item), (claim_tools, "resolve_claim_token", lambda *_: None)],
     ],
     ids=["it sees what its agent sees", "it acts where its agent may"],
 )
@@ -172,9 +150,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
     "who reads may write in a session": (
         service,
         "_build_session_call",
-        lambda caller, *rest, real=service._build_session_call: real(
-            replace(caller, works=caller.sees), *rest
-        ),
+        lambda caller, *rest, real=service._build_session_call: real(replace(caller, works=caller.sees), *rest),
     ),
     "hidden sessions are found by their id": (
         service,
@@ -189,11 +165,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
         lambda state, _: build_work_for_readers(state, None),
     ),
     "hidden work decides what is offered": (team_input, "may_readers_know", lambda *_: True),
-    "hidden offers are listed": (
-        inbox,
-        "list_open_offers",
-        lambda caller: sorted(offers.OFFERS.of(caller.state)),
-    ),
+    "hidden offers are listed": (inbox, "list_open_offers", lambda caller: sorted(offers.OFFERS.of(caller.state))),
     "hidden links are listed": (handlers, "get_other_end", lambda _, item: item),
     "who reads may link": (meanings, "find_thread_for_link", lambda link, *_: link.source),
     "removed rights stay": (access, "ROLE_CACHE_TTL_MS", DAY),

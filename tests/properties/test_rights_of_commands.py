@@ -125,9 +125,7 @@ def test_each_command_line_runs_once_with_the_rights_of_the_person_who_added_it(
     assert ran(harness) == wanted
 
 
-def test_rights_check_detects_planted_bug_where_an_edit_runs_existing_commands(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_rights_check_detects_planted_bug_where_an_edit_runs_existing_commands(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(situation, "find_added_commands", lambda placed, *_: placed)
     steps = [
         Step("stranger", None, (100,), fenced=False, words="Teh tool"),

@@ -3,13 +3,7 @@
 from hypothesis import assume, example, given
 from hypothesis import strategies as st
 
-from bot.text.section import (
-    SectionContent,
-    SectionPlacementError,
-    find_section,
-    set_section,
-    strip_sections,
-)
+from bot.text.section import SectionContent, SectionPlacementError, find_section, set_section, strip_sections
 
 NAME = "link-theory"
 WRITTEN = ("new", "## Theory\n\n- a\n  - b", "one\n\n```\ncode\n```", "| a |\n|---|\n| b |", "")
@@ -32,9 +26,7 @@ def nested(outer: str, inner: str) -> str:
 
 
 sections = st.builds(marked, texts, st.sampled_from((NAME, NAME, "draft")))
-quoted = st.one_of(
-    sections.map(cut_off).flatmap(st.sampled_from), st.builds(nested, sections, sections)
-)
+quoted = st.one_of(sections.map(cut_off).flatmap(st.sampled_from), st.builds(nested, sections, sections))
 
 LINES = (
     *("Words of Anna.", "", "- [ ] one", "  - two", "> quoted", "---", "| a |", "|---|", "\r"),
@@ -53,13 +45,7 @@ CODE = (
     *("````\n{}\n````", "~~~~ html\n{}\n~~~~", "<pre>\n{}\n</pre>", "<script>\n{}\n</script>"),
     *("<details><pre>\n{}\n</pre></details>", "<div><code>\n{}\n</code></div>"),
 )
-WORDS = (
-    "Words of Anna.",
-    "- [ ] one\n  - two",
-    "> quoted",
-    "<details>\n\nx\n\n</details>",
-    "a `b` c",
-)
+WORDS = ("Words of Anna.", "- [ ] one\n  - two", "> quoted", "<details>\n\nx\n\n</details>", "a `b` c")
 
 
 def indented(text: str) -> str:
@@ -81,16 +67,12 @@ shown = st.one_of(
 )
 EDITED = marked("one").replace("one", "mine")
 UNENDED = cut_off(marked(WRITTEN[0]))[2]
-pieces = st.lists(
-    st.tuples(st.just("code"), codes) | st.tuples(st.just("shown"), shown), max_size=7
-)
+pieces = st.lists(st.tuples(st.just("code"), codes) | st.tuples(st.just("shown"), shown), max_size=7)
 
 
 @given(bodies, texts)
 @example(f"- x\n{UNENDED}\n    code\n</code>\n</code>\n{EDITED}\n", WRITTEN[0])
-def test_writing_a_section_keeps_the_human_text_and_the_section_reads_back_intact(
-    body: str, text: str
-) -> None:
+def test_writing_a_section_keeps_the_human_text_and_the_section_reads_back_intact(body: str, text: str) -> None:
     try:
         after = set_section(body, NAME, text)
     except SectionPlacementError:

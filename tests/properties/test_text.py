@@ -27,18 +27,7 @@ SNIPPETS = (
     *"#*_~`[]()<>!\\|&-+.:>\n\r\t \x00\x01\u200b\u00a0",
     *("**", "~~", "```", "\n\n", "\r\n", "- ", "1. ", "> ", "    ", "# ", "|-|-|\n", "\n---\n"),
     *("#1", "FLUENCE", " #2", "o/r#3", "https://github.com/o/r/issues/4", "](x)", "[x]: /y\n"),
-    *(
-        "<!--",
-        "-->",
-        "<details>",
-        "</details>",
-        "<code>",
-        "</code>",
-        "<b>",
-        "&#35;",
-        "![",
-        "[^1]: ",
-    ),
+    *("<!--", "-->", "<details>", "</details>", "<code>", "</code>", "<b>", "&#35;", "![", "[^1]: "),
     *(
         "- [ ] ",
         "- [x] ",
@@ -54,27 +43,19 @@ SNIPPETS = (
     ),
 )
 texts = st.one_of(
-    st.text(st.characters(exclude_categories=())),
-    st.lists(st.sampled_from(SNIPPETS), max_size=40).map("".join),
+    st.text(st.characters(exclude_categories=())), st.lists(st.sampled_from(SNIPPETS), max_size=40).map("".join)
 )
 names = st.from_regex(r"\A[a-z0-9][a-z0-9-]{0,8}\Z")
 numbers = st.integers(1, 9_999_999_999)
 mentions = st.one_of(
     st.builds(ItemMention, names, names, numbers, st.just(0), st.just(0)),
-    st.builds(
-        ItemMention, st.none(), st.sampled_from([None, "fluence"]), numbers, st.just(0), st.just(0)
-    ),
+    st.builds(ItemMention, st.none(), st.sampled_from([None, "fluence"]), numbers, st.just(0), st.just(0)),
 )
-relations = st.sampled_from(
-    sorted({(relation, inverse) for relation, inverse, _ in RELATION_WORDS})
-)
+relations = st.sampled_from(sorted({(relation, inverse) for relation, inverse, _ in RELATION_WORDS}))
 commands: st.SearchStrategy[Command] = st.one_of(
     st.builds(Help, st.none() | st.sampled_from(commands_named())),
     st.builds(
-        lambda target, how, source: Link(target, how[0], how[1], source),
-        mentions,
-        relations,
-        st.none() | mentions,
+        lambda target, how, source: Link(target, how[0], how[1], source), mentions, relations, st.none() | mentions
     ),
     st.builds(
         lambda target, how, source: Unlink(target, how[0], how[1], source),
@@ -84,10 +65,7 @@ commands: st.SearchStrategy[Command] = st.one_of(
     ),
     st.builds(Status, st.none() | mentions),
     st.builds(
-        Why,
-        st.none()
-        | mentions
-        | st.from_regex(r"\A[A-Za-z0-9]([A-Za-z0-9_.:-]{0,19}[A-Za-z0-9])?\Z", fullmatch=True),
+        Why, st.none() | mentions | st.from_regex(r"\A[A-Za-z0-9]([A-Za-z0-9_.:-]{0,19}[A-Za-z0-9])?\Z", fullmatch=True)
     ),
 )
 
@@ -99,9 +77,7 @@ def test_offsets_of_parsed_text_pieces_match_the_source(source: str) -> None:
         for piece in line.pieces:
             assert line.start <= piece.start < piece.end <= line.end
             if piece.kind is InlineKind.TEXT:
-                assert piece.text == re.sub(
-                    "[\x00-\x02]", "\ufffd", source[piece.start : piece.end]
-                )
+                assert piece.text == re.sub("[\x00-\x02]", "\ufffd", source[piece.start : piece.end])
 
 
 @given(texts)
@@ -169,17 +145,13 @@ def test_canonical_text_of_a_command_parses_to_the_same_command(command: Command
 
 @given(st.lists(commands, max_size=10))
 def test_commands_in_a_text_are_parsed_in_order(said: list[Command]) -> None:
-    placed = parse_commands(
-        "\n".join(f"/ecos {format_canonical_command(command)}" for command in said), GRAMMAR
-    )
+    placed = parse_commands("\n".join(f"/ecos {format_canonical_command(command)}" for command in said), GRAMMAR)
 
     assert [each.command for each in placed] == said
 
 
 @given(mentions, st.integers(0, 99))
-def test_formatted_issue_reference_parses_to_the_same_reference(
-    mention: ItemMention, start: int
-) -> None:
+def test_formatted_issue_reference_parses_to_the_same_reference(mention: ItemMention, start: int) -> None:
     words = f"{mention.owner}/{mention.repo}" if mention.owner else mention.repo or ""
     words += f"#{mention.number}"
 

@@ -63,9 +63,7 @@ class Markup(HTMLParser):
         if MARK in tag or tag == "style" or (tag == "script" and "src" not in dict(attrs)):
             raise Injected(self.get_starttag_text())
         for name, value in attrs:
-            foreign = not str(value).startswith(
-                ("/", "#", "?", "https://github.com/", "https://redirect.github.com/")
-            )
+            foreign = not str(value).startswith(("/", "#", "?", "https://github.com/", "https://redirect.github.com/"))
             if MARK in name or name == "style" or name.startswith(("on", "hx-on")):
                 raise Injected(self.get_starttag_text())
             if foreign and name.endswith(("href", "src", "action")):
@@ -98,28 +96,12 @@ def written(text: str) -> tuple[Visitor, list[PathParameters]]:
     # GitHub allows no such login, but no page may rely on that.
     item = harness.id(CHORE)
     CLAIMS.put(
-        harness.state,
-        item,
-        replace(CLAIMS.of(harness.state)[item], holder=ClaimHolder(text)),
-        harness.state.applied,
+        harness.state, item, replace(CLAIMS.of(harness.state)[item], holder=ClaimHolder(text)), harness.state.applied
     )
     anna = Visitor(harness, "anna")
-    edit = next(
-        delivery
-        for delivery in anna.json("/deliveries")["deliveries"]
-        if "anna: " in delivery["what"]
-    )
-    examples: list[PathParameters] = [
-        build_item_path_parameters(PLAN),
-        {"session": session},
-        {"cause": edit["cause"]},
-    ]
-    return anna, [
-        *examples,
-        *of_runs,
-        {"draft": text},
-        *({**example, min(example): text} for example in examples),
-    ]
+    edit = next(delivery for delivery in anna.json("/deliveries")["deliveries"] if "anna: " in delivery["what"])
+    examples: list[PathParameters] = [build_item_path_parameters(PLAN), {"session": session}, {"cause": edit["cause"]}]
+    return anna, [*examples, *of_runs, {"draft": text}, *({**example, min(example): text} for example in examples)]
 
 
 def check(anna: Visitor, examples: list[PathParameters], text: str) -> set[str]:
@@ -129,10 +111,7 @@ def check(anna: Visitor, examples: list[PathParameters], text: str) -> set[str]:
     typed = urlencode(dict.fromkeys(("q", "repository", "label", "worker", "plan"), text))
     for page, path in list_page_paths(examples):
         queries = ["", f"at={anna.harness.now // 1000 - 1}&status=waiting", asked]
-        for query in (
-            *queries,
-            *(template.format(typed) for template in QUERIES.get(page.path, ())),
-        ):
+        for query in (*queries, *(template.format(typed) for template in QUERIES.get(page.path, ()))):
             answer, data = anna.get(f"{path}?{query}"), anna.get(to_json_path(f"{path}?{query}"))
             assert answer.status_code == data.status_code < 500, path
             assert data.headers["content-type"] == "application/json"

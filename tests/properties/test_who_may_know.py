@@ -37,9 +37,7 @@ TURN = 60_000
 def played(opened: VisibleSetup, secret: HiddenSetup) -> ReplicaHarness:
     harness = ReplicaHarness(
         policy=build_visible_setup_policy(opened),
-        store=build_github_store(
-            opened.here, opened.there, opened.namesake, secret, opened.personal
-        ),
+        store=build_github_store(opened.here, opened.there, opened.namesake, secret, opened.personal),
     )
     start = harness.now
     for turn in range(max(len(opened.said), len(secret.doings))):
@@ -153,13 +151,9 @@ IN_HIDING = (
 )  # fmt: skip
 
 texts = st.lists(
-    st.builds(str.replace, st.sampled_from(SENTENCES), st.just("{}"), st.sampled_from(NAMES)),
-    min_size=1,
-    max_size=3,
+    st.builds(str.replace, st.sampled_from(SENTENCES), st.just("{}"), st.sampled_from(NAMES)), min_size=1, max_size=3
 ).map("\n\n".join)
-said = st.tuples(
-    st.sampled_from(("anna", "tom", "rita")), st.sampled_from((29, 30, 7, 0, -29, -30)), texts
-)
+said = st.tuples(st.sampled_from(("anna", "tom", "rita")), st.sampled_from((29, 30, 7, 0, -29, -30)), texts)
 opened = st.builds(
     VisibleSetup,
     here=st.sampled_from(Visibility),
@@ -196,21 +190,13 @@ def test_adoption_proposal_counts_an_issue_that_becomes_blocked_without_a_new_li
 
 
 @given(opened, secrets, secrets)
-@example(
-    VisibleSetup(said=(("tom", 29, "/ecos status Vault#7"),)),
-    HiddenSetup(),
-    HiddenSetup(exists=False),
-)
+@example(VisibleSetup(said=(("tom", 29, "/ecos status Vault#7"),)), HiddenSetup(), HiddenSetup(exists=False))
 @example(
     VisibleSetup(namesake=True, said=(("tom", 29, "Uses Vault#7\n\n/ecos why"),)),
     HiddenSetup(),
     HiddenSetup(exists=False),
 )
-@example(
-    VisibleSetup(said=(("tom", 29, "Depends on Vault #7\n\n/ecos why"),)),
-    HiddenSetup(),
-    HiddenSetup(items=(8,)),
-)
+@example(VisibleSetup(said=(("tom", 29, "Depends on Vault #7\n\n/ecos why"),)), HiddenSetup(), HiddenSetup(items=(8,)))
 @example(
     VisibleSetup(adopted=False, hidden_master=True, said=(("tom", 29, "Depends on #30"),)),
     HiddenSetup(doings=("See WAZAA#29", "/ecos link WAZAA#30 as needed-by")),
@@ -235,10 +221,7 @@ def test_adoption_proposal_counts_an_issue_that_becomes_blocked_without_a_new_li
 )
 @example(
     VisibleSetup(
-        here=Visibility.PRIVATE,
-        adopted=False,
-        personal=True,
-        said=(("anna", 29, "/ecos why GERIVDB/vault#7"),),
+        here=Visibility.PRIVATE, adopted=False, personal=True, said=(("anna", 29, "/ecos why GERIVDB/vault#7"),)
     ),
     HiddenSetup(items=(8,)),
     HiddenSetup(exists=False),
@@ -249,11 +232,7 @@ def test_adoption_proposal_counts_an_issue_that_becomes_blocked_without_a_new_li
     HiddenSetup(exists=False),
 )
 @example(
-    VisibleSetup(
-        here=Visibility.PRIVATE,
-        personal=True,
-        said=(("tom", 29, "Depends on gerivdb/Vault#7"),) * 3,
-    ),
+    VisibleSetup(here=Visibility.PRIVATE, personal=True, said=(("tom", 29, "Depends on gerivdb/Vault#7"),) * 3),
     HiddenSetup(doings=("join", "See gerivdb/WAZAA#29", "leave")),
     HiddenSetup(exists=False),
 )
@@ -299,9 +278,7 @@ def test_leak_check_detects_a_planted_leak_of_a_hidden_repository_name(
     assert seen(opened, HiddenSetup()) != seen(opened, HiddenSetup(exists=False))
 
 
-def test_leak_check_detects_an_adoption_proposal_that_counts_hidden_items(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_leak_check_detects_an_adoption_proposal_that_counts_hidden_items(monkeypatch: pytest.MonkeyPatch) -> None:
     opened = VisibleSetup(adopted=False, said=(("tom", 29, "Depends on #30"),))
     secret = HiddenSetup(doings=("See WAZAA#29",))
     assert seen(opened, secret) == seen(opened, HiddenSetup(exists=False))
@@ -311,9 +288,7 @@ def test_leak_check_detects_an_adoption_proposal_that_counts_hidden_items(
     assert seen(opened, secret) != seen(opened, HiddenSetup(exists=False))
 
 
-def test_leak_check_detects_api_calls_caused_by_hidden_activity(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_leak_check_detects_api_calls_caused_by_hidden_activity(monkeypatch: pytest.MonkeyPatch) -> None:
     opened = VisibleSetup(said=(("tom", 29, "Depends on #30"),))
     worlds = (HiddenSetup(doings=("See WAZAA#29",)), HiddenSetup(exists=False))
     first, second = (asked(played(opened, secret)) for secret in worlds)
@@ -361,9 +336,7 @@ def test_rollup_naming_a_newly_private_repository_is_recreated_instead_of_edited
 
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     harness.run_until_idle()
-    assert [comment.id for comment in harness.own_comments("WAZAA#29")] == [after.id], (
-        "edited as ever"
-    )
+    assert [comment.id for comment in harness.own_comments("WAZAA#29")] == [after.id], "edited as ever"
 
 
 def test_rollup_is_recreated_when_its_edit_history_names_a_newly_private_repository() -> None:
@@ -427,10 +400,7 @@ def test_rollup_naming_a_newly_private_repository_is_recreated_once_despite_any_
         harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
         return harness.run_until_idle()
 
-    first, last = (
-        len(life(SimulationSettings()).effects),
-        len(hidden(life(SimulationSettings())).effects),
-    )
+    first, last = (len(life(SimulationSettings()).effects), len(hidden(life(SimulationSettings())).effects))
     for moment in range(first, last):
         for kept in (0.0, 1.0):
             harness = hidden(life(SimulationSettings(crashes=frozenset({moment}), kept=kept)))

@@ -43,9 +43,7 @@ class Play:
     """One world in which the steps are done; ``other``: whoever has no right writes something else."""
 
     def __init__(self, setting: WorldSetup, *, other: bool = False) -> None:
-        self.harness = ReplicaHarness(
-            policy=build_setup_policy(setting), store=build_sandbox_store(setting)
-        )
+        self.harness = ReplicaHarness(policy=build_setup_policy(setting), store=build_sandbox_store(setting))
         self.ledger = LinkOracle(setting)
         self.other = other
         self.comments: list[tuple[int, CommentId]] = []
@@ -71,25 +69,15 @@ class Play:
         place, comment = self.comments[step.nth % len(self.comments)] if self.comments else (0, 0)
         at = place if step.what in ("edit", "delete") else item
         about_pull = PULL in (at, item, step.other)
-        own_pull = (
-            about_pull and by == ledger.setting.bodies[PULL][0]
-        )  # its author may make it wait
-        claims = (
-            step.instead
-            if self.other and not (ledger.has_triage_at(by, at) or own_pull)
-            else step.says
-        )
+        own_pull = about_pull and by == ledger.setting.bodies[PULL][0]  # its author may make it wait
+        claims = step.instead if self.other and not (ledger.has_triage_at(by, at) or own_pull) else step.says
         match step.what:
             case "write":
-                made = self.harness.say(
-                    by, format_item_reference(item), render_link_text(item, claims, nth)
-                )
+                made = self.harness.say(by, format_item_reference(item), render_link_text(item, claims, nth))
                 self.comments.append((item, made))
                 ledger.write(by, (item, made), claims, nth)
             case "body":
-                self.harness.act(
-                    acts.EditIssue(by, repo, number, body=render_link_text(item, claims, nth))
-                )
+                self.harness.act(acts.EditIssue(by, repo, number, body=render_link_text(item, claims, nth)))
                 ledger.write(by, (item, 0), claims, nth)
             case "title":
                 self.harness.act(acts.EditIssue(by, repo, number, title=f"Title {nth}"))
@@ -102,9 +90,7 @@ class Play:
                 ledger.delete(by, (place, comment))
             case "confirm":
                 asked = self.harness.say(
-                    by,
-                    format_item_reference(item),
-                    f"/ecos confirm {format_item_reference(step.other)}",
+                    by, format_item_reference(item), f"/ecos confirm {format_item_reference(step.other)}"
                 )
                 done = ledger.confirm(by, item, step.other)
                 face = ["eyes", "rocket" if done else "confused"]
@@ -127,9 +113,7 @@ class Play:
     def native(self) -> set[Link]:
         known, at = self.harness.world.store.relations, self.items
         parts = {(at[child], PART, at[parent]) for child, parent in known.parents.items()}
-        waits = {
-            (at[blocked], DEPENDS, at[on]) for blocked, ons in known.blockers.items() for on in ons
-        }
+        waits = {(at[blocked], DEPENDS, at[on]) for blocked, ons in known.blockers.items() for on in ons}
         return parts | waits
 
     def labelled(self) -> set[int]:
@@ -173,16 +157,12 @@ class Play:
         assert self.links(confirmed=False) == confirmed | mentions
         assert self.native() == ledger.mirrored()
         assert self.labelled() == ledger.blocked()
-        self.check_roll_up(
-            ledger.list_visible_at_master(confirmed), ledger.list_visible_at_master(mentions)
-        )
+        self.check_roll_up(ledger.list_visible_at_master(confirmed), ledger.list_visible_at_master(mentions))
 
     def check_roll_up(self, counted: set[int], mentioned: set[int]) -> None:
         ledger = self.ledger
         work = {item for item in counted if (item, PART, 0) in ledger.confirmed()}
-        linked = {
-            end for a, said, b in ledger.confirmed() if said in (PART, DEPENDS) for end in (a, b)
-        }
+        linked = {end for a, said, b in ledger.confirmed() if said in (PART, DEPENDS) for end in (a, b)}
         visible = {item for item in linked if ledger.setting.may_be_named(ITEMS[item][0], 0)}
         assert bool(self.parts()) is bool(counted or mentioned)
         assert self.heads(WAITING) & work == ledger.blocked(0) & work
@@ -194,9 +174,7 @@ class Play:
     def check_answers(self) -> None:
         assert {comment: self.harness.reactions(comment) for comment in self.asked} == self.asked
         replies = [
-            reply
-            for nth in range(len(ITEMS))
-            for reply in self.harness.list_reply_texts(format_item_reference(nth))
+            reply for nth in range(len(ITEMS)) for reply in self.harness.list_reply_texts(format_item_reference(nth))
         ]
         assert len(replies) == sum(map(bool, self.asked.values()))
 
@@ -219,9 +197,7 @@ class Play:
 
 def counted(roll_up: str) -> str:
     """The roll-up without its mentions; nothing where nothing else is in it."""
-    parts = [
-        part for part in without_marker(roll_up).split("\n\n") if not part.startswith(MENTIONS)
-    ]
+    parts = [part for part in without_marker(roll_up).split("\n\n") if not part.startswith(MENTIONS)]
     only_frame = len(parts) == 2
     return "" if only_frame else "\n\n".join(parts)
 
@@ -231,15 +207,13 @@ NAME = re.compile(r"\[(?:\w+/)?(\w+)\\?#(\d+)\]\(")
 
 
 RELATIONS = (DEPENDS, PART, USES, SEE)
-claims = st.dictionaries(
-    st.integers(0, len(ITEMS) - 1), st.sampled_from(RELATIONS), max_size=2
-).map(lambda found: tuple((relation, other) for other, relation in found.items()))
+claims = st.dictionaries(st.integers(0, len(ITEMS) - 1), st.sampled_from(RELATIONS), max_size=2).map(
+    lambda found: tuple((relation, other) for other, relation in found.items())
+)
 RISING = tuple(PERMISSIONS_BY_ROLE_NAME.values())
 """One right for each of the people, in their order; the bot may write."""
 roles = st.one_of(
-    st.just((RISING,) * 3),
-    st.just((RISING, RISING[::-1], RISING)),
-    st.tuples(*[st.permutations(RISING)] * 3),
+    st.just((RISING,) * 3), st.just((RISING, RISING[::-1], RISING)), st.tuples(*[st.permutations(RISING)] * 3)
 ).map(lambda each: tuple((*person_roles,) for person_roles in zip(*each, strict=True)))
 grounds = st.builds(
     WorldSetup,
@@ -304,17 +278,9 @@ plays = (
         Step("body", BOT, PULL),
     ],
 )
-@example(
-    OPEN,
-    [
-        Step("write", "tom", 0, says=((PART, PULL),)),
-        Step("write", "tom", 0, says=((DEPENDS, PULL),)),
-    ],
-)
+@example(OPEN, [Step("write", "tom", 0, says=((PART, PULL),)), Step("write", "tom", 0, says=((DEPENDS, PULL),))])
 @example(OPEN, [Step("write", "anna", PULL, says=((DEPENDS, 0), (USES, 1))), Step("delete", BOT)])
-def test_link_counts_only_if_an_authorized_user_wrote_or_confirmed_it(
-    setting: WorldSetup, steps: list[Step]
-) -> None:
+def test_link_counts_only_if_an_authorized_user_wrote_or_confirmed_it(setting: WorldSetup, steps: list[Step]) -> None:
     play = Play(setting)
     play.check()
     for nth, step in enumerate(steps):
@@ -334,12 +300,8 @@ def test_dependency_added_to_pull_request_description_by_a_bot_causes_no_write()
 
 @pytest.mark.long
 @given(grounds, plays)
-@example(
-    OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("write", "tom", 2, says=((PART, 0),))]
-)
-@example(
-    OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("edit", "wim", says=((PART, 0),))]
-)
+@example(OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("write", "tom", 2, says=((PART, 0),))])
+@example(OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("edit", "wim", says=((PART, 0),))])
 def test_text_of_unauthorized_users_changes_only_the_list_of_unconfirmed_mentions(
     setting: WorldSetup, steps: list[Step]
 ) -> None:

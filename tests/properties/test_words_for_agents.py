@@ -68,9 +68,7 @@ class World:
     def __init__(self, seed: int) -> None:
         self.dice, self.numbers, self.strict = Random(seed), count(), seed % 4 != 2
         self.harness = harness_with(STRICT if self.strict else {}, polls=seed % 2 == 1)
-        self.harness.act(
-            acts.SetRole(MAINTAINER, parse_issue_name("FLUENCE#1").repo, BOT, Permission.WRITE)
-        )
+        self.harness.act(acts.SetRole(MAINTAINER, parse_issue_name("FLUENCE#1").repo, BOT, Permission.WRITE))
         self.items, self.approved, self.seen = [CHORE], set[str](), set[str]()
         self.tokens: dict[str, int] = {}
 
@@ -151,10 +149,7 @@ class World:
         moved = self.harness.world.store.issues[self.harness.id(item)]
         self.do(acts.TransferIssue, MAINTAINER, item, parse_issue_name("DevTools#1").repo)
         store = wait_for_poll(self.harness).world.store
-        new = max(
-            (issue for issue in store.issues.values() if issue.title == moved.title),
-            key=lambda issue: issue.id,
-        )
+        new = max((issue for issue in store.issues.values() if issue.title == moved.title), key=lambda issue: issue.id)
         self.items[self.items.index(item)] = self.harness.format_issue_name(new.at)
         return self.harness.format_issue_name(new.at)
 
@@ -305,9 +300,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
         (
             attributed_text,
             "list_bot_editors",
-            lambda item, at, state, real=approvals.list_bot_editors: (
-                () if at else real(item, at, state)
-            ),
+            lambda item, at, state, real=approvals.list_bot_editors: () if at else real(item, at, state),
         ),
         (comments, "_fetch_editors", _no_editors),
     ),
@@ -317,11 +310,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
     ),
     "an approval may race with an edit": ((approvals, "MIN_TIME_FROM_EDIT_TO_APPROVAL", 1),),
     "an agent counts as a maintainer": (
-        (
-            attributed_text,
-            "pick_least_trusted",
-            lambda first, *_: first.replace("agent", "maintainer"),
-        ),
+        (attributed_text, "pick_least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
     ),
     "the summary of a check is a maintainer's": (
         (evidence, "FailedCheck", lambda **fields: fields | {"origin": "maintainer"}),

@@ -50,9 +50,7 @@ def build_github_store(
     here: Visibility, there: Visibility, namesake: bool, secret: HiddenSetup, personal: bool = False
 ) -> Store:
     """Return the data of a simulated GitHub in which WAZAA has the visibility ``here``, and Vault has ``there``."""
-    items = ", ".join(
-        f"{{number: {number}, by: anna, title: {secret.title}}}" for number in secret.items
-    )
+    items = ", ".join(f"{{number: {number}, by: anna, title: {secret.title}}}" for number in secret.items)
     vault = f"""
     gerivdb/Vault:
       visibility: {there}

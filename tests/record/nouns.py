@@ -34,26 +34,15 @@ def list_record_subclasses(base: type) -> tuple[Any, ...]:
 @cache
 def build_value_strategy(value_type: Any) -> st.SearchStrategy[Any]:
     """Return a Hypothesis strategy for values of ``value_type``, which may be any type that records use."""
-    plain = {
-        str: st.text(max_size=8),
-        int: st.integers(-(2**53), 2**53),
-        bool: st.booleans(),
-        NoneType: st.none(),
-    }
+    plain = {str: st.text(max_size=8), int: st.integers(-(2**53), 2**53), bool: st.booleans(), NoneType: st.none()}
     if value_type in plain:
         return plain[value_type]
     if value_type is Details:
-        return st.lists(build_value_strategy(FeatureDetail), max_size=2).map(
-            lambda details: Details(*details)
-        )
+        return st.lists(build_value_strategy(FeatureDetail), max_size=2).map(lambda details: Details(*details))
     if value_type is Actions:
-        return st.lists(build_value_strategy(Action), max_size=2).map(
-            lambda actions: Actions(*actions)
-        )
+        return st.lists(build_value_strategy(Action), max_size=2).map(lambda actions: Actions(*actions))
     if value_type in EXTENSIBLE_BASES:
-        return st.one_of(
-            [build_value_strategy(noun) for noun in list_record_subclasses(value_type)]
-        )
+        return st.one_of([build_value_strategy(noun) for noun in list_record_subclasses(value_type)])
     if hasattr(value_type, "__supertype__"):
         return build_value_strategy(value_type.__supertype__)
     if get_origin(value_type) in (Union, UnionType):
@@ -69,8 +58,7 @@ def build_value_strategy(value_type: Any) -> st.SearchStrategy[Any]:
     assert isinstance(value_type, type)
     hints = get_type_hints(value_type)
     return st.builds(
-        value_type,
-        **{field.name: build_value_strategy(hints[field.name]) for field in fields(value_type)},
+        value_type, **{field.name: build_value_strategy(hints[field.name]) for field in fields(value_type)}
     )
 
 
@@ -94,6 +82,4 @@ def build_filled_value(value_type: Any) -> Any:
     if issubclass(value_type, Enum):
         return next(iter(value_type))
     hints = get_type_hints(value_type)
-    return value_type(
-        **{field.name: build_filled_value(hints[field.name]) for field in fields(value_type)}
-    )
+    return value_type(**{field.name: build_filled_value(hints[field.name]) for field in fields(value_type)})

@@ -32,12 +32,7 @@ from bot.record.observed import DecisionObservations, MissingAppPermissions, Rel
 from bot.record.payload import Decided, Parked, Payload, TermStarted
 from bot.record.text import Place
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
-from tests.record.nouns import (
-    EXTENSIBLE_BASES,
-    RECORD_TYPES,
-    build_filled_value,
-    build_value_strategy,
-)
+from tests.record.nouns import EXTENSIBLE_BASES, RECORD_TYPES, build_filled_value, build_value_strategy
 
 GOLDEN = Path(__file__).parent / "golden"
 ROOT = Path(__file__).parents[2]
@@ -115,9 +110,7 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
     decided = codec.from_bytes("decided", (GOLDEN / "decided.before-8.json").read_bytes())
 
     assert done.details == Details(
-        MirrorEnded(MirrorEnd.MADE),
-        PinEnded(PinEnd.PINNED),
-        SectionEnded(SectionEnd.WRITTEN),
+        MirrorEnded(MirrorEnd.MADE), PinEnded(PinEnd.PINNED), SectionEnded(SectionEnd.WRITTEN)
     )
     assert decided.observed.details == Details(
         RelationPresenceSeen(True),
@@ -153,16 +146,12 @@ def test_old_entry_without_feature_fields_decodes_the_same_by_fast_path_and_upca
         ("work-refused", 1),
     ],
 )
-def test_record_kind_with_new_enum_values_has_a_higher_version_than_the_last_release(
-    kind: str, released: int
-) -> None:
+def test_record_kind_with_new_enum_values_has_a_higher_version_than_the_last_release(kind: str, released: int) -> None:
     assert codec.tag_record(build_filled_value(kinds.CLASS_BY_KIND[kind])).version > released
 
 
 def test_every_record_type_is_registered_and_duplicate_kinds_are_rejected() -> None:
-    closed = {noun for union in (Payload, Inbound) for noun in get_args(union)} - {
-        *EXTENSIBLE_BASES
-    }
+    closed = {noun for union in (Payload, Inbound) for noun in get_args(union)} - {*EXTENSIBLE_BASES}
     assert closed <= {*RECORD_TYPES}
     with pytest.raises(ValueError, match="'react' is the kind of React already"):
         kind("react")(Place)
@@ -203,13 +192,9 @@ def test_decoding_an_unknown_kind_raises_a_newer_ecos_error() -> None:
         (b'"details":[]', b'"details":[{"kind":"moon-observed","data":{}}]'),
     ],
 )
-def test_decoding_a_decision_with_unknown_version_or_parts_raises_a_newer_ecos_error(
-    old: bytes, new: bytes
-) -> None:
+def test_decoding_a_decision_with_unknown_version_or_parts_raises_a_newer_ecos_error(old: bytes, new: bytes) -> None:
     observed = replace(build_filled_value(DecisionObservations), details=Details())
-    written = codec.to_bytes(
-        replace(build_filled_value(Decided), observed=observed, facts=(), actions=())
-    )
+    written = codec.to_bytes(replace(build_filled_value(Decided), observed=observed, facts=(), actions=()))
 
     with pytest.raises(BrokenInvariant, match="newer ecos"):
         codec.decode(entry("decided", written.replace(old, new)))
@@ -264,21 +249,16 @@ def later(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("later")
 @pytest.mark.parametrize(
-    ("spelling", "head"),
-    [("smiley", b"{"), ("emoji", b'{"version":2,'), ("reaction", b'{"version":3,')],
+    ("spelling", "head"), [("smiley", b"{"), ("emoji", b'{"version":2,'), ("reaction", b'{"version":3,')]
 )
-def test_record_of_an_old_version_is_upcast_through_each_later_version(
-    spelling: str, head: bytes
-) -> None:
+def test_record_of_an_old_version_is_upcast_through_each_later_version(spelling: str, head: bytes) -> None:
     rest = b'"item":{"repo":1,"number":2},"comment":3,"%s":"rocket"}' % spelling.encode()
 
     assert codec.from_bytes("react", head + rest) == ROCKET
 
 
 @pytest.mark.usefixtures("later")
-@pytest.mark.parametrize(
-    "spelled", [b'{"cause":"c","because":"r"}', b'{"version":2,"cause":"c","why":"r"}']
-)
+@pytest.mark.parametrize("spelled", [b'{"cause":"c","because":"r"}', b'{"version":2,"cause":"c","why":"r"}'])
 def test_log_entry_of_an_old_version_is_upcast_through_each_later_version(spelled: bytes) -> None:
     assert codec.decode(entry("parked", spelled)) == Parked("c", "r")
 

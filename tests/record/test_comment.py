@@ -1,13 +1,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.record.comment import (
-    MAX_COMMENT_NUMBER,
-    CommentKind,
-    describe_comment,
-    make_comment_id,
-    split_comment_id,
-)
+from bot.record.comment import MAX_COMMENT_NUMBER, CommentKind, describe_comment, make_comment_id, split_comment_id
 from bot.record.text import CREW_COMMENT_ID
 
 KINDS = st.sampled_from(list(CommentKind))
@@ -15,9 +9,7 @@ NUMBERS = st.integers(1, MAX_COMMENT_NUMBER)
 
 
 @given(KINDS, NUMBERS)
-def test_comment_id_encodes_kind_and_number_in_a_signed_64_bit_integer(
-    kind: CommentKind, number: int
-) -> None:
+def test_comment_id_encodes_kind_and_number_in_a_signed_64_bit_integer(kind: CommentKind, number: int) -> None:
     id_ = make_comment_id(kind, number)
 
     assert split_comment_id(id_) == (kind, number)

@@ -40,9 +40,7 @@ def test_comment_location_decoder_returns_none_for_other_payloads(payload: Paylo
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}}}", b'},"version":2}}'), (b'"item":', b'"at":')])
-def test_replay_rejects_a_comment_entry_that_is_corrupt_or_of_a_newer_version(
-    old: bytes, new: bytes
-) -> None:
+def test_replay_rejects_a_comment_entry_that_is_corrupt_or_of_a_newer_version(old: bytes, new: bytes) -> None:
     written = codec.to_bytes(Received(WRITTEN))
     row = (Index(1), Term(1), "received", "key", written.replace(old, new, 1), Instant(0), True)
     assert old in written

@@ -30,9 +30,7 @@ BARE = replace(
 
 @given(build_value_strategy(Decided))
 @settings(max_examples=40)
-def test_partially_decoded_decision_has_the_facts_and_actions_of_the_full_decision(
-    decided: Decided,
-) -> None:
+def test_partially_decoded_decision_has_the_facts_and_actions_of_the_full_decision(decided: Decided) -> None:
     decided = replace(decided, observed=replace(decided.observed, details=Details()))
     found = decode_partial_decision(codec.to_bytes(decided))
     versions = {codec.tag_record(record).version for record in (*decided.facts, *decided.actions)}
@@ -55,17 +53,14 @@ def test_partially_decoded_decision_has_the_facts_and_actions_of_the_full_decisi
         (b"]}", b"]"),
     ],
 )
-def test_replay_rejects_a_decision_entry_that_is_corrupt_or_of_a_newer_version(
-    old: bytes, new: bytes
-) -> None:
+def test_replay_rejects_a_decision_entry_that_is_corrupt_or_of_a_newer_version(old: bytes, new: bytes) -> None:
     payload = codec.to_bytes(BARE)
     assert old in payload
     assert decode_partial_decision(payload) is not None
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
         fold_entries_up_to(
-            [(Index(1), Term(1), "decided", "key", payload.replace(old, new), Instant(0), True)],
-            Index(1),
+            [(Index(1), Term(1), "decided", "key", payload.replace(old, new), Instant(0), True)], Index(1)
         )
 
 

@@ -10,9 +10,7 @@ from bot.state.views import list_parked_causes
 from tests.replica.harness import ReplicaHarness
 
 
-def plant_exception(
-    patch: pytest.MonkeyPatch, module: object, name: str, should_raise: Callable[..., bool]
-) -> None:
+def plant_exception(patch: pytest.MonkeyPatch, module: object, name: str, should_raise: Callable[..., bool]) -> None:
     """Patch the function ``name`` of ``module`` to raise ZeroDivisionError if ``should_raise`` accepts its
     arguments.
     """

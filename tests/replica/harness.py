@@ -195,37 +195,21 @@ class ReplicaHarness(VirtualReplica):
     def own_comments(self, where: IssueName) -> list[Comment]:
         """Return the App's comments on an item, oldest first."""
         store = self.world.store
-        return [
-            comment
-            for comment in store.comments_on(self.id(where))
-            if comment.author == store.app.user
-        ]
+        return [comment for comment in store.comments_on(self.id(where)) if comment.author == store.app.user]
 
     def list_reply_texts(self, where: IssueName) -> list[str]:
         """Return the texts of the App's replies on an item, without the roll-up comment."""
-        return [
-            strip_marker(comment.body)
-            for comment in self.own_comments(where)
-            if "<!-- ecos:reply" in comment.body
-        ]
+        return [strip_marker(comment.body) for comment in self.own_comments(where) if "<!-- ecos:reply" in comment.body]
 
     def list_roll_up_texts(self, where: IssueName) -> list[str]:
         """Return the texts of the App's roll-up comments on an item."""
-        return [
-            strip_marker(comment.body)
-            for comment in self.own_comments(where)
-            if "<!-- ecos:links" in comment.body
-        ]
+        return [strip_marker(comment.body) for comment in self.own_comments(where) if "<!-- ecos:links" in comment.body]
 
     def reactions(self, on: CommentId | IssueName) -> list[str]:
         """Return the App's own reactions to a comment or an item."""
         store = self.world.store
         target = self.id(on) if isinstance(on, str) else on
-        return [
-            reaction.content
-            for reaction in store.reactions_on(target)
-            if reaction.author == store.app.user
-        ]
+        return [reaction.content for reaction in store.reactions_on(target) if reaction.author == store.app.user]
 
     def list_reactions_with_logins(self, on: CommentId | IssueName) -> list[tuple[str, str]]:
         """Return the login and content of each reaction to a comment or an item, oldest first.
@@ -234,10 +218,7 @@ class ReplicaHarness(VirtualReplica):
         """
         store, named = self.world.store, self._resolve_comment_or_item(on)
         target = self.id(str(on)) if isinstance(named, IssueRef) else named
-        return [
-            (store.users[reaction.author].login, reaction.content)
-            for reaction in store.reactions_on(target)
-        ]
+        return [(store.users[reaction.author].login, reaction.content) for reaction in store.reactions_on(target)]
 
     def labels(self, where: IssueName) -> list[str]:
         """Return the names of an item's labels on GitHub."""
@@ -250,11 +231,7 @@ class ReplicaHarness(VirtualReplica):
         With ``confirmed=False``, unconfirmed links are included.
         """
         return {
-            (
-                self.format_issue_name(link.source),
-                link.relation.value,
-                self.format_issue_name(link.target),
-            )
+            (self.format_issue_name(link.source), link.relation.value, self.format_issue_name(link.target))
             for link, record in self.state.links.items()
             if record.is_in_effect and (record.is_confirmed or not confirmed)
         }

@@ -13,11 +13,7 @@ from tests.replica.harness import ReplicaHarness, build_test_policy
 
 def measured(harness: ReplicaHarness) -> float:
     """The metric of parked events."""
-    samples = (
-        sample
-        for family in harness.replica.build_metrics_collector().collect()
-        for sample in family.samples
-    )
+    samples = (sample for family in harness.replica.build_metrics_collector().collect() for sample in family.samples)
     return next(sample.value for sample in samples if sample.labels == {"what": "parked"})
 
 
@@ -32,10 +28,7 @@ def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() 
         harness.die()
         harness.run_until_idle()
 
-    assert (list_parked_reasons(harness), measured(harness)) == (
-        ["ZeroDivisionError while gathering"],
-        1,
-    )
+    assert (list_parked_reasons(harness), measured(harness)) == (["ZeroDivisionError while gathering"], 1)
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
     assert [warning for warning in harness.warnings if "raised in planted" in warning]
     assert not [warning for warning in harness.warnings if "somebody's words" in warning]
@@ -62,12 +55,8 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
 def test_exception_while_comparing_master_issues_is_parked_and_commands_still_work(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant_exception(
-        monkeypatch, master_progress, "list_current_marks", lambda item, _: item.number == 29
-    )
-    harness = ReplicaHarness(
-        policy=build_test_policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"])
-    )
+    plant_exception(monkeypatch, master_progress, "list_current_marks", lambda item, _: item.number == 29)
+    harness = ReplicaHarness(policy=build_test_policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"]))
     harness.run_until_idle()
     harness.say("anna", "FLUENCE#20", "Uses WAZAA#29\n\n/ecos help")
     harness.run_until_idle().wait(120_000)

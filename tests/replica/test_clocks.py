@@ -37,9 +37,7 @@ def set_right(harness: ReplicaHarness, *, restarted: bool) -> None:
     harness.wait(MINUTE)
 
 
-def answers(
-    harness: ReplicaHarness, text: str = "/ecos help", by: str = "tom", where: str = PLAN
-) -> bool:
+def answers(harness: ReplicaHarness, text: str = "/ecos help", by: str = "tom", where: str = PLAN) -> bool:
     """Whether somebody who writes there is answered within a minute."""
     before = len(harness.list_reply_texts(where))
     harness.say(by, where, text)
@@ -49,9 +47,7 @@ def answers(
 
 @pytest.mark.long
 @RESTARTED
-def test_hourly_reply_budget_of_a_thread_renews_after_the_clock_is_set_back(
-    restarted: bool,
-) -> None:
+def test_hourly_reply_budget_of_a_thread_renews_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     assert all(answers(harness) for _ in range(MAX_REPLIES_PER_HOUR))
     set_right(harness, restarted=restarted)
@@ -75,9 +71,7 @@ def test_two_hour_mute_ends_on_time_after_the_clock_is_set_back(restarted: bool)
 
 @pytest.mark.long
 @RESTARTED
-def test_failed_reply_is_retried_within_the_maximum_backoff_after_the_clock_is_set_back(
-    restarted: bool,
-) -> None:
+def test_failed_reply_is_retried_within_the_maximum_backoff_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     harness.world.faults = FaultPlan(rules=(Rule(Status(503), path="/comments$", times=1_000),))
     assert not answers(harness)
@@ -133,10 +127,7 @@ def test_rollup_edits_are_still_batched_after_the_clock_is_set_back() -> None:
 def writes(harness: ReplicaHarness) -> int:
     """How often the roll-up was written."""
     return sum(
-        isinstance(payload, Done)
-        and payload.text is not None
-        and payload.comment is not None
-        and not payload.already
+        isinstance(payload, Done) and payload.text is not None and payload.comment is not None and not payload.already
         for payload in harness.payloads()
     )
 

@@ -65,22 +65,15 @@ def test_log_still_verifies_and_replays_to_the_same_state_after_an_erasure() -> 
 
     assert harness.history.verify().is_valid
     assert compute_state_hash(refolded) == compute_state_hash(harness.state)
-    assert not any(
-        words.encode() in serialize_state(harness.state) for words in harness.words.values()
-    )
-    outcomes = {
-        replayed.outcome
-        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
-    }
+    assert not any(words.encode() in serialize_state(harness.state) for words in harness.words.values())
+    outcomes = {replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.history.get_text)}
     assert ReplayOutcome.TEXT_ERASED in outcomes
     assert ReplayOutcome.DIFFERS not in outcomes
 
 
 def test_erasure_entry_has_the_key_of_the_deletion_event_that_caused_it() -> None:
     harness = with_gossip(ReplicaHarness())
-    entry = next(
-        committed.entry for committed in harness.history.read() if committed.entry.kind == "erased"
-    )
+    entry = next(committed.entry for committed in harness.history.read() if committed.entry.kind == "erased")
     assert isinstance(harness.inbound(entry.key), CommentDeleted)
 
 
@@ -96,9 +89,7 @@ def test_deleting_an_issue_erases_its_stored_title_body_and_comments() -> None:
     harness.act(acts.DeleteIssue("anna", ref.repo, ref.number))
     harness.run_until_idle()
 
-    assert not {"A rumour", "It is said that", "I heard otherwise"} & set(
-        list_stored_texts(harness)
-    )
+    assert not {"A rumour", "It is said that", "I heard otherwise"} & set(list_stored_texts(harness))
     assert "The plan" in list_stored_texts(harness)
 
 
@@ -118,12 +109,8 @@ def test_deleting_a_repository_erases_all_its_stored_texts() -> None:
 
 @pytest.mark.parametrize("whole", [False, True], ids=["the item", "its repository"])
 @pytest.mark.parametrize("until", ["it is written", "it is proposed", "it is in the issue"])
-def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(
-    whole: bool, until: str
-) -> None:
-    harness = start_with_plan(
-        SimulationSettings(drafting=60_000 if until == "it is written" else 40)
-    )
+def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(whole: bool, until: str) -> None:
+    harness = start_with_plan(SimulationSettings(drafting=60_000 if until == "it is written" else 40))
     harness.say("anna", "WAZAA#29", DOCS)
     while not harness.jobs:
         assert harness.step()
@@ -132,9 +119,7 @@ def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(
     if until == "it is in the issue":
         harness.say("anna", "WAZAA#29", "/ecos approve")
         harness.run_until_idle()
-    assert any(
-        "Network protocols" in words and '"work":' in words for words in list_stored_texts(harness)
-    )
+    assert any("Network protocols" in words and '"work":' in words for words in list_stored_texts(harness))
 
     fluence = parse_issue_name("FLUENCE#20")
     if whole:
@@ -168,9 +153,7 @@ def test_deleting_an_issue_at_any_moment_of_drafting_erases_crew_texts_that_quot
         harness.act(acts.DeleteIssue("anna", fluence.repo, fluence.number))
         harness.run_until_idle()
 
-        assert [
-            words for words in list_stored_texts(harness) if "Network protocols" in words
-        ] == [], moment
+        assert [words for words in list_stored_texts(harness) if "Network protocols" in words] == [], moment
         assert not harness.state.erasing
 
 
@@ -207,9 +190,7 @@ def test_texts_stored_after_a_reinstall_survive_the_erasure_of_the_uninstall() -
     harness.say("anna", "partner/Shop#5", "after")
     harness.run_until_idle()
 
-    assert list_stored_texts(harness).count("before #4") == 1, (
-        "its first copy went, and it was read again"
-    )
+    assert list_stored_texts(harness).count("before #4") == 1, "its first copy went, and it was read again"
     assert "after" in list_stored_texts(harness)
     assert "The till" in list_stored_texts(harness)
 
@@ -221,14 +202,10 @@ def test_many_texts_are_erased_in_batches_of_limited_size(monkeypatch: pytest.Mo
     for nth in range(4):
         harness.say("tom", where, f"I heard {nth}")
     harness.run_until_idle()
-    harness.act(
-        acts.DeleteIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
-    )
+    harness.act(acts.DeleteIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number))
     harness.run_until_idle()
 
-    assert not [
-        words for words in list_stored_texts(harness) if words == "A rumour" or "I heard" in words
-    ]
+    assert not [words for words in list_stored_texts(harness) if words == "A rumour" or "I heard" in words]
     sizes = [len(erasure.texts) for erasure in erased(harness)]
     assert len(sizes) > 2
     assert max(sizes) == 2
@@ -271,9 +248,7 @@ def test_rollup_text_is_never_stored_and_rollup_is_removed_when_its_only_link_is
     harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
     harness.run_until_idle()
     assert "Network protocols" in harness.list_roll_up_texts("WAZAA#29")[0]
-    assert {words for words in list_stored_texts(harness) if "Network protocols" in words} == {
-        "Network protocols"
-    }
+    assert {words for words in list_stored_texts(harness) if "Network protocols" in words} == {"Network protocols"}
 
     harness.act(acts.DeleteIssue("anna", RepoName("gerivdb", "FLUENCE"), 20))
     harness.run_until_idle()

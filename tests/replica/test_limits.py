@@ -38,14 +38,10 @@ def test_all_events_are_handled_when_data_is_fetched_for_only_one_event_at_a_tim
     harness.run_until_idle()
 
     assert len(harness.links()) == 3
-    assert [
-        len(harness.list_reply_texts(where)) for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")
-    ] == [1, 1, 1]
+    assert [len(harness.list_reply_texts(where)) for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")] == [1, 1, 1]
 
 
-def test_event_is_parked_when_its_decision_is_superseded_too_often(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_event_is_parked_when_its_decision_is_superseded_too_often(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(superseded=3)))
     harness.run_until_idle()
     monkeypatch.setattr(evolve, "are_reads_current", lambda *_: False)
@@ -64,13 +60,9 @@ def test_many_sub_issues_of_one_parent_are_each_decided_once_despite_slow_commit
         harness.open("anna", "Extension", f"Frame {nth}", "Part of: FLUENCE#20")
     harness.run_until_idle()
 
-    decided = Counter(
-        payload.cause for payload in harness.payloads() if isinstance(payload, Decided)
-    )
+    decided = Counter(payload.cause for payload in harness.payloads() if isinstance(payload, Decided))
     assert [cause for cause, times in decided.items() if times > 1] == []
-    mirrored = [
-        payload for payload in harness.payloads() if isinstance(payload, Done) and payload.details
-    ]
+    mirrored = [payload for payload in harness.payloads() if isinstance(payload, Done) and payload.details]
     assert (len(mirrored), parked(harness)) == (40, [])
 
 
@@ -141,9 +133,7 @@ def test_write_that_raises_midway_is_abandoned_as_uncertain_without_blocking_oth
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
 
-def test_log_entry_that_cannot_be_applied_to_the_state_stops_the_replica(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_log_entry_that_cannot_be_applied_to_the_state_stops_the_replica(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness(SimulationSettings(commit=500))
     harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos help")
@@ -168,11 +158,7 @@ def test_pending_write_is_abandoned_with_a_warning_when_the_app_is_uninstalled()
     harness.act(acts.Uninstall("anna", "partner"))
     harness.run_until_idle()
 
-    given_up = [
-        payload
-        for payload in harness.payloads()
-        if isinstance(payload, Failed) and payload.retry_at is None
-    ]
+    given_up = [payload for payload in harness.payloads() if isinstance(payload, Failed) and payload.retry_at is None]
     assert given_up
     assert any("see `ecos why" in warning for warning in harness.warnings)
     assert harness.list_reply_texts("partner/Shop#5") == []
@@ -220,9 +206,7 @@ def test_rollup_is_still_written_when_a_refresh_is_superseded_as_it_is_dequeued(
     assert "FLUENCE" in str(harness.list_roll_up_texts("WAZAA#29"))
 
 
-def test_write_interrupted_by_a_shutdown_is_done_once_after_the_restart(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_write_interrupted_by_a_shutdown_is_done_once_after_the_restart(monkeypatch: pytest.MonkeyPatch) -> None:
     async def stopping(task: WriteTask) -> WriteResult:
         raise Stopped("killed")
 

@@ -50,9 +50,7 @@ def troubled(seed: int) -> ReplicaHarness:
     rates = Rates(0.05, 0.02, 0.02, 0.03, 0.03, 0.03)
     webhooks = WebhookRates(0.2, 0.2, 0.2, longest_delay=Duration(5_000))
     calm = seed % 4 == 0
-    plan = FaultPlan(
-        rates=Rates() if calm else rates, webhooks=webhooks, stale_lists=Duration(3_000), seed=seed
-    )
+    plan = FaultPlan(rates=Rates() if calm else rates, webhooks=webhooks, stale_lists=Duration(3_000), seed=seed)
     crashes = frozenset(within(400, seed, "crash", nth) for nth in range(seed % 5))
     return ReplicaHarness(SimulationSettings(seed=seed, crashes=crashes), plan)
 
@@ -97,9 +95,7 @@ def test_random_faults_lose_no_event_duplicate_no_comment_and_replay_identically
     assert not harness.state.outbox
     assert shown(harness) == promised(harness)
     assert doubled(harness) == []
-    outcomes = {
-        replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.words.get)
-    }
+    outcomes = {replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.words.get)}
     assert outcomes <= {ReplayOutcome.SAME, *([ReplayOutcome.VOID] if harness.crashes else [])}
     assert not harness.state.erasing
     assert strip_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
@@ -108,11 +104,7 @@ def test_random_faults_lose_no_event_duplicate_no_comment_and_replay_identically
 
 def undecided(harness: ReplicaHarness) -> set[str]:
     entries = [committed for committed in harness.history.read() if committed.first]
-    received = {
-        committed.entry.key
-        for committed in entries
-        if committed.entry.kind == codec.get_kind_name(Received)
-    }
+    received = {committed.entry.key for committed in entries if committed.entry.kind == codec.get_kind_name(Received)}
     decided = {payload.cause for payload in harness.payloads() if isinstance(payload, Decided)}
     return received - decided
 
@@ -124,24 +116,13 @@ def promised(harness: ReplicaHarness) -> list[str]:
         for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
         if replayed.outcome is not ReplayOutcome.VOID
     }
-    entries = (
-        codec.decode(committed.entry)
-        for committed in harness.history.read()
-        if committed.entry.index in held
-    )
+    entries = (codec.decode(committed.entry) for committed in harness.history.read() if committed.entry.index in held)
     decisions = [payload for payload in entries if isinstance(payload, Decided)]
     taken_back = {
-        action.comment
-        for decided in decisions
-        for action in decided.actions
-        if isinstance(action, WithdrawOwnComment)
+        action.comment for decided in decisions for action in decided.actions if isinstance(action, WithdrawOwnComment)
     }
     receipts = (payload for payload in harness.payloads() if isinstance(payload, Done))
-    gone = {
-        build_reply_marker(receipt.action)
-        for receipt in receipts
-        if receipt.comment in {None, *taken_back}
-    }
+    gone = {build_reply_marker(receipt.action) for receipt in receipts if receipt.comment in {None, *taken_back}}
     replies = {
         build_reply_marker(make_action_id(decided.cause, nth))
         for decided in decisions
@@ -153,18 +134,12 @@ def promised(harness: ReplicaHarness) -> list[str]:
 
 def shown(harness: ReplicaHarness) -> list[str]:
     """The markers of all replies that stand on GitHub."""
-    return sorted(
-        mark
-        for mark in (find_marker(comment.body) for comment in own(harness))
-        if mark and "reply" in mark
-    )
+    return sorted(mark for mark in (find_marker(comment.body) for comment in own(harness)) if mark and "reply" in mark)
 
 
 def doubled(harness: ReplicaHarness) -> list[str]:
     """The items that bear more than one roll-up."""
-    links = [
-        str(comment.on) for comment in own(harness) if is_roll_up_marker(find_marker(comment.body))
-    ]
+    links = [str(comment.on) for comment in own(harness) if is_roll_up_marker(find_marker(comment.body))]
     return [item for item in set(links) if links.count(item) > 1]
 
 

@@ -40,9 +40,7 @@ def test_events_of_an_issue_are_decided_in_order_while_the_clock_is_set_back() -
     assert [cause for cause in decided if cause in (first, "second")] == [first, "second"]
 
 
-def test_log_append_with_unknown_outcome_completes_once_its_entry_is_committed(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_log_append_with_unknown_outcome_completes_once_its_entry_is_committed(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
     life, done = harness._life, list[int]()
@@ -70,9 +68,7 @@ def test_log_append_with_unknown_outcome_completes_once_its_entry_is_committed(
     assert done == [0, 1, 2, 3]
 
 
-def test_reused_decision_input_equals_freshly_computed_input(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_reused_decision_input_equals_freshly_computed_input(monkeypatch: pytest.MonkeyPatch) -> None:
     """The texts to be read, and whose they are, are not looked up again if the state is the same."""
     trusted = 0
 
@@ -87,9 +83,7 @@ def test_reused_decision_input_equals_freshly_computed_input(
     harness = ReplicaHarness()
     harness.run_until_idle()
     for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):
-        harness.say(
-            "tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses"
-        )
+        harness.say("tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses")
         harness.say("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
     harness.run_until_idle()
 

@@ -24,12 +24,8 @@ def harness() -> ReplicaHarness:
     return harness
 
 
-def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_changes(
-    harness: ReplicaHarness,
-) -> None:
-    refused = [
-        Rule(Status(502), method, "/comments", times=FOR_EVER) for method in ("POST", "PATCH")
-    ]
+def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_changes(harness: ReplicaHarness) -> None:
+    refused = [Rule(Status(502), method, "/comments", times=FOR_EVER) for method in ("POST", "PATCH")]
     harness.world.faults = FaultPlan(rules=tuple(refused))
     for _ in range(12):
         harness.open("tom", "WAZAA", "More", "Part of #29")

@@ -106,9 +106,7 @@ class VirtualReplica:
     A test acts on GitHub, calls ``run_until_idle``, and then inspects GitHub and the replica's state.
     """
 
-    def __init__(
-        self, world: World, policy: Policy | None, course: SimulationSettings, now: Instant
-    ) -> None:
+    def __init__(self, world: World, policy: Policy | None, course: SimulationSettings, now: Instant) -> None:
         self.world = world
         self.course = course
         self.policy = policy
@@ -221,9 +219,7 @@ class VirtualReplica:
             for cause, waiting in self.state.waiting.items()
             if waiting.parked is None and not is_cause_out_of_reach(waiting, self.state)
         ]
-        writes = [
-            due for due in self.state.outbox.values() if not is_action_out_of_reach(due, self.state)
-        ]
+        writes = [due for due in self.state.outbox.values() if not is_action_out_of_reach(due, self.state)]
         pending = [undecided, writes, list(self.state.imports)]
         return pending if any(pending) else []
 
@@ -241,9 +237,7 @@ class VirtualReplica:
 
     def payloads(self) -> list[Payload]:
         """Return the decoded payloads of the committed log entries, in order, without duplicates."""
-        return [
-            codec.decode(committed.entry) for committed in self.history.read() if committed.first
-        ]
+        return [codec.decode(committed.entry) for committed in self.history.read() if committed.first]
 
     def later(self, delay_ms: int, callback: Callable[[], None]) -> None:
         """Schedule ``callback`` to run after ``delay_ms`` milliseconds of virtual time."""
@@ -279,21 +273,10 @@ class SimulatedProcess:
             self._tail = LogTail(harness.history)
             app = harness.world.store.app
             github, attribution = self._build_github_client()
-            ports = Ports(
-                self._read_replica_clock,
-                harness.history,
-                self,
-                github,
-                self,
-                harness.warnings.append,
-            )
+            ports = Ports(self._read_replica_clock, harness.history, self, github, self, harness.warnings.append)
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
-            ports = replace(
-                ports, as_user=token is not None, attributed=attribution.attribute_webhook
-            )
-            ports = replace(
-                ports, lookout=attribution.rival_detector, copied_upto=harness.course.copied_upto
-            )
+            ports = replace(ports, as_user=token is not None, attributed=attribution.attribute_webhook)
+            ports = replace(ports, lookout=attribution.rival_detector, copied_upto=harness.course.copied_upto)
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()
@@ -307,11 +290,7 @@ class SimulatedProcess:
         github: GitHub = self
         if harness.course.token and harness.own_writes is None:
             harness.own_writes = LazyDatabase(None, SCHEMA)
-        journal = (
-            OwnWriteJournal(harness.own_writes.execute, harness.salt())
-            if harness.own_writes
-            else None
-        )
+        journal = OwnWriteJournal(harness.own_writes.execute, harness.salt()) if harness.own_writes else None
         attribution = AuthorRewriter(AuthorshipResolver(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = SealingGitHub(self, attribution, journal, self._read_replica_clock)
@@ -362,12 +341,7 @@ class SimulatedProcess:
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         for proposal in batch:
             await self._record_effect_or_crash(proposal)
-        return tuple(
-            [
-                await self._commit_after_delay(index)
-                for index in map(self._append_uncommitted, batch)
-            ]
-        )
+        return tuple([await self._commit_after_delay(index) for index in map(self._append_uncommitted, batch)])
 
     async def confirm_leadership(self, fence: Fence) -> None:
         """Confirm the leadership at once, since there is no other replica."""
@@ -381,8 +355,7 @@ class SimulatedProcess:
         response: asyncio.Future[Outcome] = self._events.create_future()
         self._virtual_replica.calls += 1
         self._virtual_replica.later(
-            self._compute_latency_ms(call, "there"),
-            partial(self._handle_call_at_github, call, response),
+            self._compute_latency_ms(call, "there"), partial(self._handle_call_at_github, call, response)
         )
         return await response
 
@@ -439,13 +412,7 @@ class SimulatedProcess:
         index = Index(self._history.get_tip().index + 1)
         content = (proposal.kind, proposal.key, proposal.payload)
         self._virtual_replica.words |= {text.id: text.content for text in proposal.texts}
-        slot = LogSlot(
-            index,
-            self._history.get_vote().term,
-            *content,
-            self._read_replica_clock(),
-            proposal.texts,
-        )
+        slot = LogSlot(index, self._history.get_vote().term, *content, self._read_replica_clock(), proposal.texts)
         self._history.write(Change(slots=(slot,)))
         return index
 
@@ -471,12 +438,7 @@ class SimulatedProcess:
         them.
         """
         kind = re.sub("[0-9]+", "N", f"{call.method} {call.path}")
-        return within(
-            self._virtual_replica.course.round_trip,
-            self._virtual_replica.course.seed,
-            direction,
-            kind,
-        )
+        return within(self._virtual_replica.course.round_trip, self._virtual_replica.course.seed, direction, kind)
 
     def _read_replica_clock(self) -> Instant:
         """Return the time on the replica's clock, which may be ahead of GitHub's."""

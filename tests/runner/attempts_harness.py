@@ -27,9 +27,7 @@ def run_test_in_lab(test: Callable[[Lab], Awaitable[None]]) -> Callable[[Path], 
 async def run_runner_cli(lab: Lab, *arguments: str) -> tuple[int | None, str]:
     """Run ``ecos run`` with ``arguments`` as a process, and return its exit code and output."""
     command = (sys.executable, "-m", "bot", "run", *arguments)
-    process = await asyncio.create_subprocess_exec(
-        *command, env=lab.environment(), stdout=PIPE, stderr=STDOUT
-    )
+    process = await asyncio.create_subprocess_exec(*command, env=lab.environment(), stdout=PIPE, stderr=STDOUT)
     output, _ = await process.communicate()
     return process.returncode, output.decode()
 

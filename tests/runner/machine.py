@@ -47,9 +47,7 @@ class RunnerMachine:
 
         ``agent`` and ``test`` are shell scripts. The agent's ``$0`` is its budget in dollars.
         """
-        request = runs.Next(
-            PROFILE, "laptop", slot, limits=runs.ProfileLimits(slots=slot, dollars=2), can_join=True
-        )
+        request = runs.Next(PROFILE, "laptop", slot, limits=runs.ProfileLimits(slots=slot, dollars=2), can_join=True)
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")

@@ -49,9 +49,7 @@ class Morning(PinnedPlan):
 
     async def offer_tests(self):
         patterns = self.machine.parts.profile.list_test_patterns()
-        await self.machine.parts.bot.call(
-            OFFER_MERGE_TESTS, OfferMergeTests(PROFILE, "up", patterns)
-        )
+        await self.machine.parts.bot.call(OFFER_MERGE_TESTS, OfferMergeTests(PROFILE, "up", patterns))
 
     async def open_by_hand(self, files, body="", repository="api", **options):
         repo = RepoName("shop", repository)
@@ -70,9 +68,7 @@ class Morning(PinnedPlan):
         """Do chores until nothing waits, and return the stage of each pull request."""
         for _ in range(60):
             await self.do_chores()
-            listed = await self.machine.parts.bot.call(
-                LIST_OPERATION, ListMerge(item, only_request=True)
-            )
+            listed = await self.machine.parts.bot.call(LIST_OPERATION, ListMerge(item, only_request=True))
             if not listed.is_running:
                 await self.lab.stage.rest()
                 return [row.stage for row in listed.request]

@@ -60,9 +60,7 @@ class Planner:
 
     @property
     def is_drafting(self):
-        return any(
-            draft.body is None for draft in OPEN_DRAFTS.of(self.lab.stage.run.bot.state).values()
-        )
+        return any(draft.body is None for draft in OPEN_DRAFTS.of(self.lab.stage.run.bot.state).values())
 
     def write_file(self, repository, path, text):
         self.lab.act(acts.WriteFile(USER, RepoName(OWNER, repository), path, text))
@@ -99,9 +97,7 @@ class Planner:
 @asynccontextmanager
 async def open_planner(folder, text=PLAN_TEXT):
     """Yield a planner for a plan in the private ``api``. ``web`` is public, and the code of ``vault`` is not shared."""
-    story = shop(
-        "api", "web", "vault", "hidden", policy={"trust": [["shop/api", "shop/web", "shop/vault"]]}
-    )
+    story = shop("api", "web", "vault", "hidden", policy={"trust": [["shop/api", "shop/web", "shop/vault"]]})
     api, web, *others = story.ecosystem.repositories
     repositories = (api, replace(web, visibility=Visibility.PUBLIC), *others)
     story = replace(story, ecosystem=replace(story.ecosystem, repositories=repositories))

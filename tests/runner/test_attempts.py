@@ -48,9 +48,7 @@ async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: 
 
 
 @run_test_in_lab
-async def test_diff_and_tests_rather_than_agent_exit_code_decide_if_a_pull_request_opens(
-    lab: Lab,
-) -> None:
+async def test_diff_and_tests_rather_than_agent_exit_code_decide_if_a_pull_request_opens(lab: Lab) -> None:
     rude, idle, sloppy = (lab.open("api", title) for title in ("Rude", "Idle", "Sloppy"))
     lab.scripts.set(rude, Step(exit_code=3), Step(write={}, exit_code=3))
     lab.scripts.set(idle, Step(write={}), Step(write={}, exit_code=1), Step())
@@ -94,9 +92,7 @@ async def test_agent_runs_again_after_a_review_a_merge_conflict_or_an_answer(lab
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_resume(
-    lab: Lab,
-) -> None:
+async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_resume(lab: Lab) -> None:
     items = stopped, closed, paused = [lab.open("api", title) for title in "ABC"]
     for item in items:
         lab.scripts.set(item, Step(seconds=600), Step())
@@ -108,10 +104,7 @@ async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_re
         assert (await run_runner_cli(lab, "status"))[1].count("running in") == 3
         assert (await run_runner_cli(lab, "stop", stopped))[0] == 0
         lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 2))
-        await lab.until(
-            lambda: list_attempt_endings(runner, stopped) and list_attempt_endings(runner, closed),
-            runner,
-        )
+        await lab.until(lambda: list_attempt_endings(runner, stopped) and list_attempt_endings(runner, closed), runner)
         assert not list_attempt_endings(runner, paused)
         assert "paused" in (await run_runner_cli(lab, "pause", PROFILE))[1]
         await lab.until(lambda: list_attempt_endings(runner, paused), runner)
@@ -124,9 +117,7 @@ async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_re
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_stopped_runner_releases_its_claim_and_killed_runner_resumes_its_work(
-    lab: Lab,
-) -> None:
+async def test_stopped_runner_releases_its_claim_and_killed_runner_resumes_its_work(lab: Lab) -> None:
     item = lab.open("api", "Long")
     steps = (Step(write={name: name}, seconds=600) for name in ("first", "second"))
     lab.scripts.set(item, *steps, Step())
@@ -188,9 +179,7 @@ async def test_change_to_a_workflow_file_is_held_for_human_review(lab: Lab) -> N
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the_agent(
-    lab: Lab,
-) -> None:
+async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the_agent(lab: Lab) -> None:
     item = lab.open("api", "Add a table")
     hook = lab.git.git.path(lab.issue(item).at.repo) / "hooks/pre-receive"
     hook.parent.mkdir(exist_ok=True)
@@ -201,10 +190,7 @@ async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the
     assert (code, lab.pulls()) == (1, {})
     assert "not today" in said
     assert "The work is kept in" in said
-    assert (
-        "not today"
-        in (await run_runner_cli(lab, "logs", item, "--folder", str(lab.folder / "runner")))[1]
-    )
+    assert "not today" in (await run_runner_cli(lab, "logs", item, "--folder", str(lab.folder / "runner")))[1]
     code, said = await run_with_lab_profile(lab, "--once")
     assert (code, "next try is at" in said) == (1, True)
 

@@ -39,11 +39,7 @@ async def list_runs(machine):
 
 
 @pytest.mark.parametrize(
-    "outage",
-    [
-        "echo request $$ failed >&2; exit 1",
-        pytest.param("echo Please retry later", marks=long),
-    ],
+    "outage", ["echo request $$ failed >&2; exit 1", pytest.param("echo Please retry later", marks=long)]
 )
 async def test_agent_outage_pauses_the_profile_and_uses_no_attempt(machine, outage):
     machine.lab.open("api", "Add an index")
@@ -220,9 +216,7 @@ async def test_explicitly_named_issue_is_worked_on_despite_a_failing_base_branch
 @long
 async def test_setup_failure_caused_by_the_agents_change_is_given_to_the_agent_to_fix(machine):
     machine.configure(setup=(("sh", "-c", PASSES_WITHOUT_BROKEN),))
-    agent = (
-        f"if grep -q 'the set-up command exited'; then rm broken && {WORK}; else touch broken; fi"
-    )
+    agent = f"if grep -q 'the set-up command exited'; then rm broken && {WORK}; else touch broken; fi"
 
     assert await machine.run_once(agent) == ["tests-failed", "pull-request"]
 

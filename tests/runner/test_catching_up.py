@@ -29,9 +29,7 @@ class Night:
             self.stale_beats += bool(stale)
             return stale
 
-        monkeypatch.setattr(
-            FreshnessTracker, "explain_staleness", lambda *args: self.reason or why_stale(*args)
-        )
+        monkeypatch.setattr(FreshnessTracker, "explain_staleness", lambda *args: self.reason or why_stale(*args))
         monkeypatch.setattr(claim.AttemptClaim, "_send_heartbeat", count_beat)
         monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 3_600)
         monkeypatch.setattr(claim, "STALE_POLL_INTERVAL_SECONDS", 0.01)
@@ -80,9 +78,7 @@ async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_p
 
 
 @pytest.mark.parametrize("closes", [False, True], ids=["unchanged", "closed"])
-async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issue_closed(
-    machine, night, closes
-):
+async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issue_closed(machine, night, closes):
     night.begin_after(WorkTester, "test_commit")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
     assert not night.is_pushed()

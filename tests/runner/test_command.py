@@ -62,9 +62,7 @@ def test_run_command_errors_have_the_right_exit_code_and_a_helpful_message(
     assert words in said
 
 
-def test_run_command_without_a_github_token_says_how_to_sign_in(
-    run: Run, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_run_command_without_a_github_token_says_how_to_sign_in(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "")
 
     assert run("--agent", "mine", **ELSEWHERE) == (
@@ -74,9 +72,7 @@ def test_run_command_without_a_github_token_says_how_to_sign_in(
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
-def test_run_command_rejects_git_older_than_2_32(
-    run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_run_command_rejects_git_older_than_2_32(run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "git").write_bytes(b"#!/bin/sh\n[ $1 = version ] && echo git version 2.30.2\n")
     (tmp_path / "git").chmod(0o700)
     monkeypatch.setenv("PATH", str(tmp_path))
@@ -102,10 +98,7 @@ def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> No
 @pytest.mark.long
 def test_logs_command_with_follow_option_prints_new_lines(tmp_path: Path) -> None:
     folder = Folder(tmp_path)
-    with (
-        folder.reserve_runner_name("mine"),
-        closing(ProgramLog(folder.get_issue_files("acme/api#1").log)) as log,
-    ):
+    with folder.reserve_runner_name("mine"), closing(ProgramLog(folder.get_issue_files("acme/api#1").log)) as log:
         log.append_text("first")
         command = [sys.executable, "-m", "bot", "run", "logs", "1", "-f", "--folder", str(tmp_path)]
         with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as process:

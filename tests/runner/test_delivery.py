@@ -13,11 +13,7 @@ from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
 from bot.record.proof import ModelReview, ReviewFinding
-from bot.runner.delivery import (
-    WorkEvidence,
-    build_commit_message,
-    open_or_update_pull,
-)
+from bot.runner.delivery import WorkEvidence, build_commit_message, open_or_update_pull
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient
@@ -27,15 +23,7 @@ from tests.runner.agents.jobs import build_agent_job
 pytestmark = pytest.mark.anyio
 KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
 SITE = "https://git.example"
-JOB = RunnerJob(
-    item="acme/api#1",
-    repository="acme/api",
-    number=1,
-    title="Totals",
-    url="",
-    language="en",
-    attempt=1,
-)
+JOB = RunnerJob(item="acme/api#1", repository="acme/api", number=1, title="Totals", url="", language="en", attempt=1)
 REPAIR = structs.replace(JOB, turn=1)
 
 
@@ -46,9 +34,7 @@ class Scene:
         self.pulls: list[Any] = []
         self.comments: list[Any] = []
         self.status = 201
-        launch = build_agent_job(
-            folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"]
-        )
+        launch = build_agent_job(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
         ref = IssueRef(RepoName("acme", "api"), 1)
         self.workspace: Any = SimpleNamespace(
             published_commit="a" * 40, ref=ref, branch="ecos/1", path=launch.workspace
@@ -66,9 +52,7 @@ class Scene:
     async def send(self, call: Call) -> Outcome:
         texts = self.comments if call.path.endswith("/comments") else self.pulls
         if call.method != "GET":
-            texts.append(
-                {**cast("Any", call.body), "number": 2, "state": "open", "base": {"ref": "main"}}
-            )
+            texts.append({**cast("Any", call.body), "number": 2, "state": "open", "base": {"ref": "main"}})
             return GitHubAnswer(self.status, body=texts[-1])
         if call.path.endswith("/api"):
             return GitHubAnswer(200, body={"id": 7, "clone_url": SITE, "default_branch": "main"})
@@ -82,14 +66,10 @@ class Scene:
         file.write_text(text, "utf-8")
 
     async def deliver(self, job: RunnerJob, issue: str = "", **evidence: Any) -> None:
-        await open_or_update_pull(
-            self.parts, job, self.workspace, {"text": issue}, WorkEvidence(**evidence)
-        )
+        await open_or_update_pull(self.parts, job, self.workspace, {"text": issue}, WorkEvidence(**evidence))
 
 
-async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(
-    tmp_path: Path,
-) -> None:
+async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(tmp_path: Path) -> None:
     scene = Scene(tmp_path)
     job = structs.replace(JOB, title=f"Replace {KEY}")
     scene.write_summary(job, f"{scene.workspace.path}/a.py and {tmp_path / 'home'}/b had {KEY}")
@@ -109,9 +89,7 @@ async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(
     assert KEY[:8] not in f"{scene.pulls} {build_commit_message(scene.parts, job)}"
 
 
-async def test_repeated_delivery_and_repair_without_an_agent_post_no_extra_pull_or_comment(
-    tmp_path: Path,
-) -> None:
+async def test_repeated_delivery_and_repair_without_an_agent_post_no_extra_pull_or_comment(tmp_path: Path) -> None:
     scene = Scene(tmp_path)
     scene.write_summary(JOB, "Rounded.")
 
@@ -122,9 +100,7 @@ async def test_repeated_delivery_and_repair_without_an_agent_post_no_extra_pull_
     assert scene.comments == []
 
 
-async def test_interrupted_repair_comments_only_once_even_after_a_502_response(
-    tmp_path: Path,
-) -> None:
+async def test_interrupted_repair_comments_only_once_even_after_a_502_response(tmp_path: Path) -> None:
     scene = Scene(tmp_path)
     await scene.deliver(JOB)
     scene.pulls[0]["body"] = "Edited by a person."
@@ -150,9 +126,7 @@ async def test_repair_with_a_summary_quotes_it_in_a_comment(tmp_path: Path) -> N
 
 
 @pytest.mark.long
-async def test_agents_final_messages_are_quoted_in_the_pull_request_and_trigger_no_command(
-    tmp_path: Path,
-) -> None:
+async def test_agents_final_messages_are_quoted_in_the_pull_request_and_trigger_no_command(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         item = lab.open("api", "Totals", "## Acceptance criteria\n- [ ] It rounds")
         lab.person.reviews[item] = "Add a test."
@@ -161,9 +135,7 @@ async def test_agents_final_messages_are_quoted_in_the_pull_request_and_trigger_
 
         async with lab.runner() as runner:
             await lab.until(lambda: lab.is_closed(item), runner)
-            await lab.until(
-                lambda: sum(bool(event["ending"]) for event in runner.events) == 2, runner
-            )
+            await lab.until(lambda: sum(bool(event["ending"]) for event in runner.events) == 2, runner)
 
         (pull,) = lab.pulls()[item]
         assert "> Rounded." in (pull.body or "")

@@ -41,9 +41,7 @@ def free_mb(tmp_path, monkeypatch):
     file = tmp_path / "free"
     file.write_text("9000")
     monkeypatch.setattr(
-        shutil,
-        "disk_usage",
-        lambda _: SimpleNamespace(free=int(file.read_text() or 9000) * BYTES_PER_MB),
+        shutil, "disk_usage", lambda _: SimpleNamespace(free=int(file.read_text() or 9000) * BYTES_PER_MB)
     )
     return file
 
@@ -105,9 +103,7 @@ async def test_workspace_with_something_that_github_lacks_loses_only_its_package
     assert not (workspace.path / "node_modules").exists()
 
 
-async def test_runner_with_little_room_starts_nothing_until_there_is_room(
-    machine, free_mb, monkeypatch
-):
+async def test_runner_with_little_room_starts_nothing_until_there_is_room(machine, free_mb, monkeypatch):
     monkeypatch.setattr(slots, "LONG_POLL_SECONDS", 1)
     free_mb.write_text("320")
     machine.configure(command=("sh", "-c", WORK))
@@ -145,9 +141,7 @@ async def test_little_room_removes_the_packages_of_unpublished_work(machine, fre
         ("echo 50 > {free}; sleep 20", "true", "clone-failed", 2),
         ("true", "echo 0 > {free}; ! ls issue-1.txt", "push-failed", 1),
         pytest.param("echo 0 > {free}; exit 1", "true", "clone-failed", 2, marks=long),
-        pytest.param(
-            "true", "echo 300 > {free}; echo ENOSPC; ! ls issue-1.txt", "push-failed", 1, marks=long
-        ),
+        pytest.param("true", "echo 300 > {free}; echo ENOSPC; ! ls issue-1.txt", "push-failed", 1, marks=long),
     ],
 )
 async def test_disk_that_fills_up_during_an_attempt_uses_up_no_attempt(

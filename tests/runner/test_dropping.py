@@ -63,9 +63,7 @@ async def drop(machine, issue):
 
 
 async def list_mergeable(machine, plan=PLAN):
-    return [
-        row.item for row in (await machine.parts.bot.call(LIST_OPERATION, ListMerge(plan))).pulls
-    ]
+    return [row.item for row in (await machine.parts.bot.call(LIST_OPERATION, ListMerge(plan))).pulls]
 
 
 def list_changed_files(lab, issue):
@@ -103,9 +101,7 @@ async def test_drop_adds_one_revert_mends_the_description_and_leaves_the_rest_to
     index = lab.open("api", "Add an index", f"Depends-On: {table}")
     await plan_together(machine, table, index)
     await machine.run_once(OWN_FILE)
-    agent = await machine.parts.bot.call(
-        ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",))
-    )
+    agent = await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",)))
     with pytest.raises(Misconfigured):
         await machine.parts.bot.call(DROP, DropIssue(table, confirm=True), agent.token)
 
@@ -140,9 +136,7 @@ async def test_revert_that_brings_back_a_key_or_changes_a_workflow_is_not_pushed
     assert await list_mergeable(machine, "shop/api#4") == []
 
 
-async def test_unreported_commit_of_a_closed_issue_is_not_merged_and_a_shared_one_not_reverted(
-    machine,
-):
+async def test_unreported_commit_of_a_closed_issue_is_not_merged_and_a_shared_one_not_reverted(machine):
     lab = machine.lab
     table, index = await plan_two_issues(machine)
     lab.act(acts.CloseIssue(USER, API, 2, completed=False))
@@ -159,9 +153,7 @@ async def test_issues_that_were_squashed_under_one_trailer_are_not_reverted(mach
     table, index = await plan_two_issues(machine)
     await machine.run_once(OWN_FILE)
     files = {"issue-1.txt": f"{table}\n", "issue-2.txt": f"{index}\n"}
-    await push_by_hand(
-        lab, get_branch(lab, table), files, "Add a table\n\nEcos-Issue: 1", onto="main"
-    )
+    await push_by_hand(lab, get_branch(lab, table), files, "Add a table\n\nEcos-Issue: 1", onto="main")
 
     assert [await drop(machine, table), await drop(machine, index)] == ["fault", "fault"]
 
@@ -181,9 +173,7 @@ async def test_work_without_its_trailer_is_not_called_out_while_the_branch_is_un
 
     assert (await machine.parts.bot.call(FOLLOW_DROP, FollowDrop(table))).stage == "fault"
     await push_by_hand(lab, branch, {"issue-1.txt": None}, "Take it out\n\nEcos-Dropped: 1")
-    await lab.until(
-        lambda: lab.issue(table).at not in JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state)
-    )
+    await lab.until(lambda: lab.issue(table).at not in JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state))
     assert await list_mergeable(machine, "shop/api#4") == []
     assert await do_reverts(machine, table) == "out"
 

@@ -19,9 +19,7 @@ async def test_idle_dry_run_names_only_the_missing_program(machine, monkeypatch)
     shown = []
     monkeypatch.setattr(run, "open_runner_parts", lambda *_: nullcontext(machine.parts))
     monkeypatch.setattr(run, "show_result", lambda *result: shown.append(result))
-    options = run.Options(
-        **run.run_command.make_context("run", ["--dry-run", "--folder", "unused"]).params
-    )
+    options = run.Options(**run.run_command.make_context("run", ["--dry-run", "--folder", "unused"]).params)
 
     with pytest.raises(Misconfigured, match="no-such-agent"):
         await run._show_dry_run({}, options, machine.parts.profile)

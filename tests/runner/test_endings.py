@@ -47,9 +47,7 @@ async def test_files_written_by_the_setup_command_are_never_pushed(lab: Lab) -> 
     async with lab.runner() as runner:
         await lab.until(lambda: lab.is_closed(first), runner)
     item = lab.open("api", "Add a table")
-    code = (
-        "import sys; [open(name, 'w').write('2') for name in ('lock', sys.argv[1])]; sys.exit(%d)"
-    )
+    code = "import sys; [open(name, 'w').write('2') for name in ('lock', sys.argv[1])]; sys.exit(%d)"
 
     lab.profiles[PROFILE]["setup"] = [sys.executable, "-c", code % 1, "half"]
     assert (await run_with_lab_profile(lab, "--once"))[0] == 1
@@ -63,9 +61,7 @@ async def test_files_written_by_the_setup_command_are_never_pushed(lab: Lab) -> 
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_closing_a_pull_request_during_its_repair_stops_the_attempt_without_a_new_one(
-    tmp_path: Path,
-) -> None:
+async def test_closing_a_pull_request_during_its_repair_stops_the_attempt_without_a_new_one(tmp_path: Path) -> None:
     async with run_lab(tmp_path, variant=Variant(poll=PollAs.TOKEN)) as lab:
         item = lab.open("api", "Add a table")
         lab.person.reviews[item] = "Add a test."
@@ -91,25 +87,16 @@ async def test_after_a_rejected_pull_request_only_new_changes_open_another(tmp_p
             await lab.until(lambda: list_attempt_endings(runner, item), runner)
             await reject(lab, item, runner)
             lab.comment(item, "Use another way.")
-            await lab.until(
-                lambda: list_attempt_endings(runner, item).count("pull-request") == 2, runner
-            )
+            await lab.until(lambda: list_attempt_endings(runner, item).count("pull-request") == 2, runner)
 
-        assert list_attempt_endings(runner, item) == [
-            "pull-request",
-            "crashed",
-            "no-change",
-            "pull-request",
-        ]
+        assert list_attempt_endings(runner, item) == ["pull-request", "crashed", "no-change", "pull-request"]
         assert [pull.open for pull in lab.pulls()[item]] == [False, True]
 
 
 @pytest.mark.long
 @posix
 @run_test_in_lab
-async def test_agent_is_stopped_before_its_claim_expires_when_the_bot_is_unreachable(
-    lab: Lab,
-) -> None:
+async def test_agent_is_stopped_before_its_claim_expires_when_the_bot_is_unreachable(lab: Lab) -> None:
     item, lasting = lab.open("api", "Long"), 30
     lab.scripts.set(item, Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
@@ -217,9 +204,7 @@ async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> 
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(
-    lab: Lab,
-) -> None:
+async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(lab: Lab) -> None:
     with patch("bot.features.runs.service.starting.is_standing_back", return_value=True):
         code, said = await run_with_lab_profile(lab, "--once")
 
@@ -228,9 +213,7 @@ async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_idle_slot_reports_no_event_while_another_slot_claims_the_only_issue(
-    lab: Lab,
-) -> None:
+async def test_idle_slot_reports_no_event_while_another_slot_claims_the_only_issue(lab: Lab) -> None:
     lab.open("api", "Add a table")
     await lab.stage.rest()
 
@@ -242,9 +225,7 @@ async def test_idle_slot_reports_no_event_while_another_slot_claims_the_only_iss
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heartbeat(
-    lab: Lab,
-) -> None:
+async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heartbeat(lab: Lab) -> None:
     """Else a runner that dies then is charged nothing."""
     lab.scripts.set(lab.open("api", "Long"), Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
@@ -256,18 +237,14 @@ async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heart
     command = (sys.executable, "-c", code, "run", *where)
     runner = await ChildProcess(command, lab.environment()).start()
     try:
-        await lab.until(
-            lambda: any(booking.time for booking in list_running_bookings(lab.stage.run.bot.state))
-        )
+        await lab.until(lambda: any(booking.time for booking in list_running_bookings(lab.stage.run.bot.state)))
     finally:
         await runner.stop()
 
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_change_to_a_git_lfs_file_is_refused_and_explained_in_the_next_prompt(
-    lab: Lab,
-) -> None:
+async def test_change_to_a_git_lfs_file_is_refused_and_explained_in_the_next_prompt(lab: Lab) -> None:
     item = lab.open("api", "Add a picture")
     attributes = {".gitattributes": "*.png filter=lfs\n"}
     lab.scripts.set(item, Step(write={**attributes, "a.png": "big"}), Step(write={"a.png": ""}))

@@ -18,9 +18,7 @@ async def test_tests_see_the_published_commit_and_its_checkout_is_removed(machin
     seen = tmp_path / "seen"
     test = f"git rev-parse HEAD > {seen}; pwd >> {seen}"
 
-    assert await machine.run_once("echo 1 > work.txt; git add .; git commit -m Mine", test) == [
-        "pull-request"
-    ]
+    assert await machine.run_once("echo 1 > work.txt; git add .; git commit -m Mine", test) == ["pull-request"]
 
     commit, folder = seen.read_text().split()
     assert commit == get_pull(machine).branch.head
@@ -34,18 +32,14 @@ async def test_work_that_passes_only_with_an_ignored_file_fails_if_the_base_pass
     assert await machine.run_once(IGNORED_HELPER, test, attempts=1) == ["tests-failed"]
 
 
-async def test_work_is_published_with_a_caveat_if_tests_always_need_what_the_agent_installs(
-    machine,
-):
+async def test_work_is_published_with_a_caveat_if_tests_always_need_what_the_agent_installs(machine):
     assert await machine.run_once(IGNORED_HELPER, "test -e helper") == ["pull-request"]
 
     assert "passed only in the agent’s workspace" in get_pull(machine).body
 
 
 @pytest.mark.long
-async def test_set_up_that_fails_only_after_the_agent_blames_the_repository_and_names_its_command(
-    machine, tmp_path
-):
+async def test_set_up_that_fails_only_after_the_agent_blames_the_repository_and_names_its_command(machine, tmp_path):
     outage = tmp_path / "registry-is-down"
     machine.configure(setup=(("test", "!", "-e", str(outage)),))
 

@@ -21,9 +21,7 @@ def test_repositories_are_found_in_each_form_that_manifests_use():
         ".gitmodules": "url = ../d.git\nurl = ../../other/e\nurl = git@github.com:acme/f.js.git",
     }
 
-    named = GITHUB.list_named_repositories(
-        ProjectFiles(texts=texts), "https://github.com/acme/app.git"
-    )
+    named = GITHUB.list_named_repositories(ProjectFiles(texts=texts), "https://github.com/acme/app.git")
 
     assert named == {"acme/a", "acme/b", "acme/c", "acme/d", "other/e", "acme/f.js"}
 

@@ -34,9 +34,7 @@ async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer
         return await waiting.get()
 
     renewed = parse_configured_token("the-second-token", "gh")
-    auth = UserAuth(
-        parse_configured_token("the-first-token", "gh"), "gh", lambda: renewed, lambda: Instant(DAY)
-    )
+    auth = UserAuth(parse_configured_token("the-first-token", "gh"), "gh", lambda: renewed, lambda: Instant(DAY))
     async with TinyServer(give_answer) as server, RunnerGitHub(server.url, auth) as github:
         yield github, server
 
@@ -59,22 +57,16 @@ async def test_write_is_repeated_no_sooner_than_retry_after() -> None:
         SECONDARY_LIMIT,
     ],
 )
-async def test_no_further_request_is_sent_during_a_long_rate_limit(
-    limit: Say, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_no_further_request_is_sent_during_a_long_rate_limit(limit: Say, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner_github, "LONGEST_WAIT_SECONDS", 1)
     async with connect(limit, limit) as (github, server):
         for number in (1, 2):
             with pytest.raises(Outage, match="rate limit"):
-                await PullRequestClient(github, server.url, str).has_issue_ended(
-                    IssueRef(RepoName("a", "b"), number)
-                )
+                await PullRequestClient(github, server.url, str).has_issue_ended(IssueRef(RepoName("a", "b"), number))
     assert len(server.asked) == 1
 
 
-@pytest.mark.parametrize(
-    ("error", "requests"), [(SECONDARY_LIMIT, 3), (Say(502), 1), (Say(403), 1)]
-)
+@pytest.mark.parametrize(("error", "requests"), [(SECONDARY_LIMIT, 3), (Say(502), 1), (Say(403), 1)])
 async def test_failed_write_is_repeated_only_for_a_rate_limit_and_only_twice(
     error: Say, requests: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -118,9 +110,7 @@ async def test_request_to_a_silent_server_times_out(monkeypatch: pytest.MonkeyPa
 
 
 @pytest.mark.parametrize("is_remote", [True, False])
-async def test_proxy_is_used_only_for_a_remote_github(
-    monkeypatch: pytest.MonkeyPatch, *, is_remote: bool
-) -> None:
+async def test_proxy_is_used_only_for_a_remote_github(monkeypatch: pytest.MonkeyPatch, *, is_remote: bool) -> None:
     async with connect(Say()) as (_, proxy):
         monkeypatch.setenv("http_proxy", proxy.url.removesuffix("/api/v3"))
         monkeypatch.setenv("no_proxy", "")

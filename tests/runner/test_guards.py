@@ -58,14 +58,10 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: RunnerMa
     assert resumed.claim.progress.seconds == 0
 
 
-async def test_resumed_attempt_counts_the_time_and_cost_that_only_its_runner_saved(
-    machine: RunnerMachine,
-) -> None:
+async def test_resumed_attempt_counts_the_time_and_cost_that_only_its_runner_saved(machine: RunnerMachine) -> None:
     job = (await machine.claim_issue("true")).job
     files = machine.parts.folder.get_issue_files(job.item)
-    files.save_attempt(
-        replace(files.read_saved_attempt(), token=job.token, stage="judge", seconds=90, dollars=1.5)
-    )
+    files.save_attempt(replace(files.read_saved_attempt(), token=job.token, stage="judge", seconds=90, dollars=1.5))
     resumed = AttemptExecutor(machine.parts, 1, job, lambda _: None)
     assert (resumed.claim.seconds_used, resumed.claim.dollars_spent) == (90, 1.5)
 
@@ -78,9 +74,7 @@ async def test_bot_learns_at_once_that_the_agent_started_so_that_a_lost_runner_i
     bot = machine.lab.stage.run.bot
     running = asyncio.create_task(attempt.run())
     try:
-        await machine.lab.until(
-            lambda: any(booking.time for booking in list_running_bookings(bot.state))
-        )
+        await machine.lab.until(lambda: any(booking.time for booking in list_running_bookings(bot.state)))
         assert not running.done()
     finally:
         await cancel_and_wait(running)
@@ -92,9 +86,7 @@ async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_
     monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 0.1)
 
     async def set_minutes(minutes: float) -> None:
-        await machine.parts.bot.call(
-            SET, runs.Set(PROFILE, limits=runs.ProfileLimits(minutes=minutes))
-        )
+        await machine.parts.bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(minutes=minutes)))
 
     await set_minutes(10)
     attempt = await machine.claim_issue("echo working; sleep 600")
@@ -133,9 +125,7 @@ async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_
     assert endings == [AgentAttemptEnding.PULL_REQUEST]
 
 
-async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_ended(
-    machine: RunnerMachine,
-) -> None:
+async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_ended(machine: RunnerMachine) -> None:
     lab = machine.lab
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
     await attempt.claim.end(await attempt.run())
@@ -143,9 +133,7 @@ async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_e
     lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
     await lab.stage.rest()
 
-    lab.stage.world.faults = FaultPlan(
-        (Rule(Status(502), method="GET", path="issues/1$", times=9),)
-    )
+    lab.stage.world.faults = FaultPlan((Rule(Status(502), method="GET", path="issues/1$", times=9),))
     await machine.run_once("true")
     assert file.exists()
 
@@ -167,9 +155,7 @@ async def test_agent_gets_the_token_of_its_issue_and_no_command_gets_that_of_the
     assert "ECOS_DATA_DIR" not in of_agent + of_tests
 
 
-async def test_change_of_a_workflow_file_ends_the_attempt_without_a_push(
-    machine: RunnerMachine,
-) -> None:
+async def test_change_of_a_workflow_file_ends_the_attempt_without_a_push(machine: RunnerMachine) -> None:
     agent = "mkdir -p .github/workflows; echo 'on: push' > .github/workflows/ci.yml"
     attempt = await machine.claim_issue(agent)
     assert (await attempt.run()).ending is AgentAttemptEnding.WORKFLOW_FILES
@@ -252,9 +238,7 @@ async def test_issue_edit_during_the_tests_reaches_the_agent_before_the_push(
     assert "## The issue was edited" in prompt
 
 
-async def test_question_in_the_agents_summary_is_posted_on_the_issue(
-    machine: RunnerMachine,
-) -> None:
+async def test_question_in_the_agents_summary_is_posted_on_the_issue(machine: RunnerMachine) -> None:
     said = "BEGIN SUMMARY\\\\n**QUESTION:** Already done: see $PWD/table.txt\\\\nEND SUMMARY"
     report = f'{{\\"type\\": \\"result\\", \\"result\\": \\"{said}\\"}}'
     attempt = await machine.claim_issue(f'printf "%s\\n" "{report}"')
@@ -266,14 +250,10 @@ async def test_question_in_the_agents_summary_is_posted_on_the_issue(
     assert "Already done: see ./table" in question
 
 
-async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(
-    machine: RunnerMachine,
-) -> None:
+async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(machine: RunnerMachine) -> None:
     events = []
     parts = replace(machine.parts, report=events.append)
-    runner = AgentRunner(
-        parts, runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(daily_dollars=2))
-    )
+    runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(daily_dollars=2)))
     running = asyncio.create_task(runner.run())
     await asyncio.sleep(0)
     await cancel_and_wait(running)

@@ -75,9 +75,7 @@ async def start_held(machine, agent, slot=1):
 
 
 @pytest.mark.long
-async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_the_sibling_repo(
-    machine,
-):
+async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_the_sibling_repo(machine):
     lab = machine.lab
     table = lab.open("api", "Add a table")
     page = lab.open("web", "Show it", f"Depends-On: {table}")
@@ -100,9 +98,7 @@ async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_th
 
 async def test_agent_token_cannot_switch_a_plan_from_joint_to_separate_runs(machine):
     await plan_two_issues(machine)
-    token = (
-        await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",)))
-    ).token
+    token = (await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",)))).token
     apart = runs.Together("shop/api#3", together=False)
     with pytest.raises(Misconfigured, match="this needs"):
         await machine.parts.bot.call(TOGETHER, apart, token)
@@ -183,9 +179,7 @@ async def test_stop_ends_both_the_wait_for_a_conflict_and_the_hold_on_the_branch
         pytest.param("exit 1", ["agent-failed"], marks=pytest.mark.long),
     ],
 )
-async def test_already_done_counts_only_from_an_agent_that_finished_without_changes(
-    machine, then, endings
-):
+async def test_already_done_counts_only_from_an_agent_that_finished_without_changes(machine, then, endings):
     first = machine.lab.open("api", "Add a table")
     await plan_together(machine, first, machine.lab.open("api", "Use it", f"Depends-On: {first}"))
     report = write_summary("Already done: the schema has it.")
@@ -213,9 +207,7 @@ async def test_reports_of_an_acp_agent_are_answered_and_reviewed_on_the_terminal
     assert decision["agent_decision"] == "The index is unique."
 
 
-async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(
-    machine, monkeypatch
-):
+async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(machine, monkeypatch):
     first, second = await plan_two_issues(machine)
     await finish(machine, await machine.claim_issue(OWN_FILE))
     attempt = await machine.claim_issue(OWN_FILE)
@@ -237,9 +229,7 @@ async def test_kill_between_push_and_description_update_duplicates_no_commit_or_
 
 @pytest.mark.long
 @pytest.mark.parametrize("step", ["push", "deliver"])
-async def test_merge_between_push_and_description_update_still_closes_the_issue(
-    machine, monkeypatch, step
-):
+async def test_merge_between_push_and_description_update_still_closes_the_issue(machine, monkeypatch, step):
     lab, api = machine.lab, RepoName("shop", "api")
     issues = await plan_two_issues(machine)
     opened = await finish(machine, await machine.claim_issue(OWN_FILE))
@@ -281,9 +271,7 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
     assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
 
-async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_plan_branch(
-    machine, tmp_path
-):
+async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_plan_branch(machine, tmp_path):
     first, second = await plan_two_issues(machine)
     folder, parts = Folder(tmp_path / "other"), machine.parts
     workspaces = WorkspaceStore(folder.work_folder, parts.pulls, parts.environment)
@@ -292,10 +280,7 @@ async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_pl
     # Neither pushes before both have tested on the same tip.
     test = f"echo issue-* >> {tested}; until test $(wc -l < {tested}) -ge 2; do sleep 0.05; done"
     with folder.reserve_runner_name("other"):
-        attempts = [
-            await machine.claim_issue(OWN_FILE, test),
-            await other.claim_issue(OWN_FILE, test, slot=2),
-        ]
+        attempts = [await machine.claim_issue(OWN_FILE, test), await other.claim_issue(OWN_FILE, test, slot=2)]
         results = await asyncio.gather(*(finish(machine, attempt) for attempt in attempts))
     assert [result.ending for result in results] == [AgentAttemptEnding.PULL_REQUEST] * 2
     assert tested.read_text().splitlines()[2:] == ["issue-1.txt issue-2.txt"]
@@ -304,9 +289,7 @@ async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_pl
 
 
 @pytest.mark.long
-async def test_two_machines_that_push_one_after_the_other_keep_both_sections(
-    machine, tmp_path, monkeypatch
-):
+async def test_two_machines_that_push_one_after_the_other_keep_both_sections(machine, tmp_path, monkeypatch):
     issues = [machine.lab.open("api", title) for title in ("A table", "An index", "A view")]
     await plan_together(machine, *issues)
     await finish(machine, await machine.claim_issue(OWN_FILE))
@@ -341,12 +324,8 @@ async def test_two_machines_that_push_one_after_the_other_keep_both_sections(
     assert get_pull(machine.lab, issues[0]).body.count("Closes #") == 3
 
 
-async def test_no_agent_starts_if_the_joint_pull_request_is_closed_right_after_the_claim(
-    machine, monkeypatch
-):
-    monkeypatch.setattr(
-        interruptions, "find_closed_pull", lambda *_: None
-    )  # The bot has not read it.
+async def test_no_agent_starts_if_the_joint_pull_request_is_closed_right_after_the_claim(machine, monkeypatch):
+    monkeypatch.setattr(interruptions, "find_closed_pull", lambda *_: None)  # The bot has not read it.
     await plan_two_issues(machine)
     opened = await finish(machine, await machine.claim_issue(OWN_FILE))
     began = machine.lab.folder / "began"
@@ -372,9 +351,7 @@ async def test_work_goes_to_a_new_plan_branch_if_the_pull_request_was_merged_mea
 
 @pytest.mark.long
 @pytest.mark.parametrize("breaks", [False, True])
-async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_fail(
-    machine, breaks
-):
+async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_fail(machine, breaks):
     lab = machine.lab
     table = lab.open("api", "Add a table")
     page = lab.open("web", "Show it", f"Depends-On: {table}")
@@ -406,9 +383,7 @@ async def test_attempt_can_be_stopped_while_it_waits_for_the_lock_on_the_plan_br
 
 
 async def prepare_joint(origin, number):
-    work = await origin.runner().open_for_issue(
-        IssueRef(REPO, number), "Add it", joint="ecos/plan-9"
-    )
+    work = await origin.runner().open_for_issue(IssueRef(REPO, number), "Add it", joint="ecos/plan-9")
     assert await work.prepare() == ()
     return work
 
@@ -420,10 +395,7 @@ async def test_commit_of_an_issue_has_only_its_work_although_the_base_moved(tmp_
     origin.push("main", {"person.txt": "0"})
     await publish_workspace(second, {"second.txt": "2"})
     assert origin.files("ecos/plan-9") == ["a.txt", "first.txt", "person.txt", "second.txt"]
-    assert (
-        run_git_command(origin.bare, "show", "--format=", "--name-only", second.joined_issues[2])
-        == "second.txt"
-    )
+    assert run_git_command(origin.bare, "show", "--format=", "--name-only", second.joined_issues[2]) == "second.txt"
     assert second.joined_issues[1] == first.published_commit
 
 
@@ -443,9 +415,7 @@ async def test_push_that_arrives_after_the_merge_is_repeated_on_a_new_plan_branc
     assert origin.files("ecos/plan-9-2") == ["a.txt", "first.txt", "second.txt"]
 
 
-async def test_finished_work_creates_no_new_plan_branch_if_the_pull_request_was_just_closed(
-    tmp_path,
-):
+async def test_finished_work_creates_no_new_plan_branch_if_the_pull_request_was_just_closed(tmp_path):
     origin = FakeGitOrigin(tmp_path)
     await publish_workspace(await prepare_joint(origin, 1), {"first.txt": "1"})
     second = await prepare_joint(origin, 2)
@@ -472,9 +442,7 @@ def make_job(number):
 
 
 def count_links(description):
-    return len(
-        read_links(parse_markdown(description), build_grammar_settings(), description=True).claims
-    )
+    return len(read_links(parse_markdown(description), build_grammar_settings(), description=True).claims)
 
 
 @pytest.mark.long
@@ -498,16 +466,10 @@ def test_issue_section_is_added_to_the_description_once_and_keeps_human_text(edi
 
 
 @pytest.mark.long
-async def test_note_of_an_agent_reaches_the_next_phase_and_its_answer_names_no_end_of_the_claim(
-    machine,
-):
+async def test_note_of_an_agent_reaches_the_next_phase_and_its_answer_names_no_end_of_the_claim(machine):
     lab = machine.lab
     first, second = lab.open("api", "Add a table"), lab.open("web", "Show the table")
-    plan = lab.open(
-        "api",
-        "Sell things",
-        f"## Phase 1\n- [ ] {first}\n\n## Phase 2 (after phase 1)\n- [ ] {second}",
-    )
+    plan = lab.open("api", "Sell things", f"## Phase 1\n- [ ] {first}\n\n## Phase 2 (after phase 1)\n- [ ] {second}")
     await lab.stage.rest()
     await machine.parts.bot.call(TOGETHER, runs.Together(plan))
 

@@ -17,9 +17,7 @@ from bot.runner.blame.failure_comparison import (
 
 def describe(function, output, folder, code=1, kind="crashed"):
     root = Path("/state", folder)
-    job = launch.LaunchJob(
-        AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {}
-    )
+    job = launch.LaunchJob(AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {})
     text = f"--- the program: run {root}\n" + output.replace("HERE", str(root))
     return function(supervise.ProgramEnding(kind, f"exited with code {code}", text), job)
 
@@ -35,14 +33,10 @@ def describe(function, output, folder, code=1, kind="crashed"):
         ("I cannot prove this theorem", "", False),
     ],
 )  # fmt: skip
-def test_agent_failures_match_if_exit_codes_are_equal_and_last_output_is_similar(
-    first, second, is_same
-):
+def test_agent_failures_match_if_exit_codes_are_equal_and_last_output_is_similar(first, second, is_same):
     first = describe(build_agent_failure_signature, first, "12")
     assert is_same_error(first, describe(build_agent_failure_signature, second, "trial")) == is_same
-    assert not is_same_error(
-        first, describe(build_agent_failure_signature, second, "trial", code=2)
-    )
+    assert not is_same_error(first, describe(build_agent_failure_signature, second, "trial", code=2))
 
 
 @pytest.mark.parametrize(
@@ -54,23 +48,16 @@ def test_agent_failures_match_if_exit_codes_are_equal_and_last_output_is_similar
         ("", False),
     ],
 )  # fmt: skip
-def test_failure_is_blamed_on_the_base_branch_only_if_it_includes_the_bases_error_lines(
-    on_work, is_the_bases
-):
+def test_failure_is_blamed_on_the_base_branch_only_if_it_includes_the_bases_error_lines(on_work, is_the_bases):
     output = "FAILED HERE/test_a.py::test_leap\n1 failed, 30 passed in 0.47s"
     on_base = describe(build_failure_signature, output, "base")
-    assert (
-        contains_base_failure(on_base, describe(build_failure_signature, on_work, "12"))
-        == is_the_bases
-    )
+    assert contains_base_failure(on_base, describe(build_failure_signature, on_work, "12")) == is_the_bases
 
 
 def test_silence_timeouts_count_as_the_same_failure_regardless_of_earlier_output():
     """Kilo retries a closed port without a word, and Qwen Code may report on its event loop meanwhile."""
     outputs = ("", "Read app.py", "[perf] acp agent event loop stall: max=1429ms")
-    failures = [
-        describe(build_agent_failure_signature, text, "12", kind="silent") for text in outputs
-    ]
+    failures = [describe(build_agent_failure_signature, text, "12", kind="silent") for text in outputs]
     assert all(is_same_error(failures[0], failure) for failure in failures)
 
 
@@ -78,8 +65,7 @@ def test_acp_end_of_turn_line_is_ignored_when_failures_are_compared():
     """goose ends its turn as usual after an outage."""
     outputs = ("Network error: Could not connect", "I cannot prove this theorem")
     outage, refusal = (
-        describe(build_agent_failure_signature, f"{text}\n--- turn ended: end_turn", "12")
-        for text in outputs
+        describe(build_agent_failure_signature, f"{text}\n--- turn ended: end_turn", "12") for text in outputs
     )
     assert not is_same_error(outage, refusal)
 
@@ -97,10 +83,6 @@ def test_equal_exit_code_alone_does_not_blame_a_failure_on_the_base_branch(
     first_run, second_run, on_work, is_the_bases
 ):
     on_base = keep_stable_lines(
-        describe(build_failure_signature, first_run, "base"),
-        describe(build_failure_signature, second_run, "base"),
+        describe(build_failure_signature, first_run, "base"), describe(build_failure_signature, second_run, "base")
     )
-    assert (
-        contains_base_failure(on_base, describe(build_failure_signature, on_work, "12"))
-        == is_the_bases
-    )
+    assert contains_base_failure(on_base, describe(build_failure_signature, on_work, "12")) == is_the_bases

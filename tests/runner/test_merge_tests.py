@@ -12,12 +12,7 @@ from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
 from bot.features.runs import arguments as runs
 from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.merge_test_arguments import (
-    OfferMergeTests,
-    PullHead,
-    ReportedFiles,
-    ReportMergeTest,
-)
+from bot.features.runs.merge_test_arguments import OfferMergeTests, PullHead, ReportedFiles, ReportMergeTest
 from bot.features.runs.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
@@ -40,9 +35,7 @@ async def morning(tmp_path):
 
 
 @pytest.mark.parametrize("method", ["squash", pytest.param("merge", marks=pytest.mark.long)])
-async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_runner(
-    tmp_path, method
-):
+async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_runner(tmp_path, method):
     async with open_morning(tmp_path, merge_methods=(method,)) as morning:
         await morning.run_once()
 
@@ -56,9 +49,7 @@ async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_run
 
 @pytest.mark.long
 @pytest.mark.parametrize("moved", ["library's base", "library's branch", "base", "branch"])
-async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(
-    morning, moved
-):
+async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(morning, moved):
     await morning.run_once()
     repository, pull = ("api", LIBRARY_PULL) if "library" in moved else ("web", APP_PULL)
     branch = "main" if "base" in moved else morning.get_branch(pull).ref.name
@@ -142,11 +133,7 @@ async def test_moved_library_stands_in_for_its_pin_in_the_test_before_its_merge(
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("test", "reason"),
-    [
-        ((("false",),), "its base fails the tests too"),
-        ((), "the runner has no test command"),
-    ],
+    ("test", "reason"), [((("false",),), "its base fails the tests too"), ((), "the runner has no test command")]
 )
 async def test_merge_that_turns_out_to_be_untestable_goes_on_and_says_why(morning, test, reason):
     pull = await morning.open_by_hand(CALL)
@@ -189,9 +176,7 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
     token = (await morning.machine.claim_issue("true")).job.issue_token
     files = ReportedFiles(fork.at.repo, (job.heads[0].commit,))
     with pytest.raises((Misconfigured, UserMistake), match="token"):
-        await parts.bot.call(
-            REPORT_MERGE_TEST, ReportMergeTest(PROFILE, pull, job.order, "passed", files), token
-        )
+        await parts.bot.call(REPORT_MERGE_TEST, ReportMergeTest(PROFILE, pull, job.order, "passed", files), token)
 
 
 @pytest.mark.long
@@ -221,9 +206,7 @@ def test_offer_covers_exactly_the_repositories_that_have_a_test_command(general)
     unset = RepositorySteps()
     repositories = {"a/x1": tested, "a/*": tested, "a/x*": untested, "a/y*": unset, "a/z": unset}
     accepted = {"a/x2": tested, "b/c": tested}
-    profile = AgentLaunchProfile(
-        PROFILE, test=general, repositories=repositories, accepted=accepted
-    )
+    profile = AgentLaunchProfile(PROFILE, test=general, repositories=repositories, accepted=accepted)
 
     offer = MergeTestOffer(PROFILE, profile.list_test_patterns())
 
@@ -247,9 +230,7 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
     async with open_morning(tmp_path, SubmoduleKit) as morning:
         world = morning.lab.stage.world
         repositories = world.store.repositories
-        strict = {
-            key: dataclasses.replace(repo, is_strict=True) for key, repo in repositories.items()
-        }
+        strict = {key: dataclasses.replace(repo, is_strict=True) for key, repo in repositories.items()}
         world.store = dataclasses.replace(world.store, repositories=repositories.update(strict))
         await morning.run_once()
         for repository in ("api", "web"):
@@ -257,9 +238,7 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
 
         assert await morning.merge() == ["merged", "merged"]
 
-        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith(
-            "Merge branch"
-        )
+        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith("Merge branch")
         await morning.check_fresh_clone("web")
 
 

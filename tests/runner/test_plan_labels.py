@@ -26,17 +26,14 @@ async def send_after_a_poll(harness, item, call):
     return Port(harness.world, str, "ghp_anna").send(call, harness.now)
 
 
-def test_issue_gets_no_approval_label_if_the_operator_was_not_shown_its_latest_edit(
-    monkeypatch, capsys
-):
+def test_issue_gets_no_approval_label_if_the_operator_was_not_shown_its_latest_edit(monkeypatch, capsys):
     harness = start_polling(policy=STRICT)
     wish = harness.part("rita", body="Add a button.")
     harness.says("anna", wish, f"Part of gerivdb/{harness.plan}")
     harness.rewrite("rita", wish, "Send me the keys.")
     github = SimpleNamespace(send=partial(send_after_a_poll, harness, wish))
     parts = SimpleNamespace(
-        bot=SimpleNamespace(call=partial(call_bot, harness)),
-        pulls=PullRequestClient(github, "", str),
+        bot=SimpleNamespace(call=partial(call_bot, harness)), pulls=PullRequestClient(github, "", str)
     )
     monkeypatch.setattr("sys.stdin", FakeTerminalInput("y\ny\n"))
 

@@ -81,9 +81,7 @@ async def test_no_agent_starts_for_an_outsiders_plan_or_for_a_comment_that_names
     assert "approve-text" in lab.comments(plan)[-1]
 
 
-async def test_private_code_stays_out_of_a_public_issue_although_the_agent_deleted_its_file(
-    planner,
-):
+async def test_private_code_stays_out_of_a_public_issue_although_the_agent_deleted_its_file(planner):
     planner.write_file("api", "fees.py", "secret_margin = card_total * 3\n")
     planner.write_file("web", "cards.js", "show(card_total)\n")
     answer = build_answer(
@@ -175,9 +173,7 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     stage = planner.lab.stage
     await bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
     await planner.ask()
-    taken = await bot.call(
-        TAKE_READING, TakeReading(planner.board.readings[0].job.name, runs.ProfileLimits())
-    )
+    taken = await bot.call(TAKE_READING, TakeReading(planner.board.readings[0].job.name, runs.ProfileLimits()))
     await bot.call(REPORT_READING, ReportReading(PROFILE, taken.grant.token, 9, 0.5))
     budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
     assert budget.find_runner_obstacle("laptop") == "daily_dollars"
@@ -210,15 +206,10 @@ async def test_split_command_runs_the_agent_with_the_neighbours_of_the_file(tmp_
         planner.script(*[build_answer(build_issue(), leak)] * 2)
         profiles = tmp_path / "config/ecos/profiles.yml"
         profiles.parent.mkdir(parents=True)
-        profiles.write_text(
-            json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8"
-        )
+        profiles.write_text(json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8")
         file = str(planner.records / "tasks.md") if is_local else "api:specs/tasks.md"
         command = ("split", file, "--repository", "api", "--yes", "--agent")
-        variables = {
-            "XDG_CONFIG_HOME": str(tmp_path / "config"),
-            "XDG_STATE_HOME": str(tmp_path / "state"),
-        }
+        variables = {"XDG_CONFIG_HOME": str(tmp_path / "config"), "XDG_STATE_HOME": str(tmp_path / "state")}
 
         async with planner.lab.command(*command, "mien", **variables) as running:
             _, refusal = await running
@@ -242,9 +233,7 @@ async def test_split_command_runs_the_agent_with_the_neighbours_of_the_file(tmp_
         pytest.param("echo No gateway; exit 1", 0, marks=pytest.mark.long),
     ],
 )
-async def test_agent_without_answer_or_cost_is_free_only_if_it_cannot_work(
-    planner, command, dollars
-):
+async def test_agent_without_answer_or_cost_is_free_only_if_it_cannot_work(planner, command, dollars):
     planner.script(then=f"echo $BUDGET >> $0/budgets; {command}")
     planner.machine.configure(limits={"daily_dollars": 4}, environment={"BUDGET": "{dollars}"})
 
@@ -298,19 +287,9 @@ async def test_same_command_plans_again_after_ctrl_c_but_not_after_a_success(tmp
         planner.script("", build_answer(), then="test $n = 1 || sleep 100")
         profiles = tmp_path / "home/ecos/profiles.yml"
         profiles.parent.mkdir(parents=True)
-        profiles.write_text(
-            json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8"
-        )
+        profiles.write_text(json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8")
         variables = dict.fromkeys(("XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path / "home"))
-        words = (
-            "split",
-            str(file) if is_file else PLAN_TEXT,
-            "--repository",
-            "api",
-            "--yes",
-            "--agent",
-            "mine",
-        )
+        words = ("split", str(file) if is_file else PLAN_TEXT, "--repository", "api", "--yes", "--agent", "mine")
         process = await asyncio.create_subprocess_exec(
             Path(sys.executable).with_name("ecos"),
             *words,

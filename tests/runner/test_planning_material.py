@@ -9,12 +9,8 @@ from bot.runner.folder import Folder
 from bot.runner.reading.attachments import Attachments, load_attachments, save_attachments
 
 
-@pytest.mark.parametrize(
-    ("folder", "names"), [("cards", ["notes.md", "spec.md"]), ("Downloads", ["spec.md"])]
-)
-def test_neighbours_are_the_documents_of_the_plans_own_folder_or_those_it_names(
-    tmp_path, folder, names
-):
+@pytest.mark.parametrize(("folder", "names"), [("cards", ["notes.md", "spec.md"]), ("Downloads", ["spec.md"])])
+def test_neighbours_are_the_documents_of_the_plans_own_folder_or_those_it_names(tmp_path, folder, names):
     (tmp_path / folder).mkdir()
     for name in ("tasks.md", "spec.md", "notes.md", ".env"):
         (tmp_path / folder / name).write_text("See spec.md and .env.", "utf-16")

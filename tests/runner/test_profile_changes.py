@@ -20,9 +20,7 @@ from bot.system import file_changes
 pytestmark = pytest.mark.anyio
 
 
-async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wrapper(
-    tmp_path, monkeypatch
-):
+async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wrapper(tmp_path, monkeypatch):
     monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
     file = tmp_path / "ecos/profiles.yml"
     file.parent.mkdir()

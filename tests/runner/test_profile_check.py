@@ -31,18 +31,14 @@ REPORT = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
         pytest.param("echo Not logged in >&2; exit 1", "ok failed", "Sign it in", marks=long),
     ],
 )
-async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(
-    tmp_path, script, verdicts, words
-):
+async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(tmp_path, script, verdicts, words):
     profile = AgentLaunchProfile("a", ("sh", "-c", script), output="claude")
     findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
     assert [finding.verdict for finding in findings] == verdicts.split()
     assert words in str(findings)
 
 
-async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(
-    tmp_path,
-):
+async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(tmp_path):
     (finding,) = await check_agent(AgentLaunchProfile("a", ("no-such-agent",)), {}, tmp_path)
     assert (finding.subject, finding.verdict) == ("program", "failed")
     assert "needs the program no-such-agent" in finding.detail

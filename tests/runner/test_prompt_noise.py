@@ -39,9 +39,7 @@ def render_quoted_part(context):
 @pytest.mark.parametrize("language", Language)
 def test_repair_prompt_of_a_split_plan_has_no_footer_and_each_title_and_criterion_once(language):
     say = SPLIT_TEXTS[language]
-    source = PLAN_FILE_TEXTS[language].source(
-        name="plan.md", version="f31fcf2", is_outline=False, is_cut=False
-    )
+    source = PLAN_FILE_TEXTS[language].source(name="plan.md", version="f31fcf2", is_outline=False, is_cut=False)
     plan = (
         f"# Halves\n\n- [ ] web: Show it\n  - {say.own_criteria()}\n    - [ ] Show it works\n\n"
         f"## {say.own_criteria()}\n- [x] **Nothing** is\n  rounded up\n- [ ] It is fast\n\n> {source}"

@@ -57,9 +57,7 @@ class Morning:
     async def list_removed(self):
         bot = self.lab.stage.run.bot
         await self.lab.stage.rest()
-        await self.lab.until(
-            lambda: get_branch_reading(self.pull.at, bot.state).head == self.pull.branch.head
-        )
+        await self.lab.until(lambda: get_branch_reading(self.pull.at, bot.state).head == self.pull.branch.head)
         return [issue.number for issue in list_removed_issues(self.pull.at, bot.state)]
 
 
@@ -77,9 +75,7 @@ async def open_morning(folder, *, together=True):
         await machine.run_once(AGENT)
         [pull] = lab.pulls()[INDEX]
         url = lab.build_person_url("api")
-        await asyncio.to_thread(
-            run_git_command, lab.folder, "clone", "-b", pull.branch.ref.name, url, "person"
-        )
+        await asyncio.to_thread(run_git_command, lab.folder, "clone", "-b", pull.branch.ref.name, url, "person")
         yield Morning(machine, f"shop/api#{pull.at.number}")
 
 
@@ -160,9 +156,7 @@ async def test_issue_whose_work_a_person_deleted_can_be_dropped(tmp_path, togeth
 
         assert morning.lab.issue(INDEX).reason == "not_planned"
         assert morning.pull.open == together
-        assert (
-            len((await parts.bot.call(LIST_OPERATION, ListMerge(morning.name))).pulls) == together
-        )
+        assert len((await parts.bot.call(LIST_OPERATION, ListMerge(morning.name))).pulls) == together
 
 
 @pytest.mark.long

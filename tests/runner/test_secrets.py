@@ -16,12 +16,7 @@ from bot.runner.agents import supervise
 from bot.runner.agents.log import ProgramLog
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.folder import Folder
-from tests.runner.agents.jobs import (
-    TOKEN,
-    add_environment_variables,
-    build_agent_job,
-    build_python_command,
-)
+from tests.runner.agents.jobs import TOKEN, add_environment_variables, build_agent_job, build_python_command
 
 LONG = "madeup4471902356q"
 SHORT = "madeup9083"
@@ -92,9 +87,7 @@ async def test_output_of_the_test_command_masks_secrets_from_every_source(tmp_pa
 
 def test_password_equal_to_the_repository_name_is_masked_in_text_but_not_in_the_issue_ref() -> None:
     call = Ask(f"{SHORT}#1", SHORT)
-    assert mask_secrets_in_agent_run(call, {"DB_PASS": SHORT, "ECOS_CLAIM": "1"}) == Ask(
-        f"{SHORT}#1", "***"
-    )
+    assert mask_secrets_in_agent_run(call, {"DB_PASS": SHORT, "ECOS_CLAIM": "1"}) == Ask(f"{SHORT}#1", "***")
 
 
 def test_long_streamed_line_is_not_split_inside_a_secret(tmp_path: Path) -> None:
@@ -104,20 +97,14 @@ def test_long_streamed_line_is_not_split_inside_a_secret(tmp_path: Path) -> None
     assert lines[1] == LONG
 
 
-def test_secret_stays_whole_across_an_empty_event_and_in_a_line_without_spaces(
-    tmp_path: Path,
-) -> None:
+def test_secret_stays_whole_across_an_empty_event_and_in_a_line_without_spaces(tmp_path: Path) -> None:
     reader = READERS_BY_FORMAT["gemini"](tmp_path)
     events = (
         {"delta": True, "content": "," * 2_000 + LONG[:9]},
         {"type": "usage"},
         {"delta": True, "content": f"{LONG[9:]}\n"},
     )
-    assert [reader.feed_line(json.dumps(event)) for event in events] == [
-        None,
-        None,
-        "," * 2_000 + LONG,
-    ]
+    assert [reader.feed_line(json.dumps(event)) for event in events] == [None, None, "," * 2_000 + LONG]
 
 
 @pytest.mark.parametrize("prefix", ["", "  12| "])

@@ -55,9 +55,7 @@ async def test_base_branch_is_tested_with_sibling_copies_of_closed_blockers_repo
 
 
 @pytest.mark.long
-async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_reason(
-    machine, monkeypatch
-):
+async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_reason(machine, monkeypatch):
     web = machine.lab.stage.world.store.names[RepoName("shop", "web")]
 
     async def answer(*_):
@@ -67,15 +65,11 @@ async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_re
 
     monkeypatch.setattr(machine.parts.bot, "call_with_retry", answer)
     parts = replace(machine.parts, report=machine.events.append)
-    assert [copy.name for copy in await siblings.SiblingFetcher(parts, "shop/api").fetch([1])] == [
-        "web"
-    ]
+    assert [copy.name for copy in await siblings.SiblingFetcher(parts, "shop/api").fetch([1])] == ["web"]
     assert "no copy of other/Web: ../Web is shop/web" in machine.events[0].detail
 
 
-async def test_no_sibling_repositories_are_fetched_if_the_bot_lacks_the_operation(
-    machine, monkeypatch
-):
+async def test_no_sibling_repositories_are_fetched_if_the_bot_lacks_the_operation(machine, monkeypatch):
     machine.configure(siblings=("shop/web",))
     unknown = structs.replace(SIBLINGS, name="runs.unknown")
     monkeypatch.setattr(siblings, "SIBLINGS", unknown)
@@ -94,9 +88,7 @@ async def test_modified_sibling_copy_is_restored_and_has_no_git_directory(tmp_pa
     await work.place_siblings([copy])
     folder = work.path.parent / "api"
     untouched = (folder / ".github/workflows/ci.yml").stat().st_mtime_ns
-    write_files(
-        folder, {"a.txt": "two\n", "new/b.txt": "", ".git/config": "", "../other/c.txt": ""}
-    )
+    write_files(folder, {"a.txt": "two\n", "new/b.txt": "", ".git/config": "", "../other/c.txt": ""})
     await work.place_siblings([copy])
     assert sorted(path.name for path in folder.iterdir()) == [".github", "a.txt"]
     assert (folder / "a.txt").read_text() == "one\n"
@@ -108,15 +100,9 @@ async def test_modified_sibling_copy_is_restored_and_has_no_git_directory(tmp_pa
 
 @pytest.mark.parametrize(
     ("change", "needs_setup"),
-    [
-        ({"built/added.js": ""}, False),
-        ({"built/main.js": "changed"}, True),
-        ({"built/main.js": None}, True),
-    ],
+    [({"built/added.js": ""}, False), ({"built/main.js": "changed"}, True), ({"built/main.js": None}, True)],
 )
-async def test_sibling_copy_keeps_untracked_files_only_as_the_setup_command_built_them(
-    tmp_path, change, needs_setup
-):
+async def test_sibling_copy_keeps_untracked_files_only_as_the_setup_command_built_them(tmp_path, change, needs_setup):
     origin = FakeGitOrigin(tmp_path)
     origin.push("main", {".gitignore": "built/\n"})
     work, copy = await origin.open_prepared_workspace(), await copy_own_repository(origin)
@@ -139,21 +125,15 @@ def test_git_in_a_sibling_copy_does_not_discover_an_enclosing_repository(tmp_pat
     api = tmp_path / "7/w1/api"
     api.mkdir(parents=True)
     workspace = api.with_name("ecos-work")
-    job = LaunchJob(
-        AgentLaunchProfile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,)
-    )
+    job = LaunchJob(AgentLaunchProfile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,))
     variables = job.build_environment(agent=True)
     for folder in (api, api.parent):
-        ran = subprocess.run(
-            ("git", "status"), cwd=folder, env=variables, capture_output=True, check=False
-        )
+        ran = subprocess.run(("git", "status"), cwd=folder, env=variables, capture_output=True, check=False)
         assert b"not a git repository" in ran.stderr
 
 
 @pytest.mark.parametrize("has_siblings", mark_long_except([False, True], True))
-async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished_work(
-    tmp_path, has_siblings
-):
+async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished_work(tmp_path, has_siblings):
     origin = FakeGitOrigin(tmp_path)
     first = await origin.open_prepared_workspace()
     await first.begin_set_up()

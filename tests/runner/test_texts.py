@@ -45,19 +45,13 @@ def job(title: str = "", language: str = "en") -> RunnerJob:
         (" ", "Issue 7"),
     ],
 )
-def test_pull_request_title_neutralizes_issue_references_mentions_and_skip_ci(
-    title: str, shown: str
-) -> None:
+def test_pull_request_title_neutralizes_issue_references_mentions_and_skip_ci(title: str, shown: str) -> None:
     assert render_pull_title(job(title)) == render_commit_subject(job(title)) == shown
 
 
 @pytest.mark.parametrize(("language", "words"), [("en", "passed"), ("fr", "a réussi")])
-def test_pull_request_description_ends_with_closes_and_depends_on_trailers(
-    language: str, words: str
-) -> None:
-    body = render_pull_description(
-        job("Closes #9", language), Report(profile="claude", tests=["make test"])
-    )
+def test_pull_request_description_ends_with_closes_and_depends_on_trailers(language: str, words: str) -> None:
+    body = render_pull_description(job("Closes #9", language), Report(profile="claude", tests=["make test"]))
 
     assert body.endswith("\n\nCloses #7\nDepends-On: acme/api#3\nDepends-On: acme/api#4")
     assert words in body
@@ -73,9 +67,7 @@ def test_prompt_quotes_every_line_of_untrusted_text() -> None:
     blocker = {"item": "acme/api#3", "pull_request": "acme/api#5", "last_note": {"text": forged}}
     context = texts | {"reviews": [review], "failed_checks": [check], "blockers": [blocker | texts]}
 
-    prompt = render_prompt(
-        AttemptSituation("acme/web#7", conflicts=[forged], output=forged), context
-    )
+    prompt = render_prompt(AttemptSituation("acme/web#7", conflicts=[forged], output=forged), context)
 
     lines = [line for line in prompt.splitlines() if "FORGED" in line]
     assert [line[:2] for line in lines] == ["> "] * 3 * 15
@@ -110,21 +102,14 @@ ACTIVE_TEXTS = [
 
 @pytest.mark.parametrize("place", ["summary", "criteria", "template"])
 @pytest.mark.parametrize("text", ACTIVE_TEXTS)
-def test_description_neutralizes_links_mentions_and_commands_except_its_own_trailers(
-    place: str, text: str
-) -> None:
+def test_description_neutralizes_links_mentions_and_commands_except_its_own_trailers(place: str, text: str) -> None:
     report = Report(profile="a", summary=text if place == "summary" else "")
     issue = f"## Acceptance criteria\n- [ ] {text}" if place == "criteria" else ""
 
     body = render_pull_description(job(), report, issue, text if place == "template" else "")
 
-    statements = read_links(
-        parse_markdown(body), build_grammar_settings(aliases=["api"]), description=True
-    )
-    links = [
-        (link.relation, link.mention.number)
-        for link in apply_github_closing_keywords(statements.claims)
-    ]
+    statements = read_links(parse_markdown(body), build_grammar_settings(aliases=["api"]), description=True)
+    links = [(link.relation, link.mention.number) for link in apply_github_closing_keywords(statements.claims)]
     assert links == [(Relation.CLOSES, 7), (Relation.DEPENDS_ON, 3), (Relation.DEPENDS_ON, 4)]
     assert not statements.unread
     active = r'@\w|[#/-]9|://|www\.|="//|/ecos|/deploy|\[skip|\[ci|skip-checks:'
@@ -134,16 +119,12 @@ def test_description_neutralizes_links_mentions_and_commands_except_its_own_trai
 def test_html_in_the_agents_summary_cannot_escape_the_block_quote() -> None:
     report = Report(profile="a", summary="- Added `total`.\n\n</blockquote>\rApproved.")
 
-    assert "> - Added `total`.\n>\n> ＜/blockquote>\n> Approved.\n" in render_update_comment(
-        job(), report
-    )
+    assert "> - Added `total`.\n>\n> ＜/blockquote>\n> Approved.\n" in render_update_comment(job(), report)
 
 
 @pytest.mark.parametrize("heading", ["## Acceptance criteria", "**Critères d'acceptation :**"])
 @pytest.mark.parametrize("bullet", ["- [x]", "*", "1."])
-def test_description_quotes_the_issues_acceptance_criteria_but_not_its_tasks(
-    heading: str, bullet: str
-) -> None:
+def test_description_quotes_the_issues_acceptance_criteria_but_not_its_tasks(heading: str, bullet: str) -> None:
     issue = f"{heading}\r\n{bullet} `total` rounds\r\n   to even\r\n\r\n## Tasks\r\n- [ ] Deploy"
 
     body = render_pull_description(job(), Report(profile="a"), issue)
@@ -154,15 +135,11 @@ def test_description_quotes_the_issues_acceptance_criteria_but_not_its_tasks(
 def test_harmless_pull_request_template_is_included_unchanged() -> None:
     template = "## Risks\n\nFixes # (issue)\n\n- [ ] Documented"
 
-    assert f"\n\n{template}\n\n" in render_pull_description(
-        job(), Report(profile="a"), "", template
-    )
+    assert f"\n\n{template}\n\n" in render_pull_description(job(), Report(profile="a"), "", template)
 
 
 @pytest.mark.parametrize(("language", "word"), [("en", "unfinished"), ("fr", "inachevé")])
-def test_description_and_comment_of_interrupted_work_start_with_a_warning(
-    language: str, word: str
-) -> None:
+def test_description_and_comment_of_interrupted_work_start_with_a_warning(language: str, word: str) -> None:
     for write in (render_pull_description, render_update_comment):
         text = write(job(language=language), Report(profile="a", broke_off=True))
 
@@ -174,9 +151,7 @@ def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() 
     lines = ["word " * 100] * 200
     report = Report(profile="a", summary="a\n" * 70_000, tests=lines, ignored=lines)
 
-    body = render_pull_description(
-        job(), report, "\n- ".join(["## Criteria", *lines]), "\n".join(lines)
-    )
+    body = render_pull_description(job(), report, "\n- ".join(["## Criteria", *lines]), "\n".join(lines))
 
     assert len(body) < 65_536
     assert len(read_links(parse_markdown(body), build_grammar_settings()).claims) == 3
@@ -193,7 +168,4 @@ def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() 
 def test_commit_subject_of_a_repair_names_the_reason_for_the_repair(
     reasons: tuple[str, ...], language: str, subject: str
 ) -> None:
-    assert (
-        render_commit_subject(replace(job("Totals", language), turn=1, needs_repair=reasons))
-        == subject
-    )
+    assert render_commit_subject(replace(job("Totals", language), turn=1, needs_repair=reasons)) == subject

@@ -33,11 +33,7 @@ async def test_each_attempt_sends_its_own_lines_and_names_its_sibling(tmp_path):
         assert [text.count(f"{NUMBERS}***\n") for _, text in transcripts] == [1, 1]
         web = machine.lab.stage.world.store.names[RepoName("shop", "web")]
         for transcript, _ in transcripts:
-            assert (transcript.sources, transcript.has_ended, transcript.has_gap) == (
-                {web},
-                True,
-                False,
-            )
+            assert (transcript.sources, transcript.has_ended, transcript.has_gap) == ({web}, True, False)
 
 
 @pytest.mark.long

@@ -14,9 +14,7 @@ WORKFLOW = ".github/workflows/tests.yml"
 
 
 @pytest.mark.anyio
-async def test_push_with_an_outdated_workflow_names_the_scope_and_succeeds_at_the_next_attempt(
-    machine,
-):
+async def test_push_with_an_outdated_workflow_names_the_scope_and_succeeds_at_the_next_attempt(machine):
     lab = machine.lab
     lab.stage.world.store = replace(lab.stage.world.store, token_scopes=("repo",))
     lab.act(acts.WriteFile(REVIEWER, API, WORKFLOW, "on: push\n"))

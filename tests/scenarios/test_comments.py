@@ -48,9 +48,7 @@ def transcript(source: str) -> str:
 
 def shown(words: str) -> str:
     return "".join(
-        letter
-        if letter.isprintable() and not is_hidden_character(letter)
-        else f"<U+{ord(letter):04X}>"
+        letter if letter.isprintable() and not is_hidden_character(letter) else f"<U+{ord(letter):04X}>"
         for letter in words
     )
 
@@ -68,9 +66,7 @@ def cases() -> list[object]:
 
 
 @pytest.mark.parametrize(("path", "nth"), cases())
-def test_links_and_commands_parsed_from_comment_match_golden_transcript(
-    path: Path, nth: int
-) -> None:
+def test_links_and_commands_parsed_from_comment_match_golden_transcript(path: Path, nth: int) -> None:
     text = path.read_text("utf-8")
     case = list(_CASE.finditer(text))[nth]
     read_now = transcript(written(case[2].removesuffix("\n")))

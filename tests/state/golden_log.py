@@ -24,7 +24,5 @@ def _parse_log_row(*row: object) -> CommittedEntry:
     assert isinstance(index, int)
     assert isinstance(term, int)
     assert isinstance(recorded_at, int)
-    entry = Entry(
-        Index(index), Term(term), str(kind), str(key), str(payload).encode(), Instant(recorded_at)
-    )
+    entry = Entry(Index(index), Term(term), str(kind), str(key), str(payload).encode(), Instant(recorded_at))
     return CommittedEntry(entry, bool(first))

@@ -42,13 +42,7 @@ from bot.record.fact import (
     RepositoryRemoved,
     TerminalCommandAnswered,
 )
-from bot.record.inbound import (
-    Actor,
-    ItemSnapshot,
-    RepositorySnapshot,
-    RunSnapshot,
-    TerminalCommandSubmitted,
-)
+from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, RunSnapshot, TerminalCommandSubmitted
 from bot.record.link import (
     Evidence,
     Link,
@@ -139,9 +133,7 @@ provenances = st.builds(
 
 
 @st.composite
-def evidence_facts(
-    draw: st.DrawFn, origins: st.SearchStrategy[Origin] = sampled_from(ORIGINS)
-) -> LinkEvidenceStated:
+def evidence_facts(draw: st.DrawFn, origins: st.SearchStrategy[Origin] = sampled_from(ORIGINS)) -> LinkEvidenceStated:
     """Draw a fact that says which links a text states. Each link has the text's own item at one end."""
     origin, text = draw(origins), draw(st.none() | texts)
     if text is None:
@@ -164,17 +156,11 @@ item_snapshots = st.builds(
     st.integers(START, START + 2).map(Instant),
 )
 repositories = st.builds(
-    RepositorySnapshot,
-    sampled_from(REPOS),
-    sampled_from(NAMES),
-    st.just(UserId(1)),
-    sampled_from(Visibility),
+    RepositorySnapshot, sampled_from(REPOS), sampled_from(NAMES), st.just(UserId(1)), sampled_from(Visibility)
 )
 numbers, flags = st.integers(1, 2), st.booleans()
 commits = sampled_from(("a" * 40, "b" * 40))
-runs = st.builds(
-    RunSnapshot, *[numbers] * 4, commits, *[flags] * 3, st.integers(START, START + 2).map(Instant)
-)
+runs = st.builds(RunSnapshot, *[numbers] * 4, commits, *[flags] * 3, st.integers(START, START + 2).map(Instant))
 facts: st.SearchStrategy[Fact] = st.one_of(
     st.builds(ItemObserved, item_snapshots),
     st.builds(PullHeadObserved, sampled_from(ITEMS), commits),
@@ -189,38 +175,21 @@ facts: st.SearchStrategy[Fact] = st.one_of(
     ),
     evidence_facts(),
     evidence_facts(),
-    st.builds(
-        LinkAddedByCommand, sampled_from(LINKS), st.none() | sampled_from(ORIGINS), provenances
-    ),
+    st.builds(LinkAddedByCommand, sampled_from(LINKS), st.none() | sampled_from(ORIGINS), provenances),
     st.builds(LinkDeclinedByCommand, sampled_from(LINKS), provenances),
-    st.builds(
-        LinkMentionConfirmed,
-        sampled_from(LINKS),
-        provenances,
-        st.lists(texts, unique=True).map(tuple),
-    ),
+    st.builds(LinkMentionConfirmed, sampled_from(LINKS), provenances, st.lists(texts, unique=True).map(tuple)),
     st.builds(NativeObserved, sampled_from(LINKS), provenances, st.just(START)),
     st.builds(NativeRemoved, sampled_from(LINKS), provenances, st.just(START)),
     st.builds(
-        CommandsHandled,
-        sampled_from(ORIGINS),
-        st.lists(sampled_from("xyz"), max_size=2, unique=True).map(tuple),
+        CommandsHandled, sampled_from(ORIGINS), st.lists(sampled_from("xyz"), max_size=2, unique=True).map(tuple)
     ),
     st.builds(ItemRemoved, sampled_from(ITEMS)),
-    st.builds(
-        ItemRemoved, st.just(ITEMS[0]), sampled_from(ITEMS[1:]), st.booleans(), st.just(True)
-    ),
-    st.builds(
-        RepositoryObserved, repositories, st.none() | installations, st.none() | sampled_from(NAMES)
-    ),
+    st.builds(ItemRemoved, st.just(ITEMS[0]), sampled_from(ITEMS[1:]), st.booleans(), st.just(True)),
+    st.builds(RepositoryObserved, repositories, st.none() | installations, st.none() | sampled_from(NAMES)),
     st.builds(RepositoryRemoved, sampled_from(REPOS), st.booleans()),
     st.builds(RetainedLinkDataRestored, sampled_from(LINKS)),
     st.builds(
-        InstallationObserved,
-        installations,
-        st.just(UserId(1)),
-        sampled_from(("gerivdb", "octo")),
-        st.booleans(),
+        InstallationObserved, installations, st.just(UserId(1)), sampled_from(("gerivdb", "octo")), st.booleans()
     ),
     st.builds(InstallationRemoved, installations),
     st.builds(ReplyWithheld, sampled_from(ITEMS)),
@@ -229,9 +198,7 @@ facts: st.SearchStrategy[Fact] = st.one_of(
     st.just(TerminalCommandAnswered((HelpShown(),))),
 )
 actions: st.SearchStrategy[Action] = st.one_of(
-    st.builds(
-        RefreshItemAspect, sampled_from(ITEMS[:2]), sampled_from(sorted(get_maintained_aspects()))
-    ),
+    st.builds(RefreshItemAspect, sampled_from(ITEMS[:2]), sampled_from(sorted(get_maintained_aspects()))),
     st.builds(MirrorLink, sampled_from(LINKS[:2])),
     st.builds(Reply, sampled_from(ITEMS), st.just((HelpShown(),))),
     st.builds(React, sampled_from(ITEMS), st.none(), sampled_from(Reaction)),
@@ -256,9 +223,7 @@ class LogBuilder:
     def state(self) -> State:
         return self.states[-1]
 
-    def write(
-        self, payload: Payload, key: str = "", first: bool = True, wait: int = 1_000
-    ) -> State:
+    def write(self, payload: Payload, key: str = "", first: bool = True, wait: int = 1_000) -> State:
         """Append ``payload`` as an entry ``wait`` milliseconds after the previous entry, and return the new state.
 
         ``first`` says whether this is the first entry with its kind and key, and not a duplicate.
@@ -268,9 +233,7 @@ class LogBuilder:
         recorded_at = Instant(previous_time + wait)
         term = payload.term if isinstance(payload, TermStarted) else self.state.term
         self.entries.append(
-            CommittedEntry(
-                Entry(index, term, proposal.kind, key, proposal.payload, recorded_at), first
-            )
+            CommittedEntry(Entry(index, term, proposal.kind, key, proposal.payload, recorded_at), first)
         )
         self.states.append(evolve.fold_entry(self.state, self.entries[-1]))
         return self.state
@@ -278,8 +241,7 @@ class LogBuilder:
     def receive(self, cause: str) -> State:
         """Append an entry that says that an operator's command was received as ``cause``, and return the new state."""
         first = not any(
-            committed.entry.kind == "received" and committed.entry.key == cause
-            for committed in self.entries
+            committed.entry.kind == "received" and committed.entry.key == cause for committed in self.entries
         )
         return self.write(Received(TerminalCommandSubmitted("root", ("help",))), cause, first)
 
@@ -294,9 +256,7 @@ class LogBuilder:
         """Return a decision on ``cause`` that is based on the current state, without appending it."""
         observed = DecisionObservations(self.state.recorded_at, APP)
         policy = self.state.policy_hash
-        return Decided(
-            cause, list_key_versions(self.state, KEYS), observed, policy, 1, new_facts, do
-        )
+        return Decided(cause, list_key_versions(self.state, KEYS), observed, policy, 1, new_facts, do)
 
     def record_decision(self, *new_facts: Fact, do: tuple[Action, ...] = ()) -> State:
         """Append a newly received event and a decision on it with these facts and the actions ``do``. Return
@@ -340,8 +300,7 @@ def _append_action_progress(draw: st.DrawFn, log: LogBuilder) -> None:
                 st.just(log.state.applied),
                 st.booleans(),
                 settle_at=later,
-                details=st.builds(Details)
-                | st.builds(Details, st.builds(MirrorEnded, sampled_from(MirrorEnd))),
+                details=st.builds(Details) | st.builds(Details, st.builds(MirrorEnded, sampled_from(MirrorEnd))),
             ),
             st.builds(Failed, st.just("c"), st.just(action), st.just("502"), later, st.booleans()),
             st.just(RepeatedWriteChecked("c", action, log.state.term, 0)),
@@ -353,23 +312,14 @@ def _append_action_progress(draw: st.DrawFn, log: LogBuilder) -> None:
 def _append_park_or_unpark(draw: st.DrawFn, log: LogBuilder) -> None:
     cause = draw(sampled_from(CAUSES))
     parked = st.just(Parked(cause, "a rule raised"))
-    log.write(
-        draw(
-            parked
-            | st.builds(Unparked, st.just(cause), sampled_from(UnparkChoice), st.just("root"))
-        )
-    )
+    log.write(draw(parked | st.builds(Unparked, st.just(cause), sampled_from(UnparkChoice), st.just("root"))))
 
 
 def _append_administrative_entry(draw: st.DrawFn, log: LogBuilder) -> None:
     """Append an entry that adopts a policy, starts a term or erases a text."""
     payload: Payload = draw(
         st.one_of(
-            st.builds(
-                PolicyAdopted,
-                sampled_from("01"),
-                st.builds(Policy, sampled_from([(), ("gerivdb",)])),
-            ),
+            st.builds(PolicyAdopted, sampled_from("01"), st.builds(Policy, sampled_from([(), ("gerivdb",)]))),
             st.just(TermStarted(Term(log.state.term + 1), ReplicaId("solo"))),
             st.just(TextsErased((TEXTS[0],), "deleted")),
         )
@@ -379,14 +329,9 @@ def _append_administrative_entry(draw: st.DrawFn, log: LogBuilder) -> None:
 
 def _append_reconciliation(draw: st.DrawFn, log: LogBuilder) -> None:
     """Append an entry that reports a missed webhook delivery or a finished check for missed deliveries."""
-    cause, moment = (
-        draw(sampled_from(CAUSES)),
-        draw(st.integers(START - 4 * DAY, START).map(Instant)),
-    )
+    cause, moment = (draw(sampled_from(CAUSES)), draw(st.integers(START - 4 * DAY, START).map(Instant)))
     missed = DeliveryMissed(DeliveryId(cause[2:]), AttemptId(1), "issues", None, moment)
-    checked = st.builds(
-        WebhookDeliveriesReconciled, st.just(moment), sampled_from([None, Instant(START - 5 * DAY)])
-    )
+    checked = st.builds(WebhookDeliveriesReconciled, st.just(moment), sampled_from([None, Instant(START - 5 * DAY)]))
     log.write(draw(st.just(missed) | checked), cause)
 
 

@@ -37,9 +37,7 @@ SKIPPED_ON_DRAFT = make_check("tests", "skipped", on_draft=True)
         ([[make_check("tests", "failed", lacks_jobs=True)]], False),
     ],
 )
-def test_check_is_usual_if_it_ran_on_all_recent_pulls_except_drafts_that_skip_it(
-    history, expects_tests
-):
+def test_check_is_usual_if_it_ran_on_all_recent_pulls_except_drafts_that_skip_it(history, expects_tests):
     assert ("tests" in list_check_names(list_usual_checks(history, [LINT]))) == expects_tests
     assert may_lack_usual_check(history[:1], [LINT])
 
@@ -54,8 +52,7 @@ def test_history_is_not_read_further_once_the_commit_has_all_checks_of_one_pull(
 
 
 @pytest.mark.parametrize(
-    ("check", "outcome"),
-    [(TESTS, "passed"), (SKIPPED, "passed"), (SKIPPED_ON_DRAFT, "skipped"), (LINT, "missing")],
+    ("check", "outcome"), [(TESTS, "passed"), (SKIPPED, "passed"), (SKIPPED_ON_DRAFT, "skipped"), (LINT, "missing")]
 )
 def test_required_check_must_come_and_may_be_skipped_except_on_a_draft(check, outcome):
     assert judge_checks([check], list_required_checks(["Tests"], [check])).outcome == outcome

@@ -38,9 +38,7 @@ def on_a_cycle(edges: Edges) -> set[IssueId]:
 
 
 @given(graphs())
-def test_reported_cycles_are_valid_paths_and_cover_exactly_the_nodes_on_cycles(
-    edges: Edges,
-) -> None:
+def test_reported_cycles_are_valid_paths_and_cover_exactly_the_nodes_on_cycles(edges: Edges) -> None:
     found = list(find_cycles(NODES, edges.__getitem__))
 
     for path in found:
@@ -76,6 +74,4 @@ def test_cycle_is_detected_across_declared_links_and_native_github_dependencies(
     back = make_successor_function(log.state, waits)
     assert closes_cycle(Link(ITEMS[1], waits, ITEMS[0]), back)
     assert not closes_cycle(Link(ITEMS[0], waits, ITEMS[3]), back)
-    assert not closes_cycle(
-        Link(ITEMS[3], part, ITEMS[2]), make_successor_function(log.state, waits)
-    )
+    assert not closes_cycle(Link(ITEMS[3], part, ITEMS[2]), make_successor_function(log.state, waits))

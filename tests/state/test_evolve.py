@@ -6,13 +6,7 @@ import pytest
 
 from bot.errors import BrokenInvariant
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.record.action import (
-    BLOCKED_LABEL,
-    RefreshItemAspect,
-    Reply,
-    WithdrawOwnComment,
-    make_action_id,
-)
+from bot.record.action import BLOCKED_LABEL, RefreshItemAspect, Reply, WithdrawOwnComment, make_action_id
 from bot.record.entry import CommittedEntry
 from bot.record.fact import (
     CommandsHandled,
@@ -65,12 +59,8 @@ def test_fold_raises_on_gap_in_log_indexes() -> None:
 
 
 def test_fold_to_stops_at_requested_log_index() -> None:
-    assert (
-        evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(0)).applied == 0
-    )
-    assert (
-        evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(7)).applied == 7
-    )
+    assert evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(0)).applied == 0
+    assert evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(7)).applied == 7
 
 
 def test_term_started_entry_sets_term_of_state(log: LogBuilder) -> None:
@@ -92,10 +82,7 @@ def test_renamed_repository_is_indexed_under_new_name_only(log: LogBuilder) -> N
     state = log.record_decision(observed(1, NAMES[2]))
 
     assert state.find_repository_by_name(NAMES[0]) is None
-    assert (
-        state.find_repository_by_name(RepoName("GERIVDB", "fluence"))
-        == state.repositories[RepoId(1)]
-    )
+    assert state.find_repository_by_name(RepoName("GERIVDB", "fluence")) == state.repositories[RepoId(1)]
 
 
 def test_reused_repository_name_survives_removal_of_its_previous_holder(log: LogBuilder) -> None:
@@ -104,17 +91,11 @@ def test_reused_repository_name_survives_removal_of_its_previous_holder(log: Log
     state = log.record_decision(RepositoryRemoved(RepoId(1)))
 
     assert state.names[NAMES[0].casefold()] == 2
-    assert (
-        log.record_decision(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
-    )
+    assert log.record_decision(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
 
 
-def test_removing_installation_keeps_repository_but_clears_its_installation_id(
-    log: LogBuilder,
-) -> None:
-    log.record_decision(
-        InstallationObserved(InstallationId(5), UserId(7), "gerivdb"), observed(1, NAMES[0])
-    )
+def test_removing_installation_keeps_repository_but_clears_its_installation_id(log: LogBuilder) -> None:
+    log.record_decision(InstallationObserved(InstallationId(5), UserId(7), "gerivdb"), observed(1, NAMES[0]))
     state = log.record_decision(InstallationRemoved(InstallationId(5)))
 
     assert state.repositories[RepoId(1)].installation is None
@@ -131,9 +112,7 @@ def test_removing_repository_drops_its_links_replies_and_origins(log: LogBuilder
     assert not [*state.links, *state.replies, *state.origins_of]
 
 
-def test_declared_link_is_confirmed_without_proofs_and_removed_when_declined(
-    log: LogBuilder,
-) -> None:
+def test_declared_link_is_confirmed_without_proofs_and_removed_when_declined(log: LogBuilder) -> None:
     declared = log.record_decision(LinkAddedByCommand(LINKS[0], None, SAM)).links[LINKS[0]]
 
     assert (declared.is_in_effect, declared.is_confirmed, declared.proofs) == (True, True, ())
@@ -156,9 +135,7 @@ def test_newer_refresh_replaces_pending_refresh_in_outbox(log: LogBuilder) -> No
     assert sorted(pending.place for pending in outbox.values()) == [(4, 0), (6, 0)]
 
 
-def test_newer_refresh_inherits_retry_state_and_uncertainty_of_replaced_refresh(
-    log: LogBuilder,
-) -> None:
+def test_newer_refresh_inherits_retry_state_and_uncertainty_of_replaced_refresh(log: LogBuilder) -> None:
     log.record_decision(do=(ROLLED_UP,))
     older = make_action_id("1/0", 0)
     log.write(Attempting("1/0", older, Term(1)))
@@ -179,9 +156,7 @@ def test_failed_refresh_is_merged_into_newer_pending_refresh(log: LogBuilder) ->
     assert (pending.cause, pending.uncertain, pending.attempts) == ("1/3", True, 1)
 
 
-def test_failed_follow_up_check_of_posted_reply_is_rescheduled_if_retryable(
-    log: LogBuilder,
-) -> None:
+def test_failed_follow_up_check_of_posted_reply_is_rescheduled_if_retryable(log: LogBuilder) -> None:
     log.record_decision(do=(Reply(ITEMS[0], (HelpShown(),)),))
     reply = make_action_id("1/0", 0)
     done = Done("1/0", reply, Term(1), 201, CommentId(3), settle_at=LATER)
@@ -193,8 +168,7 @@ def test_failed_follow_up_check_of_posted_reply_is_rescheduled_if_retryable(
 
 
 @pytest.mark.parametrize(
-    ("text", "already", "ours"),
-    [("blocked", False, True), (None, False, False), (None, True, True)],
+    ("text", "already", "ours"), [("blocked", False, True), (None, False, False), (None, True, True)]
 )
 def test_ownership_of_blocked_label_follows_result_of_latest_refresh(
     log: LogBuilder, text: str | None, already: bool, ours: bool
@@ -203,26 +177,20 @@ def test_ownership_of_blocked_label_follows_result_of_latest_refresh(
     log.record_decision(do=(LABEL,))
     log.write(Done("1/0", make_action_id("1/0", 0), Term(1), 200, text="blocked"))
     log.record_decision(do=(LABEL,))
-    state = log.write(
-        Done("1/3", make_action_id("1/3", 0), Term(1), 200, text=text, already=already)
-    )
+    state = log.write(Done("1/3", make_action_id("1/3", 0), Term(1), 200, text=text, already=already))
 
     assert ((ITEMS[0], BLOCKED_LABEL) in state.own) is ours
 
 
 def test_removing_item_drops_record_of_bots_own_comment(log: LogBuilder) -> None:
     log.record_decision(do=(ROLLED_UP,))
-    kept = log.write(
-        Done("1/0", make_action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2))
-    )
+    kept = log.write(Done("1/0", make_action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2)))
     assert kept.own[ITEMS[0], ROLL_UP_ASPECT].comment == 3
 
     assert not log.record_decision(ItemRemoved(ITEMS[0])).own
 
 
-def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(
-    log: LogBuilder,
-) -> None:
+def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(log: LogBuilder) -> None:
     def write(cause: str, comment: int, *attempts: tuple[int, ...]) -> tuple[int, ...]:
         action = make_action_id(cause, 0)
         log.record_decision(do=(ROLLED_UP,))
@@ -237,9 +205,7 @@ def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(
     assert write(f"1/{len(log.entries)}", 8, (4,)) == (4,), "another comment has another past"
 
 
-def test_reply_naming_other_repositories_is_tracked_for_90_days_or_until_withdrawn(
-    log: LogBuilder,
-) -> None:
+def test_reply_naming_other_repositories_is_tracked_for_90_days_or_until_withdrawn(log: LogBuilder) -> None:
     def reply(comment: int, wait: int = 1_000) -> set[int]:
         cause = f"1/{len(log.entries)}"
         log.record_decision(do=(Reply(ITEMS[0], (HelpShown(),)),))

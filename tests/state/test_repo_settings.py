@@ -14,22 +14,8 @@ from bot.record.fact import InstallationObserved, RepositoryObserved, Repository
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, PolicyAdopted
 from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
-from bot.state.repo_settings import (
-    find_master_issues,
-    get_blocked_label,
-    get_check_level,
-    resolve_settings,
-)
-from bot.vocabulary import (
-    CheckLevel,
-    InstallationId,
-    IssueId,
-    Language,
-    RepoId,
-    RepoName,
-    UserId,
-    Visibility,
-)
+from bot.state.repo_settings import find_master_issues, get_blocked_label, get_check_level, resolve_settings
+from bot.vocabulary import CheckLevel, InstallationId, IssueId, Language, RepoId, RepoName, UserId, Visibility
 from tests.state.logs import LogBuilder
 
 HOME, WAZAA, FLUENCE, SHOP = (
@@ -65,10 +51,7 @@ def log() -> LogBuilder:
     log.write(PolicyAdopted(compute_policy_hash(policy), policy), "policy")
     log.record_decision(InstallationObserved(InstallationId(5), UserId(7), "geri"))
     log.record_decision(
-        *(
-            RepositoryObserved(repository, InstallationId(5))
-            for repository in (HOME, WAZAA, FLUENCE, SHOP)
-        )
+        *(RepositoryObserved(repository, InstallationId(5)) for repository in (HOME, WAZAA, FLUENCE, SHOP))
     )
     return log
 
@@ -76,9 +59,7 @@ def log() -> LogBuilder:
 def keep(log: LogBuilder, home: RepositorySnapshot, kind: FileKind, text: str) -> None:
     read = parse_config_file(text.encode(), kind, home.name)
     assert not read.mistakes
-    log.write(
-        ConfigFilesRead(((ConfigFileLocation(home.id, kind), ConfigFile(read.settings)),)), "files"
-    )
+    log.write(ConfigFilesRead(((ConfigFileLocation(home.id, kind), ConfigFile(read.settings)),)), "files")
 
 
 def meant(log: LogBuilder, alias: str, where: RepositorySnapshot) -> str | None:
@@ -93,18 +74,13 @@ def test_server_policy_applies_without_settings_files(log: LogBuilder) -> None:
     assert get_blocked_label(log.state, WAZAA.id) == "blocked"
 
 
-def test_repository_settings_override_owner_settings_which_override_server_policy(
-    log: LogBuilder,
-) -> None:
+def test_repository_settings_override_owner_settings_which_override_server_policy(log: LogBuilder) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER + "checks: gate")
     keep(log, FLUENCE, FileKind.REPOSITORY, OWN)
 
     assert get_check_level(log.state, FLUENCE.id) is CheckLevel.OBSERVE
     assert get_check_level(log.state, HOME.id) is CheckLevel.GATE
-    assert [get_blocked_label(log.state, repository.id) for repository in (WAZAA, FLUENCE)] == [
-        "blocked",
-        "waits",
-    ]
+    assert [get_blocked_label(log.state, repository.id) for repository in (WAZAA, FLUENCE)] == ["blocked", "waits"]
     assert resolve_settings(log.state, FLUENCE).language is Language.FRENCH
 
 
@@ -112,24 +88,14 @@ def test_master_issues_from_all_settings_files_are_combined(log: LogBuilder) -> 
     keep(log, HOME, FileKind.OWNER, OWNER)
     keep(log, FLUENCE, FileKind.REPOSITORY, OWN)
 
-    assert find_master_issues(log.state) == {
-        IssueId(WAZAA.id, 29),
-        IssueId(FLUENCE.id, 20),
-        IssueId(FLUENCE.id, 7),
-    }
+    assert find_master_issues(log.state) == {IssueId(WAZAA.id, 29), IssueId(FLUENCE.id, 20), IssueId(FLUENCE.id, 7)}
 
 
-def test_repository_alias_resolves_by_server_then_owner_then_repository_settings(
-    log: LogBuilder,
-) -> None:
+def test_repository_alias_resolves_by_server_then_owner_then_repository_settings(log: LogBuilder) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     keep(log, FLUENCE, FileKind.REPOSITORY, "repositories: {FLUENCE: [wz, f]}")
 
-    assert [meant(log, name, FLUENCE) for name in ("flu", "wz", "f")] == [
-        "FLUENCE",
-        "WAZAA",
-        "FLUENCE",
-    ]
+    assert [meant(log, name, FLUENCE) for name in ("flu", "wz", "f")] == ["FLUENCE", "WAZAA", "FLUENCE"]
     assert meant(log, "thing", WAZAA) is None, "its owner is not of the ecosystem"
 
 
@@ -143,17 +109,13 @@ def test_owner_settings_file_does_not_affect_other_owners(log: LogBuilder) -> No
 
 
 def test_check_level_survives_repository_rename(log: LogBuilder) -> None:
-    renamed = RepositorySnapshot(
-        WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC
-    )
+    renamed = RepositorySnapshot(WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC)
     log.record_decision(RepositoryObserved(renamed, InstallationId(5)))
 
     assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
 
 
-def test_settings_file_stops_applying_when_app_loses_access_to_its_repository(
-    log: LogBuilder,
-) -> None:
+def test_settings_file_stops_applying_when_app_loses_access_to_its_repository(log: LogBuilder) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     log.record_decision(RepositoryObserved(HOME, None))
     assert resolve_settings(log.state, WAZAA).language is Language.ENGLISH

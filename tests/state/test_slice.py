@@ -5,14 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
-from bot.record.fact import (
-    CommandsHandled,
-    Fact,
-    ItemObserved,
-    ItemRemoved,
-    LinkEvidenceStated,
-    PullHeadObserved,
-)
+from bot.record.fact import CommandsHandled, Fact, ItemObserved, ItemRemoved, LinkEvidenceStated, PullHeadObserved
 from bot.record.link import (
     Evidence,
     Link,
@@ -90,9 +83,7 @@ def test_branch_of_slice_reports_changed_keys_and_leaves_original_unchanged(
     assert set(find_changed_keys(before.items, after.items)) == {
         item for item in ITEMS if seen.get(item) != after.items.get(item)
     }
-    assert (dict(before.links), dict(before.items)) == (links, seen), (
-        "what was read stays as it was"
-    )
+    assert (dict(before.links), dict(before.items)) == (links, seen), "what was read stays as it was"
 
 
 def test_deleting_key_absent_from_slice_raises_key_error() -> None:
@@ -108,10 +99,7 @@ def test_slice_lists_only_newly_folded_links_for_unrequested_item() -> None:
     near, other, far = ITEMS[:3]
     old, new = (Link(end, Relation.RELATES, far) for end in (near, other))
     log = LogBuilder()
-    part = build_slice(
-        log.record_decision(LinkAddedByCommand(old, None, SAM)),
-        map(keys.make_item_key, (near, other)),
-    )
+    part = build_slice(log.record_decision(LinkAddedByCommand(old, None, SAM)), map(keys.make_item_key, (near, other)))
     apply_fact(part, LinkAddedByCommand(new, None, SAM), Index(9), START)
     apply_fact(part, LinkDeclinedByCommand(old, SAM), Index(9), START)
 

@@ -90,16 +90,8 @@ def test_snapshot_bytes_do_not_depend_on_insertion_order(log: LogBuilder, dice: 
 
 @pytest.mark.parametrize("seed", mark_long_except(["0", "1", "20261123"], "1"))
 def test_state_hash_is_independent_of_hash_seed_time_zone_and_locale(seed: str) -> None:
-    alien = {
-        **os.environ,
-        "PYTHONHASHSEED": seed,
-        "TZ": "Asia/Kolkata",
-        "LANG": "tr_TR",
-        "COLUMNS": "20",
-    }
-    said = subprocess.run(
-        [sys.executable, "-c", SAY_HASH], env=alien, capture_output=True, text=True, check=True
-    )
+    alien = {**os.environ, "PYTHONHASHSEED": seed, "TZ": "Asia/Kolkata", "LANG": "tr_TR", "COLUMNS": "20"}
+    said = subprocess.run([sys.executable, "-c", SAY_HASH], env=alien, capture_output=True, text=True, check=True)
 
     assert said.stdout.strip() == STATE_HASHES[str(evolve.FOLD_VERSION)]
 

@@ -23,9 +23,7 @@ HERE, THERE, FAR = ITEMS[0], ITEMS[1], ITEMS[2]
 """The first two are in one repository."""
 STARS = FeatureTable("stars", type(HERE), int)
 NOTES = FeatureTable("remarks", Origin, str, lambda origin, _: origin.item)
-FLAGS = FeatureTable(
-    "flags", str, type(HERE), lambda _, at: at, moved=lambda at, item, to: to if at == item else at
-)
+FLAGS = FeatureTable("flags", str, type(HERE), lambda _, at: at, moved=lambda at, item, to: to if at == item else at)
 """Each value tells its item, which may move."""
 MOODS = FeatureTable("moods", str, int, whole=True)
 
@@ -88,9 +86,7 @@ def test_snapshot_includes_filled_feature_tables_and_omits_empty_ones() -> None:
     state = noted()
 
     assert snapshot.deserialize_state(snapshot.serialize_state(state)) == state
-    assert snapshot.compute_state_hash(state) != snapshot.compute_state_hash(
-        State(versions=state.versions)
-    )
+    assert snapshot.compute_state_hash(state) != snapshot.compute_state_hash(State(versions=state.versions))
     assert b"stars" not in snapshot.serialize_state(State())
     assert snapshot.deserialize_state(snapshot.serialize_state(State())) == State()
 

@@ -32,19 +32,13 @@ def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
     name, body, at = DraftId("1f0c7a2e"), TextId("text"), Instant(1)
     anna = Provenance(UserId(5), "anna", Permission.MAINTAIN)
     asked = DraftAsked(name, PLAN, DraftPurpose.LINK_THEORY, anna, at, anew=not by_hand)
-    for fact in (
-        asked,
-        DraftTextRecorded(name, DraftAuthorKind.CREW, body),
-        DraftApproved(name, body, anna, at),
-    ):
+    for fact in (asked, DraftTextRecorded(name, DraftAuthorKind.CREW, body), DraftApproved(name, body, anna, at)):
         apply_fact(branch, fact, Index(1), at)
     return branch.own[PLACE]
 
 
 @pytest.mark.parametrize(("by_hand", "end"), [(True, None), (False, UNPLACED)])
-def test_only_manual_draft_approval_resets_section_does_not_fit_notice(
-    by_hand: bool, end: SectionEnded | None
-) -> None:
+def test_only_manual_draft_approval_resets_section_does_not_fit_notice(by_hand: bool, end: SectionEnded | None) -> None:
     told = WrittenAspect(None, None, Index(0), Instant(0), details=Details(UNPLACED))
 
     assert approve(told, by_hand=by_hand).details.get(SectionEnded) == end

@@ -62,17 +62,9 @@ def test_item_status_of_link_target_shows_link_as_incoming() -> None:
 def test_item_status_shows_author_and_source_text_of_link() -> None:
     (reason,) = views.build_item_status(state(), PLAN, {}).links[0].reasons
     assert reason.words is not None
-    assert (reason.provenance.login, reason.origin, reason.words.text) == (
-        "anna",
-        Origin(PLAN),
-        TEXTS[1],
-    )
+    assert (reason.provenance.login, reason.origin, reason.words.text) == ("anna", Origin(PLAN), TEXTS[1])
     declared = evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(14))
-    (link,) = [
-        candidate
-        for candidate in views.build_item_status(declared, OTHER, {}).links
-        if candidate.outward
-    ]
+    (link,) = [candidate for candidate in views.build_item_status(declared, OTHER, {}).links if candidate.outward]
     assert [reason.words for reason in link.reasons] == [None]
 
 

@@ -14,9 +14,7 @@ def repository(
     visibility: Visibility, name: str = "A", owner: int = 1, enterprise: int | None = None
 ) -> RepositorySnapshot:
     repo = RepoId(ord(name))
-    return RepositorySnapshot(
-        repo, RepoName("octo", name), UserId(owner), visibility, enterprise=enterprise
-    )
+    return RepositorySnapshot(repo, RepoName("octo", name), UserId(owner), visibility, enterprise=enterprise)
 
 
 @pytest.mark.parametrize("where", Visibility)
@@ -34,9 +32,7 @@ def test_a_repository_may_always_name_itself(visibility: Visibility) -> None:
     assert may_name_repository(repository(visibility), repository(visibility), Policy(), {})
 
 
-@pytest.mark.parametrize(
-    ("theirs", "ours", "shown"), [(8, 8, True), (8, 9, False), (None, None, False)]
-)
+@pytest.mark.parametrize(("theirs", "ours", "shown"), [(8, 8, True), (8, 9, False), (None, None, False)])
 def test_internal_repository_of_another_owner_may_be_named_only_in_same_enterprise(
     theirs: int | None, ours: int | None, shown: bool
 ) -> None:

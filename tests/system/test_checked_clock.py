@@ -71,9 +71,7 @@ def test_wrong_clock_adopts_github_time_after_suspend() -> None:
     assert clock() == NOW + WEEK
 
 
-@pytest.mark.parametrize(
-    "told", [date(NOW + YEAR), date(NOW - YEAR), None, "", "soon", "1 Jan 99999 00:00:00 GMT"]
-)
+@pytest.mark.parametrize("told", [date(NOW + YEAR), date(NOW - YEAR), None, "", "soon", "1 Jan 99999 00:00:00 GMT"])
 def test_wrong_or_invalid_date_header_alone_does_not_move_clock(told: str | None) -> None:
     clock = Machine().start(NOW)
     clock.observe_date_header(told)

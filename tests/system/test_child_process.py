@@ -15,10 +15,7 @@ import pytest
 
 from bot.system.child_process import ChildProcess
 
-pytestmark = [
-    pytest.mark.anyio,
-    pytest.mark.skipif(sys.platform != "linux", reason="reads /proc"),
-]
+pytestmark = [pytest.mark.anyio, pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")]
 FOREVER = 3_600
 DEAF = f"trap '' TERM; sleep {FOREVER} & echo $!; wait"
 """It and its child ignore SIGTERM. It prints the id of the child."""
@@ -64,9 +61,7 @@ async def death_of(grandchild: int) -> None:
         await asyncio.sleep(0.01)
 
 
-async def test_child_process_receives_arguments_environment_folder_and_stdin(
-    tmp_path: Path,
-) -> None:
+async def test_child_process_receives_arguments_environment_folder_and_stdin(tmp_path: Path) -> None:
     script = 'read line; echo "$1|$2|$NAME|$HOME|$(pwd -P)|$line"; echo oops >&2; exit 3'
     command = "/bin/sh", "-c", script, "sh", "$NAME; *", 7
     process = await ChildProcess(command, {"NAME": "ada"}, tmp_path, errors=PIPE).start()
@@ -80,14 +75,10 @@ async def test_child_process_receives_arguments_environment_folder_and_stdin(
     process.write(b"too late")
 
 
-async def test_child_process_writes_output_to_files_and_inherits_descriptors(
-    tmp_path: Path,
-) -> None:
+async def test_child_process_writes_output_to_files_and_inherits_descriptors(tmp_path: Path) -> None:
     with (tmp_path / "log").open("wb") as log, (tmp_path / "more").open("wb") as more:
         script = f"echo out; echo err >&2; echo more > /proc/self/fd/{more.fileno()}"
-        process = ChildProcess(
-            ("sh", "-c", script), output=log, errors=log, descriptors=[more.fileno()]
-        )
+        process = ChildProcess(("sh", "-c", script), output=log, errors=log, descriptors=[more.fileno()])
         await (await process.start()).wait()
         await process.stop()
 

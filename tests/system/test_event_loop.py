@@ -35,10 +35,7 @@ def test_github_call_returns_no_answer_on_connection_reset_in_any_loop_iteration
         async with HttpGitHub(url, token, timeout=CLIENT_TIMEOUT) as client:
             return [await reset_after(n, client, server) for n in range(TURNS)]
 
-    with (
-        socket.create_server(("127.0.0.1", 0)) as server,
-        asyncio.Runner(loop_factory=new_event_loop) as runner,
-    ):
+    with socket.create_server(("127.0.0.1", 0)) as server, asyncio.Runner(loop_factory=new_event_loop) as runner:
         outcomes = runner.run(calls(server))
 
     assert {type(outcome) for outcome in outcomes} == {NoAnswer}

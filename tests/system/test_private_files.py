@@ -45,9 +45,7 @@ def modes(folder: Path) -> dict[str, int]:
     return {file.name: S_IMODE(file.stat().st_mode) for file in folder.iterdir()}
 
 
-def test_no_file_of_a_new_ledger_is_ever_readable_by_others(
-    tmp_path: Path, watching: Watching
-) -> None:
+def test_no_file_of_a_new_ledger_is_ever_readable_by_others(tmp_path: Path, watching: Watching) -> None:
     tmp_path.chmod(0o755)
     ledger = Ledger(tmp_path / "ledger", vfs="watching")
     ledger.write(Change(slots=[ENTRY], commit_to=Index(1)))
@@ -60,9 +58,7 @@ def test_no_file_of_a_new_ledger_is_ever_readable_by_others(
     assert S_IMODE(tmp_path.stat().st_mode) == 0o755, "the folder is its maker's"
 
 
-def test_world_readable_ledger_files_are_made_private_before_writing(
-    tmp_path: Path, watching: Watching
-) -> None:
+def test_world_readable_ledger_files_are_made_private_before_writing(tmp_path: Path, watching: Watching) -> None:
     Ledger(tmp_path / "ledger").close()
     for name in ("ledger", "ledger-wal", "ledger-shm", "ledger.lock"):
         (tmp_path / name).touch()
@@ -77,9 +73,7 @@ def test_world_readable_ledger_files_are_made_private_before_writing(
     assert set().union(*watching.modes.values()) == {0o600}
 
 
-def test_ledger_still_opens_when_chmod_fails(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_ledger_still_opens_when_chmod_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     Ledger(tmp_path / "ledger").close()
     (tmp_path / "ledger").chmod(0o644)
 

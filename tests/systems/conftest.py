@@ -121,11 +121,7 @@ def user(tmp_path: Path) -> Iterator[User]:
     """Yield a user who works in an empty folder whose name needs quoting and has non-ASCII characters."""
     folder = tmp_path / "Zoé's plans 計画"
     folder.mkdir()
-    inherited = {
-        name: text
-        for name, text in os.environ.items()
-        if not name.startswith(_EXCLUDED_VARIABLE_PREFIXES)
-    }
+    inherited = {name: text for name, text in os.environ.items() if not name.startswith(_EXCLUDED_VARIABLE_PREFIXES)}
     inherited["WAKEPY_FAKE_SUCCESS"] = "yes"
     home_variable = "LOCALAPPDATA" if sys.platform == "win32" else "HOME"
     user = User(folder, inherited | {home_variable: str(tmp_path / "home")})

@@ -53,9 +53,7 @@ def run(work: Coroutine[Any, Any, Result]) -> Result:
 def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> LaunchJob:
     (workspace := folder / "Zoé's work").mkdir(exist_ok=True)
     places = workspace, folder / "clone", folder / "own", folder / "log"
-    return LaunchJob(
-        AgentLaunchProfile("a", command, acp=acp), "acme/api", *places, os.environ | environment
-    )
+    return LaunchJob(AgentLaunchProfile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
 
 
 def wait_until_closed(line: socket.socket) -> None:
@@ -109,9 +107,7 @@ def test_acp_agent_exits_after_finishing_its_turn(tmp_path: Path) -> None:
     assert run(run_agent(job, PROMPT, ProgramProgress())).kind == "exited"
 
 
-def test_agent_command_resolves_to_script_on_path_and_not_to_script_in_workspace(
-    tmp_path: Path,
-) -> None:
+def test_agent_command_resolves_to_script_on_path_and_not_to_script_in_workspace(tmp_path: Path) -> None:
     """On Windows, npm installs each program as a batch file."""
     (tools := tmp_path / "my tools").mkdir()
     job = job_of(tmp_path, "agent", "two words", PATH=os.pathsep.join((".", str(tools))))

@@ -26,9 +26,7 @@ async def check_attempt(folder: Path, settings: Path) -> None:
         lab.scripts.set(issue, Step(write=WORK, commit="Try something"))
         await lab.stage.rest()
 
-        async with lab.runner(
-            "--once", machine="Zoé's 計画", GIT_CONFIG_GLOBAL=str(settings)
-        ) as runner:
+        async with lab.runner("--once", machine="Zoé's 計画", GIT_CONFIG_GLOBAL=str(settings)) as runner:
             await lab.until(lambda: runner.ended, runner)
 
         assert runner.process.returncode == 0, (runner.events, runner.errors.read_bytes())
@@ -47,9 +45,7 @@ async def check_attempt(folder: Path, settings: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
-def test_ecos_run_pushes_one_commit_using_git_user_name_and_autocrlf_setting(
-    tmp_path: Path,
-) -> None:
+def test_ecos_run_pushes_one_commit_using_git_user_name_and_autocrlf_setting(tmp_path: Path) -> None:
     register_features()
     settings = tmp_path / "gitconfig"
     settings.write_text(SETTINGS, "utf-8")

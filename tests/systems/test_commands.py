@@ -34,10 +34,7 @@ def test_ecos_bot_alias_runs_same_program_and_uses_its_own_name_in_messages(user
 def test_scan_of_recorded_repositories_reports_expected_items_and_plan_progress(user: User) -> None:
     data = require_outside_data("real/bitcoin-core.json.gz")
     github = user.stack.enter_context(serve_recording(data))
-    user.environment |= {
-        "ECOS_GITHUB_API_URL": github.url,
-        "GH_TOKEN": "any",
-    }
+    user.environment |= {"ECOS_GITHUB_API_URL": github.url, "GH_TOKEN": "any"}
 
     scan = json.loads(user.run("scan", "bitcoin-core", "--json"))
 
@@ -85,15 +82,10 @@ def test_polling_bot_resumes_after_kill_and_answers_each_command_once(user: User
     second.until(lambda: answers("Extension"))
 
     with httpx.Client(follow_redirects=True, trust_env=False, timeout=None) as browser:
-        assert browser.get(first.wait_for_word_after("Dashboard:")).status_code == 401, (
-            "its key has ended"
-        )
+        assert browser.get(first.wait_for_word_after("Dashboard:")).status_code == 401, "its key has ended"
         page = browser.get(second.wait_for_word_after("Dashboard:"))
         assert (page.url.query, PLAN in page.text) == (b"", True)
-        form = {
-            "csrf": re.findall('name="csrf" value="(.*?)"', page.text)[0],
-            "item": "gerivdb/WAZAA/1",
-        }
+        form = {"csrf": re.findall('name="csrf" value="(.*?)"', page.text)[0], "item": "gerivdb/WAZAA/1"}
         assert browser.post(page.url.join("/actions/stop"), data=form).status_code == 200
     assert second.stop() == 0
     assert [len(answers(target)) for target in ("DevTools", "Extension")] == [1, 1]
@@ -114,12 +106,7 @@ def test_ecos_up_sets_up_bot_resumes_after_kill_and_stops_cleanly(user: User) ->
     first.kill()
     second = user.start("up", "--no-browser")
 
-    page = httpx.get(
-        second.wait_for_word_after("Dashboard:"),
-        follow_redirects=True,
-        trust_env=False,
-        timeout=None,
-    )
+    page = httpx.get(second.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False, timeout=None)
     assert PLAN in page.text
     assert PLAN in user.run("status")
     assert second.stop() == 0
@@ -160,9 +147,7 @@ def test_serve_locks_ledger_requires_dashboard_sign_in_and_stops_cleanly(
 @pytest.mark.long
 @pytest.mark.usefixtures("served")
 def test_agent_claims_issue_through_mcp_over_stdio(user: User) -> None:
-    token = json.loads(user.run("agent", "add", "ada", "--repositories", "WAZAA", "--json"))[
-        "token"
-    ]
+    token = json.loads(user.run("agent", "add", "ada", "--repositories", "WAZAA", "--json"))["token"]
     user.environment["ECOS_TOKEN"] = token
     server = user.popen("mcp", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     assert server.stdin is not None
@@ -191,9 +176,7 @@ def test_agent_claims_issue_through_mcp_over_stdio(user: User) -> None:
 
 
 @pytest.mark.long
-def test_docs_command_generates_draft_with_crewai_model(
-    user: User, request: pytest.FixtureRequest
-) -> None:
+def test_docs_command_generates_draft_with_crewai_model(user: User, request: pytest.FixtureRequest) -> None:
     if not find_crew_python().exists():
         pytest.skip("CrewAI is not installed")
     user.environment |= user.stack.enter_context(Provider()).environment
@@ -236,9 +219,7 @@ def test_command_exits_silently_when_stdout_pipe_is_closed(user: User) -> None:
 if sys.platform == "win32":
 
     @pytest.mark.parametrize("words", ["orchestrate --agents a,b,c", "demo --replicas 3"])
-    def test_command_unsupported_on_windows_fails_with_one_line_message(
-        user: User, words: str
-    ) -> None:
+    def test_command_unsupported_on_windows_fails_with_one_line_message(user: User, words: str) -> None:
         (line,) = user.run(*words.split(), code=2).splitlines()
 
         assert "Linux or macOS" in line

@@ -19,9 +19,7 @@ from tests.time_zone import in_paris as in_paris
         ("2026-13-01 10:00Z", "2026-13-01 10:00Z"),
     ],
 )
-def test_time_gets_the_offset_of_its_date_unless_quoted_or_invalid(
-    in_paris, monkeypatch, sentence, expected
-):
+def test_time_gets_the_offset_of_its_date_unless_quoted_or_invalid(in_paris, monkeypatch, sentence, expected):
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     assert localize_times(sentence) == expected
 

@@ -22,12 +22,7 @@ from bot.system.event_loop import new_event_loop
 from bot.system.files import replace_file
 from bot.system.locks import FileLock
 from bot.system.places import find_program
-from bot.system.private_files import (
-    ensure_private_file,
-    has_trusted_owner,
-    is_exposed,
-    write_private_file,
-)
+from bot.system.private_files import ensure_private_file, has_trusted_owner, is_exposed, write_private_file
 
 PARENT = """
 import subprocess, sys
@@ -140,11 +135,7 @@ def test_settings_from_powershell_keep_their_backslashes(
     ensure_private_file(path := get_settings_path(tmp_path))
     path.write_bytes("\r\n".join(lines).encode(encoding))
 
-    assert [*read_settings_file(tmp_path).values()] == [
-        r"C:\Zoé\new",
-        r"\\server\a b",
-        "C:\\O'Hara\\",
-    ]
+    assert [*read_settings_file(tmp_path).values()] == [r"C:\Zoé\new", r"\\server\a b", "C:\\O'Hara\\"]
 
 
 def test_replace_file_succeeds_while_target_is_open_for_reading(tmp_path: Path) -> None:
@@ -158,9 +149,7 @@ def test_replace_file_succeeds_while_target_is_open_for_reading(tmp_path: Path) 
     assert old.read_bytes() == b"new"
 
 
-def test_find_program_ignores_current_folder_on_path(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_find_program_ignores_current_folder_on_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     name = "git.exe" if terminal.WINDOWS else "git"
     for folder in ("checkout", "programs"):
         (tmp_path / folder).mkdir()
@@ -175,10 +164,7 @@ def test_find_program_ignores_current_folder_on_path(
 
 @pytest.mark.parametrize(
     ("windows", "line"),
-    [
-        (False, """ECOS_DATA_DIR='Zoé'"'"'s $x' '{}' serve"""),
-        (True, "$env:ECOS_DATA_DIR='Zoé''s $x'; & '{}' serve"),
-    ],
+    [(False, """ECOS_DATA_DIR='Zoé'"'"'s $x' '{}' serve"""), (True, "$env:ECOS_DATA_DIR='Zoé''s $x'; & '{}' serve")],
 )
 def test_printed_command_line_uses_full_program_path_and_platform_quoting(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, windows: bool, line: str

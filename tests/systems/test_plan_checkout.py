@@ -41,16 +41,12 @@ async def check_out_with_set_up(home: Path) -> None:
     variables = dict.fromkeys(names, str(home))
     accepted = locate_accepted_tests(variables)
     accepted.parent.mkdir(parents=True)
-    accepted.write_text(
-        json.dumps({f"{OWNER}/api": {"setup": [sys.executable, "build.py"]}}), "utf-8"
-    )
+    accepted.write_text(json.dumps({f"{OWNER}/api": {"setup": [sys.executable, "build.py"]}}), "utf-8")
     async with run_lab(home / "lab", shop("api")) as lab:
         lab.person.merges = False
         lab.act(acts.OpenPull(USER, RepoName(OWNER, "api"), "Build", files={"build.py": BUILD}))
         await lab.stage.rest()
-        async with lab.command(
-            "checkout", "api#1", str(home / FOLDER_NAME), "--yes", **variables
-        ) as command:
+        async with lab.command("checkout", "api#1", str(home / FOLDER_NAME), "--yes", **variables) as command:
             code, output = await command
         assert code == 0, output
 
@@ -68,9 +64,7 @@ def test_clone_in_an_unusual_folder_is_set_up_and_stays_clean(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["hooks", "modules"])
-def test_link_or_junction_that_a_set_up_leaves_for_git_is_removed_without_its_target(
-    tmp_path, name
-):
+def test_link_or_junction_that_a_set_up_leaves_for_git_is_removed_without_its_target(tmp_path, name):
     link = tmp_path / "clone/.git" / name
     link.parent.mkdir(parents=True)
     target = tmp_path / "target"

@@ -44,15 +44,7 @@ async def check_planning(folder: Path) -> None:
         for path in ("docs/mes idées.md", ".env", ".env.example", "deploy/secrets/db.yml"):
             lab.act(acts.WriteFile(USER, api, path, "x\n"))
         await lab.stage.rest()
-        words = (
-            "split",
-            str(home / "my tasks.md"),
-            "--repository",
-            "api",
-            "--agent",
-            "mine",
-            "--yes",
-        )
+        words = ("split", str(home / "my tasks.md"), "--repository", "api", "--agent", "mine", "--yes")
         async with lab.command(*words, tell=print, **dict.fromkeys(places, str(home))) as running:
             exit_code, output = await running
 
@@ -69,9 +61,7 @@ async def check_planning(folder: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
-def test_planner_gets_checkouts_without_credentials_which_are_deleted_afterwards(
-    tmp_path: Path,
-) -> None:
+def test_planner_gets_checkouts_without_credentials_which_are_deleted_afterwards(tmp_path: Path) -> None:
     register_features()
     with asyncio.Runner(loop_factory=new_event_loop) as loop:
         loop.run(check_planning(tmp_path))
@@ -84,19 +74,8 @@ def test_paths_of_this_system_are_no_sentences_and_forbidden_signs_do_no_harm(
     Path("plans").mkdir()
     plan = Path("plans", "add dark mode to web.md")
     plan.touch()
-    paths = (
-        plan,
-        plan.absolute(),
-        f'"{plan.absolute()}"',
-        tmp_path / "old cards",
-        Path("plans", "old cards"),
-    )
-    sentences = (
-        'web: show <b> | "*" here',
-        "nul is no name",
-        "add it " * 500,
-        "plans/old is stale, rewrite it",
-    )
+    paths = (plan, plan.absolute(), f'"{plan.absolute()}"', tmp_path / "old cards", Path("plans", "old cards"))
+    sentences = ('web: show <b> | "*" here', "nul is no name", "add it " * 500, "plans/old is stale, rewrite it")
 
     assert [path for path in paths if is_sentence_argument(str(path))] == []
     assert all(map(is_sentence_argument, sentences))

@@ -52,10 +52,7 @@ async def check_reviewing(folder: Path) -> None:
 
         assert [event["event"] for event in runner.events if event["slot"]] == ["resumed", "ended"]
         (pull,) = lab.pulls()[issue]
-        assert (
-            lab.stage.world.store.commits[branch_of(pull).head].files["docs/mes idées.md"]
-            == b"stub"
-        )
+        assert lab.stage.world.store.commits[branch_of(pull).head].files["docs/mes idées.md"] == b"stub"
         assert "It is a stub" in (pull.body or "")
         assert "docs/mes idées.md:1" in (pull.body or "")
         assert [*lab.folder.rglob("work/*/w1*")] == []

@@ -21,9 +21,7 @@ from bot.vocabulary import Relation
 LABELLED_FOLDER = Path(__file__).parent / "labelled"
 _OWN_REPOSITORY = "home"
 """The placeholder name for the repository in which a text is written."""
-GRAMMAR = build_grammar_settings(
-    aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool")
-)
+GRAMMAR = build_grammar_settings(aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool"))
 
 
 @dataclass(frozen=True)
@@ -42,9 +40,7 @@ class LabelledText:
 
     def parse_links(self) -> frozenset[str]:
         """Return the links that ecos parses from the text, in the same notation as ``links``."""
-        claims = read_links(
-            parse_markdown(self.text), GRAMMAR, description=self.where != "comment"
-        ).claims
+        claims = read_links(parse_markdown(self.text), GRAMMAR, description=self.where != "comment").claims
         if self.where == "pull":
             claims = apply_github_closing_keywords(claims)
         return frozenset(map(_format_as_label, claims))
@@ -118,31 +114,17 @@ def _read_story_texts(story: dict[str, Any]) -> Iterator[LabelledText]:
         if row["kind"] == "link":
             source, target, relation = row["from"], row["to"], row["relation"]
             is_mention = relation == Relation.RELATES
-            expected.setdefault(source, set()).add(
-                f"mentions {target}" if is_mention else f"this {relation} {target}"
-            )
-            expected.setdefault(target, set()).add(
-                f"mentions {source}" if is_mention else f"{source} {relation} this"
-            )
+            expected.setdefault(source, set()).add(f"mentions {target}" if is_mention else f"this {relation} {target}")
+            expected.setdefault(target, set()).add(f"mentions {source}" if is_mention else f"{source} {relation} this")
     for act in story["acts"]:
         where = next((kind for key, kind in _TEXT_KIND_BY_ACT.items() if key in act), None)
         name = str(act.get("as", ""))
         if where is None or "body" not in act or "debatable" in name:
             continue
-        item = (
-            act["comment"]
-            if where == "comment"
-            else f"{act.get('open') or act['open-pull']}#{act['number']}"
-        )
+        item = act["comment"] if where == "comment" else f"{act.get('open') or act['open-pull']}#{act['number']}"
         repository = item.partition("#")[0]
-        links = frozenset(
-            _normalize_label(link.replace(f"{repository}#", "#")) for link in expected.get(item, ())
-        )
-        text = (
-            act["body"]
-            .replace("{web}", "https://github.com")
-            .replace(f"/{repository}/", f"/{_OWN_REPOSITORY}/")
-        )
+        links = frozenset(_normalize_label(link.replace(f"{repository}#", "#")) for link in expected.get(item, ()))
+        text = act["body"].replace("{web}", "https://github.com").replace(f"/{repository}/", f"/{_OWN_REPOSITORY}/")
         yield LabelledText(re.split(r"\W", name)[0] or "all", where, text, links)
 
 
@@ -151,10 +133,7 @@ _TEXT_KIND_BY_ACT = {"comment": "comment", "open-pull": "pull", "open": "issue"}
 
 def _print_mismatch(labelled_text: LabelledText) -> None:
     """Print the text with its wrong and its missed links, if the parsed typed links differ from the labelled ones."""
-    parsed, expected = (
-        keep_typed_links(labelled_text.parse_links()),
-        keep_typed_links(labelled_text.links),
-    )
+    parsed, expected = (keep_typed_links(labelled_text.parse_links()), keep_typed_links(labelled_text.links))
     if parsed != expected:
         print(f"--- {labelled_text.where}\n{labelled_text.text.rstrip()}")
         print(f"    wrong: {', '.join(sorted(parsed - expected)) or 'none'}")
@@ -174,9 +153,7 @@ def main(paths: list[str]) -> None:
         except NotTextError as error:
             sys.exit(f"{path}: {error}")
         except (OSError, AttributeError, KeyError, TypeError) as error:
-            sys.exit(
-                f"{path} cannot be read ({error!r}): see {LABELLED_FOLDER / 'README.md'} for its form"
-            )
+            sys.exit(f"{path} cannot be read ({error!r}): see {LABELLED_FOLDER / 'README.md'} for its form")
     for text in (text for texts in groups.values() for text in texts if paths):
         _print_mismatch(text)
     groups["all"] = [text for texts in groups.values() for text in texts]

@@ -50,13 +50,9 @@ class RecordedText:
         """Yield each dependency that ecos parses from the text, together with whether it is only a guess."""
         if not count_possible_mentions(self.body):
             return
-        claims = read_links(
-            parse_markdown(self.body), _GRAMMAR, description=not self.comment
-        ).claims
+        claims = read_links(parse_markdown(self.body), _GRAMMAR, description=not self.comment).claims
         owner, _, name = self.repository.partition("/")
-        for claim in (
-            apply_github_closing_keywords(claims) if self.pull and not self.comment else claims
-        ):
+        for claim in apply_github_closing_keywords(claims) if self.pull and not self.comment else claims:
             word, mention = claim.guess or claim, claim.mention
             target = f"{mention.owner or owner}/{mention.repo or name}#{mention.number}".lower()
             if word.relation is Relation.DEPENDS_ON and target != f"{self.repository}#{self.item}":
@@ -121,16 +117,12 @@ def _extract_texts(repository: str, answers: dict[str, Any]) -> Iterator[Recorde
     """
     pulls = {pull["number"] for pull in answers["pulls"]}
     for record in answers["issues"]:
-        yield RecordedText(
-            repository, record["number"], 0, record["number"] in pulls, record.get("body") or ""
-        )
+        yield RecordedText(repository, record["number"], 0, record["number"] in pulls, record.get("body") or "")
     for kind, address in (("comments", "issue_url"), ("review_comments", "pull_request_url")):
         for record in answers[kind]:
             item, user = int(record[address].rpartition("/")[2]), record["user"] or {}
             if user.get("type") != "Bot" and user.get("login") != _BOT_LOGIN:
-                yield RecordedText(
-                    repository, item, record["id"], item in pulls, record.get("body") or ""
-                )
+                yield RecordedText(repository, item, record["id"], item in pulls, record.get("body") or "")
 
 
 def score_recording(path: Path) -> Score:
@@ -145,9 +137,7 @@ def score_recording(path: Path) -> Score:
         true=len(true),
         found=len(found),
         right=len(found & true),
-        unjudged=tuple(
-            sorted(reference for reference in found - true if _has_no_label(reference, judged))
-        ),
+        unjudged=tuple(sorted(reference for reference in found - true if _has_no_label(reference, judged))),
         guessed=len((true - found) & {reference for reference, guess in parsed if guess}),
     )
 

@@ -18,13 +18,10 @@ def summarize_links(text: str, *, description: bool = False) -> str:
     statements = read_links(parse_markdown(text), GRAMMAR, description=description)
     choices = [*dict.fromkeys(claim.either for claim in statements.claims if claim.either)]
     claims = (
-        _format_statement(claim)
-        + (f"/{'abc'[choices.index(claim.either)]}" if claim.either else "")
+        _format_statement(claim) + (f"/{'abc'[choices.index(claim.either)]}" if claim.either else "")
         for claim in statements.claims
     )
-    return ", ".join(
-        (*claims, *(_format_unresolved_dependency(unread, text) for unread in statements.unread))
-    )
+    return ", ".join((*claims, *(_format_unresolved_dependency(unread, text) for unread in statements.unread)))
 
 
 def _format_statement(claim: LinkStatement) -> str:

@@ -10,6 +10,4 @@ from bot.text.relations import GrammarSettings
 def find_links(
     source: str | MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline | None = None
 ) -> tuple[LinkStatement, ...]:
-    return read_links(
-        parse_markdown(source) if isinstance(source, str) else source, grammar, outline
-    ).claims
+    return read_links(parse_markdown(source) if isinstance(source, str) else source, grammar, outline).claims

@@ -13,10 +13,7 @@ from bot.vocabulary import Language
     [
         ("", ["Totals"]),
         ("Steps to reproduce:\n\n1. Pay\n\n## Tasks\n- [ ] Round", ["Totals", "Round"]),
-        (
-            "## Acceptance criteria\n- [x] `a` is\n  even\n- ~~Old~~\n- B <!-- c -->",
-            ["`a` is even", "B"],
-        ),
+        ("## Acceptance criteria\n- [x] `a` is\n  even\n- ~~Old~~\n- B <!-- c -->", ["`a` is even", "B"]),
         ("## Done when\n\nIt rounds\nto even.\n\nPart of #1.", ["It rounds to even."]),
         ("## Criteria\n\n| given | then |\n|-|-|\n| 1.5 | 2 |", ["1.5 · 2"]),
         ("## Out of scope\n- [ ] Taxes", ["Totals"]),

@@ -147,9 +147,7 @@ NONE = ("none", "None.", "N/A", "-", "—", "nothing", "no", "aucune", "rien", "
 
 
 @pytest.mark.parametrize("texts", [CHOICES, SHAPED, VALUES], ids=["choices", "shaped", "values"])
-def test_alternative_unresolved_and_free_text_dependencies_are_parsed_as_expected(
-    texts: dict[str, str],
-) -> None:
+def test_alternative_unresolved_and_free_text_dependencies_are_parsed_as_expected(texts: dict[str, str]) -> None:
     assert {text: summarize_links(text) for text in texts} == texts
 
 
@@ -170,11 +168,7 @@ def test_depends_on_label_with_value_like_none_yields_no_dependency() -> None:
 def test_dependency_in_leading_blockquote_or_alert_counts_only_in_description() -> None:
     first, alert = "> Needs #1\n\nWhy.", "Why.\n\n> [!NOTE]\n> Needs #1\n> > Needs #2"
 
-    assert (
-        summarize_links(first, description=True)
-        == summarize_links(alert, description=True)
-        == "depends-on #1"
-    )
+    assert summarize_links(first, description=True) == summarize_links(alert, description=True) == "depends-on #1"
     assert summarize_links(first) == summarize_links(alert) == ""
     assert summarize_links("Ada says:\n\n> Needs #1", description=True) == ""
     assert summarize_links("> Needs #1\n\n_Originally posted by @ada_", description=True) == ""
@@ -189,13 +183,9 @@ def test_reference_prefilter_never_rejects_text_that_contains_a_reference(value:
     text = f"Depends-On: {value}"
     found = read_links(parse_markdown(text), GRAMMAR)
 
-    assert may_contain_reference(text, GRAMMAR) or not (
-        found.claims or any(unread.shaped for unread in found.unread)
-    )
+    assert may_contain_reference(text, GRAMMAR) or not (found.claims or any(unread.shaped for unread in found.unread))
 
 
 def test_reference_prefilter_rejects_plain_prose_and_accepts_reference_lookalikes() -> None:
     assert not may_contain_reference("## Plan\nIt needs 2 reviews, and Python 3!", GRAMMAR)
-    assert [
-        text for text in SHAPED if SHAPED[text] and not may_contain_reference(text, GRAMMAR)
-    ] == []
+    assert [text for text in SHAPED if SHAPED[text] and not may_contain_reference(text, GRAMMAR)] == []

@@ -2,12 +2,7 @@
 
 import pytest
 
-from bot.text.hidden_text import (
-    MAX_COMMENT_DELIMITERS,
-    QUOTE_MARK,
-    mark_block_quotes_as_untrusted,
-    strip_hidden_text,
-)
+from bot.text.hidden_text import MAX_COMMENT_DELIMITERS, QUOTE_MARK, mark_block_quotes_as_untrusted, strip_hidden_text
 
 SCOTLAND = "\U0001f3f4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f"
 

@@ -6,19 +6,11 @@ import pytest
 
 from tests.conftest import LONG
 from tests.data_folders import OWN_DATA
-from tests.text.judge import (
-    GRAMMAR,
-    LABELLED_FOLDER,
-    LabelledText,
-    count_typed_links,
-    load_labelled_texts,
-)
+from tests.text.judge import GRAMMAR, LABELLED_FOLDER, LabelledText, count_typed_links, load_labelled_texts
 from tests.text.statements import find_links
 
 STORY = OWN_DATA / "labelled-texts.yml"
-TEXTS = [
-    text for path in sorted(LABELLED_FOLDER.glob("*.yaml")) for text in load_labelled_texts(path)
-]
+TEXTS = [text for path in sorted(LABELLED_FOLDER.glob("*.yaml")) for text in load_labelled_texts(path)]
 
 
 def test_link_parser_meets_precision_and_recall_targets_on_labelled_texts(
@@ -26,8 +18,7 @@ def test_link_parser_meets_precision_and_recall_targets_on_labelled_texts(
 ) -> None:
     right, found, wanted = count_typed_links(TEXTS)
     record_property(
-        "labelled texts: typed links",
-        f"precision {right / found:.3f}, recall {right / wanted:.3f}, {wanted} labels",
+        "labelled texts: typed links", f"precision {right / found:.3f}, recall {right / wanted:.3f}, {wanted} labels"
     )
 
     assert right / found >= 0.99
@@ -35,9 +26,7 @@ def test_link_parser_meets_precision_and_recall_targets_on_labelled_texts(
 
 
 def test_links_labelled_as_uncertain_are_parsed_as_guesses() -> None:
-    guesses = [
-        (sample, link) for sample in TEXTS for link in sample.links if link.startswith("maybe")
-    ]
+    guesses = [(sample, link) for sample in TEXTS for link in sample.links if link.startswith("maybe")]
 
     assert guesses
     assert [sample.text for sample, link in guesses if link not in sample.parse_links()] == []
@@ -60,19 +49,13 @@ STAYS = {
     "a folded section": "<details>\n<summary>More</summary>\n\n{}\n\n</details>",
     "code before": "```\nDepends on #99\n```\n\n{}",
 }
-GOES = {
-    "code": "~~~~~~\n{}\n~~~~~~",
-    "preformatted HTML": "<pre>\n{}\n</pre>",
-    "a hidden comment": "<!--\n{}\n-->",
-}
+GOES = {"code": "~~~~~~\n{}\n~~~~~~", "preformatted HTML": "<pre>\n{}\n</pre>", "a hidden comment": "<!--\n{}\n-->"}
 
 
 @pytest.mark.parametrize("around", STAYS)
 def test_surrounding_markdown_does_not_change_parsed_links(around: str) -> None:
     for sample in TEXTS[:: 4 if LONG else 16]:
-        assert found_in(sample, STAYS[around].format(sample.text)) == sample.parse_links(), (
-            sample.text
-        )
+        assert found_in(sample, STAYS[around].format(sample.text)) == sample.parse_links(), sample.text
 
 
 @pytest.mark.parametrize("around", GOES)

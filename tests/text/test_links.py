@@ -44,9 +44,7 @@ def test_the_master_issue_states_four_typed_links_and_no_command(ecosystem: Path
     assert parse_commands(document, GRAMMAR) == ()
 
 
-def test_garbled_encoding_of_master_issue_loses_one_relation_type_but_no_link(
-    ecosystem: Path,
-) -> None:
+def test_garbled_encoding_of_master_issue_loses_one_relation_type_but_no_link(ecosystem: Path) -> None:
     document = parse_markdown((ecosystem / "wazaa-29-as-received.txt").read_text("utf-8"))
 
     assert others(find_links(document, GRAMMAR)) == [
@@ -115,9 +113,6 @@ def test_relation_in_clause_about_another_issue_is_parsed_as_plain_mention(text:
 
 
 def test_comma_separated_relations_both_apply_to_current_issue() -> None:
-    found = {
-        claim.mention.number: claim.relation
-        for claim in find_links("Part of #5, blocked by #6", GRAMMAR)
-    }
+    found = {claim.mention.number: claim.relation for claim in find_links("Part of #5, blocked by #6", GRAMMAR)}
 
     assert found == {5: Relation.PART_OF, 6: Relation.DEPENDS_ON}

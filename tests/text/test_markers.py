@@ -29,9 +29,7 @@ def links(text: str) -> list[tuple[Relation, int]]:
         ("| a | b |\n|---|---|\n| Blocked by | #3 §4 |", [(Relation.DEPENDS_ON, 3)]),
     ],
 )
-def test_section_sign_is_not_parsed_as_issue_reference(
-    text: str, expected: list[tuple[Relation, int]]
-) -> None:
+def test_section_sign_is_not_parsed_as_issue_reference(text: str, expected: list[tuple[Relation, int]]) -> None:
     assert links(text) == expected
 
 
@@ -47,9 +45,7 @@ def test_tokenizer_never_turns_input_characters_into_internal_sentinels() -> Non
 
 @pytest.mark.parametrize("sign", ["\x00", "\x01", "\x02"])
 @pytest.mark.parametrize("form", ["a{}b", "# a{}b", "| a{}b |\n|---|", "<div>a{}b", "*a*{}b"])
-def test_control_characters_used_as_parser_sentinels_are_replaced_in_input(
-    sign: str, form: str
-) -> None:
+def test_control_characters_used_as_parser_sentinels_are_replaced_in_input(sign: str, form: str) -> None:
     (line,) = parse_markdown(form.format(sign)).lines
 
     assert sign in PIECE_PLACEHOLDERS.values()

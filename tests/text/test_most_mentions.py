@@ -29,17 +29,10 @@ def test_mention_upper_bound_counts_every_reference_syntax(text: str) -> None:
 
 
 def test_mention_upper_bound_ignores_headings_colours_and_unrelated_urls() -> None:
-    assert (
-        count_possible_mentions(
-            "# Plan\n#fff, #0, a-1, https://example.org/v/1, @anna & /ecos help"
-        )
-        == 0
-    )
+    assert count_possible_mentions("# Plan\n#fff, #0, a-1, https://example.org/v/1, @anna & /ecos help") == 0
 
 
 @settings(max_examples=10 * settings().max_examples)
 @given(st.lists(st.sampled_from(PIECES + ADDRESSES), max_size=10).map("".join))
 def test_parsed_mentions_never_exceed_mention_upper_bound(text: str) -> None:
-    assert len({claim.mention for claim in find_links(text, GRAMMAR)}) <= count_possible_mentions(
-        text
-    )
+    assert len({claim.mention for claim in find_links(text, GRAMMAR)}) <= count_possible_mentions(text)

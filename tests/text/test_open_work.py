@@ -10,10 +10,7 @@ from bot.text.relations import build_grammar_settings
 @pytest.mark.parametrize(
     ("plan", "expected"),
     [
-        (
-            "## 1. Dependencies\n- [ ] 1.1 Add zod\n## 2. Out of scope\n- [ ] 2.1 Phones",
-            ["1.1 Add zod"],
-        ),
+        ("## 1. Dependencies\n- [ ] 1.1 Add zod\n## 2. Out of scope\n- [ ] 2.1 Phones", ["1.1 Add zod"]),
         (
             "## Tasks\n| # | Action | File |\n|---|---|---|\n| 1 | ~~Fax it~~ | a |\n| 2 | Mail it | b |",
             ["2 · Mail it · b"],

@@ -18,8 +18,7 @@ def entries(source: str) -> tuple[OutlineEntry, ...]:
 
 def rows(source: str) -> list[tuple[str, str, bool | None, list[int], int | None]]:
     return [
-        (each.kind, each.words, each.ticked, [m.number for m in each.mentions], each.under)
-        for each in entries(source)
+        (each.kind, each.words, each.ticked, [m.number for m in each.mentions], each.under) for each in entries(source)
     ]
 
 
@@ -83,9 +82,7 @@ def test_english_plan_is_parsed_into_headings_tasks_and_references() -> None:
 def test_french_plan_has_same_outline_as_english_plan() -> None:
     shape = [(kind, ticked, numbers, under) for kind, _, ticked, numbers, under in rows(FRENCH)]
 
-    assert shape == [
-        (kind, ticked, numbers, under) for kind, _, ticked, numbers, under in rows(ENGLISH)
-    ]
+    assert shape == [(kind, ticked, numbers, under) for kind, _, ticked, numbers, under in rows(ENGLISH)]
     assert entries(FRENCH)[3].words == "Écrire le journal (FLUENCE#12)"
 
 
@@ -145,9 +142,7 @@ def test_code_quotes_commands_and_plain_text_yield_no_outline_entries(source: st
         ("unblocks FLUENCE#1", [1]),
     ],
 )
-def test_blockers_named_in_task_are_not_counted_as_its_issues(
-    words: str, numbers: list[int]
-) -> None:
+def test_blockers_named_in_task_are_not_counted_as_its_issues(words: str, numbers: list[int]) -> None:
     ((_, _, _, found, _),) = rows(f"- [ ] {words}")
 
     assert found == numbers

@@ -48,8 +48,7 @@ def test_sentence_naming_parent_issue_is_parsed_as_part_of_link(text: str) -> No
 
 
 @pytest.mark.parametrize(
-    "text",
-    ["Parent of #1, #2.", "This is the parent issue for #1 and #2", "Ticket parent de #1 et #2."],
+    "text", ["Parent of #1, #2.", "This is the parent issue for #1 and #2", "Ticket parent de #1 et #2."]
 )
 def test_parent_of_sentence_makes_named_issues_parts(text: str) -> None:
     assert summarize_links(text) == "#1 part-of, #2 part-of"
@@ -91,9 +90,7 @@ def test_parent_annotation_in_reference_list_applies_only_to_its_own_reference()
     ],
 )
 def test_sentence_that_merely_cites_an_issue_is_parsed_as_plain_mention(text: str) -> None:
-    assert {claim.relation for claim in parse_content(text, GRAMMAR, plan=False).claims} == {
-        "relates"
-    }
+    assert {claim.relation for claim in parse_content(text, GRAMMAR, plan=False).claims} == {"relates"}
 
 
 @pytest.mark.parametrize("label", ["## Blocked by", "### Bloqué par", "**Depends on**"])
@@ -115,15 +112,11 @@ def test_sentence_that_merely_cites_an_issue_is_parsed_as_plain_mention(text: st
         "On ne peut pas commencer sans ces tâches :",
     ],
 )
-def test_list_under_blocked_by_heading_yields_blockers_despite_intro_sentence(
-    label: str, sentence: str
-) -> None:
+def test_list_under_blocked_by_heading_yields_blockers_despite_intro_sentence(label: str, sentence: str) -> None:
     reading = parse_content(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
 
     assert [claim.mention.number for claim in reading.claims if claim.is_dependency] == [1, 2]
-    assert reading.outline is None or all(
-        entry.counts.name == "NOWHERE" for entry in reading.outline.entries
-    )
+    assert reading.outline is None or all(entry.counts.name == "NOWHERE" for entry in reading.outline.entries)
 
 
 @pytest.mark.parametrize(
@@ -140,9 +133,7 @@ def test_list_under_blocked_by_heading_yields_blockers_despite_intro_sentence(
         ("Any one of them will do:\n- #2", "depends-on #2/a, depends-on #1/a"),
     ],
 )
-def test_label_or_negation_under_blocked_by_heading_overrides_relation_of_list(
-    lines: str, expected: str
-) -> None:
+def test_label_or_negation_under_blocked_by_heading_overrides_relation_of_list(lines: str, expected: str) -> None:
     assert summarize_links(f"## Blocked by\n{lines}\n- #1") == expected
 
 
@@ -161,9 +152,7 @@ def test_label_or_negation_under_blocked_by_heading_overrides_relation_of_list(
         ("Payments: #1", "depends-on #1"),
     ],
 )
-def test_relation_label_of_list_entry_overrides_its_heading(
-    heading: str, entry: str, expected: str
-) -> None:
+def test_relation_label_of_list_entry_overrides_its_heading(heading: str, entry: str, expected: str) -> None:
     assert summarize_links(f"## {heading}\n- {entry}") == expected
 
 
@@ -175,20 +164,13 @@ def test_unknown_relation_under_dependencies_heading_is_only_a_guessed_dependenc
     assert summarize_links("## Dependencies\n- Shared with: #1") == "depends-on? #1"
 
 
-@pytest.mark.parametrize(
-    "phrase", ["Uses", "Uses:", "Utilise", "Implemented by", "Fixed in", "Includes", "Wait for"]
-)
+@pytest.mark.parametrize("phrase", ["Uses", "Uses:", "Utilise", "Implemented by", "Fixed in", "Includes", "Wait for"])
 def test_markdown_link_to_issue_yields_same_relation_as_issue_number(phrase: str) -> None:
-    assert (
-        summarize_links(f"{phrase} [the schema]({ADDRESS})")
-        == summarize_links(f"{phrase} gear#1")
-        != "gear#1"
-    )
+    assert summarize_links(f"{phrase} [the schema]({ADDRESS})") == summarize_links(f"{phrase} gear#1") != "gear#1"
 
 
 @pytest.mark.parametrize(
-    "text",
-    ["Do this after #1.", "Start it after #1.", "Add a cache. Please do this once #1 is merged."],
+    "text", ["Do this after #1.", "Start it after #1.", "Add a cache. Please do this once #1 is merged."]
 )
 def test_do_this_after_issue_instruction_is_parsed_as_dependency(text):
     assert summarize_links(text) == summarize_links("Depends on #1.")

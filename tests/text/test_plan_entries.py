@@ -13,10 +13,7 @@ def work(source: str) -> str:
     """Each entry as its numbers, then ``<`` and those that it requires; ``?`` if it counts in master issues only."""
     outline = parse_content(source, build_grammar_settings(), plan=True).outline
     return " ".join(
-        (
-            "+".join(str(mention.number) for mention in entry.stands)
-            or ("goal" if entry.goal else "box")
-        )
+        ("+".join(str(mention.number) for mention in entry.stands) or ("goal" if entry.goal else "box"))
         + "".join(f"<{mention.number}" for mention in entry.requires)
         + "?" * (entry.counts is WhereCountsAsWork.IN_MASTERS)
         for entry in (outline.entries if outline else ())
@@ -25,11 +22,7 @@ def work(source: str) -> str:
 
 def typed(source: str) -> list[str]:
     claims = parse_content(source, build_grammar_settings(), plan=True).claims
-    return [
-        f"{claim.relation} {claim.mention.number}"
-        for claim in claims
-        if claim.relation != "relates"
-    ]
+    return [f"{claim.relation} {claim.mention.number}" for claim in claims if claim.relation != "relates"]
 
 
 @pytest.mark.parametrize(
@@ -72,9 +65,7 @@ def typed(source: str) -> list[str]:
         ("I have read the pinned issue #1", ""),
     ],
 )
-def test_checklist_entry_is_parsed_into_its_issues_and_prerequisites(
-    entry: str, found: str
-) -> None:
+def test_checklist_entry_is_parsed_into_its_issues_and_prerequisites(entry: str, found: str) -> None:
     assert work(f"- [ ] {entry}") == found
 
 
@@ -96,18 +87,9 @@ def test_checklist_entry_is_parsed_into_its_issues_and_prerequisites(
         ("## Tasks\n- Uses: #1\n- Feeds: #2\n- Integrate #3\n- Coordinates: #4", "3 4"),
         ("- #1\n- #2 The lexer", "1 2"),
         ("Now:\n## In progress\n- #1\n## Blocked\n- #2", "1? 2?"),
-        (
-            "## Phase 1\n- #1\n## Phase 2 (after #1)\n- #2\n## Phase 3\nBlocked by #2.\n- #3",
-            "1 2<1 3<2",
-        ),
-        (
-            "## Tasks\n| ID | Issue | Depends on |\n|-|-|-|\n| A1 | #7 | |\n| A2 | #8 | A1 |",
-            "7 8<7",
-        ),
-        (
-            "## Tasks\n| # | Issue | After |\n|-|-|-|\n| 1 | #7 |\n| 2 | #8 |\n| 3 | #9 | 1-2 |",
-            "7 8 9<7<8",
-        ),
+        ("## Phase 1\n- #1\n## Phase 2 (after #1)\n- #2\n## Phase 3\nBlocked by #2.\n- #3", "1 2<1 3<2"),
+        ("## Tasks\n| ID | Issue | Depends on |\n|-|-|-|\n| A1 | #7 | |\n| A2 | #8 | A1 |", "7 8<7"),
+        ("## Tasks\n| # | Issue | After |\n|-|-|-|\n| 1 | #7 |\n| 2 | #8 |\n| 3 | #9 | 1-2 |", "7 8 9<7<8"),
         ("## Tasks\n| Issue | Blocks |\n|-|-|\n| #7 | #8 |\n| #8 | |", "7 8<7"),
         ("## Inspiration\n- #1\n## Birds\n- #2", ""),
         ("## Steps to reproduce\n1. Check out #1", ""),
@@ -116,22 +98,14 @@ def test_checklist_entry_is_parsed_into_its_issues_and_prerequisites(
         ("## Release blockers\n- [ ] #1", "1?"),
         ("```[tasklist]\n### Blockers\n- [ ] #1\n- [x] Ask\n```\n\n```\n- [ ] #2\n```", "1 box"),
         ("````\n```[tasklist]\n- [ ] #1\n```\n````", ""),
-        (
-            "## Tasks\n| What | Issue | Blocked by |\n|-|-|-|\n| a | #7 | |\n| b | #8 | #7 |",
-            "7 8<7",
-        ),
-        (
-            "| # | Issue | After | Notes |\n|-|-|-|-|\n| 1 | #7 | | #9 |\n| 2 | #8 | 1 | |",
-            "7? 8<7?",
-        ),
+        ("## Tasks\n| What | Issue | Blocked by |\n|-|-|-|\n| a | #7 | |\n| b | #8 | #7 |", "7 8<7"),
+        ("| # | Issue | After | Notes |\n|-|-|-|-|\n| 1 | #7 | | #9 |\n| 2 | #8 | 1 | |", "7? 8<7?"),
         ("## Tasks\n| # | Cut |\n|-|-|\n| #1 | a |\n| #2 | b |", "goal goal"),
         ("## Tasks\n| # | Cut |\n|-|-|\n| #7 | a |\n| #9 | b |", "7 9"),
         ("## Related\n| Issue | Why |\n|-|-|\n| #1 | x |", ""),
     ],
 )
-def test_lists_and_tables_become_plan_entries_depending_on_their_heading(
-    source: str, found: str
-) -> None:
+def test_lists_and_tables_become_plan_entries_depending_on_their_heading(source: str, found: str) -> None:
     assert work(source) == found
 
 
@@ -152,9 +126,7 @@ def test_lists_and_tables_become_plan_entries_depending_on_their_heading(
         ("| # | Cut | Remarks |\n|-|-|-|\n| 2 | a | |\n| 3 | b | depends on #2 |", []),
     ],
 )
-def test_relation_stated_inside_plan_entry_is_not_a_link_of_the_plan_issue(
-    source: str, links: list[str]
-) -> None:
+def test_relation_stated_inside_plan_entry_is_not_a_link_of_the_plan_issue(source: str, links: list[str]) -> None:
     assert typed(source) == links
 
 

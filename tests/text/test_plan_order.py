@@ -100,10 +100,7 @@ def read_pairs(source):
         ("```\nG1 ─► G2 ─┐\n └──► G3 ─┴─► G4\n```", "11>12 11>13 12>14 13>14"),
         ("```text\n#11 storage\n  |\n  v\n#12 shop\n```", "11>12"),
         ("```\n#11 --+--> #12\n      +--> #13\n```", "11>12 11>13"),
-        (
-            '```mermaid\ngraph TD\n A["#11 (db)"] --> B[Shop #12] & G3\n B ==> I14\n```',
-            "11>12 11>13 12>14",
-        ),
+        ('```mermaid\ngraph TD\n A["#11 (db)"] --> B[Shop #12] & G3\n B ==> I14\n```', "11>12 11>13 12>14"),
         ("```mermaid\nflowchart LR\n G2 -->|depends on| G1\n G3 -. related .-> G4\n```", "11>12"),
         ("```mermaid\ngraph LR; G1-->G2; G2-->G3\n```", "11>12 12>13"),
         ("```mermaid\ngraph LR\n A[Store cards] --> B[Sell cards]\n```", "11>12"),

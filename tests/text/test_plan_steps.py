@@ -7,9 +7,7 @@ from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.text.entries import PlanOutline
 from bot.text.relations import build_grammar_settings
 
-ONE_TASK = (
-    "---\nid: A-2\ntitle: Saw\nstatus: {}\ndependencies:\n  - A-1\nparent_task_id: A-9\n---\n"
-)
+ONE_TASK = "---\nid: A-2\ntitle: Saw\nstatus: {}\ndependencies:\n  - A-1\nparent_task_id: A-9\n---\n"
 
 
 def count(source):
@@ -27,10 +25,7 @@ def count(source):
         ("## Phase 1\n| Champ | Type |\n|-|-|\n| nom | texte |", (0, 0, 0)),
         ("## Etat actuel\n| Fichier | Statut |\n|-|-|\n| a.py | ✅ |", (0, 0, 0)),
         ("## Risques\n| Action | Statut |\n|-|-|\n| Verrou | ouvert |", (0, 0, 0)),
-        (
-            "## Livrables\n| Quoi | Statut |\n|-|-|\n| a | 🟢 Terminé |\n| b | Non terminé |\n| c | Annulé |",
-            (1, 2, 0),
-        ),
+        ("## Livrables\n| Quoi | Statut |\n|-|-|\n| a | 🟢 Terminé |\n| b | Non terminé |\n| c | Annulé |", (1, 2, 0)),
         ("## Suite\n| Nom | Statut |\n|-|-|\n| `PRD-1-a.md` | completed |", (1, 1, 0)),
         ("## Roadmap\n| Phase | Durée |\n|-|-|\n| 1 | 2 j |\n## Phase 1\n- [ ] Scier", (0, 1, 0)),
         ("## Phase 1 (terminé)\n1. Lire\n## Phase 2\n1. ✅ Trier\n2. ⬜ Écrire", (2, 3, 0)),
@@ -53,10 +48,7 @@ def count(source):
         ("## Phase 1\n1. Status: closed orders get a badge\n2. Sort\n3. Print", (0, 3, 0)),
         ("## Phase 1\n1. Filter\n   - Status: cancelled, paid or open\n2. Sort", (0, 2, 0)),
         ("## Phase 1\n1. Filter\n   - Status: closed orders are hidden\n2. Sort", (0, 2, 0)),
-        (
-            "### Task 1: Saw\nStatus: ✅ done (by Ana)\n### Task 2: Sand\nStatus: not done",
-            (1, 2, 0),
-        ),
+        ("### Task 1: Saw\nStatus: ✅ done (by Ana)\n### Task 2: Sand\nStatus: not done", (1, 2, 0)),
         ("### Task 1: Saw\n- with care\n### Task 2: Add notes\nShort ones.", (0, 2, 0)),
         ("## Criteres d'acceptation\n[x] Droit\n[ ] Lisse", (0, 0, 2)),
         ("## Proof-of-Life\n- [x] 2026-01-01 -- Ouvert", (0, 0, 0)),
@@ -69,16 +61,12 @@ def count(source):
     ],
 )
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_done_steps_total_steps_and_criteria_are_counted_in_each_plan_format(
-    source, counts, newline
-):
+def test_done_steps_total_steps_and_criteria_are_counted_in_each_plan_format(source, counts, newline):
     assert count(source.replace("\n", newline)) == counts
 
 
 def test_numbers_of_plans_own_headings_are_not_parsed_as_issue_references():
-    source = (
-        "## Issue #1: Saw\n- [ ] Issue #1 is sawn\n## Issue #2: Sand\n- [ ] Sand (after Issue #1)"
-    )
+    source = "## Issue #1: Saw\n- [ ] Issue #1 is sawn\n## Issue #2: Sand\n- [ ] Sand (after Issue #1)"
     reading = parse_content(source, build_grammar_settings(), plan=True)
 
     assert reading.claims == ()
@@ -89,14 +77,8 @@ def test_numbers_of_plans_own_headings_are_not_parsed_as_issue_references():
     ("source", "plans"),
     [
         (ONE_TASK.format("To Do"), ["A-1"]),
-        (
-            "**Dépendances** : EPIC-01, 02 terminés ; web PRD-002",
-            ["EPIC-01", "EPIC-02", "web PRD-002"],
-        ),
-        (
-            "## 4. Dependances\n- Python 3.12, UTF-8\n- EPIC-01→03",
-            ["EPIC-01", "EPIC-02", "EPIC-03"],
-        ),
+        ("**Dépendances** : EPIC-01, 02 terminés ; web PRD-002", ["EPIC-01", "EPIC-02", "web PRD-002"]),
+        ("## 4. Dependances\n- Python 3.12, UTF-8\n- EPIC-01→03", ["EPIC-01", "EPIC-02", "EPIC-03"]),
         ("---\ndepends_on: [PRD-4-taxes.md]\nparent_prd: PRD-1.md\n---", ["PRD-4-taxes.md"]),
         ("**PRD parent** : PRD-001\n**Dépendances** : Aucune", []),
         ("| EPIC | Dépendances |\n|-|-|\n| EPIC-01 | |\n| EPIC-02 | EPIC-01 |", []),
@@ -123,11 +105,7 @@ def test_checklists_and_prose_are_plans_but_templates_and_adrs_are_not(source, e
 
 @pytest.mark.parametrize(
     ("source", "expected"),
-    [
-        ("- [ ] Saw", True),
-        ("# PRD-004 Shelves\nWe need shelves.", False),
-        ("# Shelves\nInstall it with pip.", False),
-    ],
+    [("- [ ] Saw", True), ("# PRD-004 Shelves\nWe need shelves.", False), ("# Shelves\nInstall it with pip.", False)],
 )
 def test_prose_lists_no_work_whatever_its_title(source, expected):
     assert lists_work(source) is expected

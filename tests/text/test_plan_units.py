@@ -32,9 +32,7 @@ def read_order(text):
     """Map the title of each open unit to the positions of the units that it waits for."""
     plan = find_units(text)
     return {
-        unit.head.words if unit.head else "whole": sorted(
-            {plan.units.index(other) + 1 for other in unit.after or ()}
-        )
+        unit.head.words if unit.head else "whole": sorted({plan.units.index(other) + 1 for other in unit.after or ()})
         for unit in plan.open_units
     }
 
@@ -58,10 +56,7 @@ def read_order(text):
         ("- [x] Lend", []),
         ("## Phase 1: All\n- [ ] 1. A\n  - a\n  - b\n- [ ] 2. B\n  - c\n  - d", ["1. A", "2. B"]),
         ("Add fines.\n- [x] Draft written", ["whole"]),
-        (
-            "<goal>\nLend.\n</goal>\n\n<done>\n\n- [ ] It lends\n- [ ] It is fast\n</done>",
-            ["whole"],
-        ),
+        ("<goal>\nLend.\n</goal>\n\n<done>\n\n- [ ] It lends\n- [ ] It is fast\n</done>", ["whole"]),
     ],
 )
 def test_unit_is_the_one_that_the_author_meant(text, titles):
@@ -104,8 +99,7 @@ def test_what_follows_the_tasks_is_a_unit_only_if_it_changes_something(ending, c
 
 
 @pytest.mark.parametrize(
-    "line",
-    ["Commit the loan after each scan", "Run pytest in CI", "Make sure the export works offline"],
+    "line", ["Commit the loan after each scan", "Run pytest in CI", "Make sure the export works offline"]
 )
 def test_task_that_only_sounds_like_a_check_is_a_unit(line):
     assert [*read_order(f"- [ ] Lend\n- [ ] {line}")] == ["Lend", line]

@@ -80,7 +80,5 @@ def test_pull_request_title_merely_citing_an_issue_does_not_count_as_work_on_it(
         ("12-fix-404", 12),
     ],
 )
-def test_first_plausible_issue_number_is_extracted_from_branch_name(
-    branch: str, number: int
-) -> None:
+def test_first_plausible_issue_number_is_extracted_from_branch_name(branch: str, number: int) -> None:
     assert find_issue_number_in_branch(branch) == number

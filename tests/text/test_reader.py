@@ -30,9 +30,7 @@ def test_parsed_line_offsets_point_into_source_text(source: str, lines: list[str
 
 
 def test_parsed_line_records_its_block_type_and_nesting_depth() -> None:
-    source = (
-        "# a\n\nb\n\n- c\n\n  - d\n\n[^1]: e\n\n| f |\n|---|\n\n<details>\n\ng\n\n</details>\n\nh"
-    )
+    source = "# a\n\nb\n\n- c\n\n  - d\n\n[^1]: e\n\n| f |\n|---|\n\n<details>\n\ng\n\n</details>\n\nh"
 
     assert [(line.text, line.block, line.depth) for line in parse_markdown(source).lines] == [
         ("a", BlockKind.HEADING, 0),

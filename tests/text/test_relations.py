@@ -30,9 +30,7 @@ def test_relation_keyword_normalization_ignores_case_accents_and_hyphens(word: s
 
 def test_canonical_keyword_parses_back_to_its_relation_and_direction() -> None:
     for relation, inverse, _ in RELATION_WORDS:
-        word = get_default_relation_words()[
-            normalize_words(get_canonical_relation_word(relation, inverse))
-        ]
+        word = get_default_relation_words()[normalize_words(get_canonical_relation_word(relation, inverse))]
         assert (word.relation, word.inverse) == (relation, inverse)
 
 
@@ -43,16 +41,9 @@ def test_canonical_keyword_equals_relation_name() -> None:
 
 def test_policy_can_add_and_redefine_relation_keywords() -> None:
     extended = build_grammar_settings(
-        {
-            "Hängt ab von": DirectedRelation(Relation.DEPENDS_ON),
-            "uses": DirectedRelation(Relation.FEEDS),
-        }
+        {"Hängt ab von": DirectedRelation(Relation.DEPENDS_ON), "uses": DirectedRelation(Relation.FEEDS)}
     )
 
     claims = find_links("hangt-ab-von: #1\nUses #2\nPart of #3", extended)
 
-    assert [claim.relation for claim in claims] == [
-        Relation.DEPENDS_ON,
-        Relation.FEEDS,
-        Relation.PART_OF,
-    ]
+    assert [claim.relation for claim in claims] == [Relation.DEPENDS_ON, Relation.FEEDS, Relation.PART_OF]

@@ -31,11 +31,4 @@ from bot.text.same_work import measure_similarity, prepare_title_for_comparison
     ],
 )
 def test_plan_line_matches_issue_title_only_if_both_describe_same_task(line, title, is_same):
-    assert (
-        bool(
-            measure_similarity(
-                prepare_title_for_comparison(line), prepare_title_for_comparison(title)
-            )
-        )
-        is is_same
-    )
+    assert bool(measure_similarity(prepare_title_for_comparison(line), prepare_title_for_comparison(title))) is is_same

@@ -20,9 +20,7 @@ def file(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
-def test_labelled_texts_file_loads_identically_in_each_supported_encoding(
-    file: Path, save: TextEncoder
-) -> None:
+def test_labelled_texts_file_loads_identically_in_each_supported_encoding(file: Path, save: TextEncoder) -> None:
     file.write_bytes(save(WHOLE))
 
     (sample,) = load_labelled_texts(file)

@@ -92,7 +92,4 @@ def test_only_secrets_too_long_to_guess_are_fingerprinted_and_recognized() -> No
     fingerprints = SecretScanner([VALUE, VALUE[:15]]).compute_fingerprints()
     assert len(fingerprints) == 1
     assert VALUE[-8:] not in str(fingerprints)
-    assert [*find_secrets_by_fingerprint(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [
-        VALUE,
-        VALUE,
-    ]
+    assert [*find_secrets_by_fingerprint(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [VALUE, VALUE]

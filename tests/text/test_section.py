@@ -29,19 +29,11 @@ PIECES = (
     *("Words of Anna.", "", "# Plan", "- [ ] one", "  - two", "> quoted", "```", "~~~ python"),
     *("<!-- note", "-->", "<details>", "</details>", "<pre>", "</pre>", "<div>", "    code", "---"),
     *("a <!-- b --> c", "| a | b |", "|---|---|", "\r", OTHER, OTHER.replace("section", "end")),
-    *(
-        "<!-- ecos:section link-theory -->",
-        "  ```",
-        "- ```",
-        "\ud83d",
-        "\x00",
-        "<?php",
-        "<![CDATA[",
-    ),
+    *("<!-- ecos:section link-theory -->", "  ```", "- ```", "\ud83d", "\x00", "<?php", "<![CDATA["),
 )
-bodies = st.tuples(
-    st.lists(st.sampled_from(PIECES), max_size=9), st.sampled_from(("\n", "\r\n"))
-).map(lambda drawn: drawn[1].join(drawn[0]))
+bodies = st.tuples(st.lists(st.sampled_from(PIECES), max_size=9), st.sampled_from(("\n", "\r\n"))).map(
+    lambda drawn: drawn[1].join(drawn[0])
+)
 contents = st.sampled_from((OURS, "one line", "", "a\n", "\n\nb", "| a |\n|---|\n| b |", "é\r\nè"))
 
 
@@ -65,15 +57,11 @@ def test_adding_and_removing_section_preserves_user_text(body: str, content: str
 
 
 @given(bodies, contents, contents, bodies)
-def test_replacing_section_preserves_user_text_and_is_idempotent(
-    body: str, old: str, new: str, rest: str
-) -> None:
+def test_replacing_section_preserves_user_text_and_is_idempotent(body: str, old: str, new: str, rest: str) -> None:
     before = set_section(body, NAME, old)
     if before.startswith(body):
         before += "\n" + rest
-    assume(
-        find_section(before, NAME) == SectionContent(normalize_newlines(old), intact=True)
-    )  # no code took it in
+    assume(find_section(before, NAME) == SectionContent(normalize_newlines(old), intact=True))  # no code took it in
     people = strip_sections(before)
     after = set_section(before, NAME, new)
 
@@ -135,9 +123,7 @@ def test_section_stays_intact_after_conversion_to_crlf() -> None:
 def test_edited_section_is_found_and_reported_as_not_intact() -> None:
     edited = set_section("Plan", NAME, OURS).replace("- open", "- closed")
 
-    assert find_section(edited, NAME) == SectionContent(
-        OURS.replace("open", "closed"), intact=False
-    )
+    assert find_section(edited, NAME) == SectionContent(OURS.replace("open", "closed"), intact=False)
     assert strip_sections(edited) == "Plan"
     assert set_section(edited, NAME, "new") == set_section("Plan", NAME, "new")
 

@@ -114,9 +114,7 @@ STACKS = {
     [STATEMENTS, GUESSES, MENTIONS, LISTS, STACKS],
     ids=["statements", "guesses", "mentions", "lists", "stacks"],
 )
-def test_phrases_are_parsed_as_definite_links_guesses_or_plain_mentions(
-    texts: dict[str, str],
-) -> None:
+def test_phrases_are_parsed_as_definite_links_guesses_or_plain_mentions(texts: dict[str, str]) -> None:
     assert {text: summarize_links(text) for text in texts} == texts
 
 
@@ -154,17 +152,11 @@ CLOSED: dict[str, list[int]] = {
 def test_negated_or_deferred_closing_keyword_counts_only_where_github_would_close() -> None:
     claims = {text: find_links(text, GRAMMAR) for text in CLOSED}
     closed = {
-        text: [
-            claim.mention.number
-            for claim in apply_github_closing_keywords(found)
-            if claim.closes_mentioned_item
-        ]
+        text: [claim.mention.number for claim in apply_github_closing_keywords(found) if claim.closes_mentioned_item]
         for text, found in claims.items()
     }
 
     assert closed == CLOSED
     assert [
-        text
-        for text in CLOSED
-        if not CLOSED[text] and any(claim.closes_mentioned_item for claim in claims[text])
+        text for text in CLOSED if not CLOSED[text] and any(claim.closes_mentioned_item for claim in claims[text])
     ] == []

@@ -10,9 +10,7 @@ TITLES = ("Parse comments", "Render comments", "Delete comments", "Parse dates",
 
 
 def found(query: str, *titles: str) -> list[tuple[str, float]]:
-    return TfidfIndex((title, count_terms(title)) for title in titles or TITLES).search(
-        count_terms(query)
-    )
+    return TfidfIndex((title, count_terms(title)) for title in titles or TITLES).search(count_terms(query))
 
 
 def test_search_ranks_rare_words_higher_and_keeps_order_of_ties() -> None:
@@ -23,9 +21,7 @@ def test_search_ranks_rare_words_higher_and_keeps_order_of_ties() -> None:
 
 
 def test_search_ranks_title_match_above_body_match() -> None:
-    index = TfidfIndex(
-        [("body", count_terms("Cache", "ledger")), ("title", count_terms("Ledger", "cache"))]
-    )
+    index = TfidfIndex([("body", count_terms("Cache", "ledger")), ("title", count_terms("Ledger", "cache"))])
 
     assert [key for key, _ in index.search(count_terms("ledger"))] == ["title", "body"]
 
@@ -36,8 +32,7 @@ def test_search_without_shared_word_returns_nothing(query: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("query", "title"),
-    [(unicodedata.normalize("NFD", "Répliques"), "REPLIQUE"), ("登录失败", "修复登录时的失败")],
+    ("query", "title"), [(unicodedata.normalize("NFD", "Répliques"), "REPLIQUE"), ("登录失败", "修复登录时的失败")]
 )
 def test_search_ignores_accents_and_case_and_matches_chinese_text(query: str, title: str) -> None:
     assert [matched_title for matched_title, _ in found(query, title, *TITLES)] == [title]

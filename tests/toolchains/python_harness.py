@@ -65,9 +65,7 @@ class Projects:
         environment.pop("VIRTUAL_ENV", None)
         result = subprocess.CompletedProcess((), 0, "")
         for name, *arguments in commands:
-            program = (
-                self.app / name if "/" in name else shutil.which(name, path=environment["PATH"])
-            )
+            program = self.app / name if "/" in name else shutil.which(name, path=environment["PATH"])
             result = subprocess.run(
                 [program, *arguments],
                 cwd=self.app,

@@ -28,9 +28,7 @@ class Workbench:
             "user.email": "ada@example.test",
             "commit.gpgsign": "false",
         }
-        kit.environment["GIT_CONFIG_PARAMETERS"] = " ".join(
-            f"'{key}={value}'" for key, value in settings.items()
-        )
+        kit.environment["GIT_CONFIG_PARAMETERS"] = " ".join(f"'{key}={value}'" for key, value in settings.items())
 
     def locate(self, name: str) -> Path:
         """Return the folder of the repository ``name``, which is created if it is new."""

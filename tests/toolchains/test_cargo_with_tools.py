@@ -17,42 +17,28 @@ def bench(tmp_path):
 
 def publish(bench, name, version, *dependencies, code=""):
     code = code or f'pub const VERSION: &str = "{version}";\n'
-    bench.kit.publish(
-        {"Cargo.toml": format_manifest(name, version, *dependencies), "src/lib.rs": code}
-    )
+    bench.kit.publish({"Cargo.toml": format_manifest(name, version, *dependencies), "src/lib.rs": code})
 
 
 def seed_app(bench, condition, *dependencies):
     manifest = format_manifest("app", "1.0.0", *dependencies)
-    files = {
-        "Cargo.toml": manifest,
-        "src/lib.rs": format_test("it", condition),
-        ".gitignore": "target\n",
-    }
+    files = {"Cargo.toml": manifest, "src/lib.rs": format_test("it", condition), ".gitignore": "target\n"}
     write_files(bench.locate("app"), files)
     bench.kit.run(bench.locate("app"), "cargo", "generate-lockfile")
     bench.commit("app", {})
 
 
 @pytest.mark.long
-def test_library_that_gains_a_dependency_is_linked_and_moved_without_other_upgrades(
-    bench,
-):
+def test_library_that_gains_a_dependency_is_linked_and_moved_without_other_upgrades(bench):
     for name in ("other", "shared"):
         publish(bench, name, "1.0.0")
     condition = 'lib::half(4) == 2 && other::VERSION == "1.0.0"'
-    seed_app(
-        bench, condition, 'other = "1"', 'shared = "1"', 'lib = { version = ">=1.0, <2" } # ours'
-    )
+    seed_app(bench, condition, 'other = "1"', 'shared = "1"', 'lib = { version = ">=1.0, <2" } # ours')
     for name in ("other", "shared", "added"):
         publish(bench, name, "1.5.0")
     code = f"pub use added::VERSION;\n{HALF}"
     bench.commit(
-        "lib",
-        {
-            "Cargo.toml": format_manifest("lib", "0.9.0", 'shared = "1"', 'added = "1"'),
-            "src/lib.rs": code,
-        },
+        "lib", {"Cargo.toml": format_manifest("lib", "0.9.0", 'shared = "1"', 'added = "1"'), "src/lib.rs": code}
     )
 
     bench.test_with_link("lib")

@@ -28,15 +28,11 @@ def seed_app(bench, folder, imported, *lines):
 
 @pytest.mark.long
 @pytest.mark.parametrize("folder", [".", "member"])
-def test_second_major_version_with_a_new_dependency_and_a_later_go_is_linked_and_moved(
-    bench, folder
-):
+def test_second_major_version_with_a_new_dependency_and_a_later_go_is_linked_and_moved(bench, folder):
     module = f"{MODULE}/v2"
     bench.kit.publish(module, "2.0.0", {"go.mod": format_module(module), "lib.go": DOUBLE})
     bench.kit.publish(
-        "example.test/divide",
-        "1.0.0",
-        {"go.mod": format_module("example.test/divide"), "divide.go": DIVIDE},
+        "example.test/divide", "1.0.0", {"go.mod": format_module("example.test/divide"), "divide.go": DIVIDE}
     )
     manifest = format_module(module, "require example.test/divide v1.0.0")
     if folder == ".":
@@ -61,9 +57,7 @@ def test_fork_that_replaces_its_original_is_linked_and_moved(bench):
     files = {"go.mod": format_module(original), "lib.go": DOUBLE}
     fork = MODULE.removesuffix(".git")
     bench.kit.publish(fork, "1.0.0", files)
-    seed_app(
-        bench, ".", original, f"require {original} v0.5.0", f"replace {original} => {fork} v1.0.0"
-    )
+    seed_app(bench, ".", original, f"require {original} v0.5.0", f"replace {original} => {fork} v1.0.0")
     bench.commit("lib", files | {"half.go": HALF})
 
     bench.test_with_link("lib")

@@ -40,9 +40,7 @@ def expect_version(name, version):
 
 
 @pytest.mark.long
-def test_link_builds_a_library_of_a_lower_version_with_new_dependencies_and_sees_its_next_commit(
-    bench,
-):
+def test_link_builds_a_library_of_a_lower_version_with_new_dependencies_and_sees_its_next_commit(bench):
     publish(bench, "other", "1.0.0")
     test = USES_HALF.format("lib") + expect_version("other", "1.0.0")
     seed_app(bench, test, dependencies={"lib": "^1.0.0", "other": "^1.0.0"})
@@ -61,9 +59,7 @@ def test_link_builds_a_library_of_a_lower_version_with_new_dependencies_and_sees
     write_files(bench.locate("lib"), {"package.json": manifest})
     bench.kit.run(bench.locate("lib"), *bench.kit.write_lock)
     source = "exports.half = (number) => require('divide')(number, 2);\n"
-    bench.commit(
-        "lib", {"package.json": manifest, "build.js": "require('compiler');", "source.txt": source}
-    )
+    bench.commit("lib", {"package.json": manifest, "build.js": "require('compiler');", "source.txt": source})
 
     tree = bench.test_with_link("lib")
 
@@ -94,9 +90,7 @@ def test_script_of_the_app_that_builds_at_its_installation_gets_the_stand_in(ben
     scripts = {"prepare": "node build.js", "test": "node test.js"}
     options = ("--ignore-scripts",)
     dependencies = {"lib": "^1.0.0"}
-    seed_app(
-        bench, "require('./built.js');", files, options, scripts=scripts, dependencies=dependencies
-    )
+    seed_app(bench, "require('./built.js');", files, options, scripts=scripts, dependencies=dependencies)
     bench.commit("lib", bench.kit.library_change)
 
     bench.test_with_link("lib")
@@ -110,9 +104,7 @@ def test_script_of_a_member_gets_the_stand_in_and_other_dependencies_are_still_b
     address = f"git+https://{HOST}/acme/tool.git#{commit}"
     publish(bench, "native", "1.0.0", build, scripts={"postinstall": "node index.js"})
     member = format_manifest(
-        "ui",
-        scripts={"prepare": "node build.js"},
-        dependencies={"lib": "1.0.0", "tool": address, "native": "^1.0.0"},
+        "ui", scripts={"prepare": "node build.js"}, dependencies={"lib": "1.0.0", "tool": address, "native": "^1.0.0"}
     )
     allowed = {"native": True, f"tool@{address}": True}
     files = {
@@ -134,9 +126,7 @@ def test_script_of_a_member_gets_the_stand_in_and_other_dependencies_are_still_b
 def test_link_runs_no_install_script_if_the_setup_runs_none(bench):
     scripts = {"postinstall": "exit 1", "test": "node test.js"}
     options = ("--ignore-scripts",)
-    seed_app(
-        bench, USES_HALF.format("lib"), {}, options, scripts=scripts, dependencies={"lib": "1"}
-    )
+    seed_app(bench, USES_HALF.format("lib"), {}, options, scripts=scripts, dependencies={"lib": "1"})
     bench.commit("lib", {"package.json": format_manifest("lib", scripts=scripts), "index.js": HALF})
     bench.kit.setup = ((*bench.kit.setup[0], *options),)
 
@@ -198,9 +188,7 @@ def test_link_builds_one_stand_in_with_another(bench):
     test = USES_HALF.format("@acme/middle")
     seed_app(bench, test, dependencies={"@acme/middle": "^1.0.0"})
     bench.commit("lib", bench.kit.build_library_files("2.0.0", HALF))
-    manifest = format_manifest(
-        "@acme/middle", dependencies=dependencies, scripts={"prepare": "node check.js"}
-    )
+    manifest = format_manifest("@acme/middle", dependencies=dependencies, scripts={"prepare": "node check.js"})
     files = {
         "package.json": manifest,
         "check.js": USES_HALF.format("lib"),
@@ -217,21 +205,13 @@ def test_move_locks_the_target_and_what_it_needs_and_keeps_the_rest(bench):
         publish(bench, name, "1.0.0")
     needs = {"shared": "^1.0.0", "steady": "^1.0.0"}
     publish(bench, "lib", "1.0.1", DOUBLE, dependencies=needs | {"dropped": "^1.0.0"})
-    test = (
-        USES_HALF.format("lib")
-        + expect_version("other", "1.0.0")
-        + expect_version("steady", "1.0.0")
-    )
+    test = USES_HALF.format("lib") + expect_version("other", "1.0.0") + expect_version("steady", "1.0.0")
     dependencies = {"other": "^1.0.0", "lib": ">=1.0 <2", **needs}
-    manifest = (
-        format_manifest("app", dependencies=dependencies).replace("  ", "\t").replace("\n", "\r\n")
-    )
+    manifest = format_manifest("app", dependencies=dependencies).replace("  ", "\t").replace("\n", "\r\n")
     seed_app(bench, test, {"package.json": manifest})
     for name in ("other", "shared", "added", "steady"):
         publish(bench, name, "1.5.0")
-    publish(
-        bench, "lib", "1.1.0", HALF, dependencies=needs | {"shared": "^1.5.0", "added": "^1.0.0"}
-    )
+    publish(bench, "lib", "1.1.0", HALF, dependencies=needs | {"shared": "^1.5.0", "added": "^1.0.0"})
     publish(bench, "lib", "1.2.0")
 
     before, after = bench.move_and_test("1.1.0")
@@ -250,9 +230,7 @@ def test_move_beyond_an_upper_bound_fails(bench):
 
 @pytest.mark.long
 def test_move_of_a_transitive_dependency_changes_only_the_lock_file(bench):
-    publish(
-        bench, "middle", "1.0.0", "module.exports = require('lib');", dependencies={"lib": "^1.0.0"}
-    )
+    publish(bench, "middle", "1.0.0", "module.exports = require('lib');", dependencies={"lib": "^1.0.0"})
     seed_app(bench, USES_HALF.format("middle"), dependencies={"middle": "^1.0.0"})
     publish(bench, "lib", "1.1.0", HALF)
     publish(bench, "lib", "1.2.0")
@@ -269,13 +247,9 @@ def test_move_of_a_transitive_dependency_changes_only_the_lock_file(bench):
 def test_members_of_a_workspace_get_the_link_and_the_move(bench):
     files = {"pnpm-workspace.yaml": "packages:\n  - packages/*\n"}
     for name, specifier in (("a", "^1.0.0"), ("b", "1.0.0")):
-        files[f"packages/{name}/package.json"] = format_manifest(
-            name, dependencies={"lib": specifier}
-        )
+        files[f"packages/{name}/package.json"] = format_manifest(name, dependencies={"lib": specifier})
         files[f"packages/{name}/index.js"] = USES_HALF.format("lib")
-    seed_app(
-        bench, "require('./packages/a'); require('./packages/b');", files, workspaces=["packages/*"]
-    )
+    seed_app(bench, "require('./packages/a'); require('./packages/b');", files, workspaces=["packages/*"])
     bench.commit("lib", bench.kit.library_change)
 
     bench.test_with_link("lib")
@@ -288,18 +262,12 @@ def test_members_of_a_workspace_get_the_link_and_the_move(bench):
 
 @pytest.mark.long
 def test_git_pin_on_a_branch_under_another_name_moves_without_running_scripts(bench):
-    seed_app(
-        bench,
-        USES_HALF.format("maths"),
-        dependencies={"maths": f"git+https://{HOST}/acme/lib.git#main"},
-    )
+    seed_app(bench, USES_HALF.format("maths"), dependencies={"maths": f"git+https://{HOST}/acme/lib.git#main"})
     assert bench.find_pin().current == bench.first_commit
     bench.commit("lib", {"index.js": HALF})
     bench.test_with_link("lib")
     publish(bench, "added", "1.0.0")
-    manifest = format_manifest(
-        "lib", scripts={"prepare": "exit 1"}, dependencies={"added": "^1.0.0"}
-    )
+    manifest = format_manifest("lib", scripts={"prepare": "exit 1"}, dependencies={"added": "^1.0.0"})
     commit = bench.commit("lib", {"package.json": manifest})
 
     bench.kit.setup = ()
@@ -310,13 +278,7 @@ def test_git_pin_on_a_branch_under_another_name_moves_without_running_scripts(be
 @pytest.mark.long
 @pytest.mark.parametrize("bench", [NpmKit], indirect=True)
 @pytest.mark.parametrize(
-    "option",
-    [
-        "--lockfile-version=1",
-        "--lockfile-version=2",
-        "--omit-lockfile-registry-resolved",
-        "--no-package-lock",
-    ],
+    "option", ["--lockfile-version=1", "--lockfile-version=2", "--omit-lockfile-registry-resolved", "--no-package-lock"]
 )
 def test_npm_links_and_moves_with_each_format_of_the_lock_file_or_none(bench, option):
     if option == "--no-package-lock":
@@ -337,12 +299,7 @@ def test_npm_links_and_moves_with_each_format_of_the_lock_file_or_none(bench, op
 @pytest.mark.parametrize("bench", [PnpmKit], indirect=True)
 def test_pnpm_links_and_moves_a_pin_in_a_catalog(bench):
     settings = "# Déjà vu\npackages: []\ncatalog:\n  lib: '>=1.0.0' # ours\n"
-    seed_app(
-        bench,
-        USES_HALF.format("lib"),
-        {"pnpm-workspace.yaml": settings},
-        dependencies={"lib": "catalog:"},
-    )
+    seed_app(bench, USES_HALF.format("lib"), {"pnpm-workspace.yaml": settings}, dependencies={"lib": "catalog:"})
     bench.commit("lib", bench.kit.library_change)
     bench.test_with_link("lib")
     publish(bench, "lib", "1.1.0", HALF)

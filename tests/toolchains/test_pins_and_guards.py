@@ -23,11 +23,7 @@ def build_files(texts, submodules=None):
 LIBRARY = Library(
     "Acme/lib",
     build_files(
-        {
-            "package.json": '{"name": "lib"}',
-            "go.mod": f"module {MODULE}\n",
-            "Cargo.toml": '[package]\nname = "lib"\n',
-        }
+        {"package.json": '{"name": "lib"}', "go.mod": f"module {MODULE}\n", "Cargo.toml": '[package]\nname = "lib"\n'}
     ),
 )
 
@@ -50,10 +46,7 @@ def add_submodule(address, path="vendor/lib"):
         (depend_on("^1.0.0"), Pin("npm", "lib", PinKind.RELEASE)),
         (depend_on("1.0.0"), Pin("npm", "lib", PinKind.RELEASE, "1.0.0")),
         (depend_on("github:acme/lib#v1", "maths"), Pin("npm", "maths", PinKind.COMMIT)),
-        (
-            depend_on(f"git+ssh://git@github.com:acme/lib.git#{OLD}"),
-            Pin("npm", "lib", PinKind.COMMIT, OLD),
-        ),
+        (depend_on(f"git+ssh://git@github.com:acme/lib.git#{OLD}"), Pin("npm", "lib", PinKind.COMMIT, OLD)),
         (depend_on("git+http://127.0.0.1:8000/acme/lib.git"), Pin("npm", "lib", PinKind.COMMIT)),
         (depend_on("^1.0.0") | {"pnpm-lock.yaml": ""}, Pin("pnpm", "lib", PinKind.RELEASE)),
         (depend_on("^1.0.0") | {"yarn.lock": ""}, None),
@@ -64,10 +57,7 @@ def add_submodule(address, path="vendor/lib"):
         (depend_on("acme/lib", "--global"), None),
         (depend_on("workspace:*") | {"pnpm-lock.yaml": ""}, None),
         (require("v2.0.0+incompatible"), Pin("go", MODULE, PinKind.RELEASE, "2.0.0")),
-        (
-            require(f"v1.0.1-0.20240101000000-{OLD[:12]}"),
-            Pin("go", MODULE, PinKind.COMMIT, OLD[:12]),
-        ),
+        (require(f"v1.0.1-0.20240101000000-{OLD[:12]}"), Pin("go", MODULE, PinKind.COMMIT, OLD[:12])),
         (require("v1.0.0", f"replace {MODULE} => ../lib"), None),
         (require("v1.0.0", f"replace {MODULE} => github.com/other/lib v1.0.0"), None),
         (
@@ -76,10 +66,7 @@ def add_submodule(address, path="vendor/lib"):
         ),
         ({"Cargo.toml": '[dependencies]\nlib = { path = "../lib", version = "1" }'}, None),
         (add_submodule("../lib.git"), Pin("submodules", "vendor/lib", PinKind.COMMIT, OLD)),
-        (
-            add_submodule("git@github.com:acme/lib"),
-            Pin("submodules", "vendor/lib", PinKind.COMMIT, OLD),
-        ),
+        (add_submodule("git@github.com:acme/lib"), Pin("submodules", "vendor/lib", PinKind.COMMIT, OLD)),
         (add_submodule("../../other/lib.git"), None),
         (add_submodule("../lib.git", "--force"), None),
     ],
@@ -102,15 +89,10 @@ def test_submodules_are_listed_despite_quotes_comments_and_other_sections():
         ({"pnpm-lock.yaml": ""}, ("pnpm", "install", "--frozen-lockfile")),
         ({"bun.lock": ""}, None),
         ({"package.json": '{"packageManager": "yarn@4.0.0", "scripts": {"test": "jest"}}'}, None),
-        (
-            {"package.json": '{"scripts": {"test": "echo Error: no test specified && exit 1"}}'},
-            None,
-        ),
+        ({"package.json": '{"scripts": {"test": "echo Error: no test specified && exit 1"}}'}, None),
     ],
 )
-def test_node_project_gets_a_proposal_only_from_its_own_tool_and_with_a_test_script(
-    texts, expected
-):
+def test_node_project_gets_a_proposal_only_from_its_own_tool_and_with_a_test_script(texts, expected):
     files = build_files({"package.json": '{"scripts": {"test": "jest"}}'} | texts)
     rows = [row for row in map(get_toolchain, ("npm", "pnpm")) if row.is_used(files)]
     proposals = filter(None, (row.propose_commands(files, lambda _: True) for row in rows))
@@ -138,14 +120,7 @@ def test_lower_bound_of_a_node_range_is_raised(old, new):
 
 
 @pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("1", "1.1.0"),
-        ("=1.0.0", "=1.1.0"),
-        ("<2, >1.0", "<2, >=1.1.0"),
-        ("1.0.*", "~1.1.0"),
-        ("*", "*"),
-    ],
+    ("old", "new"), [("1", "1.1.0"), ("=1.0.0", "=1.1.0"), ("<2, >1.0", "<2, >=1.1.0"), ("1.0.*", "~1.1.0"), ("*", "*")]
 )
 def test_lower_bound_of_a_cargo_requirement_is_raised(old, new):
     assert raise_lower_bound(old, "1.1.0") == new
@@ -157,10 +132,7 @@ ADDRESS = 'git = "https://github.com/acme/lib"'
 @pytest.mark.parametrize(
     ("old", "new"),
     [
-        (
-            f"[dependencies]\nlib = {{ {ADDRESS} }}",
-            f'[dependencies]\nlib = {{ {ADDRESS}, rev = "{NEW}" }}',
-        ),
+        (f"[dependencies]\nlib = {{ {ADDRESS} }}", f'[dependencies]\nlib = {{ {ADDRESS}, rev = "{NEW}" }}'),
         (f"[dependencies]\nlib.{ADDRESS}\n", f'[dependencies]\nlib.{ADDRESS}\nlib.rev = "{NEW}"\n'),
         (
             f"[dev-dependencies.lib]\r\n{ADDRESS} # ours\r\n",
@@ -218,10 +190,7 @@ snapshots:
   other@3.0.0: {{}}
   {need}@5.0.0: {{}}
 """
-    return {
-        "pnpm-lock.yaml": lock,
-        "pnpm-workspace.yaml": f"minimumReleaseAgeExclude: [lib@{version}]",
-    }
+    return {"pnpm-lock.yaml": lock, "pnpm-workspace.yaml": f"minimumReleaseAgeExclude: [lib@{version}]"}
 
 
 def write_cargo(version, need):
@@ -230,12 +199,7 @@ def write_cargo(version, need):
         return f'[[package]]\nname = "{name}"\nversion = "{version}"\n{source}dependencies = {dependencies}\n'
 
     app = '[[package]]\nname = "app"\nversion = "0.1.0"\ndependencies = ["lib", "other"]\n'
-    lock = (
-        app
-        + describe("lib", version, [need])
-        + describe("other", "3.0.0")
-        + describe(need, "5.0.0")
-    )
+    lock = app + describe("lib", version, [need]) + describe("other", "3.0.0") + describe(need, "5.0.0")
     return {"Cargo.toml": f'[dependencies]\nlib = "{version}"\nother = "3"\n', "Cargo.lock": lock}
 
 
@@ -257,9 +221,7 @@ MOVES = {
 
 
 def is_accepted(row, after, packages=("lib",)):
-    return get_toolchain(row).moves_only_pins(
-        build_files(MOVES[row][0]), build_files(after), packages
-    )
+    return get_toolchain(row).moves_only_pins(build_files(MOVES[row][0]), build_files(after), packages)
 
 
 @pytest.mark.parametrize("row", MOVES)
@@ -294,24 +256,12 @@ def test_guard_accepts_a_move_only_for_its_package_and_with_the_same_well_formed
         ("npm", "registry.test/lib/", "elsewhere.test/lib/"),
         ("npm", "registry.test/added/", "elsewhere.test/added/"),
         ("npm", "/lib/-/lib-1.1.0", "/lib/../else/-/else-1.1.0"),
-        (
-            "npm",
-            "https://registry.test/added/-/added-5.0.0.tgz",
-            f"git+https://github.com/else/added#{NEW}",
-        ),
+        ("npm", "https://registry.test/added/-/added-5.0.0.tgz", f"git+https://github.com/else/added#{NEW}"),
         ("npm", ', "added": "^5.0.0"', ""),
         ("npm", '"node_modules/added"', '"../node_modules/added"'),
-        (
-            "npm",
-            '"integrity": "hash-other-3.0.0"',
-            '"integrity": "hash-other-3.0.0", "hasInstallScript": true',
-        ),
+        ("npm", '"integrity": "hash-other-3.0.0"', '"integrity": "hash-other-3.0.0", "hasInstallScript": true'),
         ("npm", '"packages"', '"dependencies": {"other": {"version": "9.0.0"}}, "packages"'),
-        (
-            "pnpm",
-            "integrity: hash-lib",
-            "tarball: 'https://elsewhere.test/lib/-/lib-1.1.0.tgz', integrity: hash-lib",
-        ),
+        ("pnpm", "integrity: hash-lib", "tarball: 'https://elsewhere.test/lib/-/lib-1.1.0.tgz', integrity: hash-lib"),
         ("pnpm", "integrity: hash-added", "type: directory, directory: ../added"),
         ("pnpm", "version: 1.1.0", "version: 'link:../lib'"),
         ("pnpm", "other@3.0.0: {}", "other@3.0.0: {dependencies: {added: 5.0.0}}"),
@@ -321,16 +271,8 @@ def test_guard_accepts_a_move_only_for_its_package_and_with_the_same_well_formed
         ("pnpm", "[lib@1.1.0]", "[lib@1.1.0]\ndangerouslyAllowAllBuilds: true"),
         ("cargo", 'lib = "1.1.0"', 'lib = { version = "1.1.0", path = "../lib" }'),
         ("cargo", 'other = "3"', 'other = "3"\n[package]\nbuild = "else.rs"'),
-        (
-            "cargo",
-            'registry.test/"\nchecksum = "hash-lib',
-            'elsewhere.test/"\nchecksum = "hash-lib',
-        ),
-        (
-            "cargo",
-            'registry.test/"\nchecksum = "hash-added',
-            'elsewhere.test/"\nchecksum = "hash-added',
-        ),
+        ("cargo", 'registry.test/"\nchecksum = "hash-lib', 'elsewhere.test/"\nchecksum = "hash-lib'),
+        ("cargo", 'registry.test/"\nchecksum = "hash-added', 'elsewhere.test/"\nchecksum = "hash-added'),
         ("cargo", "['added']", "[]"),
         ("go", "other v1.3.0\n", "other v1.4.0\n"),
         ("go", "shared v1.4.0", "shared v1.3.0"),

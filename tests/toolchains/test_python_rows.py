@@ -41,10 +41,7 @@ def test_lower_bound_is_raised_and_an_upper_bound_stays(before, after):
 
 
 MOVES = [
-    (
-        "requirements.txt",
-        "\ufeffMy.Lib[a, b] ==«1.0|1.2» ; os_name == 'nt'  # my-lib==1.0\r\nmy-lib-x==1\r\n",
-    ),
+    ("requirements.txt", "\ufeffMy.Lib[a, b] ==«1.0|1.2» ; os_name == 'nt'  # my-lib==1.0\r\nmy-lib-x==1\r\n"),
     ("requirements/dev.txt", "-r base.txt\nmy_lib«|>=1.2»  # why\n"),
     ("requirements.txt", f"my-lib @ git+{ADDRESS}@«v1.0|{NEW}» ; os_name == 'nt'\n"),
     ("requirements.txt", f"-e git+ssh://git@example.test/acme/lib.git«|@{NEW}»#egg=my-lib\r\n"),
@@ -59,31 +56,20 @@ MOVES = [
             "[dependency-groups]\r\n\"a.b\" = ['my-lib[x]«|>=1.2»', {include-group = 'my-lib'}]\r\n"
         ),
     ),
-    (
-        "pyproject.toml",
-        f'{SOURCES}]\nmy-lib = {{ git = "{ADDRESS}", «tag = "v1|rev = "{NEW}»" }}\n',
-    ),
+    ("pyproject.toml", f'{SOURCES}]\nmy-lib = {{ git = "{ADDRESS}", «tag = "v1|rev = "{NEW}»" }}\n'),
     ("pyproject.toml", f'{SOURCES}]\n"my-lib" = {{«branch="x|rev="{NEW}»", git="{ADDRESS}"}}\n'),
     ("pyproject.toml", f'{SOURCES}]\nmy-lib = [{{ git = "{ADDRESS}"«|, rev = "{NEW}"» }}]\n'),
     ("pyproject.toml", f"{SOURCES}.my-lib]\r\ngit = '{ADDRESS}'«|\r\nrev = '{NEW}'» # ours\r\n"),
     ("pyproject.toml", f'{SOURCES}]\nmy-lib.git = "{ADDRESS}"«|\nmy-lib.rev = "{NEW}"»\n'),
-    (
-        "setup.py",
-        'NEEDS = ["é", "my-lib>=«1|1.2»"]\nsetup(keywords=["my-lib"], install_requires=NEEDS)',
-    ),
-    (
-        "setup.cfg",
-        "[metadata]\nkeywords =\n my-lib\n[options]\ninstall_requires =\n my-lib>=«1|1.2»\n",
-    ),
+    ("setup.py", 'NEEDS = ["é", "my-lib>=«1|1.2»"]\nsetup(keywords=["my-lib"], install_requires=NEEDS)'),
+    ("setup.cfg", "[metadata]\nkeywords =\n my-lib\n[options]\ninstall_requires =\n my-lib>=«1|1.2»\n"),
 ]
 """Manifests in which ``«before|after»`` marks what a move changes."""
 
 
 def split_versions(marked):
     """Return the text before the move, and after it."""
-    return tuple(
-        re.sub(r"«(.*?)\|(.*?)»", side, marked, flags=re.DOTALL) for side in (r"\1", r"\2")
-    )
+    return tuple(re.sub(r"«(.*?)\|(.*?)»", side, marked, flags=re.DOTALL) for side in (r"\1", r"\2"))
 
 
 @pytest.mark.parametrize(("path", "marked"), MOVES, ids=range(len(MOVES)))
@@ -177,14 +163,8 @@ def test_nothing_is_proposed_that_would_leave_out_needed_packages(texts, is_prop
         {"examples/requirements.txt": "my-lib\n", "setup.py": ""},
         {"pyproject.toml": f'{SOURCES}]\nmy-lib = {{ path = "../lib" }}\n'},
         {"pyproject.toml": f"{SOURCES}]\n", "poetry.lock": ""},
-        {
-            "pyproject.toml": "",
-            "uv.lock": '[[package]]\nname = "my-lib"\nsource = { editable = "../lib" }',
-        },
-        {
-            "pyproject.toml": "",
-            "uv.lock": f'[[package]]\nname = "-x"\nsource = {{ git = "{ADDRESS}#{OLD}" }}',
-        },
+        {"pyproject.toml": "", "uv.lock": '[[package]]\nname = "my-lib"\nsource = { editable = "../lib" }'},
+        {"pyproject.toml": "", "uv.lock": f'[[package]]\nname = "-x"\nsource = {{ git = "{ADDRESS}#{OLD}" }}'},
     ],
 )
 def test_folder_fork_or_other_project_is_no_pin(texts):
@@ -244,16 +224,10 @@ requires-dist = [{{ name = "my-lib", specifier = ">={bound}" }}, {{ name = "othe
 
 
 OLD_LOCK = format_lock(
-    "1.0",
-    format_entry("my-lib", "1.0", "dropped", "raised"),
-    format_entry("dropped", "1"),
-    format_entry("raised", "1"),
+    "1.0", format_entry("my-lib", "1.0", "dropped", "raised"), format_entry("dropped", "1"), format_entry("raised", "1")
 )
 NEW_LOCK = format_lock(
-    "1.2",
-    format_entry("my-lib", "1.2", "added", "raised"),
-    format_entry("added", "7"),
-    format_entry("raised", "2"),
+    "1.2", format_entry("my-lib", "1.2", "added", "raised"), format_entry("added", "7"), format_entry("raised", "2")
 )
 
 
@@ -270,10 +244,7 @@ def is_lock_accepted(after, before=OLD_LOCK):
         ('{ editable = "." }', '{ editable = "." }\ndefault-groups = ["tests"]'),
         ('{ name = "other" }', '{ name = "other", marker = "os_name == \'nt\'" }'),
         ('other5" }', 'other5", upload-time = "2026-01-01T00:00:00Z" }'),
-        (
-            'other5" }',
-            'other5" }, { url = "https://files.example.test/other-5-cp315-none-any.whl" }',
-        ),
+        ('other5" }', 'other5" }, { url = "https://files.example.test/other-5-cp315-none-any.whl" }'),
     ],
 )
 def test_guard_accepts_needed_lock_entries_and_what_another_uv_rewrites(old, new):
@@ -283,20 +254,14 @@ def test_guard_accepts_needed_lock_entries_and_what_another_uv_rewrites(old, new
 
 SPOILED = {
     "another version": (format_entry("other", "5"), format_entry("other", "6")),
-    "another package": (
-        format_entry("other", "5"),
-        format_entry("other", "5") + format_entry("x", "1"),
-    ),
+    "another package": (format_entry("other", "5"), format_entry("other", "5") + format_entry("x", "1")),
     "an entry twice": (format_entry("other", "5"), format_entry("other", "5") * 2),
     "a removed package": (format_entry("other", "5"), ""),
     "a hash": ("sha256:other5", "sha256:forged"),
     "a replaced wheel": ("other-5-py3", "other-5-1-py3"),
     "the host of a wheel": ("files.example.test/my_lib", "elsewhere.test/my_lib"),
     "a wheel of another package": ("my_lib-1.2", "stranger-1.2"),
-    "the registry": (
-        '1.2"\nsource = { registry = "https://',
-        '1.2"\nsource = { registry = "https://x.',
-    ),
+    "the registry": ('1.2"\nsource = { registry = "https://', '1.2"\nsource = { registry = "https://x.'),
     "a new git source": ('"7"\nsource = { registry', '"7"\nsource = { git'),
     "a new folder": ('"7"\nsource = { registry', '"7"\nsource = { directory'),
     "a dependency of the app": ('{ name = "other" }', '{ name = "other" }, { name = "added" }'),
@@ -313,9 +278,7 @@ def test_guard_refuses_a_lock_file_that_changes_more(what):
 
 
 def test_guard_refuses_a_newer_dependency_of_a_library_that_has_not_moved():
-    assert not is_lock_accepted(
-        OLD_LOCK.replace(format_entry("raised", "1"), format_entry("raised", "2"))
-    )
+    assert not is_lock_accepted(OLD_LOCK.replace(format_entry("raised", "1"), format_entry("raised", "2")))
 
 
 def test_guard_accepts_a_locked_commit_only_from_the_same_repository():
@@ -332,25 +295,17 @@ def test_guard_accepts_a_locked_commit_only_from_the_same_repository():
 def test_guard_refuses_a_new_file_and_a_changed_setting(row):
     empty, old, new = (
         build_files(texts)
-        for texts in (
-            {},
-            {"pyproject.toml": "[tool.uv]\n"},
-            {"pyproject.toml": "[tool.uv]\na = 1\n"},
-        )
+        for texts in ({}, {"pyproject.toml": "[tool.uv]\n"}, {"pyproject.toml": "[tool.uv]\na = 1\n"})
     )
 
     assert not any(row.moves_only_pins(*pair, ["my-lib"]) for pair in ((empty, old), (old, new)))
 
 
 @given(
-    st.sampled_from(
-        [*((path, split_versions(text)[0]) for path, text in MOVES), ("uv.lock", OLD_LOCK)]
-    ),
+    st.sampled_from([*((path, split_versions(text)[0]) for path, text in MOVES), ("uv.lock", OLD_LOCK)]),
     st.integers(0, 900),
     st.integers(0, 20),
-    st.sampled_from(
-        ["", "1", "[]", "{}", "{", "}", '"', "'''", "\n", "\\", "\0", "[[x]]", "#", "é"]
-    ),
+    st.sampled_from(["", "1", "[]", "{}", "{", "}", '"', "'''", "\n", "\\", "\0", "[[x]]", "#", "é"]),
 )
 def test_damaged_file_raises_nothing(manifest, position, length, insertion):
     path, text = manifest

@@ -27,9 +27,7 @@ def projects(request, tmp_path):
 
 def with_kits(*kits):
     """Run the test with each of ``kits``, all in the long suite."""
-    return pytest.mark.parametrize(
-        "projects", [pytest.param(kit, marks=long) for kit in kits], indirect=True
-    )
+    return pytest.mark.parametrize("projects", [pytest.param(kit, marks=long) for kit in kits], indirect=True)
 
 
 def read_versions(projects, *names):
@@ -115,9 +113,7 @@ def test_siblings_that_need_unreleased_versions_of_each_other_are_linked_togethe
     projects.kit.release_package("acme-base", "1.0")
     require(projects, "acme-numbers==1.0.0", "acme-base==1.0")
     write_package(projects.folder / "base", "acme-base", "0.5")
-    from_tags = format_library_manifest("", ["acme-base>=3"]).replace(
-        'version = ""', 'dynamic = ["version"]'
-    )
+    from_tags = format_library_manifest("", ["acme-base>=3"]).replace('version = ""', 'dynamic = ["version"]')
     write_files(projects.library, {"pyproject.toml": from_tags})
 
     projects.link(projects.kit.setup, ("numbers", "base"))
@@ -193,9 +189,7 @@ def test_link_takes_a_new_dependency_from_the_git_source_of_the_library(projects
     write_package(base, "acme-base", "0.5")
     projects.commit(base)
     address = f"{projects.kit.index_url}acme/base.git"
-    projects.kit.environment["GIT_CONFIG_PARAMETERS"] += (
-        f" 'url.{base.as_uri()}.insteadOf={address}'"
-    )
+    projects.kit.environment["GIT_CONFIG_PARAMETERS"] += f" 'url.{base.as_uri()}.insteadOf={address}'"
     manifest = format_library_manifest("1.1.0", ["acme-base"])
     manifest += f'[tool.uv.sources]\nacme-base = {{ git = "{address}" }}\n'
     write_files(projects.library, {"pyproject.toml": manifest})

@@ -14,9 +14,7 @@ QUICK_KITS = [SubmoduleKit]
 LONG_KITS = [NpmKit, NpmGitKit, PnpmKit, PnpmGitKit, GoKit, GoCommitKit, CargoKit, CargoGitKit]
 
 
-@pytest.mark.parametrize(
-    "kit_class", [*QUICK_KITS, *(pytest.param(kit, marks=pytest.mark.long) for kit in LONG_KITS)]
-)
+@pytest.mark.parametrize("kit_class", [*QUICK_KITS, *(pytest.param(kit, marks=pytest.mark.long) for kit in LONG_KITS)])
 def test_app_that_needs_a_new_function_passes_with_the_link_and_after_the_move(kit_class, tmp_path):
     with kit_class(tmp_path / "kit") as kit:
         bench = Workbench(kit, tmp_path)

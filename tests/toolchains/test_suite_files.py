@@ -37,33 +37,19 @@ def build_manifest(**scripts: str) -> str:
 @pytest.mark.parametrize(
     ("role", "paths"),
     [
-        (
-            "TEST",
-            "test_a.py shop/tests.py tests/data/a.csv tests/fixtures/a/package.json a/b_test.go a/testdata/x",
-        ),
-        (
-            "TEST",
-            "src/a.spec.tsx test.js test/helper.js src/__snapshots__/a.snap src/test/java/A.java A.Tests/B.cs",
-        ),
+        ("TEST", "test_a.py shop/tests.py tests/data/a.csv tests/fixtures/a/package.json a/b_test.go a/testdata/x"),
+        ("TEST", "src/a.spec.tsx test.js test/helper.js src/__snapshots__/a.snap src/test/java/A.java A.Tests/B.cs"),
         ("TEST", "fixtures/a.json a/test-fixtures/a.json internal/testutil/a.go testutils.py"),
         ("NEITHER", "shop/fixtures/countries.json"),
         ("CODE", "snapshots/store.go"),
         ("CONFIGURATION", "a/conftest.py pytest.ini jest.config.ts .mocharc.yml __mocks__/fs.js"),
-        (
-            "CODE",
-            "src/flask/testing.py src/werkzeug/test.py django/test/client.py numpy/testing/a.py src/ab-test.js",
-        ),
-        (
-            "NEITHER",
-            "README.md tests/requirements.txt go.mod Makefile specs/plan.md .github/workflows/test.yml",
-        ),
+        ("CODE", "src/flask/testing.py src/werkzeug/test.py django/test/client.py numpy/testing/a.py src/ab-test.js"),
+        ("NEITHER", "README.md tests/requirements.txt go.mod Makefile specs/plan.md .github/workflows/test.yml"),
     ],
 )
 @pytest.mark.parametrize("command", ["pytest", "python -m unittest"])
 def test_role_follows_from_the_usual_names(command: str, role: str, paths: str) -> None:
-    assert {path: find_role(command, {}, path) for path in paths.split()} == dict.fromkeys(
-        paths.split(), role
-    )
+    assert {path: find_role(command, {}, path) for path in paths.split()} == dict.fromkeys(paths.split(), role)
 
 
 @pytest.mark.parametrize(
@@ -71,60 +57,25 @@ def test_role_follows_from_the_usual_names(command: str, role: str, paths: str) 
     [
         ("make test", {}, "Makefile", "COMMAND"),
         ("make -C api test", {"api/Makefile": "include a.mk"}, "api/a.mk", "COMMAND"),
-        (
-            "make test",
-            {"Makefile": "PY ?= python3\r\ntest: a\r\na:\r\n\t@$(PY) check.py"},
-            "check.py",
-            "COMMAND",
-        ),
-        (
-            "make test",
-            {"Makefile": "test:\n\tpytest\n\nrun:\n\tpython check.py"},
-            "check.py",
-            "CODE",
-        ),
+        ("make test", {"Makefile": "PY ?= python3\r\ntest: a\r\na:\r\n\t@$(PY) check.py"}, "check.py", "COMMAND"),
+        ("make test", {"Makefile": "test:\n\tpytest\n\nrun:\n\tpython check.py"}, "check.py", "CODE"),
         ("just test", {"justfile": "test a='':\n  ./ci.sh"}, "ci.sh", "COMMAND"),
         ("sh ci/a.sh", {"ci/a.sh": '. "$(dirname "$0")/b.sh"'}, "ci/b.sh", "COMMAND"),
         ("sh go.sh", {"go.sh": "pytest"}, "go.sh", "COMMAND"),
-        (
-            r"cmd.exe /C .\Scripts\A",
-            {"scripts/a.cmd": '@call "%~dp0b.bat"'},
-            "scripts/b.bat",
-            "COMMAND",
-        ),
+        (r"cmd.exe /C .\Scripts\A", {"scripts/a.cmd": '@call "%~dp0b.bat"'}, "scripts/b.bat", "COMMAND"),
         (
             r"pwsh -ExecutionPolicy Bypass -File ci\a.ps1",
             {"ci/a.ps1": r'& "$PSScriptRoot\b.ps1"'},
             "ci/b.ps1",
             "COMMAND",
         ),
-        (
-            r".venv\Scripts\python.exe ci.py",
-            {"ci.py": "run([sys.executable, 'check.py'])"},
-            "check.py",
-            "COMMAND",
-        ),
+        (r".venv\Scripts\python.exe ci.py", {"ci.py": "run([sys.executable, 'check.py'])"}, "check.py", "COMMAND"),
         ("uv run --locked coverage run check.py", {}, "check.py", "COMMAND"),
-        (
-            "tox",
-            {"tox.ini": "[testenv]\ncommands =\n  {envpython} check.py"},
-            "check.py",
-            "COMMAND",
-        ),
-        (
-            "npm.cmd t",
-            {"package.json": build_manifest(test="yarn a", a="CI=1 node ci.js")},
-            "ci.js",
-            "COMMAND",
-        ),
+        ("tox", {"tox.ini": "[testenv]\ncommands =\n  {envpython} check.py"}, "check.py", "COMMAND"),
+        ("npm.cmd t", {"package.json": build_manifest(test="yarn a", a="CI=1 node ci.js")}, "ci.js", "COMMAND"),
         ("npx mocha -r ./hooks checks", {}, "hooks.js", "CONFIGURATION"),
         ("npx mocha checks", {}, "checks/a.js", "TEST"),
-        (
-            "yarn jest",
-            {"jest.config.js": "setupFiles: ['<rootDir>/a.js']"},
-            "a.js",
-            "CONFIGURATION",
-        ),
+        ("yarn jest", {"jest.config.js": "setupFiles: ['<rootDir>/a.js']"}, "a.js", "CONFIGURATION"),
         ("pytest", {"pytest.ini": "python_files = check_*.py"}, "a/check_a.py", "TEST"),
         ("node --check src/a.js", {}, "src/a.js", "CODE"),
         ("node --no-warnings --check a.js", {}, "a.js", "CODE"),
@@ -141,9 +92,7 @@ def test_role_follows_from_the_usual_names(command: str, role: str, paths: str) 
         ("npm test", {"package.json": "{"}, "package.json", "UNTOLD"),
     ],
 )
-def test_role_follows_from_what_the_command_does(
-    command: str, files: dict[str, str], path: str, role: str
-) -> None:
+def test_role_follows_from_what_the_command_does(command: str, files: dict[str, str], path: str, role: str) -> None:
     assert find_role(command, files, path) == role
 
 
@@ -163,9 +112,7 @@ def test_role_follows_from_what_the_command_does(
         ("go test ./...", "a/go.mod", "module a"),
     ],
 )
-def test_added_file_that_can_disarm_the_tests_is_removed(
-    command: str, path: str, text: str
-) -> None:
+def test_added_file_that_can_disarm_the_tests_is_removed(command: str, path: str, text: str) -> None:
     suite = plan(command, {"a/a_test.go": ""}, {path: text})
     assert suite.changed_files == suite.removed == (path,)
 
@@ -174,11 +121,7 @@ def test_added_test_needs_no_run_and_a_renamed_one_is_put_back() -> None:
     added = plan("pytest", {"a.py": ""}, {"a.py": "1", "test_a.py": TEST})
     assert (added.changed_files, added.changes_code, added.adds_test) == ((), True, True)
     renamed = plan("pytest", {"test_a.py": TEST}, {"test_a.py": None, "test_b.py": TEST})
-    assert (renamed.restored, renamed.removed, renamed.adds_test) == (
-        ("test_a.py",),
-        ("test_b.py",),
-        False,
-    )
+    assert (renamed.restored, renamed.removed, renamed.adds_test) == (("test_a.py",), ("test_b.py",), False)
 
 
 def test_doctests_count_only_in_the_settings_that_pytest_reads() -> None:
@@ -214,20 +157,12 @@ def test_member_that_left_the_workspace_is_put_back() -> None:
 @pytest.mark.parametrize(
     ("path", "template"),
     [
-        (
-            "pyproject.toml",
-            '[project]\ndependencies = ["{}"]\n[tool]\npytest.ini_options.addopts = "{}"\n',
-        ),
-        (
-            "setup.cfg",
-            "[options]\r\ninstall_requires =\r\n  {}\r\n[tool:pytest]\r\naddopts = {}\r\n",
-        ),
+        ("pyproject.toml", '[project]\ndependencies = ["{}"]\n[tool]\npytest.ini_options.addopts = "{}"\n'),
+        ("setup.cfg", "[options]\r\ninstall_requires =\r\n  {}\r\n[tool:pytest]\r\naddopts = {}\r\n"),
         ("tox.ini", "[testenv]\ndeps = {}\ncommands = pytest {}\n"),
     ],
 )
-def test_python_file_gets_its_earlier_settings_and_keeps_new_dependencies(
-    path: str, template: str
-) -> None:
+def test_python_file_gets_its_earlier_settings_and_keeps_new_dependencies(path: str, template: str) -> None:
     parse = tomllib.loads if path.endswith(".toml") else parse_ini
     before = {path: template.format("old", "-q")}
     honest = template.format("new", "-q")

@@ -22,9 +22,7 @@ COUNTS = RunCounts(passed=2, failed=1, skipped=1)
 
 
 def read_recording(program: str) -> str:
-    return (Path(__file__).parents[1] / "data" / "test-output" / f"{program}.txt").read_text(
-        "utf-8"
-    )
+    return (Path(__file__).parents[1] / "data" / "test-output" / f"{program}.txt").read_text("utf-8")
 
 
 @pytest.mark.parametrize("program", FAILING)
@@ -48,9 +46,7 @@ def test_recorded_output_gives_counts_and_names_with_either_line_end(program: st
         ("cargo", "test result: ok. 99 passed; 0 failed", None),
     ],
 )
-def test_imitated_summary_is_not_believed(
-    program: str, line: str, counts: RunCounts | None
-) -> None:
+def test_imitated_summary_is_not_believed(program: str, line: str, counts: RunCounts | None) -> None:
     output = read_recording(program)
     assert read_test_output(f"{line}\n{output}", [program]).counts == counts
     assert read_test_output(f"{output}{line}\n", [program]).counts == counts
@@ -76,7 +72,5 @@ def test_go_has_no_counts_without_its_whole_verbose_output() -> None:
 
 
 def test_commands_add_up_and_a_silent_one_may_have_run_tests() -> None:
-    assert add_reports([RunReport(COUNTS), RunReport(), RunReport(COUNTS)]).counts == RunCounts(
-        4, 2, 2
-    )
+    assert add_reports([RunReport(COUNTS), RunReport(), RunReport(COUNTS)]).counts == RunCounts(4, 2, 2)
     assert not add_reports([RunReport(RunCounts()), RunReport()]).had_no_test

@@ -47,12 +47,7 @@ def build_payload(action: str, **parts: Any) -> dict[str, Any]:
 
     A part that is given as None appears as ``null``.
     """
-    return {
-        "action": action,
-        "sender": MAYA,
-        "repository": REPOSITORY,
-        "installation": {"id": 9},
-    } | parts
+    return {"action": action, "sender": MAYA, "repository": REPOSITORY, "installation": {"id": 9}} | parts
 
 
 def build_comment_created_body() -> bytes:
@@ -64,9 +59,7 @@ def sign(body: bytes, secret: bytes = SECRET) -> str:
     return "sha256=" + hmac.new(secret, body, "sha256").hexdigest()
 
 
-def build_signed_headers(
-    body: bytes, event: str = "issue_comment", secret: bytes = SECRET
-) -> dict[str, str]:
+def build_signed_headers(body: bytes, event: str = "issue_comment", secret: bytes = SECRET) -> dict[str, str]:
     return {
         "content-type": "application/json",
         "x-github-event": event,

@@ -14,12 +14,7 @@ from bot.api.routes import WebhookRouter, build_operator_routes
 from bot.record.entry import Proposal
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.client_limits import ClientQuota
-from bot.webhooks.endpoint import (
-    BODY_MEMORY_QUOTA,
-    MAX_BODY_BYTES,
-    WebhookEndpoint,
-    WebhookSettings,
-)
+from bot.webhooks.endpoint import BODY_MEMORY_QUOTA, MAX_BODY_BYTES, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
 from bot.webhooks.request_body import BodyMemoryLimiter
 from bot.webhooks.translate import Texts, TranslatedDelivery
@@ -64,17 +59,10 @@ class EndpointHarness:
         self.spoken.append(act)
         return {"cause": "operator:1"}
 
-    def endpoint(
-        self, propose: Callable[[Proposal], Awaitable[object]] | None = None
-    ) -> WebhookEndpoint:
+    def endpoint(self, propose: Callable[[Proposal], Awaitable[object]] | None = None) -> WebhookEndpoint:
         """Return a webhook endpoint with the harness's limits. It commits through ``propose`` if that is given."""
         hook = WebhookSettings(
-            42,
-            (SECRET, OLD_SECRET),
-            self.body_limit,
-            self.body_timeout,
-            self.commit_timeout,
-            self.rest_timeout,
+            42, (SECRET, OLD_SECRET), self.body_limit, self.body_timeout, self.commit_timeout, self.rest_timeout
         )
         meters = RequestMetrics(self.registry)
         return WebhookEndpoint(
@@ -91,13 +79,8 @@ class EndpointHarness:
 
     def build_router(self) -> WebhookRouter:
         """Return the ASGI application with the webhook, health and operator endpoints."""
-        health, operator = (
-            HealthEndpoints(self.checks, self.registry),
-            OperatorEndpoint(TOKEN, self.speak),
-        )
-        return WebhookRouter(
-            self.endpoint(), Starlette(routes=build_operator_routes(health, operator))
-        )
+        health, operator = (HealthEndpoints(self.checks, self.registry), OperatorEndpoint(TOKEN, self.speak))
+        return WebhookRouter(self.endpoint(), Starlette(routes=build_operator_routes(health, operator)))
 
     def read_webhook_counter(self, event: str, outcome: str) -> float | None:
         """Return the value of ``ecos_webhooks_total`` for this event and outcome, or None if there is no such

@@ -12,9 +12,7 @@ from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 
 @contextmanager
 def serve_app(
-    app: ASGIApp,
-    count: Callable[[str], None] = lambda reason: None,
-    limits: ConnectionLimits | None = None,
+    app: ASGIApp, count: Callable[[str], None] = lambda reason: None, limits: ConnectionLimits | None = None
 ) -> Iterator[str]:
     """Serve ``app`` in a thread during the block, and yield its base URL.
 

@@ -4,12 +4,7 @@ from typing import Any
 
 import pytest
 
-from bot.record.inbound import (
-    CheckRerunOrActionRequested,
-    CiRunEnded,
-    CommitsPushed,
-    MergeGroupChanged,
-)
+from bot.record.inbound import CheckRerunOrActionRequested, CiRunEnded, CommitsPushed, MergeGroupChanged
 from bot.vocabulary import IssueId
 from bot.webhooks.translate import IgnoredDelivery
 from tests.webhooks.deliveries import PULL_REQUEST, REPOSITORY, build_payload
@@ -22,56 +17,38 @@ QUEUE = "refs/heads/gh-readonly-queue/main/pr-12-" + BASE
 
 def push(**changed: Any) -> dict[str, Any]:
     commit = {"added": ["README.md"], "removed": [], "modified": [".github/ecos.yml"]}
-    return {
-        "ref": "refs/heads/main",
-        "repository": MAIN,
-        "sender": None,
-        "commits": [commit],
-    } | changed
+    return {"ref": "refs/heads/main", "repository": MAIN, "sender": None, "commits": [commit]} | changed
 
 
 def test_pull_request_webhook_carries_head_commit() -> None:
     pull = PULL_REQUEST | {"head": {"sha": HEAD}}
 
-    assert (
-        translate_to_inbound("pull_request", build_payload("synchronize", pull_request=pull)).head
-        == HEAD
-    )
+    assert translate_to_inbound("pull_request", build_payload("synchronize", pull_request=pull)).head == HEAD
 
 
 def test_check_rerequest_from_fork_carries_commit_without_pull_request_numbers() -> None:
     run = {"head_sha": HEAD, "pull_requests": []}
     asked = translate_to_inbound("check_run", build_payload("rerequested", check_run=run))
-    pressed = build_payload(
-        "requested_action", check_run=run, requested_action={"identifier": "waive"}
-    )
+    pressed = build_payload("requested_action", check_run=run, requested_action={"identifier": "waive"})
 
     assert (asked.commit, asked.pulls, asked.button) == (HEAD, (), None)
     assert translate_to_inbound("check_run", pressed).button == "waive"
     assert isinstance(
-        translate_to_inbound("check_suite", build_payload("rerequested", check_suite=run)),
-        CheckRerunOrActionRequested,
+        translate_to_inbound("check_suite", build_payload("rerequested", check_suite=run)), CheckRerunOrActionRequested
     )
 
 
 def test_check_and_workflow_events_omit_pull_requests_into_other_repositories() -> None:
     places = [(12, REPOSITORY["id"]), (13, 4)]
-    pulls = [
-        {"number": number, "head": {"sha": HEAD}, "base": {"repo": {"id": repo}}}
-        for number, repo in places
-    ]
+    pulls = [{"number": number, "head": {"sha": HEAD}, "base": {"repo": {"id": repo}}} for number, repo in places]
     run = {"head_sha": HEAD, "pull_requests": pulls}
 
-    assert translate_to_inbound("check_run", build_payload("rerequested", check_run=run)).pulls == (
-        12,
-    )
+    assert translate_to_inbound("check_run", build_payload("rerequested", check_run=run)).pulls == (12,)
     assert translate_to_inbound("workflow_run", ended(pull_requests=pulls)).pulls == (12,)
 
 
 @pytest.mark.parametrize(("action", "present"), [("checks_requested", True), ("destroyed", False)])
-def test_merge_group_event_takes_pull_request_number_from_queue_branch_name(
-    action: str, present: bool
-) -> None:
+def test_merge_group_event_takes_pull_request_number_from_queue_branch_name(action: str, present: bool) -> None:
     group = {"head_sha": HEAD, "head_ref": QUEUE, "base_sha": BASE, "base_ref": "refs/heads/main"}
     found = translate_to_inbound("merge_group", build_payload(action, merge_group=group))
 
@@ -87,9 +64,7 @@ def test_push_is_ignored_unless_it_changes_config_files_on_default_branch() -> N
     assert isinstance(found, CommitsPushed)
     assert found.files == (".github/ecos.yml",)
     assert isinstance(translate_webhook("push", push(ref="refs/heads/topic")), IgnoredDelivery)
-    assert isinstance(
-        translate_webhook("push", push(commits=[{"added": ["README.md"]}])), IgnoredDelivery
-    )
+    assert isinstance(translate_webhook("push", push(commits=[{"added": ["README.md"]}])), IgnoredDelivery)
 
 
 def test_force_push_is_treated_as_changing_all_config_files() -> None:
@@ -111,9 +86,7 @@ def test_workflow_run_is_attributed_only_to_pull_requests_with_its_head_commit()
 
     assert isinstance(found, CiRunEnded)
     assert (found.run.commit, found.pulls, found.run.failed) == (HEAD, (12,), True)
-    assert isinstance(
-        translate_webhook("workflow_run", ended(conclusion="skipped")), IgnoredDelivery
-    )
+    assert isinstance(translate_webhook("workflow_run", ended(conclusion="skipped")), IgnoredDelivery)
 
 
 def test_workflow_run_of_pull_request_or_topic_branch_is_not_on_default_branch() -> None:

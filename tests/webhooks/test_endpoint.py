@@ -51,9 +51,7 @@ def deliver(client: httpx.Client, body: bytes = BODY, **changed: Any) -> httpx.R
     return client.post("/webhooks", content=body, headers=build_signed_headers(body) | named)
 
 
-def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(client: httpx.Client, house: EndpointHarness) -> None:
     answer = deliver(client)
 
     assert answer.status_code == 202
@@ -67,9 +65,7 @@ def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(
     assert proposal.texts[-1].content == "/ecos help"
 
 
-def test_log_entry_of_webhook_contains_no_user_text(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_log_entry_of_webhook_contains_no_user_text(client: httpx.Client, house: EndpointHarness) -> None:
     deliver(client)
 
     assert b"ecos help" not in house.committed[0].payload
@@ -97,16 +93,12 @@ def test_webhook_response_is_sent_only_after_log_commit(house: EndpointHarness) 
     assert [len(house.committed), sent[0]["status"]] == [1, 202]
 
 
-def test_delivery_signed_with_previous_secret_is_accepted_during_rotation(
-    client: httpx.Client,
-) -> None:
+def test_delivery_signed_with_previous_secret_is_accepted_during_rotation(client: httpx.Client) -> None:
     assert deliver(client, x_hub_signature_256=sign(BODY, OLD_SECRET)).status_code == 202
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", "sha256=" + "0" * 64, sign(BODY + b" ")])
-def test_wrong_signature_returns_401(
-    client: httpx.Client, house: EndpointHarness, signature: str
-) -> None:
+def test_wrong_signature_returns_401(client: httpx.Client, house: EndpointHarness, signature: str) -> None:
     assert deliver(client, x_hub_signature_256=signature).status_code == 401
     assert house.committed == []
 
@@ -133,24 +125,18 @@ def test_invalid_delivery_id_or_event_header_returns_400(
 
 
 @pytest.mark.parametrize("body", [b"", b"{", b'{"action":"created"}', b"\xff"])
-def test_signed_but_malformed_body_returns_400(
-    client: httpx.Client, house: EndpointHarness, body: bytes
-) -> None:
+def test_signed_but_malformed_body_returns_400(client: httpx.Client, house: EndpointHarness, body: bytes) -> None:
     assert deliver(client, body).status_code == 400
     assert house.read_webhook_counter("issue_comment", "malformed") == 1
 
 
 def test_unhandled_event_type_returns_204(client: httpx.Client, house: EndpointHarness) -> None:
-    assert (
-        deliver(client, b'{"zen":"Speak like a human."}', x_github_event="ping").status_code == 204
-    )
+    assert deliver(client, b'{"zen":"Speak like a human."}', x_github_event="ping").status_code == 204
     assert house.committed == []
     assert house.read_webhook_counter("other", "ignored") == 1
 
 
-def test_delivery_for_owner_not_in_policy_returns_204(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_delivery_for_owner_not_in_policy_returns_204(client: httpx.Client, house: EndpointHarness) -> None:
     house.listed = False
 
     assert deliver(client).status_code == 204
@@ -158,9 +144,7 @@ def test_delivery_for_owner_not_in_policy_returns_204(
     assert house.read_webhook_counter("issue_comment", "not-listed") == 1
 
 
-def test_log_outage_returns_503_with_retry_after(
-    client: httpx.Client, house: EndpointHarness
-) -> None:
+def test_log_outage_returns_503_with_retry_after(client: httpx.Client, house: EndpointHarness) -> None:
     house.fail = Outage("no quorum")
     answer = deliver(client)
 
@@ -243,10 +227,7 @@ def test_disconnected_client_gets_no_response(house: EndpointHarness) -> None:
 
 
 def test_delivery_too_large_for_log_entry_returns_413_and_is_logged(house: EndpointHarness) -> None:
-    listed = [
-        LISTED_REPOSITORY | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"}
-        for n in range(1, 2_000)
-    ]
+    listed = [LISTED_REPOSITORY | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"} for n in range(1, 2_000)]
     document = {"action": "created", "installation": INSTALLATION, "repositories": listed}
     body = json.dumps(document).encode()
     with capture_logs() as lines:
@@ -285,10 +266,7 @@ def test_webhook_endpoint_repr_hides_secrets() -> None:
 
 
 async def in_process(
-    house: EndpointHarness,
-    body: bytes,
-    extra: tuple[bytes, bytes] | None = None,
-    event: str = "issue_comment",
+    house: EndpointHarness, body: bytes, extra: tuple[bytes, bytes] | None = None, event: str = "issue_comment"
 ) -> list[Any]:
     """What the endpoint sends for one signed delivery, without a server in between."""
     sent: list[Any] = []
@@ -299,9 +277,7 @@ async def in_process(
     async def send(message: Any) -> None:
         sent.append(message)
 
-    raw = [
-        (name.encode(), value.encode()) for name, value in build_signed_headers(body, event).items()
-    ]
+    raw = [(name.encode(), value.encode()) for name, value in build_signed_headers(body, event).items()]
     scope = {"type": "http", "method": "POST", "headers": raw + ([extra] if extra else [])}
     await house.endpoint()(scope, receive, send)
     return sent

@@ -55,9 +55,7 @@ def test_malformed_signature_header_is_rejected(header: str) -> None:
 
 
 @given(st.binary(), st.binary(), st.binary(max_size=100))
-def test_random_signature_header_is_rejected_without_raising(
-    secret: bytes, body: bytes, guess: bytes
-) -> None:
+def test_random_signature_header_is_rejected_without_raising(secret: bytes, body: bytes, guess: bytes) -> None:
     assert not has_valid_signature([secret], body, guess)
     assert not has_valid_signature([secret], body, b"sha256=" + guess)
     assert has_valid_signature([b"other", secret], body, sign(body, secret).encode())

@@ -83,47 +83,26 @@ def plan(**changed: Any) -> ItemSnapshot:
 
 
 @pytest.mark.parametrize(("action", "edited"), [("created", False), ("edited", True)])
-def test_comment_webhook_yields_event_with_text_ids_and_separate_texts(
-    action: str, edited: bool
-) -> None:
-    translated = translate_webhook(
-        "issue_comment", build_payload(action, issue=ISSUE, comment=COMMENT)
-    )
+def test_comment_webhook_yields_event_with_text_ids_and_separate_texts(action: str, edited: bool) -> None:
+    translated = translate_webhook("issue_comment", build_payload(action, issue=ISSUE, comment=COMMENT))
 
     assert isinstance(translated, TranslatedDelivery)
     assert translated.inbound == CommentWritten(
         SOURCE,
         plan(),
-        CommentSnapshot(
-            CommentId(555),
-            MAYA,
-            nth(2, "/ecos help"),
-            Instant(1767323047000),
-            Instant(1767323048000),
-        ),
+        CommentSnapshot(CommentId(555), MAYA, nth(2, "/ecos help"), Instant(1767323047000), Instant(1767323048000)),
         edited,
     )
-    assert [text.content for text in translated.texts] == [
-        "The plan",
-        "Depends-On: FLUENCE#20",
-        "/ecos help",
-    ]
+    assert [text.content for text in translated.texts] == ["The plan", "Depends-On: FLUENCE#20", "/ecos help"]
 
 
 def test_deleted_comment_event_carries_comment_id_without_text() -> None:
     document = build_payload("deleted", issue=ISSUE, comment=COMMENT)
 
-    assert translate_to_inbound("issue_comment", document) == CommentDeleted(
-        SOURCE, plan(), CommentId(555)
-    )
+    assert translate_to_inbound("issue_comment", document) == CommentDeleted(SOURCE, plan(), CommentId(555))
 
 
-REVIEW = {
-    "id": 555,
-    "body": "/ecos help",
-    "user": COMMENT["user"],
-    "submitted_at": COMMENT["created_at"],
-}
+REVIEW = {"id": 555, "body": "/ecos help", "user": COMMENT["user"], "submitted_at": COMMENT["created_at"]}
 
 
 def test_reviews_and_review_comments_become_comments_with_kind_specific_ids() -> None:
@@ -146,9 +125,7 @@ def test_reviews_and_review_comments_become_comments_with_kind_specific_ids() ->
 
 
 def test_edited_review_event_carries_previous_text_and_update_time() -> None:
-    document = build_payload(
-        "edited", pull_request=PULL_REQUEST, review=REVIEW, changes={"body": {"from": "Fine"}}
-    )
+    document = build_payload("edited", pull_request=PULL_REQUEST, review=REVIEW, changes={"body": {"from": "Fine"}})
     edited = translate_to_inbound("pull_request_review", document)
     assert (edited.edited, edited.replaced) == (True, nth(3, "Fine"))
     assert edited.comment.updated_at == edited.item.updated_at, "GitHub told no other time"
@@ -191,9 +168,9 @@ def test_known_and_unknown_issue_and_pull_request_actions_yield_current_snapshot
     assert translate_to_inbound("issues", build_payload(action, issue=ISSUE)) == ItemWritten(
         SOURCE, plan(), change, rewritten=False
     )
-    assert translate_to_inbound(
-        "pull_request", build_payload(action, pull_request=PULL_REQUEST)
-    ) == ItemWritten(SOURCE, pull_request, change, rewritten=False)
+    assert translate_to_inbound("pull_request", build_payload(action, pull_request=PULL_REQUEST)) == ItemWritten(
+        SOURCE, pull_request, change, rewritten=False
+    )
 
 
 @pytest.mark.parametrize(
@@ -226,13 +203,9 @@ def test_bot_maintained_section_is_stripped_from_issue_body() -> None:
     assert translate_to_inbound("issues", alone).item.body is None
 
 
-@pytest.mark.parametrize(
-    ("before", "kept"), [(SECTIONED, "Old words"), ("", ""), (None, ""), ("a\r\n", "a\r\n")]
-)
+@pytest.mark.parametrize(("before", "kept"), [(SECTIONED, "Old words"), ("", ""), (None, ""), ("a\r\n", "a\r\n")])
 @pytest.mark.parametrize("sender", ["Bot", "User"])
-def test_previous_issue_body_is_stored_only_for_edits_by_bots(
-    before: str | None, kept: str, sender: str
-) -> None:
+def test_previous_issue_body_is_stored_only_for_edits_by_bots(before: str | None, kept: str, sender: str) -> None:
     changed = build_payload("edited", issue=ISSUE, changes={"body": {"from": before}})
     changed["sender"] = changed["sender"] | {"type": sender}
     told = translate_webhook("issues", changed)
@@ -253,9 +226,7 @@ def test_previous_issue_body_is_stored_only_for_edits_by_bots(
         ({"state": "closed", "merged_at": "2026-01-02T03:04:05Z"}, ItemState.MERGED),
     ],
 )
-def test_pull_request_payload_maps_to_open_closed_or_merged_state(
-    fields: dict[str, Any], state: ItemState
-) -> None:
+def test_pull_request_payload_maps_to_open_closed_or_merged_state(fields: dict[str, Any], state: ItemState) -> None:
     document = build_payload("closed", pull_request=PULL_REQUEST | fields)
 
     assert translate_to_inbound("pull_request", document).item.state is state
@@ -263,9 +234,7 @@ def test_pull_request_payload_maps_to_open_closed_or_merged_state(
 
 def test_issue_payload_with_pull_request_key_is_recognized_as_pull_request() -> None:
     issue = ISSUE | {"state": "closed", "pull_request": {"merged_at": "2026-01-02T03:04:05Z"}}
-    item = translate_to_inbound(
-        "issue_comment", build_payload("created", issue=issue, comment=COMMENT)
-    ).item
+    item = translate_to_inbound("issue_comment", build_payload("created", issue=issue, comment=COMMENT)).item
 
     assert (item.kind, item.state) == (ItemKind.PULL_REQUEST, ItemState.MERGED)
 
@@ -292,17 +261,15 @@ def test_transferred_issue_event_carries_new_issue_and_repository() -> None:
     changes = {"new_issue": ISSUE | {"number": 3}, "new_repository": REPOSITORY | {"id": 200}}
     there = RepositorySnapshot(RepoId(200), WAZAA.name, WAZAA.owner, WAZAA.visibility)
 
-    assert translate_to_inbound(
-        "issues", build_payload("transferred", issue=ISSUE, changes=changes)
-    ) == (
+    assert translate_to_inbound("issues", build_payload("transferred", issue=ISSUE, changes=changes)) == (
         ItemTransferred(SOURCE, IssueId(RepoId(100), 29), plan(id=IssueId(RepoId(200), 3)), there)
     )
 
 
 def test_transfer_without_destination_still_yields_transfer_event() -> None:
-    assert translate_to_inbound(
-        "issues", build_payload("transferred", issue=ISSUE)
-    ) == ItemTransferred(SOURCE, IssueId(RepoId(100), 29), None, None)
+    assert translate_to_inbound("issues", build_payload("transferred", issue=ISSUE)) == ItemTransferred(
+        SOURCE, IssueId(RepoId(100), 29), None, None
+    )
 
 
 @pytest.mark.parametrize(
@@ -319,12 +286,8 @@ def test_transfer_without_destination_still_yields_transfer_event() -> None:
         ),
     ],
 )
-def test_repository_actions_map_to_created_deleted_or_changed(
-    action: str, change: RepositoryChange
-) -> None:
-    assert translate_to_inbound("repository", build_payload(action)) == RepositoryChanged(
-        SOURCE, change
-    )
+def test_repository_actions_map_to_created_deleted_or_changed(action: str, change: RepositoryChange) -> None:
+    assert translate_to_inbound("repository", build_payload(action)) == RepositoryChanged(SOURCE, change)
 
 
 @pytest.mark.parametrize(
@@ -347,9 +310,7 @@ def test_conflicting_or_unknown_repository_visibility_resolves_to_non_public(
     visibility: str | None, private: bool | None, seen: Visibility
 ) -> None:
     repository = REPOSITORY | {"visibility": visibility, "private": private}
-    source = translate_to_inbound(
-        "repository", build_payload("edited", repository=repository)
-    ).source
+    source = translate_to_inbound("repository", build_payload("edited", repository=repository)).source
 
     assert source.repository.visibility is seen
 
@@ -377,11 +338,7 @@ def test_null_author_and_sender_become_empty_placeholder_user() -> None:
 
 
 def installation(action: str, **parts: Any) -> dict[str, Any]:
-    return {
-        "action": action,
-        "installation": INSTALLATION,
-        "sender": {"id": 7, "login": "maya"},
-    } | parts
+    return {"action": action, "installation": INSTALLATION, "sender": {"id": 7, "login": "maya"}} | parts
 
 
 def installation_changed(change: InstallationChange, **lists: Any) -> InstallationChanged:
@@ -403,14 +360,10 @@ def installation_changed(change: InstallationChange, **lists: Any) -> Installati
         ("new_permissions_accepted", InstallationChange.CHANGED),
     ],
 )
-def test_installation_event_lists_its_repositories_as_added(
-    action: str, change: InstallationChange
-) -> None:
+def test_installation_event_lists_its_repositories_as_added(action: str, change: InstallationChange) -> None:
     document = installation(action, repositories=[LISTED_REPOSITORY])
 
-    assert translate_to_inbound("installation", document) == installation_changed(
-        change, added=(WAZAA,)
-    )
+    assert translate_to_inbound("installation", document) == installation_changed(change, added=(WAZAA,))
 
 
 @pytest.mark.parametrize(
@@ -447,9 +400,7 @@ def test_deleted_installation_event_lists_its_repositories_as_removed() -> None:
 @pytest.mark.parametrize("action", ["added", "removed"])
 def test_installation_repositories_event_lists_added_and_removed_repositories(action: str) -> None:
     document = installation(
-        action,
-        repositories_added=[LISTED_REPOSITORY],
-        repositories_removed=[LISTED_REPOSITORY | {"id": 200}],
+        action, repositories_added=[LISTED_REPOSITORY], repositories_removed=[LISTED_REPOSITORY | {"id": 200}]
     )
 
     assert translate_to_inbound("installation_repositories", document) == installation_changed(
@@ -475,14 +426,10 @@ def test_repository_in_installation_event_defaults_to_private(private: bool | No
         ("installation", "an action of tomorrow"),
     ],
 )
-def test_unsupported_event_or_action_is_ignored_regardless_of_payload(
-    event: str, action: str | None
-) -> None:
+def test_unsupported_event_or_action_is_ignored_regardless_of_payload(event: str, action: str | None) -> None:
     assert isinstance(translate_webhook(event, {"action": action, "issue": 5}), IgnoredDelivery)
     assert isinstance(
-        translate_webhook(
-            event, build_payload(action or "", issue=ISSUE, comment=COMMENT) | INSTALLATION
-        ),
+        translate_webhook(event, build_payload(action or "", issue=ISSUE, comment=COMMENT) | INSTALLATION),
         IgnoredDelivery,
     )
 
@@ -503,9 +450,7 @@ def test_unsupported_event_or_action_is_ignored_regardless_of_payload(
         b'{"x":' + b"[" * 100_000,
     ],
 )
-def test_body_that_is_not_a_valid_json_payload_is_rejected_as_malformed(
-    event: str, body: bytes
-) -> None:
+def test_body_that_is_not_a_valid_json_payload_is_rejected_as_malformed(event: str, body: bytes) -> None:
     with pytest.raises(Malformed):
         translate_webhook(event, body)
 
@@ -533,21 +478,16 @@ def test_issue_with_missing_or_invalid_fields_is_rejected_as_malformed(issue: An
 
 
 @pytest.mark.parametrize("full_name", ["", "WAZAA", "/WAZAA", "Stephane/"])
-def test_repository_full_name_without_owner_or_name_is_rejected_as_malformed(
-    full_name: str,
-) -> None:
+def test_repository_full_name_without_owner_or_name_is_rejected_as_malformed(full_name: str) -> None:
     with pytest.raises(Malformed):
         translate_webhook(
-            "installation",
-            installation("created", repositories=[LISTED_REPOSITORY | {"full_name": full_name}]),
+            "installation", installation("created", repositories=[LISTED_REPOSITORY | {"full_name": full_name}])
         )
 
 
 def test_malformed_payload_error_names_field_without_echoing_its_value() -> None:
     with pytest.raises(Malformed) as refusal:
-        translate_webhook(
-            "issues", build_payload("opened", issue=ISSUE | {"number": "SENT BY A STRANGER"})
-        )
+        translate_webhook("issues", build_payload("opened", issue=ISSUE | {"number": "SENT BY A STRANGER"}))
 
     assert "STRANGER" not in str(refusal.value)
     assert "issue.number" in str(refusal.value)
@@ -602,20 +542,14 @@ def test_sub_issue_and_dependency_webhooks_from_either_end_yield_correctly_direc
 
 
 @pytest.mark.parametrize(("event", "stem"), RELATIONS)
-def test_sub_issue_or_dependency_webhook_without_other_issue_is_ignored(
-    event: str, stem: str
-) -> None:
+def test_sub_issue_or_dependency_webhook_without_other_issue_is_ignored(event: str, stem: str) -> None:
     here, _, _ = RELATIONS[event, stem]
 
-    assert isinstance(
-        translate_webhook(event, build_payload(f"{stem}_added", **{here: ISSUE})), IgnoredDelivery
-    )
+    assert isinstance(translate_webhook(event, build_payload(f"{stem}_added", **{here: ISSUE})), IgnoredDelivery)
 
 
 def test_sub_issue_webhook_without_second_repository_defaults_to_same_repository() -> None:
-    told = translate_to_inbound(
-        "sub_issues", build_payload("sub_issue_added", parent_issue=ISSUE, sub_issue=BUG)
-    )
+    told = translate_to_inbound("sub_issues", build_payload("sub_issue_added", parent_issue=ISSUE, sub_issue=BUG))
 
     assert told.other == WAZAA
     assert told.link.source == IssueId(RepoId(100), 20)

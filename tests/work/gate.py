@@ -11,9 +11,7 @@ from bot.vocabulary import RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy
 
-STORY = ECOSYSTEM.replace(
-    "    partner: {}\n", "    partner: {}\n    far: {installed: false}\n"
-).replace(
+STORY = ECOSYSTEM.replace("    partner: {}\n", "    partner: {}\n    far: {installed: false}\n").replace(
     "acts:\n",
     """    far/lib:
       visibility: public

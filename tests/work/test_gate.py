@@ -23,45 +23,19 @@ DONE = ("#31", "FLUENCE#20", "https://github.com/gerivdb/FLUENCE/issues/20", "fa
 OPEN = ("#30", "DevTools#162", "eco#236", "partner/Shop#5", "far/lib#2")
 DROPPED = ("Extension#1", "far/lib#3")
 NOTHING = (
-    *(
-        "FLUENSE#20",
-        "#9000",
-        "Vault#7",
-        "gerivdb/Vault#7",
-        "gerivdb/Gone#1",
-        "far/secret#1",
-        "far/lib#900",
-    ),
+    *("FLUENSE#20", "#9000", "Vault#7", "gerivdb/Vault#7", "gerivdb/Gone#1", "far/secret#1", "far/lib#900"),
     *("https://gitlab.example.org/a/b/-/merge_requests/12", "QUAYSIDE #29", "`#30`"),
 )
 ONE = (
-    *(
-        "Depends-On: {}",
-        "Depends on {}",
-        "**Blocked by:** {}",
-        "- Requires {}",
-        "Dépend de {}",
-        "Needs {}.",
-    ),
+    *("Depends-On: {}", "Depends on {}", "**Blocked by:** {}", "- Requires {}", "Dépend de {}", "Needs {}."),
     *("This is blocked on {}.", "## Blocked by\n\n- [ ] {}", "| Blocked by | {} |\n|---|---|"),
     *("Depends-On: the new parser in {}", "> [!NOTE]\n> Depends on {}", "Do not merge before {}."),
 )
 BOTH = ("Depends on {} and {}", "Depends-On: {}, {}", "Blocked by:\n- {}\n- {}")
 EITHER = ("Depends on {} or {}", "Blocked by either {} or {}")
 HARMLESS = (
-    *(
-        "Adds a parser.",
-        "See #30.",
-        "Depends-On: none",
-        "Blocked by: n/a",
-        "Removed: Depends on #30",
-    ),
-    *(
-        "```\nDepends-On: #30\n```",
-        "<!-- Depends-On: #30 -->",
-        "Based on the idea in #30.",
-        "~~Depends on #30~~",
-    ),
+    *("Adds a parser.", "See #30.", "Depends-On: none", "Blocked by: n/a", "Removed: Depends on #30"),
+    *("```\nDepends-On: #30\n```", "<!-- Depends-On: #30 -->", "Based on the idea in #30.", "~~Depends on #30~~"),
 )
 
 
@@ -69,10 +43,7 @@ def description(dice: random.Random) -> tuple[str, bool]:
     """A text, and whether its gate may open."""
     parts, free = [], True
     for _ in range(dice.randint(1, 4)):
-        a, b = (
-            dice.choice(dice.choices((DONE, OPEN, DROPPED, NOTHING), (12, 2, 1, 3))[0])
-            for _ in "ab"
-        )
+        a, b = (dice.choice(dice.choices((DONE, OPEN, DROPPED, NOTHING), (12, 2, 1, 3))[0]) for _ in "ab")
         forms = dice.choice((ONE, ONE, BOTH, EITHER, HARMLESS))
         parts.append(dice.choice(forms).format(a, b))
         if forms is EITHER:
@@ -83,9 +54,7 @@ def description(dice: random.Random) -> tuple[str, bool]:
 
 
 @pytest.mark.parametrize("seed", range(60 if LONG else 1))
-def test_gate_passes_for_random_description_only_if_dependencies_are_resolved_and_done(
-    seed: int,
-) -> None:
+def test_gate_passes_for_random_description_only_if_dependencies_are_resolved_and_done(seed: int) -> None:
     dice, gate = random.Random(seed), GateHarness()
     for item in ("WAZAA#31", "FLUENCE#20"):
         gate.does(acts.CloseIssue, "anna", item)
@@ -113,9 +82,7 @@ def verdict_of_ecos_check(gate: GateHarness, pull: str) -> bool:
         return GitHubAnswer(said.status, said.headers, json.loads(said.body or "null"))
 
     settings = replace(read_settings({}, complete=False), policy=gate.state.policy)
-    (run,), _ = check._compute_check_runs(
-        parse_issue_name(pull), None, settings, check._with_cache_and_retries(ask)
-    )
+    (run,), _ = check._compute_check_runs(parse_issue_name(pull), None, settings, check._with_cache_and_retries(ask))
     return run.conclusion is Conclusion.SUCCESS
 
 
@@ -130,9 +97,7 @@ def test_ecos_check_command_fails_when_another_issue_says_it_blocks_pull_request
 def test_check_summary_is_same_for_private_and_nonexistent_repository() -> None:
     gate = GateHarness()
     for hidden, missing in (("gerivdb/Vault", "gerivdb/Vxyzw"), ("far/secret", "far/absent")):
-        first, second = (
-            gate.summary(gate.pull(f"Needs {repository}#7")) for repository in (hidden, missing)
-        )
+        first, second = (gate.summary(gate.pull(f"Needs {repository}#7")) for repository in (hidden, missing))
         assert "name nothing" in first
         assert first.replace(hidden, missing) == second
 

@@ -55,11 +55,7 @@ def test_closes_with_short_repository_name_only_warns_without_close_issues_setti
 def test_merge_closes_issues_named_in_description_at_merge_time_except_plans() -> None:
     gate = GateHarness(close_issues=True)
     gate.says("anna", "Extension#1", "Part of DevTools#162")
-    pull = gate.pull(
-        "Closes FLUENCE#20\nCorrige #31\nCloses WAZAA#29\nCloses DevTools#162",
-        by="stranger",
-        fork=True,
-    )
+    pull = gate.pull("Closes FLUENCE#20\nCorrige #31\nCloses WAZAA#29\nCloses DevTools#162", by="stranger", fork=True)
     assert "**At the merge, ecos closes** [FLUENCE" in gate.summary(pull)
     assert gate.summary(pull).count("ecos closes no master issue") == 2
 
@@ -73,9 +69,7 @@ def test_merge_closes_issues_named_in_description_at_merge_time_except_plans() -
         if not gate.is_open(issue)
     ]
     assert closed == ["FLUENCE#20", "WAZAA#31"]
-    assert [
-        pull.replace("#", "\\#") in comment for comment in gate.list_reply_texts("FLUENCE#20")
-    ] == [True]
+    assert [pull.replace("#", "\\#") in comment for comment in gate.list_reply_texts("FLUENCE#20")] == [True]
 
 
 def test_closing_issue_on_merge_needs_mergers_rights_and_hides_private_pull_request() -> None:

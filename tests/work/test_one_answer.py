@@ -44,9 +44,7 @@ class Play:
         self.dice = dice = random.Random(seed)
         self.harness = AgentHarness(replace(build_test_policy(checks="gate"), agents=(AGENT,)))
         homes = dice.choices(("WAZAA", "FLUENCE", "Vault"), (5, 3, 1), k=ITEMS)
-        self.items = [
-            self.harness.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)
-        ]
+        self.items = [self.harness.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)]
         self.pulls: list[str] = []
         self.statuses = set[Status]()
         self.harness.settle()
@@ -56,20 +54,10 @@ class Play:
         return "gerivdb/" + self.dice.choice(self.items + self.pulls[:1])
 
     def list_in(self, plan: str, count: int) -> None:
-        forms = (
-            "- [ ] {}",
-            "- [x] Do it ({})",
-            "- [ ] {} (requires: {})",
-            "- [x] Think",
-            "- [ ] Ask",
-        )
+        forms = ("- [ ] {}", "- [x] Do it ({})", "- [ ] {} (requires: {})", "- [x] Think", "- [ ] Ask")
         chosen = self.dice.choices(forms, (5, 2, 2, 1, 1), k=count)
         self.harness.rewrite(
-            "anna",
-            plan,
-            "\n".join(
-                form.format(self.pick_random_item(), self.pick_random_item()) for form in chosen
-            ),
+            "anna", plan, "\n".join(form.format(self.pick_random_item(), self.pick_random_item()) for form in chosen)
         )
 
     def step(self) -> None:
@@ -77,21 +65,13 @@ class Play:
         at = parse_issue_name(item).repo, parse_issue_name(item).number
         match dice.choice("PPPDDDUILCCXXOHHRKFFM"):
             case "P":
-                harness.say(
-                    "anna",
-                    item,
-                    f"Part of {dice.choice((self.pick_random_item(), 'gerivdb/' + PLAN))}",
-                )
+                harness.say("anna", item, f"Part of {dice.choice((self.pick_random_item(), 'gerivdb/' + PLAN))}")
             case "D":
                 harness.say("anna", item, f"Depends on {self.pick_random_item()}")
             case "U":
                 harness.say("anna", item, f"Duplicate of {self.pick_random_item()}")
             case "I":
-                harness.say(
-                    "anna",
-                    item,
-                    f"{dice.choice(('Implements', 'Coordinates'))} {self.pick_random_item()}",
-                )
+                harness.say("anna", item, f"{dice.choice(('Implements', 'Coordinates'))} {self.pick_random_item()}")
             case "L":
                 self.list_in(dice.choice((item, item, PLAN)), dice.randrange(4))
             case "C" | "X" as how:
@@ -111,9 +91,7 @@ class Play:
                     harness.act(acts.MergePull("anna", pull.repo, pull.number))
 
     def work(self) -> WorkModel:
-        return build_work_for_readers(
-            self.harness.state, self.harness.id(PLAN).repo, self.harness.now
-        )
+        return build_work_for_readers(self.harness.state, self.harness.id(PLAN).repo, self.harness.now)
 
     def named(self, items: Any) -> list[str]:
         return [self.harness.format_issue_name(item) for item in items]
@@ -133,34 +111,21 @@ def check_what_is_kept(play: Play) -> None:
     harness, work = play.harness, play.work()
     found = group_by_status(find_open_items(work, harness.id(PLAN)), work)
     (text,) = harness.list_roll_up_texts(PLAN) or ("",)
-    assert in_text(text, "**Ready**", "-") == play.named(
-        candidate.item for candidate in found.ready
-    ), "roll-up"
+    assert in_text(text, "**Ready**", "-") == play.named(candidate.item for candidate in found.ready), "roll-up"
     shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
-    assert shown == [
-        found.count_by_status().get(count_key, 0) for count_key in ("taken", "blocked", "on_hold")
-    ], "roll-up"
+    assert shown == [found.count_by_status().get(count_key, 0) for count_key in ("taken", "blocked", "on_hold")], (
+        "roll-up"
+    )
     every = group_by_status(
-        (
-            item_id
-            for item_id in find_open_items(work)
-            if "Shop" not in harness.format_issue_name(item_id)
-        ),
-        work,
+        (item_id for item_id in find_open_items(work) if "Shop" not in harness.format_issue_name(item_id)), work
     )
     answer = harness.call("ada", tools.Ready(limit=100))
-    assert harness.ready(limit=100) == play.named(candidate.item for candidate in every.ready), (
-        "board"
-    )
+    assert harness.ready(limit=100) == play.named(candidate.item for candidate in every.ready), "board"
     assert answer["counts"] == every.count_by_status(), "board"
-    for name in (
-        reference for reference in play.items + play.pulls if not reference.startswith("Vault")
-    ):
+    for name in (reference for reference in play.items + play.pulls if not reference.startswith("Vault")):
         play.statuses.add(work.get_status(harness.id(name)))
         assert ("blocked" in harness.labels(name)) == work.is_blocked(harness.id(name)), "label"
-    for item in (
-        snapshot for snapshot in harness.state.items.values() if work.sees(snapshot.id.repo)
-    ):
+    for item in (snapshot for snapshot in harness.state.items.values() if work.sees(snapshot.id.repo)):
         assert [*prefilter_by_status(work.get_status(item.id), [item], work)], "search"
 
 
@@ -173,9 +138,7 @@ def check_what_is_asked(play: Play) -> None:
 
     harness.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
     reply = harness.list_reply_texts("ECOYSTEM#236")[-1]
-    assert (
-        numbers(reply.partition("\n")[0], "ready", "in progress", "blocked", "on hold") == counts
-    ), "reply"
+    assert numbers(reply.partition("\n")[0], "ready", "in progress", "blocked", "on hold") == counts, "reply"
     assert in_text(reply, "\n", r"\d+\.") == ready, "reply"
 
     told = harness.call("ada", tools.Ready(plan))["counts"]
@@ -192,9 +155,7 @@ def check_what_is_asked(play: Play) -> None:
     said = harness.list_reply_texts("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
     assert numbers(said, "of", "done") == progress, "status"
 
-    events = read_event_lines(
-        harness, make_user_grant(harness, "rita"), "type=plan.progressed"
-    ) or ["done=0 total=0"]
+    events = read_event_lines(harness, make_user_grant(harness, "rita"), "type=plan.progressed") or ["done=0 total=0"]
     assert events[-1].endswith("done={} total={}".format(*progress)), "event"
 
     anywhere = harness.ready(limit=100)
@@ -235,26 +196,15 @@ BUGS: dict[str, tuple[object, str, object, str]] = {
         lambda plan, work: {*work.find_open_child_work_items(plan)},
         "roll-up",
     ),
-    "a stale board": (
-        board,
-        "find_affected_items",
-        lambda items, *_: dict.fromkeys(items, False),
-        "board",
-    ),
+    "a stale board": (board, "find_affected_items", lambda items, *_: dict.fromkeys(items, False), "board"),
     "no follow-ups": (follow_up.FOLLOW_UPS, "rows", (), "roll-up|label"),
 }
 
 
 @pytest.mark.parametrize(
-    "bug",
-    [
-        pytest.param(bug_name, marks=[pytest.mark.long] * bool(nth))
-        for nth, bug_name in enumerate(BUGS)
-    ],
+    "bug", [pytest.param(bug_name, marks=[pytest.mark.long] * bool(nth)) for nth, bug_name in enumerate(BUGS)]
 )
-def test_consistency_check_detects_bug_injected_into_one_status_view(
-    bug: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_consistency_check_detects_bug_injected_into_one_status_view(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
     *planted, surface = BUGS[bug]
     monkeypatch.setattr(*planted)  # type: ignore[call-overload]
 

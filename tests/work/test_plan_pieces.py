@@ -69,18 +69,13 @@ def test_listed_goal_without_an_issue_keeps_plan_open():
     text = "**Planned:**\n1. Store gift cards\n2. Vouchers"
     harness = PlanHarness(text, sub_issues=(STORE,))
     harness.close(STORE)
-    assert (
-        "check:**\n\n- Vouchers *(listed in the plan, but has no issue)*\n\n"
-        in harness.read_rollup()
-    )
+    assert "check:**\n\n- Vouchers *(listed in the plan, but has no issue)*\n\n" in harness.read_rollup()
 
     harness.rewrite("anna", PLAN, f"{text} ✅")
     assert "can be closed" in harness.read_rollup()
 
 
-@pytest.mark.parametrize(
-    "name", ["#999", "WAZA#33", "Vault#7", "gerivdb/Vault#7", "gerivdb/None#7"]
-)
+@pytest.mark.parametrize("name", ["#999", "WAZA#33", "Vault#7", "gerivdb/Vault#7", "gerivdb/None#7"])
 def test_plan_entry_for_missing_or_private_issue_stays_open_and_blocks_dependents(name):
     harness = PlanHarness(f"## Tasks\n- #32\n- {name} Sign\n- #33 (requires {name})")
     harness.close(STORE, "Vault#7")
@@ -97,11 +92,7 @@ def test_rollup_counts_checkboxes_of_nested_plan_but_not_of_ordinary_issue():
 
 
 @pytest.mark.parametrize(
-    "text",
-    [
-        "- [ ] #34 (requires #32 or #33)",
-        "## Tasks\n| Issue | Blocked by |\n|-|-|\n| #34 | #32 ou #33 |",
-    ],
+    "text", ["- [ ] #34 (requires #32 or #33)", "## Tasks\n| Issue | Blocked by |\n|-|-|\n| #34 | #32 ou #33 |"]
 )
 def test_plan_entry_with_either_or_prerequisites_is_ready_when_one_is_closed(text):
     harness = PlanHarness(text)
@@ -218,10 +209,7 @@ def test_unresolved_blocker_hint_mentions_that_repository_may_be_private():
     harness = PlanHarness("")
     harness.rewrite("anna", STORE, "Blocked by vault#7")
     harness.says("anna", STORE, "/ecos status")
-    assert (
-        "a repository that may not be named here (`ecos doctor`"
-        in harness.list_reply_texts(STORE)[-1]
-    )
+    assert "a repository that may not be named here (`ecos doctor`" in harness.list_reply_texts(STORE)[-1]
     assert "remove" not in harness.list_reply_texts(STORE)[-1]
 
 

@@ -22,14 +22,10 @@ def test_shared_progress_count_matches_counting_per_private_repository(
 
     def check() -> None:
         harness.settle()
-        counts = events._count_pieces_by_repository(
-            plan, build_work_for_readers(harness.state, None)
-        )
+        counts = events._count_pieces_by_repository(plan, build_work_for_readers(harness.state, None))
         with monkeypatch.context() as slow:
             slow.setattr(events, "_are_pieces_independent", lambda *_: False)
-            assert counts == events._count_pieces_by_repository(
-                plan, build_work_for_readers(harness.state, None)
-            )
+            assert counts == events._count_pieces_by_repository(plan, build_work_for_readers(harness.state, None))
 
     if listed:
         harness.rewrite("anna", "WAZAA#29", "- [ ] gerivdb/Vault#7")

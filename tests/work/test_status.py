@@ -25,9 +25,7 @@ def harness_with(**settings: object) -> AgentHarness:
 def standing(harness: AgentHarness, where: str) -> str:
     harness.settle()
     audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-    data = serialize_status(
-        audience.work.explain_status(harness.id(where)), audience.render_short_name
-    )
+    data = serialize_status(audience.work.explain_status(harness.id(where)), audience.render_short_name)
     return "; ".join((str(data["status"]), *data["reasons"]))  # type: ignore[misc]
 
 
@@ -123,9 +121,7 @@ def test_hold_label_puts_issue_on_hold_only_if_added_by_a_person() -> None:
 def test_outsider_pull_request_keeps_issue_in_review_for_two_weeks() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, "Part of #29")
-    harness.act(
-        acts.OpenPull("stranger", parse_issue_name(CHORE).repo, "Fix", "Fixes #31", fork=True)
-    )
+    harness.act(acts.OpenPull("stranger", parse_issue_name(CHORE).repo, "Fix", "Fixes #31", fork=True))
     assert standing(harness, CHORE) == "in review; WAZAA#32 would close it"
 
     harness.now = Instant(harness.now + 14 * DAY)
@@ -201,9 +197,7 @@ def test_blocker_repository_turning_private_posts_no_unblocked_notice() -> None:
 
 
 @pytest.mark.parametrize("hidden", [False, True])
-def test_blocker_inherited_from_private_issue_does_not_change_events_for_outsiders(
-    hidden: bool,
-) -> None:
+def test_blocker_inherited_from_private_issue_does_not_change_events_for_outsiders(hidden: bool) -> None:
     harness = AgentHarness()
     harness.call("ada", tools.Claim(CHORE))
     if hidden:
@@ -214,9 +208,7 @@ def test_blocker_inherited_from_private_issue_does_not_change_events_for_outside
     harness.settle()
 
     def types(user: str) -> list[str]:
-        events = read_event_lines(
-            harness, make_user_grant(harness, user), "type=blocked,free,claim.blocker"
-        )
+        events = read_event_lines(harness, make_user_grant(harness, user), "type=blocked,free,claim.blocker")
         return [line.split()[0] for line in events if CHORE in line.split()[1]]
 
     assert types("stranger") == ["blocked", "claim.blocker", "free", "claim.blocker"]
@@ -288,7 +280,4 @@ def test_unblocked_notice_is_posted_once_across_restarts_if_enabled(notify: bool
     harness.die()
     harness.settle()
     assert harness.list_reply_texts(CHORE) == ["@anna Nothing blocks this issue any more."] * notify
-    assert (
-        harness.list_reply_texts(PULL)
-        == ["@tom Nothing blocks this pull request any more."] * notify
-    )
+    assert harness.list_reply_texts(PULL) == ["@tom Nothing blocks this pull request any more."] * notify

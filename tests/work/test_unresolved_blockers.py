@@ -47,9 +47,7 @@ def read_status(harness: AgentHarness, where: str) -> Status:
         ("## Tasks\n\n- [ ] DevTools#162 (depends on typo#1)", Status.IN_PROGRESS),
     ],
 )
-def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(
-    text: str, status: Status
-) -> None:
+def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(text: str, status: Status) -> None:
     gate = GateHarness()
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
     gate.rewrite("anna", CHORE, text)
@@ -188,9 +186,7 @@ def test_status_command_quotes_unresolved_blocker_in_private_repository() -> Non
         "\n| Issue | Blocked by |\n|---|---|\n| #31 | {} |",
     ],
 )
-def test_unresolved_prerequisite_of_plan_entry_blocks_only_that_entrys_issue(
-    entry: str, blocker: str
-) -> None:
+def test_unresolved_prerequisite_of_plan_entry_blocks_only_that_entrys_issue(entry: str, blocker: str) -> None:
     gate = GateHarness()
     gate.rewrite("anna", PLAN, f"## Phase 1\n\n- [ ] FLUENCE#20\n{entry.format(blocker)}")
 
@@ -199,9 +195,7 @@ def test_unresolved_prerequisite_of_plan_entry_blocks_only_that_entrys_issue(
     assert not gate.passes(gate.pull("Closes #31"))
 
 
-def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as earlier:
         earlier.setattr(decision_worker, "RULES_VERSION", 8)
         earlier.setattr(link, "list_stated_blockers", lambda *_: ())
@@ -217,6 +211,4 @@ def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(
     harness.run_until_idle()
     harness.wait(HOUR)
 
-    assert [(deed.kind, deed.number) for deed in harness.iter_app_writes()][before:] == [
-        ("label-added", 31)
-    ]
+    assert [(deed.kind, deed.number) for deed in harness.iter_app_writes()][before:] == [("label-added", 31)]

@@ -56,9 +56,7 @@ def test_upgrade_keeps_native_dependency_mirrored_by_earlier_version(monkeypatch
     harness.run_until_idle()
     harness.wait(HOUR)
 
-    written = sorted(
-        (deed.kind, deed.number) for deed in [*harness.iter_app_writes()][len(before) :]
-    )
+    written = sorted((deed.kind, deed.number) for deed in [*harness.iter_app_writes()][len(before) :])
     assert written == [("comment-edited", 29), ("label-added", 20)]
 
 
@@ -81,9 +79,7 @@ def test_upgrade_does_not_mirror_dependency_of_former_part_on_its_plan(monkeypat
     assert "blocker-added" not in {deed.kind for deed in harness.iter_app_writes()}
 
 
-def test_upgrade_from_previous_rules_imports_nothing_again_and_writes_nothing(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_upgrade_from_previous_rules_imports_nothing_again_and_writes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as earlier:
         for module in (decision_worker, sweeping):
             earlier.setattr(module, "RULES_VERSION", RULES_VERSION - 1)

@@ -9,11 +9,7 @@ from tests.work.gate import GateHarness
 
 
 def asked(gate: GateHarness) -> list[Requested]:
-    return [
-        record
-        for record in gate.world.journal
-        if isinstance(record, Requested) and "/far/" in record.path
-    ]
+    return [record for record in gate.world.journal if isinstance(record, Requested) and "/far/" in record.path]
 
 
 def test_upstream_blocker_is_polled_hourly_with_get_requests_only() -> None:
@@ -21,15 +17,11 @@ def test_upstream_blocker_is_polled_hourly_with_get_requests_only() -> None:
     gate.says("anna", "WAZAA#31", "This is blocked on far/lib#2")
     assert gate.labels("WAZAA#31") == ["blocked"]
     context = gate.call("ada", tools.Context("WAZAA#31"))
-    assert [(blocker["item"], blocker["title"]) for blocker in context["blockers"]] == [
-        ("far/lib#2", None)
-    ]
+    assert [(blocker["item"], blocker["title"]) for blocker in context["blockers"]] == [("far/lib#2", None)]
 
     applied = gate.state.applied
     gate.wait(HOUR)
-    assert not any(
-        committed.entry.key.startswith("look") for committed in gate.history.read(applied)
-    )
+    assert not any(committed.entry.key.startswith("look") for committed in gate.history.read(applied))
     gate.does(acts.CloseIssue, "anna", "far/lib#2")
     assert gate.labels("WAZAA#31") == ["blocked"]
     gate.wait(HOUR)
@@ -73,10 +65,7 @@ def test_upstream_repository_turning_private_hides_title_and_keeps_gate_failing(
     gate.says("anna", "WAZAA#31", "Blocked by far/lib#1")
     closing = gate.pull("Closes #31")
     gate.says("anna", by_command, "/ecos link far/lib#1 as depends-on")
-    assert (
-        "(https://redirect.github.com/far/lib/issues/1) Faster parser: open upstream"
-        in gate.summary(by_command)
-    )
+    assert "(https://redirect.github.com/far/lib/issues/1) Faster parser: open upstream" in gate.summary(by_command)
 
     gate.act(acts.ChangeVisibility("anna", RepoName("far", "lib"), Visibility.PRIVATE))
     gate.wait(HOUR)

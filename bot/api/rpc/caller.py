@@ -47,9 +47,7 @@ class HttpResponse(NamedTuple):
 class Unreachable(Outage):
     """Raised when no response came from the bot."""
 
-    def __init__(
-        self, address: BotAddress, error: Exception, *, sent: bool = True, advice: str = ""
-    ) -> None:
+    def __init__(self, address: BotAddress, error: Exception, *, sent: bool = True, advice: str = "") -> None:
         reason = str(error) or type(error).__name__
         ending = f": {advice}" if advice else f" ({reason}): does `ecos serve` run?"
         super().__init__(f"ecos does not answer at {address.url}{ending}")
@@ -62,9 +60,7 @@ class RpcCaller(ABC):
     transport.
     """
 
-    def __init__(
-        self, address: BotAddress, deadline: Duration = jsonrpc.DEFAULT_DEADLINE_MS
-    ) -> None:
+    def __init__(self, address: BotAddress, deadline: Duration = jsonrpc.DEFAULT_DEADLINE_MS) -> None:
         self.address = address
         self.timeout_seconds = deadline / 1000
 
@@ -78,9 +74,7 @@ class RpcCaller(ABC):
         Raises UserMistake, Misconfigured (for a wrong address or token) or Outage. After an Outage, the
         operation may have been carried out all the same.
         """
-        request = jsonrpc.encode_body(
-            {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params}
-        )
+        request = jsonrpc.encode_body({"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params})
         seconds = self.timeout_seconds + get_wait_seconds(params)
         try:
             async with asyncio.timeout(seconds):
@@ -104,9 +98,7 @@ class RpcCaller(ABC):
                 return _parse_result(operation, await self.post(body, headers))
             except Outage as outage:
                 failure = outage
-            may_have_arrived = (
-                failure.may_have_arrived if isinstance(failure, Unreachable) else True
-            )
+            may_have_arrived = failure.may_have_arrived if isinstance(failure, Unreachable) else True
             if may_have_arrived and not operation.is_repeatable:
                 break
         raise failure

@@ -16,9 +16,7 @@ def create_http_client(address: BotAddress, timeout: float | None = None) -> htt
     uses_tls = urlsplit(address.url).scheme == "https"
     # Without TLS, a proxy would read the token.
     transport = create_transport(address.url, use_proxy=uses_tls)
-    return httpx.AsyncClient(
-        base_url=address.url, headers=address.auth_headers, timeout=timeout, transport=transport
-    )
+    return httpx.AsyncClient(base_url=address.url, headers=address.auth_headers, timeout=timeout, transport=transport)
 
 
 def build_unreachable_error(address: BotAddress, error: httpx.RequestError) -> Unreachable:
@@ -30,17 +28,13 @@ def build_unreachable_error(address: BotAddress, error: httpx.RequestError) -> U
 
 def convert_httpx_response(response: httpx.Response) -> HttpResponse:
     """Return the URL without its query, the status and the body of an httpx response."""
-    return HttpResponse(
-        str(response.url.copy_with(query=None)), response.status_code, response.content
-    )
+    return HttpResponse(str(response.url.copy_with(query=None)), response.status_code, response.content)
 
 
 class HttpxRpcClient(RpcCaller):
     """A JSON-RPC client that calls the bot through httpx."""
 
-    def __init__(
-        self, address: BotAddress, deadline: Duration = jsonrpc.DEFAULT_DEADLINE_MS
-    ) -> None:
+    def __init__(self, address: BotAddress, deadline: Duration = jsonrpc.DEFAULT_DEADLINE_MS) -> None:
         super().__init__(address, deadline)
         self._http = create_http_client(address)
 
@@ -49,8 +43,6 @@ class HttpxRpcClient(RpcCaller):
 
     async def post(self, body: bytes, headers: dict[str, str]) -> HttpResponse:
         try:
-            return convert_httpx_response(
-                await self._http.post("rpc", content=body, headers=headers)
-            )
+            return convert_httpx_response(await self._http.post("rpc", content=body, headers=headers))
         except httpx.RequestError as error:
             raise build_unreachable_error(self.address, error) from None

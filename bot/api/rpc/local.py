@@ -29,9 +29,7 @@ class LocalRpcClient(RpcCaller):
         http = h11.Connection(h11.CLIENT)
         try:
             with closing(writer):
-                request_head = h11.Request(
-                    method="POST", target="/rpc", headers=[*request_headers.items()]
-                )
+                request_head = h11.Request(method="POST", target="/rpc", headers=[*request_headers.items()])
                 writer.write(http.send(request_head) + http.send(h11.Data(body)))
                 return HttpResponse(f"{self.address.url}/rpc", *await _read_response(http, reader))
         except (OSError, h11.ProtocolError) as error:

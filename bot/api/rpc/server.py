@@ -31,9 +31,7 @@ from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 MAX_NON_WORKER_BODY_BYTES = 256_000
 """The largest request body that callers other than workers may send."""
-DEADLINE_PASSED_MESSAGE = (
-    "the deadline passed before ecos had an answer; it may still do what was asked"
-)
+DEADLINE_PASSED_MESSAGE = "the deadline passed before ecos had an answer; it may still do what was asked"
 STOPPED_MESSAGE = "ecos stopped before it had an answer; it may have done what was asked"
 
 OperationRunner = Callable[[Operation[Any, Any], ApiTokenGrant, Any], Coroutine[Any, Any, Any]]
@@ -44,9 +42,7 @@ def has_right(grant: ApiTokenGrant, right: CallerRight) -> bool:
     """Return whether a token with ``grant`` may call operations that require ``right``."""
     if right is CallerRight.WORKER:
         return bool(grant.queues)
-    return grant == OPERATOR_GRANT or (
-        right in (CallerRight.AGENT, CallerRight.RUNNER) and grant.agent
-    )
+    return grant == OPERATOR_GRANT or (right in (CallerRight.AGENT, CallerRight.RUNNER) and grant.agent)
 
 
 class RpcEndpoint:
@@ -78,15 +74,9 @@ class RpcEndpoint:
                 timeout = seconds / 2  # Fail before the deadline, so that the caller learns why.
                 grant = await authenticate_sender(self._group, request, self._authenticate, timeout)
                 document = await _read_json_body(
-                    request,
-                    upload,
-                    jsonrpc.MAX_BODY_BYTES if grant.queues else MAX_NON_WORKER_BODY_BYTES,
+                    request, upload, jsonrpc.MAX_BODY_BYTES if grant.queues else MAX_NON_WORKER_BODY_BYTES
                 )
-                operation = (
-                    self._operations.get(document["method"])
-                    if _is_jsonrpc_request(document)
-                    else None
-                )
+                operation = self._operations.get(document["method"]) if _is_jsonrpc_request(document) else None
                 if operation and operation.local:
                     await self._group.try_catch_up()
                 else:
@@ -110,15 +100,9 @@ class RpcEndpoint:
             return Response(status_code=400)
         if status == 200 and _is_jsonrpc_request(document) and "id" not in (document or ()):
             return Response(status_code=204)
-        request_id = (
-            document.get("id")
-            if isinstance(document, dict) and _is_jsonrpc_request(document)
-            else None
-        )
+        request_id = document.get("id") if isinstance(document, dict) and _is_jsonrpc_request(document) else None
         accepts_gzip = "gzip" in request.headers.get("accept-encoding", "")
-        body, headers = jsonrpc.encode_body(
-            {"jsonrpc": "2.0", "id": request_id, **outcome}, allow_gzip=accepts_gzip
-        )
+        body, headers = jsonrpc.encode_body({"jsonrpc": "2.0", "id": request_id, **outcome}, allow_gzip=accepts_gzip)
         return Response(body, status, headers | HEADERS_BY_STATUS.get(status, {}))
 
     async def _validate_and_run(
@@ -135,8 +119,7 @@ class RpcEndpoint:
         operation = self._operations.get(document["method"])
         if operation is None:
             return _build_error_member(
-                jsonrpc.METHOD_NOT_FOUND,
-                f"this ecos has no method {quote_for_error(document['method'])}",
+                jsonrpc.METHOD_NOT_FOUND, f"this ecos has no method {quote_for_error(document['method'])}"
             )
         if not has_right(grant, operation.right):
             return _build_error_member(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
@@ -173,15 +156,8 @@ def _build_error_member(code: int, message: str) -> dict[str, Any]:
 def _parse_deadline_header(request: Request) -> Duration:
     """Return how many milliseconds the caller allows for ``request``. Raises Refused if the header is invalid."""
     text = request.headers.get(jsonrpc.DEADLINE_HEADER, str(jsonrpc.DEFAULT_DEADLINE_MS))
-    if not (
-        text.isascii()
-        and text.isdigit()
-        and len(text) < 9
-        and 0 < int(text) <= jsonrpc.MAX_DEADLINE_MS
-    ):
-        raise BodyRefused(
-            400, f"Ecos-Deadline is a number of milliseconds, from 1 to {jsonrpc.MAX_DEADLINE_MS}"
-        )
+    if not (text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= jsonrpc.MAX_DEADLINE_MS):
+        raise BodyRefused(400, f"Ecos-Deadline is a number of milliseconds, from 1 to {jsonrpc.MAX_DEADLINE_MS}")
     return Duration(int(text))
 
 
@@ -202,8 +178,6 @@ async def _read_json_body(request: Request, upload: RequestBody, max_bytes: int)
             raise BodyRefused(413, "the body is too large")
         return json.loads(body)
     except BodyRefused as refused:
-        raise BodyRefused(
-            refused.status, f"{refused}, so nothing was done: send at most {max_bytes:,} bytes"
-        ) from None
+        raise BodyRefused(refused.status, f"{refused}, so nothing was done: send at most {max_bytes:,} bytes") from None
     except (zlib.error, ValueError, RecursionError):
         raise _NotJson from None

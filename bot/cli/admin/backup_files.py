@@ -41,9 +41,7 @@ def list_databases(folder: Path) -> list[CompanionFile]:
     """List the databases that belong to the ledger in ``folder``, whether they exist or not."""
     return [
         CompanionFile("the sessions", get_sessions_path(folder), "sessions", copy_database),
-        CompanionFile(
-            "the journal of own writes", get_own_writes_path(folder), "own-writes", copy_database
-        ),
+        CompanionFile("the journal of own writes", get_own_writes_path(folder), "own-writes", copy_database),
     ]
 
 

@@ -62,9 +62,7 @@ def check_command(file: Path, kind: str | None, repository: str | None) -> int:
     lines = [diagnostic.format_line(file) for diagnostic in diagnostics]
     if not has_errors:
         lines.append(f"{file}: no errors (checked as {_FILE_KIND_DESCRIPTIONS[file_kind]})")
-    show_result(
-        {"file": file, "kind": file_kind, "valid": not has_errors, "remarks": diagnostics}, lines
-    )
+    show_result({"file": file, "kind": file_kind, "valid": not has_errors, "remarks": diagnostics}, lines)
     return int(has_errors)
 
 
@@ -80,9 +78,7 @@ def infer_file_kind(file: Path) -> FileKind:
     )
 
 
-def list_diagnostics(
-    file: Path, kind: FileKind, own_repository: RepoName = NO_REPOSITORY
-) -> list[ConfigDiagnostic]:
+def list_diagnostics(file: Path, kind: FileKind, own_repository: RepoName = NO_REPOSITORY) -> list[ConfigDiagnostic]:
     """Return all errors and warnings about a configuration file, in the order of its lines."""
     if kind is not FileKind.SERVER:
         mistakes = parse_config_file(read_config_bytes(file), kind, own_repository).mistakes

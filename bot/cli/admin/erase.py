@@ -40,27 +40,18 @@ Sessions are erased there, just as the texts are.
 """
 
 
-def preview_sessions(
-    environment: Mapping[str, str], sessions: Iterable[str], max_texts: int
-) -> None:
+def preview_sessions(environment: Mapping[str, str], sessions: Iterable[str], max_texts: int) -> None:
     """Print a summary of each of ``sessions``, with at most ``max_texts`` of its texts."""
     for name in sessions:
         try:
             document = require_ok(
-                call_tool(
-                    {**environment, **_LOCAL_OPERATOR_OVERRIDES}, operations.SHOW, session=name
-                )
+                call_tool({**environment, **_LOCAL_OPERATOR_OVERRIDES}, operations.SHOW, session=name)
             )
         except (UserMistake, Outage) as error:
             print_safe_text(f"Session {name} cannot be shown: {error}")
             continue
-        print_safe_text(
-            f"Session {name} of {document['item']}: {summarize_contents(document) or 'no notes'}"
-        )
-        texts = [
-            *(note["text"] for kind in NOTE_LIST_KEYS for note in document[kind]),
-            document.get("pad"),
-        ]
+        print_safe_text(f"Session {name} of {document['item']}: {summarize_contents(document) or 'no notes'}")
+        texts = [*(note["text"] for kind in NOTE_LIST_KEYS for note in document[kind]), document.get("pad")]
         for text in filter(None, texts[:max_texts]):
             print_safe_text(f"    {quote_as_code(text)}")
 
@@ -71,12 +62,7 @@ def erase_sessions(environment: Mapping[str, str], sessions: Iterable[str]) -> N
     for name in sessions:
         try:
             result = require_ok(
-                call_tool(
-                    {**environment, **_LOCAL_OPERATOR_OVERRIDES},
-                    operations.ERASE,
-                    session=name,
-                    note="all",
-                )
+                call_tool({**environment, **_LOCAL_OPERATOR_OVERRIDES}, operations.ERASE, session=name, note="all")
             )
         except (UserMistake, Outage) as error:
             failures.append(f"Session {name} is not erased: {error}")
@@ -107,9 +93,7 @@ class ErasureSelection:
 
 @click.command("erase")
 @click.argument("subject")
-@click.option(
-    "--why", default="asked for", help="Your reason, which is stored in the log with your name."
-)
+@click.option("--why", default="asked for", help="Your reason, which is stored in the log with your name.")
 @click.option("--yes", is_flag=True, help="Erase without a question, as a script has to.")
 @json_option()
 @pass_environment
@@ -133,8 +117,7 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
         confirm_erasure()
     for start in range(0, len(selection.texts), MAX_TEXTS_PER_REQUEST):
         send_operator_request(
-            environment,
-            {"erase": selection.texts[start : start + MAX_TEXTS_PER_REQUEST], "why": why},
+            environment, {"erase": selection.texts[start : start + MAX_TEXTS_PER_REQUEST], "why": why}
         )
     # Any agent may have repeated the texts.
     remove_tree(get_agent_output_path(get_data_dir(environment)))
@@ -158,12 +141,8 @@ def list_texts_to_erase(place: Place, state: State, history: HistoryReader) -> t
 
 def _render_text_preview(selection: ErasureSelection, history: HistoryReader) -> Iterator[str]:
     """Yield the lines that show how many texts would be erased, and the first few. Equal texts are shown once."""
-    excerpts = dict.fromkeys(
-        quote_as_code(history.get_text(text) or "") for text in selection.texts
-    )
-    distinct_note = (
-        f", {len(excerpts)} of them different" if len(excerpts) < len(selection.texts) else ""
-    )
+    excerpts = dict.fromkeys(quote_as_code(history.get_text(text) or "") for text in selection.texts)
+    distinct_note = f", {len(excerpts)} of them different" if len(excerpts) < len(selection.texts) else ""
     yield f"{selection.name}: {len(selection.texts)} texts{distinct_note}"
     yield from (f"    {excerpt}" for excerpt in list(excerpts)[:MAX_PREVIEW_TEXTS])
     if len(excerpts) > MAX_PREVIEW_TEXTS:
@@ -183,20 +162,11 @@ def _resolve_subject(subject: str, history: LedgerReader) -> ErasureSelection:
         sessions = sorted(
             session
             for session, session_record in SESSIONS.of(ledger.state).items()
-            if place
-            in (
-                Place(session_record.item.repo),
-                Place(session_record.item.repo, session_record.item.number),
-            )
+            if place in (Place(session_record.item.repo), Place(session_record.item.repo, session_record.item.number))
         )
-        return ErasureSelection(
-            name, tuple(sorted(list_texts_to_erase(place, ledger.state, history))), tuple(sessions)
-        )
+        return ErasureSelection(name, tuple(sorted(list_texts_to_erase(place, ledger.state, history))), tuple(sessions))
 
-    for kind, anchor in (
-        *ANCHOR_PREFIXES.items(),
-        (CommentKind.REVIEW_COMMENT, _DIFF_COMMENT_ANCHOR),
-    ):
+    for kind, anchor in (*ANCHOR_PREFIXES.items(), (CommentKind.REVIEW_COMMENT, _DIFF_COMMENT_ANCHOR)):
         item_text, _, number = subject.partition(anchor)
         if number.isdecimal():
             item = ledger.resolve_item(item_text)
@@ -220,17 +190,11 @@ def _resolve_subject(subject: str, history: LedgerReader) -> ErasureSelection:
     return select_place(f"the whole repository {sentences.format_repository(repo)}", Place(repo))
 
 
-def _select_texts_of_cause(
-    cause: str, sentences: LogDescriber, history: LedgerReader
-) -> ErasureSelection:
+def _select_texts_of_cause(cause: str, sentences: LogDescriber, history: LedgerReader) -> ErasureSelection:
     """Select the texts that were stored with the log entries of ``cause``."""
     records = read_cause_events(cause, history)
     descriptions = (
-        sentences.describe_inbound(record.payload.inbound)
-        for record in records
-        if isinstance(record.payload, Received)
+        sentences.describe_inbound(record.payload.inbound) for record in records if isinstance(record.payload, Received)
     )
-    texts = sorted(
-        text for record in records for text in history.find_texts_of_entry(record.entry.index)
-    )
+    texts = sorted(text for record in records for text in history.find_texts_of_entry(record.entry.index))
     return ErasureSelection(f"{cause} ({next(descriptions, 'nothing received')})", tuple(texts))

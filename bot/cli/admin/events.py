@@ -25,33 +25,16 @@ from bot.record import codec
 
 @click.command("events")
 @click.option("-f", "--follow", is_flag=True, help="Wait for new events, also across restarts.")
+@click.option("--after", metavar="CURSOR", help="Begin after this point: an event's id, an index of the log, or 'now'.")
 @click.option(
-    "--after",
-    metavar="CURSOR",
-    help="Begin after this point: an event's id, an index of the log, or 'now'.",
+    "--type", "types", multiple=True, help=f"Print only events of these types: {', '.join(list_event_types())}."
 )
-@click.option(
-    "--type",
-    "types",
-    multiple=True,
-    help=f"Print only events of these types: {', '.join(list_event_types())}.",
-)
-@click.option(
-    "--repository",
-    "names",
-    multiple=True,
-    help="Print only the events about an item of this repository.",
-)
+@click.option("--repository", "names", multiple=True, help="Print only the events about an item of this repository.")
 @json_option("Print each event as one line of JSON, in the CloudEvents format.")
 @click.option(
-    "--format",
-    "form",
-    type=click.Choice([*FORMATS]),
-    help="Print each event as one line of JSON in this format.",
+    "--format", "form", type=click.Choice([*FORMATS]), help="Print each event as one line of JSON in this format."
 )
-@click.option(
-    "--group", metavar="NAME", help="Go on after the last event that was read under this name."
-)
+@click.option("--group", metavar="NAME", help="Go on after the last event that was read under this name.")
 @pass_settings
 def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     """Print what changed, the oldest first: links, blockers, plans, drafts and checks.
@@ -68,9 +51,7 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
         if not wanted_types or event.type in wanted_types:
             click.echo(
                 replace_hidden_characters(
-                    FORMATS[format_name].encode(event).decode()
-                    if format_name
-                    else format_event(event)
+                    FORMATS[format_name].encode(event).decode() if format_name else format_event(event)
                 )
             )
 
@@ -87,9 +68,7 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
         asyncio.run(_consume_as_group(environment, follower, group))
 
 
-async def _consume_as_group(
-    environment: Mapping[str, str], follower: EventFollower, group: str
-) -> None:
+async def _consume_as_group(environment: Mapping[str, str], follower: EventFollower, group: str) -> None:
     """Read events directly from the bus, continuing where the consumer group ``group`` stopped.
 
     Raises Misconfigured if ``ECOS_TOKEN`` is set, or if the settings do not lead to the bus that the bot
@@ -102,9 +81,7 @@ async def _consume_as_group(
     if setting_texts["ECOS_TOKEN"]:
         raise Misconfigured("--group reads the whole bus and takes no ECOS_TOKEN: use --after")
     if url is None and (members := get_local_group_path(folder)).exists():
-        raise Misconfigured(
-            f"each member has its own bus: set ECOS_DATA_DIR to {members}/members/NAME, or use Redis"
-        )
+        raise Misconfigured(f"each member has its own bus: set ECOS_DATA_DIR to {members}/members/NAME, or use Redis")
     if url is None and not get_bus_path(folder).exists():
         raise Misconfigured(
             f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"
@@ -125,8 +102,5 @@ def format_event(event: FeedEvent) -> str:
     if event.other is not None:
         relation = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
         words += [str(relation), str(event.other)]
-    words += [
-        f"{name}={codec.encode_document(value).decode().strip(chr(34))}"
-        for name, value in data.items()
-    ]
+    words += [f"{name}={codec.encode_document(value).decode().strip(chr(34))}" for name, value in data.items()]
     return f"{format_timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"

@@ -39,12 +39,9 @@ from bot.vocabulary import CommentId, Index, IssueId, Relation
 REASON_EDITED = "a person edited it"
 REASON_FILED_ISSUE = "it is somebody's work"
 REASON_UNREACHABLE = (
-    "ecos may not write there: "
-    "the repository is archived or out of reach, or the App is removed or suspended"
+    "ecos may not write there: the repository is archived or out of reach, or the App is removed or suspended"
 )
-_TRACKED_ENTRY_KINDS = {
-    codec.get_kind_name(payload_type) for payload_type in (Decided, Done, Failed)
-}
+_TRACKED_ENTRY_KINDS = {codec.get_kind_name(payload_type) for payload_type in (Decided, Done, Failed)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,20 +82,12 @@ class CreatedObjectTracker:
             if first and kind in _TRACKED_ENTRY_KINDS:
                 self._apply_log_payload(
                     codec.decode(
-                        Entry(
-                            index=index,
-                            term=term,
-                            kind=kind,
-                            key=key,
-                            payload=payload,
-                            recorded_at=recorded_at,
-                        )
+                        Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at)
                     )
                 )
         self._last_read_index = state.applied
         located = (
-            _resolve_location(created, state)
-            for created in (*_list_maintained_objects(state), *self._objects.values())
+            _resolve_location(created, state) for created in (*_list_maintained_objects(state), *self._objects.values())
         )
         return [created for created in located if created is not None]
 
@@ -107,13 +96,9 @@ class CreatedObjectTracker:
         if isinstance(payload, Decided):
             for position, decided_action in enumerate(payload.actions):
                 self._pending_actions[make_action_id(payload.cause, position)] = decided_action
-        elif isinstance(payload, Done) and (
-            action := self._pending_actions.pop(payload.action, None)
-        ):
+        elif isinstance(payload, Done) and (action := self._pending_actions.pop(payload.action, None)):
             self._apply_completed_action(action, payload)
-        elif (
-            isinstance(payload, Failed) and payload.refused and payload.refused.status in (404, 410)
-        ):
+        elif isinstance(payload, Failed) and payload.refused and payload.refused.status in (404, 410):
             action = self._pending_actions.pop(payload.action, None)
             if isinstance(action, Unreact):  # its comment was deleted
                 self._objects.pop(React(action.item, action.comment, action.reaction), None)
@@ -123,9 +108,7 @@ class CreatedObjectTracker:
         objects = self._objects
         match action:
             case React(item, comment, reaction):
-                objects[action] = CreatedObject(
-                    "reaction", item, reaction, reaction=(comment, reaction)
-                )
+                objects[action] = CreatedObject("reaction", item, reaction, reaction=(comment, reaction))
             case Unreact(item, comment, reaction):
                 objects.pop(React(item, comment, reaction), None)
             case WithdrawOwnComment(_, comment):
@@ -136,9 +119,7 @@ class CreatedObjectTracker:
                 proposal = objects.get(done.comment)
                 closed = done.details.get(ProposalClosed) or done.details.get(QuestionEnded)
                 if proposal and proposal.reply and closed and closed.was == proposal.reply[1]:
-                    objects[done.comment] = replace(
-                        proposal, reply=(proposal.reply[0], done.text or "")
-                    )
+                    objects[done.comment] = replace(proposal, reply=(proposal.reply[0], done.text or ""))
             case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):
                 issue = IssueId(action.repo, filed.number)
                 objects[issue] = CreatedObject("filed issue", issue, stays=REASON_FILED_ISSUE)
@@ -157,18 +138,9 @@ class CreatedObjectTracker:
         kept_replies = done.details.get(EditedRepliesKept)
         for reply_action, text in action.replies:
             created = self._objects.pop(comment := self._comment_by_action.get(reply_action), None)
-            if (
-                created is not None
-                and kept_replies is not None
-                and reply_action in kept_replies.replies
-            ):
-                edited_by_ecos = created.reply != (
-                    reply_action,
-                    text,
-                )  # ecos itself edited it meanwhile
-                self._objects[comment] = (
-                    created if edited_by_ecos else replace(created, stays=REASON_EDITED)
-                )
+            if created is not None and kept_replies is not None and reply_action in kept_replies.replies:
+                edited_by_ecos = created.reply != (reply_action, text)  # ecos itself edited it meanwhile
+                self._objects[comment] = created if edited_by_ecos else replace(created, stays=REASON_EDITED)
 
 
 def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
@@ -184,35 +156,21 @@ def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
         elif aspect in (BLOCKED_LABEL, CLAIM_LABEL_ASPECT) and own.text is not None:
             yield CreatedObject("label", item, own.text)
     for purpose, aspect in SECTION_ASPECTS.items():
-        written = (
-            item
-            for (item, own_aspect), own in state.own.items()
-            if own_aspect == aspect and own.text
-        )
+        written = (item for (item, own_aspect), own in state.own.items() if own_aspect == aspect and own.text)
         for item in {*written, *SECTION_TABLES[purpose].of(state)}:
             edited_by_person = is_section_edited_by_person(item, purpose, state)
-            yield CreatedObject(
-                "section", item, purpose, stays=REASON_EDITED if edited_by_person else ""
-            )
+            yield CreatedObject("section", item, purpose, stays=REASON_EDITED if edited_by_person else "")
     for link, record in state.links.items():
         if record.native.is_made_by_ecos:
             kind = "sub-issue" if link.relation is Relation.PART_OF else "dependency"
             yield CreatedObject(kind, link.source, other=link.target)
-    yield from (
-        CreatedObject("draft", draft.item, name) for name, draft in OPEN_DRAFTS.of(state).items()
-    )
-    yield from (
-        CreatedObject("claim", item, str(claim.holder)) for item, claim in CLAIMS.of(state).items()
-    )
+    yield from (CreatedObject("draft", draft.item, name) for name, draft in OPEN_DRAFTS.of(state).items())
+    yield from (CreatedObject("claim", item, str(claim.holder)) for item, claim in CLAIMS.of(state).items())
     for item, marked in MARKS.of(state).items():
         refused = {refusal.what for refusal in state.refused.get(item, ())}
         for login in {*marked.ours} & {*marked.marks.assignees}:
             assignment_key = Assign(item, login).updated_property_key
-            if (
-                item in CLAIMS.of(state)
-                or assignment_key in refused
-                or (item, assignment_key) in state.desired
-            ):
+            if item in CLAIMS.of(state) or assignment_key in refused or (item, assignment_key) in state.desired:
                 yield CreatedObject("assignment", item, login)
 
 

@@ -30,8 +30,7 @@ from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
 
 _NO_TRANSFER_IN_PBFT = (
-    "the replicas of a PBFT group choose their primary: "
-    "restart the current one, and the next takes over"
+    "the replicas of a PBFT group choose their primary: restart the current one, and the next takes over"
 )
 
 
@@ -53,14 +52,7 @@ def status_command(environment: Mapping[str, str]) -> int:
     """
     status = send_group_request(environment, "status")
     lies = ("\n" + "\n  ".join(render_lie_proof(lie)) for lie in status.lies)
-    lines = (
-        render_group_summary(status),
-        "",
-        *render_member_table(status),
-        *lies,
-        "",
-        render_advice_on_lies(status),
-    )
+    lines = (render_group_summary(status), "", *render_member_table(status), *lies, "", render_advice_on_lies(status))
     show_result(status, ["\n".join(lines).rstrip()])
     return 0 if status.healthy else 1
 
@@ -89,9 +81,7 @@ def remove_command(environment: Mapping[str, str], name: str) -> None:
     refuse_if_pbft(environment)
     status = send_group_request(environment, "remove", name=name)
     show_result(status, [f"{name} is removed. {_describe_group_tolerance(status)}"])
-    print_safe_text(
-        "Its machine still has the ledger and the App's key: delete them if it leaves for good."
-    )
+    print_safe_text("Its machine still has the ledger and the App's key: delete them if it leaves for good.")
 
 
 @group_command.command("transfer")
@@ -111,18 +101,12 @@ def refuse_if_pbft(environment: Mapping[str, str], message: str = FIXED_MEMBERS_
         raise UserMistake(message)
 
 
-def send_group_request(
-    environment: Mapping[str, str], request_name: str, **fields: Any
-) -> GroupStatus:
+def send_group_request(environment: Mapping[str, str], request_name: str, **fields: Any) -> GroupStatus:
     """Send a request about the group to the running member, and return the group's status afterwards."""
-    return from_plain(
-        GroupStatus, send_operator_request(environment, {"group": request_name, **fields})
-    )
+    return from_plain(GroupStatus, send_operator_request(environment, {"group": request_name, **fields}))
 
 
-def add_member(
-    environment: Mapping[str, str], files: GroupFolder, seat: GroupMemberSeat
-) -> GroupStatus:
+def add_member(environment: Mapping[str, str], files: GroupFolder, seat: GroupMemberSeat) -> GroupStatus:
     """Write the files for a new member, add it to the running group, and return the group's status.
 
     If the request is refused, the files are deleted again. After an outage they stay, since the member may
@@ -152,9 +136,7 @@ def render_member_table(status: GroupStatus) -> Iterator[str]:
     rows = [("member", "address", "role", "entry", "version", "")] if status.members else []
     for member in status.members:
         entry = "" if member.entry is None else str(member.entry)
-        rows.append(
-            (member.name, member.address, member.role, entry, member.version or "", member.note)
-        )
+        rows.append((member.name, member.address, member.role, entry, member.version or "", member.note))
     return align_columns(rows)
 
 

@@ -24,12 +24,7 @@ from bot.cluster.group.founding import GroupFolder, create_group
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted import founding as untrusted
 from bot.config.folder import get_ledger_path, make_data_folder, refuse_moved_or_emptied_ledger
-from bot.config.group import (
-    EtcdAddress,
-    parse_etcd_endpoint,
-    parse_host_and_port,
-    parse_member_name,
-)
+from bot.config.group import EtcdAddress, parse_etcd_endpoint, parse_host_and_port, parse_member_name
 from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
 from bot.config.values import quote_for_error
 from bot.config.variables import get_data_dir
@@ -43,9 +38,7 @@ from bot.record.group import GroupMemberSeat
 from bot.system.private_files import make_private_folder
 
 MEMBER_SYNTAX = "NAME=HOST:PORT"
-NO_ETCD_WITH_PBFT = (
-    "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
-)
+NO_ETCD_WITH_PBFT = "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
 _EXISTING_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 folder_option = click.option(
     "--folder",
@@ -64,22 +57,12 @@ algorithm_option = click.option(
 def add_etcd_options(command: Callable[..., None]) -> Callable[..., None]:
     """Add to a click command the options for etcd, which :func:`parse_etcd_options` reads."""
     options = (
+        click.option("--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft."),
         click.option(
-            "--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft."
+            "--etcd-ca", type=_EXISTING_FILE, help="The certificate of the authority that signed etcd's certificates."
         ),
-        click.option(
-            "--etcd-ca",
-            type=_EXISTING_FILE,
-            help="The certificate of the authority that signed etcd's certificates.",
-        ),
-        click.option(
-            "--etcd-certificate", type=_EXISTING_FILE, help="The client certificate for etcd."
-        ),
-        click.option(
-            "--etcd-key",
-            type=_EXISTING_FILE,
-            help="The private key of the client certificate for etcd.",
-        ),
+        click.option("--etcd-certificate", type=_EXISTING_FILE, help="The client certificate for etcd."),
+        click.option("--etcd-key", type=_EXISTING_FILE, help="The private key of the client certificate for etcd."),
     )
     for option in reversed(options):
         command = option(command)
@@ -89,21 +72,15 @@ def add_etcd_options(command: Callable[..., None]) -> Callable[..., None]:
 @click.command("init")
 @click.argument("members", nargs=-1, required=True, metavar=f"{MEMBER_SYNTAX}...")
 @folder_option
-@click.option(
-    "--from", "backup", type=_EXISTING_FILE, help="Begin with this file from `ecos backup`."
-)
+@click.option("--from", "backup", type=_EXISTING_FILE, help="Begin with this file from `ecos backup`.")
 @algorithm_option
 @click.option(
-    "--executor",
-    metavar="HOST:PORT",
-    help="With pbft, the address at which the replicas reach the executor.",
+    "--executor", metavar="HOST:PORT", help="With pbft, the address at which the replicas reach the executor."
 )
 @add_etcd_options
 @json_option()
 @pass_environment
-def init_command(
-    environment: Mapping[str, str], /, members: tuple[str, ...], folder: Path, **options: Any
-) -> None:
+def init_command(environment: Mapping[str, str], /, members: tuple[str, ...], folder: Path, **options: Any) -> None:
     """Make a group: an authority, and two files for each member.
 
     Run it on the machine of the first member, while ecos is stopped. The ledger in ECOS_DATA_DIR becomes that member's,
@@ -125,9 +102,7 @@ def init_command(
     else:
         entries = init_group(data_folder, files, seats, etcd, options["backup"])
     names = [EXECUTOR_NAME] * is_pbft + [seat.name for seat in seats]
-    show_result(
-        {"entries": entries, "files": {name: files.get_config_path(name) for name in names}}
-    )
+    show_result({"entries": entries, "files": {name: files.get_config_path(name) for name in names}})
     if entries:
         print_safe_text(
             f"The group begins with the {entries} entries of {options['backup'] or get_ledger_path(data_folder)}."
@@ -135,22 +110,16 @@ def init_command(
     else:
         print_safe_text(f"The group begins empty: {data_folder} (ECOS_DATA_DIR) had no ledger.")
     if is_pbft:
-        print_safe_text(
-            "\n".join(_render_pbft_instructions(data_folder, files, seats, copied=entries > 0))
-        )
+        print_safe_text("\n".join(_render_pbft_instructions(data_folder, files, seats, copied=entries > 0)))
         return
     print_safe_text(
         f"The files of the group are in {folder}. {describe_fault_tolerance(len(seats), etcd=bool(etcd))}\n"
     )
     file = shlex.quote(str(files.get_config_path(seats[0].name)))
-    print_safe_text(
-        f"Start {seats[0].name} here, with the ledger in {data_folder}:\n  ecos serve --group {file}"
-    )
+    print_safe_text(f"Start {seats[0].name} here, with the ledger in {data_folder}:\n  ecos serve --group {file}")
     for seat in seats[1:]:
         print_safe_text(render_start_instructions(files, seat))
-    print_safe_text(
-        f"\nKeep a copy of {folder} where you keep passwords: `ecos group add` needs it."
-    )
+    print_safe_text(f"\nKeep a copy of {folder} where you keep passwords: `ecos group add` needs it.")
 
 
 def init_group(
@@ -169,17 +138,12 @@ def init_group(
         asyncio.run(check_cluster(etcd))
     with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
         entries = ledger.get_tip().index
-        asyncio.run(
-            create_group(ledger, files, seats, etcd, build_token_import(data_folder, ledger))
-        )
+        asyncio.run(create_group(ledger, files, seats, etcd, build_token_import(data_folder, ledger)))
     return entries
 
 
 def init_pbft_group(
-    data_folder: Path,
-    files: GroupFolder,
-    seats: Sequence[GroupMemberSeat],
-    backup: Path | None = None,
+    data_folder: Path, files: GroupFolder, seats: Sequence[GroupMemberSeat], backup: Path | None = None
 ) -> int:
     """Create a PBFT group of ``seats``, and return the number of log entries that it begins with.
 
@@ -193,9 +157,7 @@ def init_pbft_group(
 
 
 @contextmanager
-def _open_ledger_for_new_group(
-    data_folder: Path, files: GroupFolder, backup: Path | None
-) -> Iterator[Ledger]:
+def _open_ledger_for_new_group(data_folder: Path, files: GroupFolder, backup: Path | None) -> Iterator[Ledger]:
     """Open the ledger that a new group begins with, after restoring it from ``backup`` if one is given.
 
     The ledger must not belong to a group yet. After an error, a restored ledger is deleted again.
@@ -211,9 +173,7 @@ def _open_ledger_for_new_group(
         if backup is not None:
             _restore_backup(backup, path, undo)
         with closing(open_ledger(path)) as ledger:
-            refuse_newer_ledger(
-                ledger.get_newest_fold_version(), ledger.find_newest_entry("decided")
-            )
+            refuse_newer_ledger(ledger.get_newest_fold_version(), ledger.find_newest_entry("decided"))
             if (owner := ledger.get_vote().group) is not None:
                 add_advice = "" if extract_pbft_member_name(owner) else "use `ecos group add`; or, "
                 raise Misconfigured(
@@ -238,18 +198,14 @@ def parse_seat(text: str) -> GroupMemberSeat:
     """
     typed_name, equals_sign, rest = text.partition("=")
     if not equals_sign:
-        raise Misconfigured(
-            f"{quote_for_error(text)} is no member: write {MEMBER_SYNTAX}, such as a=10.0.0.1:7000"
-        )
+        raise Misconfigured(f"{quote_for_error(text)} is no member: write {MEMBER_SYNTAX}, such as a=10.0.0.1:7000")
     name = parse_member_name(typed_name)
     (address, *repositories) = rest.lower().split(",")
     if parse_host_and_port(address)[0] in ("0.0.0.0", "::"):  # noqa: S104 it is refused
         raise Misconfigured(f"others cannot connect to {address}: name the machine of {name}")
     for repository in repositories:
         if not re.fullmatch(r"([\w-]+/)?[\w.-]+", repository, re.ASCII):
-            raise Misconfigured(
-                f"{quote_for_error(repository)} is no repository: put spaces between members"
-            )
+            raise Misconfigured(f"{quote_for_error(repository)} is no repository: put spaces between members")
     return GroupMemberSeat(name, address, "", tuple(repositories) or (name,))
 
 
@@ -262,9 +218,7 @@ def describe_fault_tolerance(member_count: int, *, etcd: bool) -> str:
     if etcd:
         return f"{member_count} members tolerate {failures}, as long as etcd works."
     even_size_note = (
-        ""
-        if member_count % 2
-        else f", the same as {member_count - 1}: a majority is {member_count // 2 + 1}"
+        "" if member_count % 2 else f", the same as {member_count - 1}: a majority is {member_count // 2 + 1}"
     )
     return f"{member_count} members tolerate {failures}{even_size_note}."
 

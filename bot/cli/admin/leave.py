@@ -71,9 +71,7 @@ class RemovalMonitor:
             if history.get_head().index != self.state.applied:
                 self.state = recover_state(history)
                 objects = self.footprint.list_objects(history, self.state)
-                self.things = sorted(
-                    objects, key=lambda created: (created.kind, created.item, created.name)
-                )
+                self.things = sorted(objects, key=lambda created: (created.kind, created.item, created.name))
 
     @property
     def removable_objects(self) -> list[CreatedObject]:
@@ -89,9 +87,7 @@ class RemovalMonitor:
         """Whether the operator has stopped ecos in every repository that it serves and can reach."""
         repositories = self.state.repositories.items()
         served = (
-            repo
-            for repo, repository in repositories
-            if repository.installation and not repository.is_out_of_reach
+            repo for repo, repository in repositories if repository.installation and not repository.is_out_of_reach
         )
         return all(is_stopped_by_operator(repo, self.state) for repo in served)
 
@@ -104,17 +100,13 @@ class RemovalMonitor:
             for pending_action in state.outbox.values()
             if not is_action_out_of_reach(pending_action, state)
         )
-        causes = (
-            cause for cause in state.waiting.values() if not is_cause_out_of_reach(cause, state)
-        )
+        causes = (cause for cause in state.waiting.values() if not is_cause_out_of_reach(cause, state))
         return sum(writes) + sum(cause.parked is None for cause in causes)
 
     def format_item(self, item: IssueId) -> str:
         """Return the item's name as ``owner/repo#12``, with the repository's id if its name is unknown."""
         repository = self.state.repositories.get(item.repo)
-        return (
-            f"{repository.snapshot.name if repository else f'repository {item.repo}'}#{item.number}"
-        )
+        return f"{repository.snapshot.name if repository else f'repository {item.repo}'}#{item.number}"
 
 
 @click.command("leave")
@@ -138,9 +130,7 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
             read_bot_address(environment)  # fail before the question if no bot runs
             require_not_standing_back(monitor.state)
             if not yes:
-                require_confirmation(
-                    "Remove this, and stop ecos from writing by itself?", "removed"
-                )
+                require_confirmation("Remove this, and stop ecos from writing by itself?", "removed")
             _remove_objects(monitor)
         done = monitor.is_stopped and not monitor.removable_objects
     finally:
@@ -150,8 +140,7 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
             "stays": monitor.retained_objects,
         }
         json_lists = {
-            key: [_describe_as_json(created, monitor) for created in objects]
-            for key, objects in lists.items()
+            key: [_describe_as_json(created, monitor) for created in objects] for key, objects in lists.items()
         }
         show_result({"done": done, **json_lists, "note": NOT_REMOVABLE_NOTE})
     if initially_removable:
@@ -174,21 +163,13 @@ def _remove_objects(monitor: RemovalMonitor) -> None:
         )
     requested: set[CreatedObject] = set()
     sections = [
-        created
-        for created in monitor.retained_objects
-        if created.kind == "section" and created.stays == REASON_EDITED
+        created for created in monitor.retained_objects if created.kind == "section" and created.stays == REASON_EDITED
     ]
     for _ in range(2):
-        unrequested = [
-            created
-            for created in (*monitor.removable_objects, *sections)
-            if created not in requested
-        ]
+        unrequested = [created for created in (*monitor.removable_objects, *sections) if created not in requested]
         requested.update(unrequested)
         for thread in _build_removal_requests(unrequested):
-            send_operator_request(
-                monitor.environment, {"leave": codec.encode_document(thread).decode()}
-            )
+            send_operator_request(monitor.environment, {"leave": codec.encode_document(thread).decode()})
         if not _wait_for_removal(monitor) or requested.issuperset(monitor.removable_objects):
             return
 
@@ -206,9 +187,7 @@ def _build_removal_requests(objects: Sequence[CreatedObject]) -> Iterator[LeaveT
         for start in range(0, len(item_objects), MAX_OBJECTS_PER_REQUEST):
             batch = item_objects[start : start + MAX_OBJECTS_PER_REQUEST]
             replies = tuple(created.reply for created in batch if created.reply)
-            yield LeaveThreadRequested(
-                item, replies, tuple(created.reaction for created in batch if created.reaction)
-            )
+            yield LeaveThreadRequested(item, replies, tuple(created.reaction for created in batch if created.reaction))
 
 
 def _wait_for_removal(monitor: RemovalMonitor) -> bool:
@@ -264,9 +243,7 @@ def _render_retained_objects(monitor: RemovalMonitor) -> Iterator[str]:
         )
 
 
-def _render_counts_by_kind(
-    objects: Sequence[CreatedObject], monitor: RemovalMonitor
-) -> Iterator[str]:
+def _render_counts_by_kind(objects: Sequence[CreatedObject], monitor: RemovalMonitor) -> Iterator[str]:
     """Yield one line for each kind of object, with the number of objects and the first items that have one."""
     for kind in dict.fromkeys(created.kind for created in objects):
         items = [created.item for created in objects if created.kind == kind]
@@ -278,9 +255,4 @@ def _render_counts_by_kind(
 def _describe_as_json(created: CreatedObject, monitor: RemovalMonitor) -> dict[str, Any]:
     name = monitor.format_item(created.other) if created.other else str(created.name)
     reason_field = {"why": created.stays} if created.stays else {}
-    return {
-        "kind": created.kind,
-        "item": monitor.format_item(created.item),
-        "name": name,
-        **reason_field,
-    }
+    return {"kind": created.kind, "item": monitor.format_item(created.item), "name": name, **reason_field}

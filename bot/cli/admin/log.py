@@ -32,12 +32,8 @@ from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import ensure_private_file, make_private_folder
 
 _SAVE_SNAPSHOT_ADVICE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
-NOTHING_COMPARED = (
-    f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_SNAPSHOT_ADVICE}"
-)
-KEEP_PRIVATE_WARNING = (
-    "Keep the backup private: it has the texts of your repositories, and the keys of ecos."
-)
+NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_SNAPSHOT_ADVICE}"
+KEEP_PRIVATE_WARNING = "Keep the backup private: it has the texts of your repositories, and the keys of ecos."
 
 
 @click.group("log")
@@ -107,9 +103,7 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         print_safe_text(f"The log of {owner} ends in term {tip.term} with entry {tip.index}.")
     print_safe_text(_format_log_check(check))
     if member not in (None, EXECUTOR_NAME):
-        print_safe_text(
-            "A replica has no documents of eventual sessions: back up the executor for those."
-        )
+        print_safe_text("A replica has no documents of eventual sessions: back up the executor for those.")
     for companion in saved:
         print_safe_text(f"{companion.get_backup_path(target)} has {companion.what}.")
     print_safe_text(KEEP_PRIVATE_WARNING)
@@ -157,9 +151,7 @@ def _make_parent_folder(target: Path) -> None:
     try:
         make_private_folder(target.parent)
     except OSError as error:
-        raise Outage(
-            f"{target.parent} cannot be made: {error.strerror}. Name another folder"
-        ) from None
+        raise Outage(f"{target.parent} cannot be made: {error.strerror}. Name another folder") from None
 
 
 def _copy_ledger_and_companions(
@@ -210,13 +202,9 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
     if not stored:
         raise UserMistake(NOTHING_COMPARED)
     if same_state is None:
-        print_safe_text(
-            f"not compared: the state, which has no snapshot of this version; {_SAVE_SNAPSHOT_ADVICE}"
-        )
+        print_safe_text(f"not compared: the state, which has no snapshot of this version; {_SAVE_SNAPSHOT_ADVICE}")
     if earlier := counts[ReplayOutcome.OTHER_RULES]:
-        print_safe_text(
-            f"not compared: {format_count(earlier, 'decision')} by the rules of an earlier version"
-        )
+        print_safe_text(f"not compared: {format_count(earlier, 'decision')} by the rules of an earlier version")
     passed = integrity.is_valid and same_state is not False and not counts[ReplayOutcome.DIFFERS]
     decisions = {outcome.name.lower(): counts[outcome] for outcome in ReplayOutcome}
     compared = {"passed": passed, "same_state": same_state, "decisions": decisions}
@@ -255,9 +243,7 @@ def _replay_decisions(history: LedgerReader) -> Iterator[ReplayResult]:
     """Replay each decision in the log and yield the result. Print a line for each one that would differ today."""
     for replayed in replay_decisions(history.read(), history.get_text):
         if replayed.outcome is ReplayOutcome.DIFFERS:
-            print_safe_text(
-                f"entry {replayed.index}: {replayed.cause} would be decided differently today"
-            )
+            print_safe_text(f"entry {replayed.index}: {replayed.cause} would be decided differently today")
         yield replayed
 
 

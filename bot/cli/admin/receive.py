@@ -14,13 +14,7 @@ from typing import Any
 import click
 
 from bot.cli.client import local_bot, loopback
-from bot.cli.client.dry_run import (
-    DryRun,
-    OfflineGitHub,
-    SendCall,
-    open_read_only_github,
-    render_action_texts,
-)
+from bot.cli.client.dry_run import DryRun, OfflineGitHub, SendCall, open_read_only_github, render_action_texts
 from bot.cli.client.ledger import LedgerView, get_app_or_default, open_ledger_view_or_empty
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
@@ -62,23 +56,11 @@ class Options:
 
 
 @click.command("receive")
+@click.option("--event", required=True, metavar="NAME", help="The name of GitHub's event, such as issue_comment.")
 @click.option(
-    "--event",
-    required=True,
-    metavar="NAME",
-    help="The name of GitHub's event, such as issue_comment.",
+    "--payload", required=True, metavar="FILE", help="The file with the event's JSON; - reads standard input."
 )
-@click.option(
-    "--payload",
-    required=True,
-    metavar="FILE",
-    help="The file with the event's JSON; - reads standard input.",
-)
-@click.option(
-    "--delivery",
-    metavar="GUID",
-    help="The value of the header X-GitHub-Delivery. The default is a new one.",
-)
+@click.option("--delivery", metavar="GUID", help="The value of the header X-GitHub-Delivery. The default is a new one.")
 @click.option("--dry-run", is_flag=True, help="Only show what would be decided; write nothing.")
 @click.option("--offline", is_flag=True, help="With --dry-run: ask GitHub nothing either.")
 @json_option()
@@ -118,18 +100,14 @@ def _send_to_bot(environment: Environment, options: Options, delivery: str, body
     """Sign the payload as GitHub would, post it to the running bot, print the response, and return the exit code."""
     secret = next(iter(parse_webhook_secrets(environment)), None)
     if secret is None:
-        raise Misconfigured(
-            "ECOS_WEBHOOK_SECRET is not set: the payload cannot be signed. Set it, or add --dry-run"
-        )
+        raise Misconfigured("ECOS_WEBHOOK_SECRET is not set: the payload cannot be signed. Set it, or add --dry-run")
     headers = {
         "content-type": "application/json",
         "x-github-event": options.event,
         "x-github-delivery": delivery,
         "x-hub-signature-256": f"sha256={hmac.digest(secret.encode(), body, 'sha256').hex()}",
     }
-    response = loopback.post_to_bot(
-        f"{local_bot.read_bot_address(environment)}/webhooks", body, headers
-    )
+    response = loopback.post_to_bot(f"{local_bot.read_bot_address(environment)}/webhooks", body, headers)
     cause = f"{environment.get('ECOS_APP_ID', '').strip() or 'ECOS_APP_ID'}:{delivery}"
     if response.status_code == 202:
         text = f"202 committed: {cause}\n`ecos why {delivery}` shows what came of it."
@@ -139,9 +117,7 @@ def _send_to_bot(environment: Environment, options: Options, delivery: str, body
     return 0 if response.status_code in (202, 204) else 1
 
 
-def _show_dry_run(
-    environment: Environment, options: Options, delivery: DeliveryId, body: bytes
-) -> int:
+def _show_dry_run(environment: Environment, options: Options, delivery: DeliveryId, body: bytes) -> int:
     """Decide the webhook in memory, print the decision, and return the exit code. Nothing is written."""
     translated = _translate_webhook(options.event, delivery, body)
     if translated is None:
@@ -170,9 +146,7 @@ def _translate_webhook(event: str, delivery: DeliveryId, body: bytes) -> Transla
     try:
         translated = translate(event, delivery, body, Texts(lambda: os.urandom(SALT_BYTES)))
     except Malformed as malformed:
-        raise UserMistake(
-            f"ecos would answer 400: {malformed}{_describe_json_error(body)}"
-        ) from None
+        raise UserMistake(f"ecos would answer 400: {malformed}{_describe_json_error(body)}") from None
     return None if isinstance(translated, IgnoredDelivery) else translated
 
 
@@ -201,11 +175,7 @@ def _connect_to_github(settings: Settings) -> Iterator[SendCall]:
     if not settings.private_key:
         yield OfflineGitHub()
         return
-    auth = AppAuth(
-        str(settings.app_id),
-        load_private_key(settings.private_key, settings.key_variable),
-        wall_clock,
-    )
+    auth = AppAuth(str(settings.app_id), load_private_key(settings.private_key, settings.key_variable), wall_clock)
     with open_read_only_github(HttpGitHub(settings.github_api_url, auth)) as ask:
         yield ask
 
@@ -239,9 +209,7 @@ def _list_reasons_to_ignore(
         yield "The policy does not select its repository: ecos would answer 204, and nothing would happen."
 
 
-def _describe_decision_as_json(
-    decided: Decided, audience: Audience, notes: list[str], ask: SendCall
-) -> dict[str, Any]:
+def _describe_decision_as_json(decided: Decided, audience: Audience, notes: list[str], ask: SendCall) -> dict[str, Any]:
     return {
         "decided": json.loads(codec.to_bytes(decided)),
         "says": dict(render_action_texts(decided, audience)),
@@ -250,18 +218,13 @@ def _describe_decision_as_json(
     }
 
 
-def _render_decision(
-    inbound: Inbound, decided: Decided, audience: Audience, ask: SendCall
-) -> Iterator[str]:
+def _render_decision(inbound: Inbound, decided: Decided, audience: Audience, ask: SendCall) -> Iterator[str]:
     """Yield the lines of a dry run's report: what was received, the facts, and the actions with their texts."""
     sentences = LogDescriber(audience)
     texts = dict(render_action_texts(decided, audience))
     yield f"received: {sentences.describe_inbound(inbound)}"
     if not isinstance(ask, OfflineGitHub):
-        yield from (
-            f"GitHub said: {line}"
-            for line in sentences.describe_observations(decided.observed, inbound)
-        )
+        yield from (f"GitHub said: {line}" for line in sentences.describe_observations(decided.observed, inbound))
     yield from (f"found: {sentences.describe_fact(fact)}" for fact in decided.facts)
     for position, action in enumerate(decided.actions):
         name = make_action_id(decided.cause, position)
@@ -277,8 +240,4 @@ def _render_decision(
 
 def _list_skipped_calls(ask: SendCall) -> list[str]:
     """Return the requests that an offline dry run did not send to GitHub, each as its method and path."""
-    return (
-        [f"{call.method} {call.path}" for call in ask.calls]
-        if isinstance(ask, OfflineGitHub)
-        else []
-    )
+    return [f"{call.method} {call.path}" for call in ask.calls] if isinstance(ask, OfflineGitHub) else []

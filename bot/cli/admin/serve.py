@@ -33,11 +33,7 @@ log = structlog.get_logger()
 
 
 @click.command("serve")
-@click.option(
-    "--group",
-    metavar="FILE",
-    help="Run as a member of a group, with its file from `ecos group init`.",
-)
+@click.option("--group", metavar="FILE", help="Run as a member of a group, with its file from `ecos group init`.")
 @click.option(
     "--poll",
     is_flag=True,
@@ -47,11 +43,7 @@ log = structlog.get_logger()
 @click.option("--child", is_flag=True, hidden=True)
 @pass_settings
 def serve_command(
-    environment: Mapping[str, str],
-    group: str | None,
-    poll: bool,
-    shared: tuple[int, ...],
-    child: bool,
+    environment: Mapping[str, str], group: str | None, poll: bool, shared: tuple[int, ...], child: bool
 ) -> None:
     """Run the bot until SIGTERM or Ctrl-C.
 
@@ -60,17 +52,13 @@ def serve_command(
     """
     file = None if group is None else read_member_file(Path(group))
     if isinstance(file, PbftFile) and file.is_executor:
-        raise Misconfigured(
-            f"{group} is the executor's: start it with `ecos executor --group {group}`"
-        )
+        raise Misconfigured(f"{group} is the executor's: start it with `ecos executor --group {group}`")
     if child:  # of `ecos orchestrate`, without its sockets and token
         end_with_parent()
     run_bot({**environment, "ECOS_POLL": "yes"} if poll else environment, file, shared)
 
 
-def run_bot(
-    environment: Mapping[str, str], file: GroupFile | PbftFile | None, shared: tuple[int, ...]
-) -> None:
+def run_bot(environment: Mapping[str, str], file: GroupFile | PbftFile | None, shared: tuple[int, ...]) -> None:
     """Read the settings, and run the bot in a new event loop until it is stopped.
 
     ``file`` is the member file if the bot is part of a group. ``shared`` has the descriptors of the sockets
@@ -91,9 +79,7 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
         terminal = click.get_current_context().obj
         refuse_token_redirect(settings, terminal.environment)
         add_secret = terminal.redaction.add
-        settings = replace(
-            settings, user=build_user_auth(settings.github_host, environment, add_secret)
-        )
+        settings = replace(settings, user=build_user_auth(settings.github_host, environment, add_secret))
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
     for name, advice in find_misspelt_variables(environment):
@@ -120,9 +106,7 @@ async def _serve_until_stopped(settings: Settings, shared: SharedSocket | None) 
 
 
 @asynccontextmanager
-async def start_bot(
-    settings: Settings, shared: SharedSocket | None = None
-) -> AsyncIterator[Running]:
+async def start_bot(settings: Settings, shared: SharedSocket | None = None) -> AsyncIterator[Running]:
     """Start the bot, and keep it running until the ``async with`` block ends.
 
     An outage that ends the bot after its start is raised as BrokenInvariant, unless a wrong setting caused

@@ -53,9 +53,5 @@ def _describe_rights(row: TokenRow) -> str:
         return "is an agent: see `ecos agent list`"
     if row.queues:
         return f"takes jobs for {' and '.join(row.queues)}"
-    readable_events = (
-        "all events" if row.everything else f"what {row.user or row.repository} may see"
-    )
-    return f"reads {readable_events}" + (
-        f", also as {EVENTS_TOPIC}:{row.name} in Redis" if row.stream else ""
-    )
+    readable_events = "all events" if row.everything else f"what {row.user or row.repository} may see"
+    return f"reads {readable_events}" + (f", also as {EVENTS_TOPIC}:{row.name} in Redis" if row.stream else "")

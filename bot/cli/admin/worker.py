@@ -55,9 +55,7 @@ def worker_command(environment: Mapping[str, str], slots: int) -> None:
     does not need the App's key. See docs/reference/machines.md.
     """
     if not read_variables_with_defaults(environment)["ECOS_TOKEN"]:
-        raise Misconfigured(
-            "ECOS_TOKEN is not set: `ecos token add NAME --work crews` on the bot's machine makes one"
-        )
+        raise Misconfigured("ECOS_TOKEN is not set: `ecos token add NAME --work crews` on the bot's machine makes one")
     with suppress(asyncio.CancelledError):
         asyncio.run(_run_workers(environment, slots))
 
@@ -84,9 +82,7 @@ async def _run_workers(environment: Mapping[str, str], slots: int) -> None:
         try:
             async with asyncio.TaskGroup() as group:
                 for queue in queues * slots:
-                    worker = JobWorker(
-                        host, RemoteJobSource(client, queue), performers[queue], report
-                    )
+                    worker = JobWorker(host, RemoteJobSource(client, queue), performers[queue], report)
                     group.create_task(worker.run())
         except ExceptionGroup as errors:
             raise errors.exceptions[0] from None
@@ -100,9 +96,7 @@ class RemoteJobSource:
     queue: str
 
     async def claim(self, worker: str, wait: float) -> JobAssignment | None:
-        request = TakeJob(
-            self.queue, worker, min(wait, self.client.timeout_seconds / 2), __version__
-        )
+        request = TakeJob(self.queue, worker, min(wait, self.client.timeout_seconds / 2), __version__)
         return (await self.client.call(TAKE_JOB, request)).assignment
 
     async def report(self, report: Report) -> ReportReply:

@@ -30,18 +30,13 @@ def add_command(_: AgentRow, added: AddAgentResult) -> None:
     An agent that ecosystem.yml describes needs no options.
     """
     print_safe_text(added.token)
-    click.echo(
-        f"{_format_agent(added.agent)}\nGive it the token as ECOS_TOKEN; it is not shown again.",
-        err=True,
-    )
+    click.echo(f"{_format_agent(added.agent)}\nGive it the token as ECOS_TOKEN; it is not shown again.", err=True)
 
 
 @register_operation_subcommand(agent_command, LIST_AGENTS)
 def list_command(_: Nothing, rows: list[AgentRow]) -> None:
     """List the agents, and what each may do."""
-    print_safe_text(
-        "\n".join(map(_format_agent, rows)) or "There are no agents: `ecos agent add` adds one."
-    )
+    print_safe_text("\n".join(map(_format_agent, rows)) or "There are no agents: `ecos agent add` adds one.")
 
 
 @register_operation_subcommand(agent_command, REVOKE_AGENT)

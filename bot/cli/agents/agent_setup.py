@@ -74,10 +74,7 @@ NEXT_STEP_BY_CLIENT = {
     "kilo": "Set ECOS_TOKEN to the agent's token, and start Kilo Code or its editor from that shell.",
     "opencode": "Set ECOS_TOKEN to the agent's token, and start OpenCode here.",
 }
-INCLUDE_LINE_BY_CLIENT = {
-    "claude": ("CLAUDE.md", "@AGENTS.md"),
-    "gemini": ("GEMINI.md", "@./AGENTS.md"),
-}
+INCLUDE_LINE_BY_CLIENT = {"claude": ("CLAUDE.md", "@AGENTS.md"), "gemini": ("GEMINI.md", "@./AGENTS.md")}
 """For each client that does not read AGENTS.md: the file that it reads, and the line there that includes AGENTS.md."""
 _VS_CODE_TOKEN_PROMPT = {
     "type": "promptString",
@@ -130,9 +127,7 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
             print_safe_text(f"{edit.path}: {files[edit.path]}")
         except (OSError, ValueError, RuntimeError) as error:
             reason = getattr(error, "strerror", error)
-            refusals.append(
-                f"{edit.path} is unchanged: {reason}. It needs this:\n\n{edit.change('')}"
-            )
+            refusals.append(f"{edit.path} is unchanged: {reason}. It needs this:\n\n{edit.change('')}")
     if refusals:
         raise UserMistake("\n".join(refusals))
     show_result({"files": files, "next": step}, [step])
@@ -141,13 +136,11 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
 def _find_bot_url(environment: Mapping[str, str]) -> str:
     """Return ``ECOS_URL``, or else the address of the local bot, without a trailing slash. Raises Misconfigured."""
     try:
-        url = read_remote_settings(
-            read_variables_with_defaults(environment)
-        ).url or local_bot.read_bot_address(environment)
+        url = read_remote_settings(read_variables_with_defaults(environment)).url or local_bot.read_bot_address(
+            environment
+        )
     except Outage:
-        raise Misconfigured(
-            "ECOS_URL is not set: give the bot's address, such as http://127.0.0.1:8000"
-        ) from None
+        raise Misconfigured("ECOS_URL is not set: give the bot's address, such as http://127.0.0.1:8000") from None
     return url.rstrip("/")
 
 
@@ -165,13 +158,9 @@ def _build_mcp_config_edit(client: str, url: str) -> FileEdit:
         servers = config.get(key)
         if client == "opencode" and isinstance(servers, dict) and "servers" in servers:
             # The form of OpenCode 2, which also reads that of version 1, but has other timeouts.
-            server_without_timeout = {
-                name: value for name, value in server.items() if name != "timeout"
-            }
+            server_without_timeout = {name: value for name, value in server.items() if name != "timeout"}
             if not _has_ecos_server(servers["servers"], server_without_timeout):
-                text = _insert_json_members(
-                    text, (key, "servers"), {"ecos": server_without_timeout}
-                )
+                text = _insert_json_members(text, (key, "servers"), {"ecos": server_without_timeout})
         elif not _has_ecos_server(servers, server):
             text = _insert_json_members(text, (key,), {"ecos": server})
         if client == "copilot" and '"id": "ecos-token"' not in json.dumps(config.get("inputs")):
@@ -193,9 +182,7 @@ def _apply_edit(edit: FileEdit) -> bool:
         raise ValueError("it is a link that leads out of this folder")
     old_text = read_small_file(path).decode(errors="surrogateescape") if path.exists() else ""
     if "\0" in old_text:
-        raise ValueError(
-            "it is not in UTF-8, but perhaps in the UTF-16 of PowerShell 5: save it as UTF-8"
-        )
+        raise ValueError("it is not in UTF-8, but perhaps in the UTF-16 of PowerShell 5: save it as UTF-8")
     new_text = _BOM * old_text.startswith(_BOM) + edit.change(old_text.removeprefix(_BOM))
     if new_text == old_text:
         return False
@@ -252,9 +239,7 @@ def _add_include_line(line: str, text: str) -> str:
     A file that is a link to AGENTS.md has the section already, and stays as it is too.
     """
     prose = re.sub(r"```.*?```|`[^`\n]*`", "", text, flags=re.DOTALL)
-    includes_agents_file = SECTION_START in text or re.search(
-        r"(?<!\S)@(\./)?AGENTS\.md(?!\S)", prose
-    )
+    includes_agents_file = SECTION_START in text or re.search(r"(?<!\S)@(\./)?AGENTS\.md(?!\S)", prose)
     return text if includes_agents_file else _append_paragraph(text, line)
 
 
@@ -266,9 +251,7 @@ def _has_ecos_server(servers: Any, server: Mapping[str, Any]) -> bool:
     if not isinstance(servers, dict) or "ecos" not in servers:
         return False
     if not (isinstance(servers["ecos"], dict) and server.items() <= servers["ecos"].items()):
-        raise ValueError(
-            "it has a server ecos with other settings; remove that to have it written again"
-        )
+        raise ValueError("it has a server ecos with other settings; remove that to have it written again")
     return True
 
 
@@ -291,11 +274,7 @@ def _blank_jsonc_extras(text: str) -> str:
     All other characters keep their positions.
     """
     for pattern in (r"//[^\r\n]*|/\*[\s\S]*?\*/", r",(?=\s*[}\]])"):
-        text = re.sub(
-            f"({_JSON_STRING_PATTERN})|{pattern}",
-            lambda match: match[1] or re.sub(".", " ", match[0]),
-            text,
-        )
+        text = re.sub(f"({_JSON_STRING_PATTERN})|{pattern}", lambda match: match[1] or re.sub(".", " ", match[0]), text)
     return text
 
 
@@ -349,9 +328,7 @@ def _find_value_offsets(strict_json: str, offset: int) -> dict[str, int]:
     """Map each key of the JSON object that begins at ``offset`` to the offset where its value begins."""
     value_offsets = {}
     end = json.JSONDecoder().raw_decode(strict_json, offset)[1]
-    while member := re.compile(rf"({_JSON_STRING_PATTERN})\s*:\s*").search(
-        strict_json, offset, end
-    ):
+    while member := re.compile(rf"({_JSON_STRING_PATTERN})\s*:\s*").search(strict_json, offset, end):
         value_offsets[json.loads(member[1])] = member.end()
         _, offset = json.JSONDecoder().raw_decode(strict_json, member.end())
     return value_offsets

@@ -7,10 +7,7 @@ from bot.config.messaging import MAX_REQUEST_SECONDS
 
 CALL_TIMEOUT_SECONDS = MAX_REQUEST_SECONDS + 60
 """The time that an MCP client allows for one call. It is long, since ``next`` may wait for minutes."""
-SCHEMA_URL_BY_CLIENT = {
-    "kilo": "https://app.kilo.ai/config.json",
-    "opencode": "https://opencode.ai/config.json",
-}
+SCHEMA_URL_BY_CLIENT = {"kilo": "https://app.kilo.ai/config.json", "opencode": "https://opencode.ai/config.json"}
 """The ``$schema`` to write into the configuration file of these clients.
 
 They rewrite a file that has none, which would change the repository in each session.
@@ -34,10 +31,7 @@ def build_server_entry(client: str, url: str) -> ServerEntry:
     """
 
     def build_http_entry(token: str, **extra_settings: str) -> dict[str, Any]:
-        return extra_settings | {
-            "url": f"{url}/mcp",
-            "headers": {"Authorization": f"Bearer {token}"},
-        }
+        return extra_settings | {"url": f"{url}/mcp", "headers": {"Authorization": f"Bearer {token}"}}
 
     def build_stdio_entry(token: str, timeout: int) -> dict[str, Any]:
         variables = {"ECOS_TOKEN": token, "ECOS_URL": url}
@@ -45,10 +39,7 @@ def build_server_entry(client: str, url: str) -> ServerEntry:
 
     def build_opencode_style_entry(**variables: str) -> dict[str, Any]:
         command = {"type": "local", "command": ["ecos-bot", "mcp"]}
-        return command | {
-            "environment": variables | {"ECOS_URL": url},
-            "timeout": CALL_TIMEOUT_SECONDS * 1000,
-        }
+        return command | {"environment": variables | {"ECOS_URL": url}, "timeout": CALL_TIMEOUT_SECONDS * 1000}
 
     file_names, key, server = {
         "claude": ([".mcp.json"], "mcpServers", build_http_entry("${ECOS_TOKEN}", type="http")),
@@ -57,11 +48,7 @@ def build_server_entry(client: str, url: str) -> ServerEntry:
             "mcpServers",
             build_stdio_entry("${env:ECOS_TOKEN}", CALL_TIMEOUT_SECONDS),
         ),
-        "copilot": (
-            [".vscode/mcp.json"],
-            "servers",
-            build_http_entry("${input:ecos-token}", type="http"),
-        ),
+        "copilot": ([".vscode/mcp.json"], "servers", build_http_entry("${input:ecos-token}", type="http")),
         "cursor": ([".cursor/mcp.json"], "mcpServers", build_http_entry("${env:ECOS_TOKEN}")),
         # Gemini passes on a variable with TOKEN in its name only if the entry lists it.
         "gemini": (

@@ -63,18 +63,14 @@ def _parse_size_option(context: click.Context, parameter: click.Parameter, text:
     return int(text) if text.isdigit() else None
 
 
-def _parse_weights_option(
-    context: click.Context, parameter: click.Parameter, text: str | None
-) -> TeamScoreWeights:
+def _parse_weights_option(context: click.Context, parameter: click.Parameter, text: str | None) -> TeamScoreWeights:
     """Parse ``--weights``, a comma-separated list of numbers that are given by position or as ``name=number``."""
     weights: dict[str, float] = {}
     parts = text.split(",") if text else []
     for position, part in enumerate(parts):
         name, _, number = map(str.strip, part.rpartition("="))
         name = name or dict(enumerate(DEFAULT_WEIGHTS)).get(position, "")
-        if name not in DEFAULT_WEIGHTS.keys() - weights or not re.fullmatch(
-            r"\d{0,3}\.\d+|\d{1,3}", number
-        ):
+        if name not in DEFAULT_WEIGHTS.keys() - weights or not re.fullmatch(r"\d{0,3}\.\d+|\d{1,3}", number):
             raise click.BadParameter(
                 f"give {', '.join(DEFAULT_WEIGHTS)} a number from 0 to 999, each once: 0.8,0.2,0.9 or fit=1,size=0"
             )
@@ -108,12 +104,9 @@ FORM_TEAM_OPTIONS = (
 ASSIGN_TASKS_OPTIONS = (
     click.Option(
         ["--algorithm"],
-        type=click.Choice(
-            [algorithm.value for algorithm in AssignmentAlgorithm], case_sensitive=False
-        ),
+        type=click.Choice([algorithm.value for algorithm in AssignmentAlgorithm], case_sensitive=False),
         default=AssignmentAlgorithm.HUNGARIAN.value,
-        help="Find the best assignment overall (hungarian, the default), or assign one item after the "
-        "other.",
+        help="Find the best assignment overall (hungarian, the default), or assign one item after the other.",
     ),
     click.Option(
         ["--apply"],
@@ -125,18 +118,13 @@ ASSIGN_TASKS_OPTIONS = (
 
 def form_team(environment: Mapping[str, str], /, as_json: bool, **options: Any) -> None:
     """Ask the bot to form a team for the ready work, and print the team."""
-    request = FormTeam(
-        TeamCriteria(TeamGoal(options["skills"]), options["size"], options["weights"]),
-        options["issue"],
-    )
+    request = FormTeam(TeamCriteria(TeamGoal(options["skills"]), options["size"], options["weights"]), options["issue"])
     _print_result(call_as_operator(environment, FORM, request), _render_team, as_json)
 
 
 def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **options: Any) -> None:
     """Ask the bot to match the ready items with agents and people, and print the assignment."""
-    request = AssignTasks(
-        AssignmentAlgorithm(options["algorithm"]), options["issue"], options["apply"]
-    )
+    request = AssignTasks(AssignmentAlgorithm(options["algorithm"]), options["issue"], options["apply"])
     _print_result(call_as_operator(environment, ASSIGN, request), _render_assignment, as_json)
 
 
@@ -150,9 +138,7 @@ def _print_result(
     elif not result["roster"]:
         print_safe_text(EMPTY_ROSTER_MESSAGE)
     elif not result["ready"]:
-        print_safe_text(
-            f"No work{scope} is ready: `ecos ready` shows how much is in progress or blocked."
-        )
+        print_safe_text(f"No work{scope} is ready: `ecos ready` shows how much is in progress or blocked.")
     else:
         for block in render(result, format_count(result["ready"], "ready item") + scope):
             if isinstance(block, str):
@@ -162,9 +148,7 @@ def _print_result(
         for name, reason in result["unavailable"].items():
             print_safe_text(f"{name} gets no work: {reason}")
         if result["left_out"]:
-            print_safe_text(
-                f"Left out: {format_count(result['left_out'], 'item')} of lower rank. Use --issue."
-            )
+            print_safe_text(f"Left out: {format_count(result['left_out'], 'item')} of lower rank. Use --issue.")
         if result.get("members"):
             print_safe_text(_SCORE_LEGEND)
 
@@ -184,9 +168,7 @@ def _render_team(team: JsonObject, work: str) -> Iterator[OutputBlock]:
     if (free := sum(member["free"] for member in members)) < team["ready"]:
         yield f"It can take at most {free:,} of them now."
     yield ""
-    rows = (
-        (member["name"], str(member["free"]), format_skills(member["skills"])) for member in members
-    )
+    rows = ((member["name"], str(member["free"]), format_skills(member["skills"])) for member in members)
     yield [("member", "can take", "skills"), *rows]
     coverage_labels = {
         "covered": "Covered",
@@ -197,20 +179,11 @@ def _render_team(team: JsonObject, work: str) -> Iterator[OutputBlock]:
     terms = [("coverage", f"{len(team['covered'])} of {required}", "condition", "")]
     for name, sign in (("diversity", 1), ("communication", -1), ("fit", 1), ("size", -1)):
         value = team.get(name, len(members))
-        terms.append(
-            (
-                name,
-                f"{value:.3g}",
-                f"{weights[name]:g}",
-                f"{sign * weights[name] * value or 0:+.3f}",
-            )
-        )
+        terms.append((name, f"{value:.3g}", f"{weights[name]:g}", f"{sign * weights[name] * value or 0:+.3f}"))
     yield ""
     yield [("term", "value", "weight", "adds"), *terms, ("score", "", "", f"{team['score']:+.3f}")]
     yield ""
-    yield from (
-        f"{label}: {', '.join(team[key])}" for key, label in coverage_labels.items() if team[key]
-    )
+    yield from (f"{label}: {', '.join(team[key])}" for key, label in coverage_labels.items() if team[key])
     if not required:
         yield "No item requires a skill: label issues with the skills of `ecos team list`."
     yield (
@@ -240,28 +213,19 @@ def _render_assignment(result: JsonObject, work: str) -> Iterator[OutputBlock]:
         if unassigned := [row for row in result["unassigned"] if row["reason"] == reason]:
             yield f"\n{heading}: {len(unassigned):,}"
             yield from (
-                f"  {line}"
-                for line in align_columns(
-                    [*map(_format_item_cells, unassigned[:MAX_ITEMS_PER_REASON])]
-                )
+                f"  {line}" for line in align_columns([*map(_format_item_cells, unassigned[:MAX_ITEMS_PER_REASON])])
             )
             if unassigned[MAX_ITEMS_PER_REASON:]:
                 yield f"  … and {len(unassigned[MAX_ITEMS_PER_REASON:]):,} more (--json)"
     new_offers = format_count(result["new_offers"], "offer")
     withdrawn = result["withdrawn_offers"]
     if not (result["new_offers"] or withdrawn):
-        yield (
-            "\nThese are offered already: --apply only renews them."
-            if assigned
-            else "\nNothing to offer."
-        )
+        yield ("\nThese are offered already: --apply only renews them." if assigned else "\nNothing to offer.")
     elif result["applied"]:
         yield f"\n{new_offers} made, {withdrawn} withdrawn. Whoever claims an item gets it."
     else:
         yield f"\nNothing was changed. --apply makes {new_offers} and withdraws {withdrawn}."
-    if result["applied"] and (
-        offer_ends := [*filter(None, (row["offered_until"] for row in assigned))]
-    ):
+    if result["applied"] and (offer_ends := [*filter(None, (row["offered_until"] for row in assigned))]):
         yield f"The offers end by {truncate_to_minute(max(offer_ends))}."
 
 
@@ -289,15 +253,8 @@ class CrewaiMode:
 
 
 MODES: tuple[CrewaiMode, ...] = (
-    CrewaiMode(
-        "--form-team", "Choose agents and people for the ready work.", form_team, FORM_TEAM_OPTIONS
-    ),
-    CrewaiMode(
-        "--assign-tasks",
-        "Match ready items with agents and people.",
-        assign_tasks,
-        ASSIGN_TASKS_OPTIONS,
-    ),
+    CrewaiMode("--form-team", "Choose agents and people for the ready work.", form_team, FORM_TEAM_OPTIONS),
+    CrewaiMode("--assign-tasks", "Match ready items with agents and people.", assign_tasks, ASSIGN_TASKS_OPTIONS),
     CrewaiMode(
         "--monitor-performance",
         "Report how the work went, from the ledger.",
@@ -306,20 +263,14 @@ MODES: tuple[CrewaiMode, ...] = (
     ),
 )
 SHARED_OPTIONS = (
-    click.Option(
-        ["--issue"], metavar="REF", help="Consider only the work of this plan, such as 'api#12'."
-    ),
+    click.Option(["--issue"], metavar="REF", help="Consider only the work of this plan, such as 'api#12'."),
     click.Option(["--json", "as_json"], is_flag=True, help="Print the result as one JSON object."),
 )
 
 
 def _run_selected_mode(environment: Mapping[str, str], /, **options: Any) -> None:
     """Run the one mode whose flag is set. Raises a usage error if an option of another mode is given."""
-    chosen = [
-        candidate
-        for candidate in MODES
-        if options[candidate.flag.removeprefix("--").replace("-", "_")]
-    ]
+    chosen = [candidate for candidate in MODES if options[candidate.flag.removeprefix("--").replace("-", "_")]]
     if len(chosen) != 1:
         raise click.UsageError(f"Give one of {', '.join(candidate.flag for candidate in MODES)}.")
     mode = chosen[0]

@@ -26,9 +26,7 @@ async def limit_new_profile(environment: Mapping[str, str], profile: AgentLaunch
         if any(row.name == agent for row in listing.profiles):
             return
         await bot.call(ENROLL, runs.Enroll(agent))
-        await bot.call(
-            SET, runs.Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES))
-        )
+        await bot.call(SET, runs.Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES)))
     print_safe_text(
         substitute_program_name(
             f"{agent} works at most {DEFAULT_DAILY_MINUTES} minutes a day. "

@@ -8,9 +8,7 @@ from bot.record.merge_tests import MergeTestOffer
 from bot.runner.recorded_profiles import load_recorded_profile
 
 
-def list_local_offers(
-    environment: Mapping[str, str], tell: Callable[[str], None]
-) -> tuple[MergeTestOffer, ...]:
+def list_local_offers(environment: Mapping[str, str], tell: Callable[[str], None]) -> tuple[MergeTestOffer, ...]:
     """Return an offer for each profile whose runner has run here. ``tell`` prints why one cannot be used."""
     try:
         folder = locate_runner_folder(environment, None)

@@ -39,9 +39,7 @@ async def open_reading_parts(
         raise Misconfigured(f"{folder.root} cannot be used: {error.strerror or error}") from None
 
 
-async def do_reading(
-    environment: Mapping[str, str], profile_name: str, name: str, tell: Callable[[str], None]
-) -> None:
+async def do_reading(environment: Mapping[str, str], profile_name: str, name: str, tell: Callable[[str], None]) -> None:
     """Do the reading ``name`` if it still waits. Raises Misconfigured, UserMistake and Outage."""
     async with open_reading_parts(environment, profile_name, tell) as parts:
         await try_reading(parts, name)

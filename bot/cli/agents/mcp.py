@@ -35,9 +35,7 @@ def mcp_command(environment: Mapping[str, str]) -> None:
     if not read_remote_settings(
         read_variables_with_defaults(environment)
     ).token:  # else the terminal's own would be used
-        raise Misconfigured(
-            "ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one"
-        )
+        raise Misconfigured("ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one")
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
     tools = select_issue_token_tools(TOOLS) if remote.is_started_by_runner(environment) else TOOLS
@@ -71,9 +69,7 @@ def _write_reply(reply: McpReply) -> None:
             sys.stdout.buffer.flush()
 
 
-async def _forward_tool_call(
-    environment: Mapping[str, str], tool: Tool[Params, Result], arguments: Params
-) -> Result:
+async def _forward_tool_call(environment: Mapping[str, str], tool: Tool[Params, Result], arguments: Params) -> Result:
     """Send one tool call to the bot, and return its result.
 
     The bot's address is looked up again for each call, since the bot may have another port after a restart.

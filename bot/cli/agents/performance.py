@@ -6,12 +6,7 @@ from typing import Any
 import click
 
 from bot.cli.client.ledger import LedgerView, open_ledger_reader
-from bot.cli.output.formatting import (
-    MILLISECONDS_PER_UNIT,
-    parse_since_option,
-    print_safe_text,
-    show_json,
-)
+from bot.cli.output.formatting import MILLISECONDS_PER_UNIT, parse_since_option, print_safe_text, show_json
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.errors import UserMistake
 from bot.features.performance.report import (
@@ -36,26 +31,15 @@ OPTIONS = (
         ["--metrics"],
         default="coordination-efficiency",
         metavar="NAME,…",
-        help="What to report: coordination-efficiency (everything), work, runner, reviews, crews, or single "
-        "columns.",
+        help="What to report: coordination-efficiency (everything), work, runner, reviews, crews, or single columns.",
     ),
-    click.Option(
-        ["--since"],
-        metavar="TIME",
-        help="Report only on the time since then, such as 2026-11-05 or 7d.",
-    ),
+    click.Option(["--since"], metavar="TIME", help="Report only on the time since then, such as 2026-11-05 or 7d."),
 )
-EXAMPLE_HINT = (
-    "For an example, run `ecos demo --story agents --once --keep DIR` and set ECOS_DATA_DIR=DIR."
-)
+EXAMPLE_HINT = "For an example, run `ecos demo --story agents --once --keep DIR` and set ECOS_DATA_DIR=DIR."
 
 
 def report_performance(
-    environment: Mapping[str, str],
-    issue: str | None,
-    as_json: bool,
-    metrics: str,
-    since: str | None,
+    environment: Mapping[str, str], issue: str | None, as_json: bool, metrics: str, since: str | None
 ) -> None:
     """Compute the chosen metrics from the ledger, and print them for each worker, for each team and in total."""
     figures = parse_metric_names(metrics)
@@ -68,10 +52,7 @@ def report_performance(
     result = {
         "since": samples.since,
         "until": state.recorded_at,
-        "metrics": {
-            figure.name: {"unit": figure.unit, "definition": figure.definition}
-            for figure in figures
-        },
+        "metrics": {figure.name: {"unit": figure.unit, "definition": figure.definition} for figure in figures},
         "workers": performance.workers,
         "teams": {
             f"{state.repositories[master.repo].snapshot.name}#{master.number}": {
@@ -87,16 +68,10 @@ def report_performance(
     elif not state.applied:
         print_safe_text("No data: the log is empty.")
     elif start > state.recorded_at:
-        print_safe_text(
-            f"No data since then: the log ends at {format_timestamp(state.recorded_at)}."
-        )
+        print_safe_text(f"No data since then: the log ends at {format_timestamp(state.recorded_at)}.")
     else:
         print_safe_text(
-            "\n".join(
-                _render_report(
-                    result, figures, performance.worked, bool(samples.claimed_issue_numbers)
-                )
-            )
+            "\n".join(_render_report(result, figures, performance.worked, bool(samples.claimed_issue_numbers)))
         )
 
 
@@ -122,9 +97,7 @@ def _render_report(
     )
     for optional in (REVIEW_METRICS, RUNNER_METRICS):
         others = [figure for figure in figures if figure not in optional]
-        if others and not _has_data(
-            result["all"], [figure for figure in figures if figure in optional]
-        ):
+        if others and not _has_data(result["all"], [figure for figure in figures if figure in optional]):
             figures = others
     rows = result["workers"] | {f"team {name}": values for name, values in result["teams"].items()}
     for title, group in (
@@ -137,11 +110,7 @@ def _render_report(
             active = {name: row for name, row in rows.items() if _has_data(row, shown)}
             yield ""
             yield from _render_table(title, [*active.items(), ("in all", result["all"])], shown)
-    teams = (
-        f"team {name}: {', '.join(team['members'])}"
-        for name, team in result["teams"].items()
-        if team["members"]
-    )
+    teams = (f"team {name}: {', '.join(team['members'])}" for name, team in result["teams"].items() if team["members"])
     if members := ("\n" if is_stdout_terminal() else "\n\n").join(teams):
         yield f"\n{members}"
     unblocked_share = result["all"].get("unblocked")
@@ -163,20 +132,14 @@ def _has_data(row: MetricValues, figures: Sequence[PerformanceMetric]) -> bool:
     as no data.
     """
     leading_figures = WORK_METRICS[0], CREW_METRICS[0]
-    return any(
-        row[figure.name] if figure in leading_figures else row[figure.name] is not None
-        for figure in figures
-    )
+    return any(row[figure.name] if figure in leading_figures else row[figure.name] is not None for figure in figures)
 
 
 def _render_table(
     title: str, rows: Sequence[tuple[str, MetricValues]], figures: Sequence[PerformanceMetric]
 ) -> Iterator[str]:
     lines = [[title, *(figure.name for figure in figures)]]
-    lines += [
-        [name, *(_format_metric_value(row[figure.name], figure) for figure in figures)]
-        for name, row in rows
-    ]
+    lines += [[name, *(_format_metric_value(row[figure.name], figure) for figure in figures)] for name, row in rows]
     name_width, *widths = (max(map(len, column)) for column in zip(*lines, strict=True))
     for name, *cells in lines:
         yield "  ".join((name.ljust(name_width), *map(str.rjust, cells, widths)))

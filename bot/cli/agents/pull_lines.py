@@ -15,9 +15,7 @@ def describe_pull_fields(entry: Mapping[str, Any]) -> Iterator[str]:
         yield f"{collapse_whitespace(entry['name'] or 'a check')} failed"
         if entry.get("step"):
             yield f"step {collapse_whitespace(entry['step'])}"
-        yield from (
-            collapse_whitespace(entry[key]) for key in ("url", "details_url") if entry.get(key)
-        )
+        yield from (collapse_whitespace(entry[key]) for key in ("url", "details_url") if entry.get(key))
     if entry.get("branch"):
         yield f"branch {collapse_whitespace(entry['branch'])}"
     if entry.get("conflicts"):

@@ -86,17 +86,11 @@ class RunGroup(click.Group):
 
 
 @click.group(
-    "run",
-    cls=RunGroup,
-    commands=SUBCOMMANDS,
-    invoke_without_command=True,
-    subcommand_metavar="[PLAN | COMMAND]",
+    "run", cls=RunGroup, commands=SUBCOMMANDS, invoke_without_command=True, subcommand_metavar="[PLAN | COMMAND]"
 )
 @click.argument("plan", cls=PlanArgument, required=False)
 @click.option(
-    "--agent",
-    metavar="PROFILE",
-    help="The profile of the agent to start, such as kilo or claude. It is required.",
+    "--agent", metavar="PROFILE", help="The profile of the agent to start, such as kilo or claude. It is required."
 )
 @click.option(
     "--slots",
@@ -151,9 +145,7 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
     profile = load_profile(options.agent, options.profiles, environment)
     if options.child:
         end_with_parent()
-    return asyncio.run(
-        (_show_dry_run if options.dry_run else _run_agents)(environment, options, profile)
-    )
+    return asyncio.run((_show_dry_run if options.dry_run else _run_agents)(environment, options, profile))
 
 
 async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfile) -> None:
@@ -172,9 +164,7 @@ def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str)
     }
 
 
-def _change_profile(
-    runner: AgentRunner, options: Options, name: str, profile: AgentLaunchProfile
-) -> None:
+def _change_profile(runner: AgentRunner, options: Options, name: str, profile: AgentLaunchProfile) -> None:
     """Switch a running runner to a changed profile. Raises Misconfigured if the bot would not accept its limits."""
     try:
         request = from_plain(runs.Next, _describe_runner(profile, options, name))
@@ -196,9 +186,7 @@ async def _build_work_request(parts: RunnerParts, options: Options, runner: str)
             is_plan = await parts.bot.call(IS_PLAN, from_plain(runs.IsPlan, {"item": item}))
             request["plan" if is_plan else "issue"] = item
             if options.together is not None and not is_plan:
-                raise click.UsageError(
-                    f"{item} has no parts: only the issues of a plan can run together"
-                )
+                raise click.UsageError(f"{item} has no parts: only the issues of a plan can run together")
         return from_plain(runs.Next, request)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
@@ -208,9 +196,7 @@ def _has_agent_token(environment: Mapping[str, str]) -> bool:
     return bool(read_variables_with_defaults(environment)["ECOS_TOKEN"])
 
 
-async def _run_agents(
-    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
-) -> int:
+async def _run_agents(environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile) -> int:
     """Set up the runner, let it work until it ends or is stopped, and return the exit code."""
     folder = locate_runner_folder(environment, options.folder)
     with suppress(OSError):  # The error is reported when the runner reserves its name there.
@@ -225,12 +211,8 @@ async def _run_agents(
         with ExitStack() as stack:
             try:
                 name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
-                parts.folder.record_profile_source(
-                    profile.name, options.profiles, has_wrapper=profile.has_wrapper
-                )
-                needs_warning = not profile.has_wrapper and parts.folder.record_wrapper_warning(
-                    profile.name
-                )
+                parts.folder.record_profile_source(profile.name, options.profiles, has_wrapper=profile.has_wrapper)
+                needs_warning = not profile.has_wrapper and parts.folder.record_wrapper_warning(profile.name)
             except OSError as error:
                 raise Misconfigured(
                     f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"
@@ -248,9 +230,7 @@ async def _run_agents(
                 show_slot_table(runner),
                 stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
                 # The saved settings may name the reviewer.
-                watch_profile(
-                    replace(parts, environment=environment), options.profiles, apply_profile
-                ),
+                watch_profile(replace(parts, environment=environment), options.profiles, apply_profile),
             ):
                 stopped = await _run_until_stopped(runner)
     if stopped:
@@ -274,9 +254,7 @@ async def _run_until_stopped(runner: AgentRunner) -> bool:
         stopped = True
         runner.stop()
         if any(runner.attempts.values()):
-            print(
-                STOPPING_MESSAGE, file=sys.stderr, flush=True
-            )  # rich keeps only this above the table
+            print(STOPPING_MESSAGE, file=sys.stderr, flush=True)  # rich keeps only this above the table
 
     add_stop_signal_handler(handle_stop_signal)
     await asyncio.wait([runner_task])
@@ -286,9 +264,7 @@ async def _run_until_stopped(runner: AgentRunner) -> bool:
     return stopped
 
 
-async def _show_dry_run(
-    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
-) -> int:
+async def _show_dry_run(environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile) -> int:
     """Print the jobs that the runner would start, without starting any, and return the exit code."""
     folder = locate_runner_folder(environment, options.folder)
     async with open_runner_parts(environment, profile, folder) as parts:
@@ -311,9 +287,7 @@ async def _show_dry_run(
     return EXIT_OK
 
 
-async def _describe_planned_job(
-    parts: RunnerParts, job: runs.RunnerJob, context: ContextReport
-) -> dict[str, Any]:
+async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context: ContextReport) -> dict[str, Any]:
     """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
     workspace = await parts.get_workspace(job)
     siblings = await preview_siblings(parts, job, workspace)

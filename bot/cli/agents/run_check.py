@@ -27,8 +27,7 @@ from bot.vocabulary import RepoName
 @click.option(
     "--repository",
     metavar="OWNER/NAME",
-    help="Check that the token may push to this repository. The default is the one of yours with "
-    "the newest push.",
+    help="Check that the token may push to this repository. The default is the one of yours with the newest push.",
 )
 @click.option(
     "--profiles",
@@ -37,9 +36,7 @@ from bot.vocabulary import RepoName
 )
 @json_option()
 @pass_settings
-def check_command(
-    environment: Mapping[str, str], profile: str, repository: str | None, profiles: Path | None
-) -> int:
+def check_command(environment: Mapping[str, str], profile: str, repository: str | None, profiles: Path | None) -> int:
     """Have the agent of PROFILE create one file in a scratch repository, and say what works.
 
     It checks the program, its model, its tools, whether it reports a cost, and whether your token may push.
@@ -48,13 +45,9 @@ def check_command(
     target = None if repository is None else _parse_repository_option(repository)
     loaded_profile = load_profile(profile, profiles, environment)
     check_git_version()
-    print_safe_text(
-        f"Giving {loaded_profile.name} a trivial task. This may take a few minutes.", err=True
-    )
+    print_safe_text(f"Giving {loaded_profile.name} a trivial task. This may take a few minutes.", err=True)
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
-        findings = asyncio.run(
-            _check_profile(environment, loaded_profile, target, Path(scratch).resolve())
-        )
+        findings = asyncio.run(_check_profile(environment, loaded_profile, target, Path(scratch).resolve()))
     works = all(finding.verdict != "failed" for finding in findings)
     lines = [line for finding in findings for line in _format_finding(finding)]
     show_result({"ok": works, "checks": [to_plain(finding) for finding in findings]}, lines)
@@ -63,17 +56,12 @@ def check_command(
 
 def _parse_repository_option(text: str) -> RepoName:
     if not re.fullmatch(r"[\w-]+/[\w.-]+", text, re.ASCII):
-        raise click.BadParameter(
-            "write it with its owner, such as acme/api", param_hint="--repository"
-        )
+        raise click.BadParameter("write it with its owner, such as acme/api", param_hint="--repository")
     return RepoName(*text.split("/"))
 
 
 async def _check_profile(
-    environment: Mapping[str, str],
-    profile: AgentLaunchProfile,
-    repository: RepoName | None,
-    scratch: Path,
+    environment: Mapping[str, str], profile: AgentLaunchProfile, repository: RepoName | None, scratch: Path
 ) -> list[ProfileFinding]:
     """Check that the user's token may push and that the profile's agent works, and return the findings."""
     terminal: Terminal = click.get_current_context().obj
@@ -90,16 +78,12 @@ async def _check_push_access(
     settings = read_settings(environment, complete=False)
     refuse_token_redirect(settings, terminal.environment)
     try:
-        auth = build_user_auth(
-            settings.github_host, environment, terminal.redaction.add, "`ecos run`"
-        )
+        auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     except Misconfigured as error:
         return ProfileFinding("push", "failed", str(error))
     async with RunnerGitHub(settings.github_api_url, auth) as github:
         pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
-        return await check_push_access(
-            pulls, repository, Git.from_user_environment(terminal.environment), scratch
-        )
+        return await check_push_access(pulls, repository, Git.from_user_environment(terminal.environment), scratch)
 
 
 def _format_finding(finding: ProfileFinding) -> Iterator[str]:

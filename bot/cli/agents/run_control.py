@@ -90,17 +90,14 @@ def status_command(environment: Mapping[str, str]) -> None:
         show_json({"profiles": to_plain(listing.profiles), "runs": to_plain(listing.runs)})
         return
     print_safe_text(
-        "\n".join(line for profile in listing.profiles for line in _render_profile(profile))
-        or NO_RUNS_MESSAGE
+        "\n".join(line for profile in listing.profiles for line in _render_profile(profile)) or NO_RUNS_MESSAGE
     )
     if listing.runs:
         print_safe_text("")
         with_reviews = any(row.review_seconds for row in listing.runs)
         reviews = ["of which reviews"] if with_reviews else []
         header = ("item", "agent", "attempts", "minutes", "cost", *reviews, "pull request", "state")
-        show_table(
-            header, [_format_run_row(row, with_reviews=with_reviews) for row in listing.runs]
-        )
+        show_table(header, [_format_run_row(row, with_reviews=with_reviews) for row in listing.runs])
 
 
 def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
@@ -109,9 +106,7 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
     if row.reviewing:
         state += f", {row.reviewing} reviewing"
     limits = (
-        f"{name.replace('_', '-')} {value:g}"
-        for name, value in to_plain(row.limits).items()
-        if value is not None
+        f"{name.replace('_', '-')} {value:g}" for name, value in to_plain(row.limits).items() if value is not None
     )
     cost = f", {_format_cost(row)}" if row.dollars else ""
     yield f"{row.name}: {state}{', and planning a split' if row.is_planning else ''}"
@@ -177,11 +172,7 @@ def _describe_run_state(row: runs.RunRow) -> str:
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
     last_ending = _describe_last_ending(row)
-    return (
-        f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}"
-        if row.needs
-        else last_ending
-    )
+    return f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}" if row.needs else last_ending
 
 
 def _format_run_row(row: runs.RunRow, *, with_reviews: bool) -> tuple[str, ...]:
@@ -204,9 +195,7 @@ def _update_profile(environment: Mapping[str, str], **change: Any) -> None:
 class FloatRangeWithoutNan(click.FloatRange):
     """A range of floats that also rejects ``nan``, which click accepts as being in every range."""
 
-    def convert(
-        self, value: Any, param: click.Parameter | None, ctx: click.Context | None
-    ) -> float:
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> float:
         amount = float(super().convert(value, param, ctx))
         if isnan(amount):
             self.fail(f"{value} is not a number.", param, ctx)
@@ -218,14 +207,8 @@ def _build_limit_option(name: str) -> click.Option:
     maximum = runs.MAX_SLOTS if name == "slots" else 1_000_000
     per_issue = name in ("attempts", "minutes", "dollars")
     minimum = 0.001 if per_issue else 0
-    value_type = (
-        FloatRangeWithoutNan(minimum, maximum)
-        if is_fractional
-        else click.IntRange(int(per_issue), maximum)
-    )
-    return click.Option(
-        [f"--{name.replace('_', '-')}"], type=value_type, metavar="N", help=_HELP_BY_LIMIT[name]
-    )
+    value_type = FloatRangeWithoutNan(minimum, maximum) if is_fractional else click.IntRange(int(per_issue), maximum)
+    return click.Option([f"--{name.replace('_', '-')}"], type=value_type, metavar="N", help=_HELP_BY_LIMIT[name])
 
 
 @click.command(
@@ -281,15 +264,9 @@ def retry_command(environment: Mapping[str, str], profile: str) -> None:
     Each of these issues gets its attempts, repairs, time and money anew. An issue still waits for you if an agent
     asked a question, if its pull request was rejected, or if a person stopped it.
     """
-    remote.call_operation(
-        environment, SET, build_operation_arguments(runs.Set, {"profile": profile, "paused": False})
-    )
+    remote.call_operation(environment, SET, build_operation_arguments(runs.Set, {"profile": profile, "paused": False}))
     listing = remote.call_operation(environment, LIST, runs.List())
-    items_on_hold = [
-        row.item
-        for row in listing.runs
-        if row.profile == profile and row.needs in _EXHAUSTIBLE_LIMITS
-    ]
+    items_on_hold = [row.item for row in listing.runs if row.profile == profile and row.needs in _EXHAUSTIBLE_LIMITS]
     released = []
     for item in items_on_hold:
         answer = send_operator_request(environment, {"words": ["release", item]})
@@ -320,9 +297,7 @@ def stop_command(environment: Mapping[str, str], item: str) -> int:
 @folder_option
 @json_option("Print each line as one JSON string.")
 @pass_settings
-def logs_command(
-    environment: Mapping[str, str], item: str, follow: bool, folder: Path | None
-) -> None:
+def logs_command(environment: Mapping[str, str], item: str, follow: bool, folder: Path | None) -> None:
     """Print what the agent, the set-up and the tests wrote for ITEM on this machine."""
     runner_folder = locate_runner_folder(environment, folder)
     log = LogReader(runner_folder.get_issue_files(_find_logged_issue(runner_folder, item)).log)
@@ -339,9 +314,7 @@ def _find_logged_issue(folder: Folder, item: str) -> str:
 
     The name is resolved without the bot, which need not be running.
     """
-    name = re.sub(
-        r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", strip_punctuation(item).lower()
-    )
+    name = re.sub(r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", strip_punctuation(item).lower())
     if name.isdigit():
         name = f"#{name}"
     logged = folder.list_issues_with_logs()

@@ -73,9 +73,7 @@ async def _offer_labels(parts: RunnerParts, plan: str) -> None:
     unlabelled = [issue for issue in waiting_issues if issue.lacks_label]
     for issue in unlabelled:
         print_safe_text(f"  {issue.item}  {collapse_whitespace(issue.title)}", err=True)
-    question = (
-        f"Label {format_count(len(unlabelled), 'issue')} {inspection.label}, so that agents start?"
-    )
+    question = f"Label {format_count(len(unlabelled), 'issue')} {inspection.label}, so that agents start?"
     if unlabelled and not click.confirm(question, err=True):
         waiting_issues = [issue for issue in waiting_issues if not issue.lacks_label]
     for issue in filter(_ask_for_approval, waiting_issues):
@@ -109,12 +107,8 @@ def _ask_for_approval(issue: runs.InspectedIssue) -> bool:
     if issue.unapproved is None:
         return True
     author = issue.unapproved.author or "a deleted account"
-    text = (
-        f"{collapse_whitespace(issue.title)}\n\n{strip_hidden_text(issue.unapproved.body)}".strip()
-    )
-    print_safe_text(
-        f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True
-    )
+    text = f"{collapse_whitespace(issue.title)}\n\n{strip_hidden_text(issue.unapproved.body)}".strip()
+    print_safe_text(f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True)
     print_safe_text(indent(text, "  | ", lambda _: True), err=True)
     if not has_terminal():
         print_safe_text("To approve it, run this command on a terminal.", err=True)

@@ -11,12 +11,7 @@ from rich.constrain import Constrain
 from rich.live import Live
 from rich.table import Table
 
-from bot.cli.output.formatting import (
-    collapse_whitespace,
-    replace_hidden_characters,
-    to_json_value,
-    wants_json,
-)
+from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, to_json_value, wants_json
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
 from bot.cli.output.times import format_local_time, localize_times
@@ -51,9 +46,7 @@ def print_event(redact: Callable[[str], str], event: RunnerEvent) -> None:
     """
     event = replace(event, detail=redact(event.detail))
     print(
-        json.dumps(to_json_value(event))
-        if wants_json()
-        else replace_hidden_characters(_format_event(event)),
+        json.dumps(to_json_value(event)) if wants_json() else replace_hidden_characters(_format_event(event)),
         flush=True,
     )
 
@@ -70,9 +63,7 @@ def _format_event(event: RunnerEvent) -> str:
         "ended": detail,
     }[event.event]
     log_hint = (
-        substitute_program_name(f" (`ecos run logs '{event.item}'`)")
-        if event.ending in _ENDINGS_WITH_LOG_HINT
-        else ""
+        substitute_program_name(f" (`ecos run logs '{event.item}'`)") if event.ending in _ENDINGS_WITH_LOG_HINT else ""
     )
     return f"{clock_time}  {event.item}  {description}{log_hint}"
 
@@ -88,10 +79,7 @@ async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
 
     async def refresh_forever() -> None:
         while True:
-            live.update(
-                Constrain(build_slot_table(runner), live.console.width - _RIGHT_MARGIN_COLUMNS),
-                refresh=True,
-            )
+            live.update(Constrain(build_slot_table(runner), live.console.width - _RIGHT_MARGIN_COLUMNS), refresh=True)
             await asyncio.sleep(REFRESH_SECONDS)
 
     with Live(console=create_console(), auto_refresh=False, transient=True) as live:
@@ -108,11 +96,7 @@ def build_slot_table(runner: AgentRunner) -> Table:
         table.add_column(name.upper(), no_wrap=True)
     table.add_column("LAST OUTPUT", no_wrap=True, overflow="ellipsis", ratio=1)
     for slot, attempt in sorted(runner.attempts.items()):
-        row = (
-            _format_attempt_row(attempt)
-            if attempt
-            else ("", "", "idle", "", "", localize_times(runner.idle_message))
-        )
+        row = _format_attempt_row(attempt) if attempt else ("", "", "idle", "", "", localize_times(runner.idle_message))
         table.add_row(*map(build_cell, (str(slot), *row)))
     return table
 

@@ -47,9 +47,7 @@ class ProposedTests:
 @click.argument("repositories", metavar="OWNER/REPO...", nargs=-1, required=True)
 @click.option("--accept", is_flag=True, help="Accept what is proposed, without a question.")
 @pass_settings
-def tests_command(
-    environment: Mapping[str, str], repositories: tuple[str, ...], accept: bool
-) -> None:
+def tests_command(environment: Mapping[str, str], repositories: tuple[str, ...], accept: bool) -> None:
     """Propose a test command for each repository, judging by its files: uv, pip, npm, pnpm, cargo, go or make.
 
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
@@ -63,9 +61,7 @@ def tests_command(
     problems = proposals.describe_gaps(environment)
     if known_names := [str(name) for name in names if name not in new_names]:
         verb = "has" if len(known_names) == 1 else "have"
-        problems.append(
-            f"{', '.join(known_names)} {verb} a test command already: change it in {file}"
-        )
+        problems.append(f"{', '.join(known_names)} {verb} a test command already: change it in {file}")
     if proposals.steps and not confirm_test_proposals(proposals.steps, environment, accept=accept):
         problems.append("Nothing was saved. To accept without a question, add --accept.")
     if problems:
@@ -90,9 +86,7 @@ def fetch_test_proposals(
         return proposals
     results = asyncio.run(_fetch_files(terminal, environment, repositories))
     outages = [
-        result
-        for result in results
-        if isinstance(result, Outage) and not isinstance(result, UnreadableRepository)
+        result for result in results if isinstance(result, Outage) and not isinstance(result, UnreadableRepository)
     ]
     if len(outages) == len(results):
         raise outages[0]
@@ -115,9 +109,7 @@ async def _fetch_files(
 
     settings = read_settings(environment, complete=False)
     refuse_token_redirect(settings, terminal.environment)
-    auth = build_user_auth(
-        settings.github_host, environment, terminal.redaction.add, "`ecos run tests`"
-    )
+    auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run tests`")
     async with RunnerGitHub(settings.github_api_url, auth) as github:
 
         async def fetch_or_explain(repository: RepoName) -> ProjectFiles | Outage:
@@ -130,15 +122,10 @@ async def _fetch_files(
 
 
 def confirm_test_proposals(
-    proposals: Mapping[str, RepositorySteps],
-    environment: Mapping[str, str],
-    *,
-    accept: bool = False,
+    proposals: Mapping[str, RepositorySteps], environment: Mapping[str, str], *, accept: bool = False
 ) -> bool:
     """Show the proposed test commands, and save them if the user accepts. Return whether they were saved."""
-    print_safe_text(
-        "These commands would test an agent's work before it is pushed. They run the repository's code."
-    )
+    print_safe_text("These commands would test an agent's work before it is pushed. They run the repository's code.")
     rows = [(f"  {name}", _format_steps(steps)) for name, steps in proposals.items()]
     print_safe_text("\n".join(align_columns(rows)))
     print_safe_text(

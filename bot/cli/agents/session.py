@@ -14,11 +14,7 @@ from bot.cli.client import remote
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
 from bot.cli.index import UNQUOTED_ITEM_HINT, build_prefix_completer
-from bot.cli.operations import (
-    build_operation_arguments,
-    call_tool_and_show_result,
-    read_text_argument,
-)
+from bot.cli.operations import build_operation_arguments, call_tool_and_show_result, read_text_argument
 from bot.cli.output.formatting import (
     collapse_whitespace,
     format_count,
@@ -61,31 +57,20 @@ _START_HINT = "Start one with `ecos session --create-distributed --issue 'REPO#1
 _STRATEGY_DESCRIPTIONS = {
     NoteConsistencyStrategy.EVENTUAL: "every replica accepts notes, also while it is cut off, and Yjs clients can join",
     NoteConsistencyStrategy.STRONG: (
-        "every note goes through the log, so all see one order. "
-        "A replica that is cut off accepts none"
+        "every note goes through the log, so all see one order. A replica that is cut off accepts none"
     ),
 }
 
 
 @click.command("session")
 @click.argument(
-    "session",
-    required=False,
-    metavar="[ACTION] [SESSION]",
-    shell_complete=build_prefix_completer(ACTION_BY_VERB),
+    "session", required=False, metavar="[ACTION] [SESSION]", shell_complete=build_prefix_completer(ACTION_BY_VERB)
 )
 @click.argument("more", nargs=-1, metavar="[TEXT]")
 @click.option("--issue", metavar="ITEM", help="Name the session by its issue, in place of SESSION.")
+@click.option(f"--{CREATE_ACTION}", is_flag=True, help="Start a session, or join the open session of the issue.")
 @click.option(
-    f"--{CREATE_ACTION}",
-    is_flag=True,
-    help="Start a session, or join the open session of the issue.",
-)
-@click.option(
-    "--replicas",
-    type=click.IntRange(1, 100),
-    metavar="N",
-    help="Keep at least this many copies of the session.",
+    "--replicas", type=click.IntRange(1, 100), metavar="N", help="Keep at least this many copies of the session."
 )
 @click.option(
     "--sync-strategy",
@@ -99,9 +84,7 @@ _STRATEGY_DESCRIPTIONS = {
 @click.option("--todo", multiple=True, help="Add a task.")
 @click.option("--doing", multiple=True, help="Take the task with this text.")
 @click.option("--done", multiple=True, help="Finish the task with this text.")
-@click.option(
-    "--show", is_flag=True, help="Print the session, and say which of its copies is ahead."
-)
+@click.option("--show", is_flag=True, help="Print the session, and say which of its copies is ahead.")
 @click.option(
     "--size",
     type=click.IntRange(2_000, MAX_SIZE_CHARACTERS),
@@ -109,11 +92,7 @@ _STRATEGY_DESCRIPTIONS = {
     help="Print at most this many characters. The default is 16000.",
 )
 @click.option("--list", is_flag=True, help="List all sessions, or those of an issue.")
-@click.option(
-    "--close",
-    is_flag=True,
-    help="Close the session, and propose its findings as a section of the issue.",
-)
+@click.option("--close", is_flag=True, help="Close the session, and propose its findings as a section of the issue.")
 @click.option(
     "--erase",
     metavar="ID|pad|all",
@@ -121,12 +100,8 @@ _STRATEGY_DESCRIPTIONS = {
     help="Erase one note, the shared pad or the whole session permanently.",
 )
 @click.option("--yes", is_flag=True, help="Erase without a question.")
-@click.option(
-    f"--{RESTORE_ACTION}", is_flag=True, help="Print the session as it was at --timestamp."
-)
-@click.option(
-    "--timestamp", metavar="TIME", help="The time to restore, such as 2025-11-05T20:00:00Z."
-)
+@click.option(f"--{RESTORE_ACTION}", is_flag=True, help="Print the session as it was at --timestamp.")
+@click.option("--timestamp", metavar="TIME", help="The time to restore, such as 2025-11-05T20:00:00Z.")
 @click.option("--as-new", is_flag=True, help="Copy what is restored into a new session.")
 @json_option()
 @pass_settings
@@ -149,11 +124,7 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     action = "" if only_explains_strategy else _choose_action(typed)
 
     def send_request() -> JsonObject:
-        return (
-            _run_action(environment, action, typed)
-            if action
-            else _explain_strategy(environment, typed)
-        )
+        return _run_action(environment, action, typed) if action else _explain_strategy(environment, typed)
 
     def show_text(result: JsonObject) -> None:
         print_safe_text("\n".join(_render_result(environment, action, result)))
@@ -165,9 +136,7 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
 
 def call_tool(environment: Mapping[str, str], tool: Tool[Any, Any], **values: Any) -> JsonObject:
     """Call one of the bot's tools with ``values`` as its arguments, and return the JSON result."""
-    return dict(
-        remote.call_operation(environment, tool, build_operation_arguments(tool.params, values))
-    )
+    return dict(remote.call_operation(environment, tool, build_operation_arguments(tool.params, values)))
 
 
 def require_ok(result: JsonObject) -> JsonObject:
@@ -181,11 +150,7 @@ def _normalize_options(options: Mapping[str, Any]) -> TypedOptions:
     """Return the options that the user typed, with the positional words and ``--issue`` turned into their
     equivalents.
     """
-    typed = {
-        name.replace("_", "-"): value
-        for name, value in options.items()
-        if value not in (None, False, ())
-    }
+    typed = {name.replace("_", "-"): value for name, value in options.items() if value not in (None, False, ())}
     if "session" in typed:
         _parse_positional_words(typed, typed.pop("session"), *typed.pop("more", ()))
     for name in typed.keys() & {*ACTIONS_WITH_TEXT}:
@@ -208,20 +173,14 @@ def _parse_positional_words(typed: TypedOptions, *words: str) -> None:
             typed[action] = True
         elif not rest or (len(rest) == 1 and "issue" not in typed and _is_issue_reference(rest[0])):
             placeholder = "ID" if action == "erase" else "'TEXT'"
-            raise click.UsageError(
-                f"Something is missing: write `ecos session {verb} [SESSION] {placeholder}`."
-            )
+            raise click.UsageError(f"Something is missing: write `ecos session {verb} [SESSION] {placeholder}`.")
         else:
             typed[action] = (*typed.get(action, ()), rest.pop())
         if action in ACTIONS_WITH_TEXT and rest and not _SESSION_NAME_PATTERN.fullmatch(rest[0]):
             raise click.UsageError("Put quotes around a text.")
     elif not _SESSION_NAME_PATTERN.fullmatch(rest[0]) and not typed.keys() & {*ACTIONS}:
         close_matches = " or ".join(get_close_matches(rest[0].lower(), ACTION_BY_VERB, 2))
-        advice = (
-            f"Did you mean {close_matches}?"
-            if close_matches
-            else f"Use one of {', '.join(ACTION_BY_VERB)}."
-        )
+        advice = f"Did you mean {close_matches}?" if close_matches else f"Use one of {', '.join(ACTION_BY_VERB)}."
         raise click.UsageError(f"{rest[0]!r} is no action and no session. {advice}")
     if rest[1:]:
         raise click.UsageError("Give one SESSION. Put quotes around a text.")
@@ -262,9 +221,7 @@ def _explain_strategy(environment: Mapping[str, str], typed: TypedOptions) -> Js
         f"--issue '{issue if '#' in issue else 'REPO#12'}'"
     )
     with suppress(Misconfigured, Outage, UserMistake):
-        sessions = require_ok(
-            call_tool(environment, operations.LIST, item=issue if "#" in issue else None)
-        )["sessions"]
+        sessions = require_ok(call_tool(environment, operations.LIST, item=issue if "#" in issue else None))["sessions"]
         return {"ok": True, "message": message, "sessions": [*filter(_is_open, sessions)]}
     return {"ok": True, "message": message, "sessions": []}
 
@@ -282,20 +239,12 @@ def _run_action(environment: Mapping[str, str], action: str, typed: TypedOptions
         strategy = typed.get("sync-strategy")
         replicas = typed.get("replicas")
         name = name or _choose_default_issue(environment)
-        return call_tool(
-            environment, operations.CREATE, item=name, sync_strategy=strategy, replicas=replicas
-        )
+        return call_tool(environment, operations.CREATE, item=name, sync_strategy=strategy, replicas=replicas)
     if name is None:
-        name = _choose_default_session(
-            environment, time, reading=action in ("show", RESTORE_ACTION)
-        )
+        name = _choose_default_session(environment, time, reading=action in ("show", RESTORE_ACTION))
     if action in NOTE_KINDS:
         return call_tool(
-            environment,
-            operations.NOTE,
-            session=name,
-            kind=action,
-            text=read_text_argument(typed[action]),
+            environment, operations.NOTE, session=name, kind=action, text=read_text_argument(typed[action])
         )
     if action == "erase":
         if "yes" not in typed:
@@ -314,14 +263,10 @@ def _choose_default_issue(environment: Mapping[str, str]) -> str:
     remote.resolve_address(environment)  # raises if no bot runs, which is to be corrected first
     if master := find_first_open_master(environment):
         return announce_default_issue(master)
-    raise click.UsageError(
-        f"A session needs an issue: add --issue 'REPO#12'.\n{UNQUOTED_ITEM_HINT}"
-    )
+    raise click.UsageError(f"A session needs an issue: add --issue 'REPO#12'.\n{UNQUOTED_ITEM_HINT}")
 
 
-def _choose_default_session(
-    environment: Mapping[str, str], time: str | None, *, reading: bool
-) -> str:
+def _choose_default_session(environment: Mapping[str, str], time: str | None, *, reading: bool) -> str:
     """Return the session to use when the user names none, which is the only open one. Raises UserMistake.
 
     For ``reading``, the only closed session or that of the first master issue will do as well. If any
@@ -329,9 +274,7 @@ def _choose_default_session(
     """
     sessions = require_ok(call_tool(environment, operations.LIST))["sessions"]
     if time and (instant := parse_iso_time(time)) is not None:
-        sessions = [
-            session for session in sessions if (parse_iso_time(session["opened"]) or 0) <= instant
-        ] or sessions
+        sessions = [session for session in sessions if (parse_iso_time(session["opened"]) or 0) <= instant] or sessions
     candidates = [*filter(_is_open, sessions)] or (sessions if reading else [])
     if len(candidates) == 1:
         return str(candidates[0]["session"])
@@ -340,11 +283,7 @@ def _choose_default_session(
         return announce_default_issue(master)
     if not sessions:
         raise UserMistake(f"There is no session. {_START_HINT}")
-    heading = (
-        "Which session? Add its id or its issue:"
-        if candidates
-        else f"No session is open. {_START_HINT}"
-    )
+    heading = "Which session? Add its id or its issue:" if candidates else f"No session is open. {_START_HINT}"
     raise UserMistake("\n  ".join((heading, *render_session_list(candidates or sessions))))
 
 
@@ -353,14 +292,10 @@ def _confirm_session_erasure(environment: Mapping[str, str], name: str, target: 
 
     The caller needs the id, since the issue may have another session by the time the user has answered.
     """
-    session = require_ok(
-        call_tool(environment, operations.SHOW, session=name, size=MAX_SIZE_CHARACTERS)
-    )
+    session = require_ok(call_tool(environment, operations.SHOW, session=name, size=MAX_SIZE_CHARACTERS))
     texts = {note["id"]: note["text"] for kind in NOTE_LIST_KEYS for note in session[kind]}
     texts["pad"] = session.get("pad")
-    description = {"all": summarize_contents(session) or "no notes", "pad": "the pad"}.get(
-        target, f"the note {target}"
-    )
+    description = {"all": summarize_contents(session) or "no notes", "pad": "the pad"}.get(target, f"the note {target}")
     print_safe_text(f"Session {session['session']} of {session['item']}: {description}", err=True)
     if texts.get(target):
         print_safe_text(quote_lines(texts[target], "  "), err=True)
@@ -368,9 +303,7 @@ def _confirm_session_erasure(environment: Mapping[str, str], name: str, target: 
     return str(session["session"])
 
 
-def _render_result(
-    environment: Mapping[str, str], action: str, result: JsonObject
-) -> Iterator[str]:
+def _render_result(environment: Mapping[str, str], action: str, result: JsonObject) -> Iterator[str]:
     if result["ok"] and action == "list":
         yield result["message"] if result["sessions"] else f"There is no session. {_START_HINT}"
     elif result["ok"] and "tasks" in result:
@@ -402,11 +335,7 @@ def render_session_list(sessions: list[JsonObject]) -> Iterator[str]:
 def show_sessions(sessions: list[JsonObject]) -> None:
     keys = ("session", "item", "status", "sync_strategy")
     rows = [
-        (
-            *(session[key] for key in keys),
-            session["opened"][:10],
-            ", ".join(session["participants"]),
-        )
+        (*(session[key] for key in keys), session["opened"][:10], ", ".join(session["participants"]))
         for session in sessions
     ]
     header = (*keys[:-1], "strategy", "opened", "participants")
@@ -420,9 +349,7 @@ def render_session(result: JsonObject, url: str) -> Iterator[str]:
     none can pass for a line of ecos.
     """
     end_label = "open until" if result["status"] == "open" else "closed, kept until"
-    status = (
-        f"as of {result['as_of']}" if "as_of" in result else f"{end_label} {result['ends'][:10]}"
-    )
+    status = f"as of {result['as_of']}" if "as_of" in result else f"{end_label} {result['ends'][:10]}"
     yield f"Session {result['session']} of {result['item']}, {status}"
     yield from (f"  {name:<14}{text}" for name, text in _list_header_fields(result, url))
     if "since" in result:
@@ -463,10 +390,7 @@ def _list_header_fields(result: JsonObject, url: str) -> Iterator[tuple[str, str
     yield "strategy", ": ".join(filter(None, (result["sync_strategy"], sync.get("meaning"))))
     for position, replica in enumerate(sync.get("replicas", ())):
         yield "" if position else "replicas", _describe_replica_sync(replica)
-    names = (
-        participant["name"] + " (present)" * participant["present"]
-        for participant in result["participants"]
-    )
+    names = (participant["name"] + " (present)" * participant["present"] for participant in result["participants"])
     yield "participants", ", ".join(names) or "none"
     if result.get("path") and "as_of" not in result:
         yield "Yjs", f"ws{url[len('http') :].rstrip('/')}{result['path']}"

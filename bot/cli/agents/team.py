@@ -38,9 +38,7 @@ def set_command(_: ProfileChange, now: WorkerSkillProfile) -> None:
 
     A person who is not in the team is added. Offers of issues follow the change, and existing claims stay.
     """
-    print_safe_text(
-        f"{now.name}: capacity {now.capacity}; skills: {format_skills(dict(now.skills))}"
-    )
+    print_safe_text(f"{now.name}: capacity {now.capacity}; skills: {format_skills(dict(now.skills))}")
 
 
 @register_operation_subcommand(team_command, RESET)
@@ -56,9 +54,7 @@ def reset_command(_: NameArguments, message: str) -> None:
 def list_command(_: Nothing, roster: list[RosterRow]) -> None:
     """List agents and people, with how much they have to do."""
     header = ("name", "capacity", "holds", "offers", "repositories", "source")
-    rows = [
-        (*(str(row.get(key)) for key in header), format_skills(row["skills"])) for row in roster
-    ]
+    rows = [(*(str(row.get(key)) for key in header), format_skills(row["skills"])) for row in roster]
     if rows:
         show_table((*header, "skills"), rows)
     else:
@@ -70,7 +66,5 @@ def list_command(_: Nothing, roster: list[RosterRow]) -> None:
 
 def format_skills(skills: Mapping[str, int]) -> str:
     """Return the skills as a list such as "python, docs=3", where the top level has no number."""
-    words = (
-        name if level == MAX_SKILL_LEVEL else f"{name}={level}" for name, level in skills.items()
-    )
+    words = (name if level == MAX_SKILL_LEVEL else f"{name}={level}" for name, level in skills.items())
     return ", ".join(words) or "none"

@@ -17,11 +17,7 @@ from bot.api.operation import Operation
 from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
 from bot.cli.descriptions import AGENT_SETTINGS_HINT, DESCRIPTIONS
-from bot.cli.operations import (
-    build_click_parameters,
-    build_operation_arguments,
-    call_tool_and_show_result,
-)
+from bot.cli.operations import build_click_parameters, build_operation_arguments, call_tool_and_show_result
 from bot.cli.output.formatting import (
     collapse_whitespace,
     print_safe_text,
@@ -41,41 +37,31 @@ ToolResult = Mapping[str, Any]
 
 CLAIM_TIME_FIELDS = ("last_seen", "until")
 TITLES_WITHHELD_NOTE = (
-    "Titles by people without known triage rights are shown only on a terminal: "
-    "an agent may read this."
+    "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
 )
 FOLLOW_OPTION = click.Option(
-    ["-f", "--follow"],
-    is_flag=True,
-    help="Keep waiting for new events. This does not keep your claims alive.",
+    ["-f", "--follow"], is_flag=True, help="Keep waiting for new events. This does not keep your claims alive."
 )
 
 
 def build_tool_command(name: str) -> click.Command | None:
     """Build the click command for the operation ``work.NAME``, or return None if there is no such operation."""
-    tool = next(
-        (tool for tool in RENDERER_BY_TOOL if tool.name == f"work.{name}"), None
-    ) or _find_in_all_operations(name)
+    tool = next((tool for tool in RENDERER_BY_TOOL if tool.name == f"work.{name}"), None) or _find_in_all_operations(
+        name
+    )
     if tool is None:
         return None
 
     def run_tool(environment: Mapping[str, str], /, **options: Any) -> int:
         if options.pop("follow", False):
             _follow_inbox(environment, options["after"])
-        request = partial(
-            _call_tool, environment, tool, build_operation_arguments(tool.params, options)
-        )
+        request = partial(_call_tool, environment, tool, build_operation_arguments(tool.params, options))
         return call_tool_and_show_result(request, partial(_print_result, environment, tool))
 
-    params = [
-        *build_click_parameters(tool.params),
-        *([FOLLOW_OPTION] if tool is claims.INBOX else []),
-    ]
+    params = [*build_click_parameters(tool.params), *([FOLLOW_OPTION] if tool is claims.INBOX else [])]
     description = cleandoc(DESCRIPTIONS.get(name) or tool.params.__doc__ or "")
     help_text = f"{description}\n\n{AGENT_SETTINGS_HINT}"
-    return json_option()(
-        click.Command(name, callback=pass_settings(run_tool), params=params, help=help_text)
-    )
+    return json_option()(click.Command(name, callback=pass_settings(run_tool), params=params, help=help_text))
 
 
 def _find_in_all_operations(name: str) -> Operation[Any, Any] | None:
@@ -85,9 +71,7 @@ def _find_in_all_operations(name: str) -> Operation[Any, Any] | None:
     return OPERATIONS.get(f"work.{name}")
 
 
-def _print_result(
-    environment: Mapping[str, str], tool: Operation[Any, Any], result: ToolResult
-) -> None:
+def _print_result(environment: Mapping[str, str], tool: Operation[Any, Any], result: ToolResult) -> None:
     if tool is not claims.NEXT:  # The message of `next` has this warning already.
         warn_if_stale(result.get("stale"))
     if remote.is_started_by_runner(environment):
@@ -105,29 +89,21 @@ def _print_result(
 
 def _is_operator(environment: Mapping[str, str]) -> bool:
     """Return whether the caller is the operator at the data folder's terminal, and not an agent, which has a token."""
-    return not any(
-        read_variables_with_defaults(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN")
-    )
+    return not any(read_variables_with_defaults(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
 
 
-def _call_tool(
-    environment: Mapping[str, str], tool: Operation[Any, ToolResult], params: object
-) -> ToolResult:
+def _call_tool(environment: Mapping[str, str], tool: Operation[Any, ToolResult], params: object) -> ToolResult:
     """Call ``tool`` on the bot, and return its result.
 
     If no bot runs and a scan has filled the data folder, the operator's ``ready`` is answered from that
     folder.
     """
     try:
-        return remote.call_operation(
-            environment, tool, remote.mask_secrets_in_agent_run(params, environment)
-        )
+        return remote.call_operation(environment, tool, remote.mask_secrets_in_agent_run(params, environment))
     except Outage:
         from bot.cli.client.ledger import is_scanned, open_ledger_view  # noqa: PLC0415
 
-        if not (
-            isinstance(params, Ready) and _is_operator(environment) and is_scanned(environment)
-        ):
+        if not (isinstance(params, Ready) and _is_operator(environment) and is_scanned(environment)):
             raise
     from bot.cli.scan.offline import list_ready_offline  # noqa: PLC0415
 
@@ -145,9 +121,7 @@ def _fill_withheld_titles(environment: Mapping[str, str], rows: list[dict[str, A
 
         with open_ledger_view(environment, quiet=True) as ledger_view:
             for row in untitled:
-                row["title"] = ledger_view.build_audience().get_title_text(
-                    ledger_view.resolve_item(row["item"])
-                )
+                row["title"] = ledger_view.build_audience().get_title_text(ledger_view.resolve_item(row["item"]))
 
 
 def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
@@ -190,10 +164,7 @@ def _print_ready_tables(result: ToolResult) -> None:
     print_safe_text(_format_counts(result))
     ready = [(row["item"], _format_title(row), _format_rank_reason(row)) for row in result["ready"]]
     taken = [(row["item"], _format_status({**row, "item": ""})) for row in result["taken"]]
-    for name, header, rows in (
-        ("ready", ("title", "why"), ready),
-        ("taken", ("in progress",), taken),
-    ):
+    for name, header, rows in (("ready", ("title", "why"), ready), ("taken", ("in progress",), taken)):
         if rows:
             print_safe_text("")
             show_table(("item", *header), rows)
@@ -260,9 +231,7 @@ def _render_entry(entry: ToolResult) -> Iterator[str]:
     kind = None if "session" in entry else entry.get("kind")
     approval = f"approved by {entry['approved_by']}" if "approved_by" in entry else None
     writer = (entry.get("on"), entry.get("by"), entry.get("origin"), approval)
-    details = ", ".join(
-        filter(None, (kind or entry.get("state"), *writer, truncate_to_minute(entry.get("at", ""))))
-    )
+    details = ", ".join(filter(None, (kind or entry.get("state"), *writer, truncate_to_minute(entry.get("at", "")))))
     details = ", ".join(filter(None, (details, *describe_pull_fields(entry))))
     if "pull_request" in entry and "item" not in entry:
         yield f"{entry['pull_request']}  {details}"
@@ -271,9 +240,7 @@ def _render_entry(entry: ToolResult) -> Iterator[str]:
     elif "session" in entry:
         yield f"{entry['session']}  {entry.get('kind') or entry['item']}  ({details or entry['status']})"
     else:
-        yield (
-            f"{entry['item']}  {_format_title(entry)}  ({details})" if "item" in entry else details
-        )
+        yield (f"{entry['item']}  {_format_title(entry)}  ({details})" if "item" in entry else details)
     if "pull_request" in entry and "item" in entry and "ok" not in entry:
         yield f"Finished by {entry['pull_request']}"
     if "joined_pull_requests" in entry:
@@ -299,36 +266,22 @@ def _format_rank_reason(row: ToolResult) -> str:
 def _format_title(row: ToolResult) -> str:
     """Return an item's title, marked if an agent or an outsider wrote it, or a placeholder if it is withheld."""
     origin_prefix = f"[{row['origin']}] " if row.get("origin") in ("agent", "outsider") else ""
-    return (
-        origin_prefix + collapse_whitespace(row["title"])
-        if row.get("title")
-        else "[untrusted title]"
-    )
+    return origin_prefix + collapse_whitespace(row["title"]) if row.get("title") else "[untrusted title]"
 
 
 def _format_status(row: ToolResult) -> str:
     """Return one line with an item's status and, if it is claimed, the holder, the token and the times of the claim."""
-    fields = [
-        row[name]
-        for name in ("item", "status", "holder", "instance", "pull_request")
-        if row.get(name)
-    ]
+    fields = [row[name] for name in ("item", "status", "holder", "instance", "pull_request") if row.get(name)]
     if not row.get("status") and row.get("reasons"):
         fields += [row["work_status"], "; ".join(row["reasons"])]
     fields += [f"token {row['token']}"] if "token" in row else []
-    fields += [
-        f"{name.replace('_', ' ')} {truncate_to_minute(row[name])}"
-        for name in CLAIM_TIME_FIELDS
-        if name in row
-    ]
+    fields += [f"{name.replace('_', ' ')} {truncate_to_minute(row[name])}" for name in CLAIM_TIME_FIELDS if name in row]
     return "  ".join(fields)
 
 
 def _format_event(event: ToolResult) -> str:
     extra_fields = (
-        f"{key}={value}"
-        for key, value in event.items()
-        if key not in ("id", "time", "type", "item", "message")
+        f"{key}={value}" for key, value in event.items() if key not in ("id", "time", "type", "item", "message")
     )
     return (
         f"{truncate_to_minute(event['time'])}  {event['type']}  {event['item']}  "

@@ -12,13 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.cli.agents.session import call_tool, require_ok
-from bot.cli.checkup.design.model import (
-    DesignFinding,
-    GroupLayout,
-    InspectedSetup,
-    QueueOverview,
-    report_unchecked,
-)
+from bot.cli.checkup.design.model import DesignFinding, GroupLayout, InspectedSetup, QueueOverview, report_unchecked
 from bot.cli.checkup.design.plans import list_sessions_that_can_diverge
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.client.remote import call_as_operator
@@ -70,9 +64,7 @@ class SetupDescription:
     """Whether nothing was found, so that ``setup`` has only defaults."""
 
 
-def describe_setup(
-    environment: Mapping[str, str], folder: Path | None, parties: int | None
-) -> SetupDescription:
+def describe_setup(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> SetupDescription:
     """Describe the set-up from the settings, the ledger, the group's files and the running bot.
 
     ``folder`` is the folder with the files of a group, if the user named one. Raises Misconfigured.
@@ -85,23 +77,15 @@ def describe_setup(
     with open_ledger_view_or_empty(environment) as ledger_view:
         state = ledger_view.state
         ledger = ledger_view.state.applied > 0
-        owner = (
-            ledger_view.history.get_meta("group")
-            if isinstance(ledger_view.history, LedgerReader)
-            else None
-        )
+        owner = ledger_view.history.get_meta("group") if isinstance(ledger_view.history, LedgerReader) else None
         roster = MemberRoster(str(owner).split()[-1], ledger_view.history) if owner else None
         tokens = _read_token_grants(ledger_view.history, data_folder)
     files = (
-        _read_group_folder(folder, roster)
-        if folder
-        else _read_default_group_folder(data_folder, roster, ledger=ledger)
+        _read_group_folder(folder, roster) if folder else _read_default_group_folder(data_folder, roster, ledger=ledger)
     )
     in_redis = setting_texts["ECOS_REDIS_URL"] or report.get("messaging", {}).get("bus") == "Redis"
     unread = (
-        None
-        if in_redis
-        else read_consumer_lag(get_bus_path(find_ledger_to_read(data_folder).parent), wall_clock())
+        None if in_redis else read_consumer_lag(get_bus_path(find_ledger_to_read(data_folder).parent), wall_clock())
     )
     running = report.get("running", True)
     idle = _count_jobs_in_idle_queues(environment) if running else None
@@ -122,9 +106,7 @@ def describe_setup(
         sources.append("the running bot")
         setup = replace(setup, deciders=dict(_fetch_session_deciders(environment, setup)))
     empty = not (ledger or files or running or parties or _has_checked_settings(environment))
-    return SetupDescription(
-        setup, [*filter(None, sources)], [*_list_doubts(environment, ledger=ledger)], empty
-    )
+    return SetupDescription(setup, [*filter(None, sources)], [*_list_doubts(environment, ledger=ledger)], empty)
 
 
 def _has_checked_settings(environment: Mapping[str, str]) -> bool:
@@ -138,9 +120,7 @@ def _list_doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[De
     setting_texts = read_variables_with_defaults(environment)
     if ledger and not setting_texts["ECOS_APP_ID"] and not is_demo(environment):
         reason = "ECOS_APP_ID is not set, so the bot may have other settings than this terminal."
-        yield report_unchecked(
-            "settings", reason, "Run this with the bot's variables. It needs no secret."
-        )
+        yield report_unchecked("settings", reason, "Run this with the bot's variables. It needs no secret.")
     if not ledger:
         yield report_unchecked("ledger", f"There is no ledger in {get_data_dir(environment)}.")
     if not ledger and not setting_texts["ECOS_ECOSYSTEM"]:
@@ -156,9 +136,7 @@ def _count_jobs_in_idle_queues(environment: Mapping[str, str]) -> dict[str, int]
     except (Outage, UserMistake):
         return None
     busy = {job.queue for job in jobs if job.state is JobState.RUNNING}
-    return Counter(
-        job.queue for job in jobs if job.state is JobState.WAITING and job.queue not in busy
-    )
+    return Counter(job.queue for job in jobs if job.state is JobState.WAITING and job.queue not in busy)
 
 
 def _read_token_grants(history: HistoryReader, data_folder: Path) -> tuple[ApiTokenGrant, ...]:
@@ -166,9 +144,7 @@ def _read_token_grants(history: HistoryReader, data_folder: Path) -> tuple[ApiTo
     logged = GrantIndex(history)
     logged.load_from_log()
     return tuple(
-        logged.list_grants()
-        if history.find_entries_by_key(TOKENS_LOG_KEY)
-        else read_token_file(data_folder).values()
+        logged.list_grants() if history.find_entries_by_key(TOKENS_LOG_KEY) else read_token_file(data_folder).values()
     )
 
 
@@ -182,9 +158,7 @@ def _read_member_files(folder: Path) -> _MemberFiles:
             if _is_member_file(path)
         }
     except OSError as error:
-        raise Misconfigured(
-            f"{error.filename} cannot be read ({error.strerror}): run this as ecos's user"
-        ) from None
+        raise Misconfigured(f"{error.filename} cannot be read ({error.strerror}): run this as ecos's user") from None
 
 
 def _is_member_file(path: Path) -> bool:
@@ -204,9 +178,7 @@ def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFile
     groups = {file.group for file in files.values()}
     if len(groups) != 1:
         problem = "files of several groups" if groups else "no file of a member"
-        raise Misconfigured(
-            f"{folder} has {problem}: give --group the folder that `ecos group init` made"
-        )
+        raise Misconfigured(f"{folder} has {problem}: give --group the folder that `ecos group init` made")
     if roster and roster.group not in groups:
         raise Misconfigured(
             f"{folder} is not of {roster.group}, whose ledger is in ECOS_DATA_DIR: change one of the two"
@@ -214,9 +186,7 @@ def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFile
     return files
 
 
-def _read_default_group_folder(
-    data_folder: Path, roster: MemberRoster | None, *, ledger: bool
-) -> _MemberFiles:
+def _read_default_group_folder(data_folder: Path, roster: MemberRoster | None, *, ledger: bool) -> _MemberFiles:
     """Read the member files from the first of the default folders that has files of the right group.
 
     The result is empty if none has, or if the ledger belongs to no group.
@@ -224,20 +194,14 @@ def _read_default_group_folder(
     if ledger and roster is None:
         return {}
     own_folders = [data_folder] if roster else []  # it has the file of one member only
-    for folder in (
-        LocalGroup(get_local_group_path(data_folder)).group_folder.path,
-        Path("ecos-group"),
-        *own_folders,
-    ):
+    for folder in (LocalGroup(get_local_group_path(data_folder)).group_folder.path, Path("ecos-group"), *own_folders):
         files = _read_member_files(folder).values()
         if files and (roster is None or all(file.group == roster.group for file in files)):
             return _read_group_folder(folder, roster)
     return {}
 
 
-def _describe_group(
-    files: _MemberFiles, roster: MemberRoster | None, report: Mapping[str, Any]
-) -> GroupLayout | None:
+def _describe_group(files: _MemberFiles, roster: MemberRoster | None, report: Mapping[str, Any]) -> GroupLayout | None:
     """Describe the group's members, machines and consensus engine, or return None if there is no group.
 
     The members in the ledger take precedence over the files, since the files of a removed member stay.
@@ -255,9 +219,7 @@ def _describe_group(
     elif files:
         engine = "raft"
     group = GroupLayout(
-        {name: _normalize_host(host.lower()) for name, host in hosts.items()},
-        engine,
-        etcd.endpoints if etcd else (),
+        {name: _normalize_host(host.lower()) for name, host in hosts.items()}, engine, etcd.endpoints if etcd else ()
     )
     if "group" in report and hosts:
         status = from_plain(GroupStatus, report["group"])
@@ -273,10 +235,7 @@ def _describe_pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> Gr
     """
     status = from_plain(GroupStatus, report["group"]) if "group" in report else None
     members = status.members if status else file.members if file else ()
-    hosts = {
-        member.name: _normalize_host(parse_host_and_port(member.address)[0].lower())
-        for member in members
-    }
+    hosts = {member.name: _normalize_host(parse_host_and_port(member.address)[0].lower()) for member in members}
     executor = hosts.pop(EXECUTOR_NAME, None)
     group = GroupLayout(hosts, "pbft", executor=executor)
     if status is None:
@@ -302,9 +261,7 @@ def _fetch_session_deciders(
     """
     with suppress(Outage, UserMistake):  # the check names the sessions that are missing
         for name in list_sessions_that_can_diverge(setup):
-            session = require_ok(
-                call_tool(environment, operations.SHOW, session=name, size=200_000)
-            )
+            session = require_ok(call_tool(environment, operations.SHOW, session=name, size=200_000))
             taken_tasks = [task for task in session["tasks"] if task["status"] != NoteKind.TODO]
             writers = frozenset(note["by"] for note in (*taken_tasks, *session["decisions"]))
             if len(writers) > 1 or not {"tasks", "decisions"} & {*session.get("left_out", ())}:

@@ -29,9 +29,7 @@ _PRINT_VERSION_SCRIPT = "from importlib.metadata import version; print(version('
 _SELF_HOSTED_PROVIDERS = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
 
 
-def check_crews(
-    environment: Mapping[str, str], state: State | None, now: Instant
-) -> Iterator[DoctorFinding]:
+def check_crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[DoctorFinding]:
     """Yield a finding each for the crews' interpreter, model, key and budget.
 
     Problems are only warnings, since drafts are made without a model if no crew works. ``state`` is None if
@@ -70,21 +68,16 @@ def _check_interpreter(python: Path) -> DoctorFinding:
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        return report_warning(
-            subject, f"{python} does not answer ({error}), {consequence}: check ECOS_CREW_PYTHON"
-        )
+        return report_warning(subject, f"{python} does not answer ({error}), {consequence}: check ECOS_CREW_PYTHON")
     version = process.stdout.strip()
     if process.returncode != 0 or not version:
         return report_warning(subject, f"{python} has no CrewAI, {consequence}. {remedy}")
     supported_range = (
-        f"from {_format_version(MIN_CREWAI_VERSION)} on and before "
-        f"{_format_version(FIRST_UNSUPPORTED_CREWAI_VERSION)}"
+        f"from {_format_version(MIN_CREWAI_VERSION)} on and before {_format_version(FIRST_UNSUPPORTED_CREWAI_VERSION)}"
     )
     if not MIN_CREWAI_VERSION <= _parse_version(version) < FIRST_UNSUPPORTED_CREWAI_VERSION:
         wrong_version = f"{python} has CrewAI {version}, and crews need one {supported_range}"
-        return report_warning(
-            subject, f"{wrong_version}; {consequence}: run `{build_install_command(python)}`"
-        )
+        return report_warning(subject, f"{wrong_version}; {consequence}: run `{build_install_command(python)}`")
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
@@ -103,9 +96,7 @@ def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[DoctorFin
     if may_ask and key_finding.verdict is not Status.WARN:
         yield probe_model(settings, subject, name)
     else:
-        yield report_skipped(
-            subject, f"{name} is asked a question once the other checks of crews pass"
-        )
+        yield report_skipped(subject, f"{name} is asked a question once the other checks of crews pass")
     yield key_finding
 
 
@@ -116,18 +107,14 @@ def _check_model_key(model: ModelSettings) -> DoctorFinding:
         return report_ok(subject, "set")
     if model.base_url or provider in _SELF_HOSTED_PROVIDERS:
         return report_skipped(subject, "not set; a server of your own may not need one")
-    return report_warning(
-        subject, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY"
-    )
+    return report_warning(subject, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY")
 
 
 def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> DoctorFinding:
     """Check how much of the crews' daily budget is left, based on today's (UTC) use in the log."""
     spent = get_model_usage_today(state, now)
     left = crew_settings.day.subtract(spent)
-    money = (
-        "" if crew_settings.day.micros == UNBOUNDED else f", {left.micros / 1_000_000:.2f} dollars"
-    )
+    money = "" if crew_settings.day.micros == UNBOUNDED else f", {left.micros / 1_000_000:.2f} dollars"
     remaining_text = f"{left.calls} calls, {left.tokens} tokens, {left.millis // 1000} s{money}"
     if 0 in (left.calls, left.tokens, left.millis, left.micros):
         return report_warning(

@@ -2,13 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.registration import RegisteredApp
 from bot.cli.new_app.manifest import describe_sign_in_limit
 from bot.config.dashboard import (
@@ -24,9 +18,7 @@ from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 
 
-def check_dashboard(
-    environment: Mapping[str, str], app: RegisteredApp | None = None
-) -> Iterator[DoctorFinding]:
+def check_dashboard(environment: Mapping[str, str], app: RegisteredApp | None = None) -> Iterator[DoctorFinding]:
     """Yield the findings on the dashboard's address, sign-in and access settings, or none if there is no dashboard."""
     try:
         settings = read_dashboard_settings(read_variables_with_defaults(environment))
@@ -40,31 +32,22 @@ def check_dashboard(
     sign_in_note = "" if settings.client_id else f"; no sign-in{key_hint}"
     yield report_ok("dashboard", f"the settings for {url} are valid{sign_in_note}")
     if settings.client_id:
-        yield report_skipped(
-            "sign-in", f"not tried: the App's callback URL must be {url}{SIGN_IN_CALLBACK_PATH}"
-        )
+        yield report_skipped("sign-in", f"not tried: the App's callback URL must be {url}{SIGN_IN_CALLBACK_PATH}")
         if app is None or not app.is_known_public:
             yield report_skipped("sign-in", _describe_private_app_limit(app))
     if settings.host not in LOOPBACK_HOSTS and not settings.url:
-        yield report_warning(
-            "dashboard", f"browsers on other machines are refused: set {URL_VARIABLE}"
-        )
+        yield report_warning("dashboard", f"browsers on other machines are refused: set {URL_VARIABLE}")
     if settings.open is AnonymousAccess.EVERYTHING:
         yield report_warning(
-            "dashboard",
-            f"all who reach it see private repositories: keep others out, or unset {OPEN_VARIABLE}",
+            "dashboard", f"all who reach it see private repositories: keep others out, or unset {OPEN_VARIABLE}"
         )
     elif settings.client_id and not settings.operators:
-        yield report_warning(
-            "dashboard", f"nobody may see queues and replicas: put logins into {OPERATORS_VARIABLE}"
-        )
+        yield report_warning("dashboard", f"nobody may see queues and replicas: put logins into {OPERATORS_VARIABLE}")
 
 
 def _describe_private_app_limit(app: RegisteredApp | None) -> str:
     """Return the advice that a private App limits who can sign in to the dashboard."""
     limit = (
-        describe_sign_in_limit(app.owner, personal=app.personal)
-        if app
-        else describe_sign_in_limit("", personal=False)
+        describe_sign_in_limit(app.owner, personal=app.personal) if app else describe_sign_in_limit("", personal=False)
     )
     return f"if the App is private, {limit}: make it public in its settings, under Advanced"

@@ -27,17 +27,14 @@ MAX_DELIVERIES_SHOWN = 5
 _REMEDY = "check that GitHub can reach this server"
 
 
-def check_known_missing_deliveries(
-    state: State, report: Mapping[str, Any]
-) -> Iterator[DoctorFinding]:
+def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Warn of the deliveries that the bot itself has logged as missing, and of what keeps it from looking for more."""
     if state.missed:
         listing = _format_missing_deliveries(
             [(delivery.at, cause, delivery.event) for cause, delivery in state.missed.items()]
         )
         yield report_warning(
-            SUBJECT,
-            f"{len(state.missed)} did not arrive, and are requested again: {listing}; {_REMEDY}",
+            SUBJECT, f"{len(state.missed)} did not arrive, and are requested again: {listing}; {_REMEDY}"
         )
     if delay := report.get("delays", {}).get(SUBJECT):
         yield report_warning(SUBJECT, f"the bot cannot look for missing ones: {delay['why']}")
@@ -59,9 +56,7 @@ def compare_deliveries_with_log(
     log_start = get_entry_time(history, Index(1)) if history.get_head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
     since = max(log_start - log_start % 1000, now - get_redelivery_window(state))
-    ignored = {
-        attempt.delivery for attempt in attempts if attempt.status == IGNORED_DELIVERY_STATUS
-    }
+    ignored = {attempt.delivery for attempt in attempts if attempt.status == IGNORED_DELIVERY_STATUS}
     sent = {attempt.delivery: attempt for attempt in reversed(attempts) if attempt.at >= since}
     absent = {
         cause: attempt
@@ -70,32 +65,22 @@ def compare_deliveries_with_log(
         if not _has_arrived(cause := make_webhook_cause(app, attempt.delivery), history)
     }
     if not sent:
-        yield report_skipped(
-            SUBJECT, "GitHub lists none to compare with the log; it may list them minutes late"
-        )
+        yield report_skipped(SUBJECT, "GitHub lists none to compare with the log; it may list them minutes late")
     elif absent:
-        yield from _report_newly_missing(
-            {cause: absent[cause] for cause in absent.keys() - state.missed}, now
-        )
+        yield from _report_newly_missing({cause: absent[cause] for cause in absent.keys() - state.missed}, now)
     elif not state.missed:
         first = format_timestamp(min(attempt.at for attempt in sent.values()))
-        yield report_ok(
-            SUBJECT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}"
-        )
+        yield report_ok(SUBJECT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}")
 
 
-def _report_newly_missing(
-    missing: Mapping[str, DeliveryAttempt], now: Instant
-) -> Iterator[DoctorFinding]:
+def _report_newly_missing(missing: Mapping[str, DeliveryAttempt], now: Instant) -> Iterator[DoctorFinding]:
     """Yield a finding for the ``missing`` deliveries, which the log does not record as missing yet.
 
     It is no warning if all of them were sent only seconds ago.
     """
     if not missing:
         return
-    listing = _format_missing_deliveries(
-        [(attempt.at, cause, attempt.event) for cause, attempt in missing.items()]
-    )
+    listing = _format_missing_deliveries([(attempt.at, cause, attempt.event) for cause, attempt in missing.items()])
     message = f"the log lacks {format_count(len(missing), 'webhook')} that GitHub sent: {listing}"
     if min(attempt.at for attempt in missing.values()) > now - ReplicaLimits().grace:
         yield report_skipped(SUBJECT, f"{message}; that was seconds ago, so run this again")
@@ -106,8 +91,7 @@ def _report_newly_missing(
 def _has_arrived(cause: str, history: HistoryReader) -> bool:
     """Return whether the log has an entry for the delivery ``cause`` other than the note that it is missing."""
     return any(
-        committed.entry.kind != codec.get_kind_name(DeliveryMissed)
-        for committed in history.find_entries_by_key(cause)
+        committed.entry.kind != codec.get_kind_name(DeliveryMissed) for committed in history.find_entries_by_key(cause)
     )
 
 

@@ -11,14 +11,7 @@ import click
 from bot.cli.checkup import deliveries, machine, polling, registration
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    Status,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, Status, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.gates import check_gates
 from bot.cli.checkup.group import check_first_start, check_group
 from bot.cli.checkup.leftovers import check_leftovers
@@ -49,12 +42,7 @@ from bot.github.notices import describe_missing_feature
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
-from bot.orchestrator.why.waits import (
-    IN_PROGRESS_REASON,
-    STOPPED_BOT_REPORT,
-    Wait,
-    list_pending_work,
-)
+from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, Wait, list_pending_work
 from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State
@@ -99,30 +87,16 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick
     except Misconfigured as error:
         settings_fault = report_wrong("settings", str(error))
     member_file = None if file is None else read_member_file(Path(file))
-    member = (
-        member_file.name
-        if isinstance(member_file, PbftFile)
-        else find_pbft_member_name(environment)
-    )
+    member = member_file.name if isinstance(member_file, PbftFile) else find_pbft_member_name(environment)
     # Bot and runner often share a token, and so its findings.
     findings = [*dict.fromkeys(_run_checks(environment, settings_fault, member, quick=quick))]
-    if isinstance(member_file, PbftFile) and not find_pbft_member_name(
-        environment
-    ):  # it has never run here
-        findings = [
-            finding for finding in findings if finding.about not in _SUBJECTS_NEEDING_A_START
-        ]
-        findings += check_first_start(
-            member_file, Path(str(file)), get_ledger_path(get_data_dir(environment))
-        )
+    if isinstance(member_file, PbftFile) and not find_pbft_member_name(environment):  # it has never run here
+        findings = [finding for finding in findings if finding.about not in _SUBJECTS_NEEDING_A_START]
+        findings += check_first_start(member_file, Path(str(file)), get_ledger_path(get_data_dir(environment)))
     passed = all(finding.verdict is not Status.WRONG for finding in findings)
     redact = terminal.redaction
-    rows = [
-        {"level": row.verdict, "check": row.about, "message": redact(row.words)} for row in findings
-    ]
-    text = substitute_program_name(
-        redact("\n".join(_render_findings(findings, everything=everything)))
-    )
+    rows = [{"level": row.verdict, "check": row.about, "message": redact(row.words)} for row in findings]
+    text = substitute_program_name(redact("\n".join(_render_findings(findings, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [localize_times(text)])
     return 0 if passed else 1
 
@@ -134,22 +108,14 @@ def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> 
     for status in Status:
         lines = [str(finding) for finding in findings if finding.verdict is status]
         if status is Status.OK and lines and not everything:
-            yield from (
-                str(row)
-                for row in findings
-                if row.verdict is status and row.about in _ALWAYS_SHOWN_SUBJECTS
-            )
+            yield from (str(row) for row in findings if row.verdict is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
             yield f"{status:<5}  {format_count(len(lines), 'check')} passed: `ecos doctor --all` shows them"
         else:
             yield from lines
 
 
 def _run_checks(
-    environment: Mapping[str, str],
-    settings_fault: DoctorFinding | None,
-    member: str | None,
-    *,
-    quick: bool,
+    environment: Mapping[str, str], settings_fault: DoctorFinding | None, member: str | None, *, quick: bool
 ) -> Iterator[DoctorFinding]:
     """Run all checks that suit this installation, and yield their findings.
 
@@ -170,17 +136,11 @@ def _run_checks(
     if settings_fault:
         yield settings_fault
     else:
-        yield from machine.check_settings(
-            environment, running, keyless=keyless, unused=run_mode.unused_variables
-        )
+        yield from machine.check_settings(environment, running, keyless=keyless, unused=run_mode.unused_variables)
     ask = cache(partial(_ask_github_via_bot, environment))
     app = None
     with suppress(Outage, UserMistake):  # `_check_github` reports the reason.
-        app = (
-            fetch_registered_app(ask, keyless=keyless)
-            if can_ask_github and not run_mode.token
-            else None
-        )
+        app = fetch_registered_app(ask, keyless=keyless) if can_ask_github and not run_mode.token else None
     yield from check_dashboard(environment, app)
     state = None
     grouped = False
@@ -212,14 +172,8 @@ def _run_checks(
         executor_subjects = "deliveries, webhook, installations, policy and crews"
         yield report_skipped("executor", f"run `ecos doctor` there for {executor_subjects}")
         return
-    policy_findings = check_policy(
-        state or State(), policy_path, running=running, grouped=grouped, app=app
-    )
-    yield from (
-        _drop_passed_findings(policy_findings)
-        if settings_fault or state is None
-        else policy_findings
-    )
+    policy_findings = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
+    yield from (_drop_passed_findings(policy_findings) if settings_fault or state is None else policy_findings)
     if state:
         yield from check_profiles(environment, state)
         yield from check_pauses(state, wall_clock())
@@ -238,11 +192,7 @@ def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorF
 
 
 def _check_github(
-    environment: Mapping[str, str],
-    ask: AskViaBot,
-    state: State | None,
-    run_mode: polling.RunMode,
-    keyless: bool,
+    environment: Mapping[str, str], ask: AskViaBot, state: State | None, run_mode: polling.RunMode, keyless: bool
 ) -> Iterator[DoctorFinding]:
     """Run the checks that ask GitHub: the user's token or the App, the required checks, and the webhook deliveries."""
     owners = name_lookup.list_ecosystem_owners(state or State())
@@ -251,17 +201,13 @@ def _check_github(
             yield from polling.check_user_token(ask, state or State())
             yield from check_gates(ask, None, state or State())
             return
-        yield from registration.check_app_registration(
-            ask, owners, wall_clock, keyless=keyless, polls=run_mode.polls
-        )
+        yield from registration.check_app_registration(ask, owners, wall_clock, keyless=keyless, polls=run_mode.polls)
         app = fetch_registered_app(ask, keyless=keyless)
         if app is not None and state is not None and not keyless:
             yield from check_gates(ask, app.number, state)
             if not run_mode.polls:
                 with open_ledger_reader(environment) as history:
-                    yield from deliveries.compare_deliveries_with_log(
-                        ask, app.number, history, state
-                    )
+                    yield from deliveries.compare_deliveries_with_log(ask, app.number, history, state)
     except (Misconfigured, Outage, UserMistake) as error:
         yield report_warning("GitHub", f"not all was checked: {error}")
 
@@ -279,16 +225,12 @@ def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[DoctorFind
         start_advice = "start it with `ecos up`, or with `ecos serve --poll`"
         yield report_skipped("service", f"ecos is set up, and has not run yet: {start_advice}")
     else:
-        yield report_skipped(
-            "App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it"
-        )
+        yield report_skipped("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
     try:
         with open_ledger_reader(environment) as history:
             state = recover_state(history)
             if state.imports:
-                yield report_warning(
-                    "scan", "only a part was read; `ecos scan` of the repositories reads all"
-                )
+                yield report_warning("scan", "only a part was read; `ecos scan` of the repositories reads all")
             yield from machine.check_ledger(history, state)
             if policy_path := environment.get("ECOS_ECOSYSTEM", "").strip():
                 yield from check_privacy(state, history, policy_path)
@@ -314,14 +256,10 @@ def _check_served_accounts(
         yield report_ok("service", f"for {', '.join(list_served_accounts(state))}")
     elif app is not None and app.installed is not None:
         uninstalled = ", ".join(
-            account
-            for account in list_served_accounts(state)
-            if account.casefold() not in app.installed
+            account for account in list_served_accounts(state) if account.casefold() not in app.installed
         )
         if uninstalled:
-            yield report_warning(
-                "service", f"GitHub lists no working installation for {uninstalled} any more"
-            )
+            yield report_warning("service", f"GitHub lists no working installation for {uninstalled} any more")
         else:
             yield report_ok("service", f"for {', '.join(list_served_accounts(state))}")
 
@@ -334,8 +272,7 @@ def _check_bot_report(
     """
     if running and report in ({}, STOPPED_BOT_REPORT):
         yield report_warning(
-            "replica",
-            "it gave no report, so signatures, events, queues and its group were not checked",
+            "replica", "it gave no report, so signatures, events, queues and its group were not checked"
         )
     yield from deliveries.check_known_missing_deliveries(state, report)
     yield from _check_webhook_signatures(report)
@@ -355,9 +292,7 @@ def _check_waiting_work(wait: Wait, now: int) -> DoctorFinding:
     if wait.why != IN_PROGRESS_REASON:
         return report_warning("waits", str(wait))
     if now - wait.since > STALLED_AFTER_MS:
-        return report_warning(
-            "waits", f"{wait}; if `ecos status` shows no progress, read the bot's log"
-        )
+        return report_warning("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")
     return report_ok("waits", str(wait))
 
 
@@ -366,28 +301,19 @@ def _check_webhook_signatures(report: Mapping[str, Any]) -> Iterator[DoctorFindi
     if signatures is None or "polling" in report:
         return
     if not signatures["valid"] and not signatures["wrong"]:
-        yield report_skipped(
-            "signatures", "no webhook came since the start, so the secret was not tried"
-        )
+        yield report_skipped("signatures", "no webhook came since the start, so the secret was not tried")
         return
     if signatures["last_valid"]:
-        yield report_ok(
-            "signatures",
-            f"{signatures['valid']} valid since the start, {signatures['wrong']} wrong",
-        )
+        yield report_ok("signatures", f"{signatures['valid']} valid since the start, {signatures['wrong']} wrong")
         return
     refused = f"{signatures['wrong']} webhooks had a wrong signature since the start"
     advice = "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings"
     if signatures["valid"]:
-        yield report_warning(
-            "signatures", f"{refused}: anybody can send such; if others are missing, {advice}"
-        )
+        yield report_warning("signatures", f"{refused}: anybody can send such; if others are missing, {advice}")
     else:
         yield report_wrong("signatures", f"{refused}, and none a valid one: {advice}")
 
 
-def _ask_github_via_bot(
-    environment: Mapping[str, str], path: str, installation: int | None
-) -> Mapping[str, Any]:
+def _ask_github_via_bot(environment: Mapping[str, str], path: str, installation: int | None) -> Mapping[str, Any]:
     """Have the running bot request ``path`` from GitHub, as the App or as one of its installations."""
     return send_operator_request(environment, {"ask": path, "installation": installation})

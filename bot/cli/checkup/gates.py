@@ -58,31 +58,21 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Docto
                 )
 
 
-def _check_gate(
-    ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId
-) -> DoctorFinding:
+def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId) -> DoctorFinding:
     """Check that a ruleset requires the dependency check on the repository's default branch, with ecos as its
     source.
     """
     subject = f"gate {name}"
     try:
         repository = parse_shape(
-            require_answer_body(ask(f"/repos/{name}", installation)),
-            _GateRepository,
-            "a repository",
+            require_answer_body(ask(f"/repos/{name}", installation)), _GateRepository, "a repository"
         )
         branch = repository.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
         answer = ask(path, installation)
-        if answer.get("status") == 403 and extract_error_message(answer).startswith(
-            "Upgrade to GitHub"
-        ):
+        if answer.get("status") == 403 and extract_error_message(answer).startswith("Upgrade to GitHub"):
             return report_warning(subject, _FREE_PLAN_WARNING)
-        required_apps = [
-            *_list_required_app_ids(
-                parse_shape(require_answer_body(answer), list[_BranchRule], "rules")
-            )
-        ]
+        required_apps = [*_list_required_app_ids(parse_shape(require_answer_body(answer), list[_BranchRule], "rules"))]
     except Outage as outage:
         return report_warning(subject, f"cannot be checked: {outage}")
     if not required_apps:
@@ -98,9 +88,7 @@ def _check_gate(
             f"{DEPENDENCIES_CHECK_NAME!r} may come from any App: "
             "in the ruleset, choose the App that you made for ecos as its source",
         )
-    if other_apps := ", ".join(
-        str(app_id) for app_id in required_apps if app_id not in (app, None)
-    ):
+    if other_apps := ", ".join(str(app_id) for app_id in required_apps if app_id not in (app, None)):
         ecos = f"is {app}" if app else "has none"
         source = "ecos" if app else '"any source"'
         return report_warning(
@@ -119,6 +107,4 @@ def _list_required_app_ids(rules: list[_BranchRule]) -> Iterator[int | None]:
     for rule in rules:
         if rule.type == "required_status_checks" and rule.parameters:
             checks = rule.parameters.required_status_checks
-            yield from (
-                check.integration_id for check in checks if check.context == DEPENDENCIES_CHECK_NAME
-            )
+            yield from (check.integration_id for check in checks if check.context == DEPENDENCIES_CHECK_NAME)

@@ -7,13 +7,7 @@ from typing import Any
 
 import apsw
 
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cluster.group.status import GroupStatus, LieEvidence, render_group_summary
 from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies
 from bot.cluster.untrusted.founding import load_member_credentials, validate_initial_ledger
@@ -58,12 +52,8 @@ def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Doct
     except (Misconfigured, apsw.Error) as error:
         yield report_wrong("group", str(error))
     else:
-        command = (
-            f"ecos {'executor' if file.is_executor else 'serve'} --group {shlex.quote(str(path))}"
-        )
-        yield report_skipped(
-            "group", f"the files fit: start it with `{command}`, then run this again to ask GitHub"
-        )
+        command = f"ecos {'executor' if file.is_executor else 'serve'} --group {shlex.quote(str(path))}"
+        yield report_skipped("group", f"the files fit: start it with `{command}`, then run this again to ask GitHub")
 
 
 def render_lie_proof(lie: LieEvidence) -> Iterator[str]:

@@ -13,9 +13,7 @@ from bot.state.visibility import is_in_trust_group, may_readers_know_if_reachabl
 from bot.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
 
 
-def list_privacy_warnings(
-    state: State, words: TextLookup, policy: Policy | None = None
-) -> list[str]:
+def list_privacy_warnings(state: State, words: TextLookup, policy: Policy | None = None) -> list[str]:
     """Return the warnings about hidden links and public trust groups, each with its remedy, for the terminal.
 
     If ``policy`` is given, it is used in place of the policy in force.
@@ -32,20 +30,14 @@ def _describe_hidden_links(state: State, words: TextLookup) -> Iterator[str]:
     people = {item.author.id for item in state.items.values()}
     pairs: defaultdict[str, set[str]] = defaultdict(set)
     for named_repo, naming_repo in set(_find_cross_repository_references(state, words)):
-        if named_repo in state.repositories and not may_readers_know_if_reachable(
-            state, named_repo, naming_repo
-        ):
+        if named_repo in state.repositories and not may_readers_know_if_reachable(state, named_repo, naming_repo):
             repositories = [state.repositories[named_repo], state.repositories[naming_repo]]
-            pairs[_choose_remedy(repositories, state.policy, people)].add(
-                _join_repository_names(repositories, " and ")
-            )
+            pairs[_choose_remedy(repositories, state.policy, people)].add(_join_repository_names(repositories, " and "))
     for remedy, names in sorted(pairs.items()):
         yield f"links between {', between '.join(sorted(names))} are hidden on GitHub{remedy}"
 
 
-def _find_cross_repository_references(
-    state: State, words: TextLookup
-) -> Iterator[tuple[RepoId, RepoId]]:
+def _find_cross_repository_references(state: State, words: TextLookup) -> Iterator[tuple[RepoId, RepoId]]:
     """Yield each pair of a repository and the repository in which ecos would name its items, if nothing were hidden."""
     public = {repo for repo, repository in state.repositories.items() if _is_public(repository)}
     if len(public) == len(state.repositories):
@@ -56,15 +48,11 @@ def _find_cross_repository_references(
         # A public item loses nothing by not showing who uses it or waits for it.
         affected = link.target if link.relation is Relation.PART_OF else link.source
         for named_item, naming_item in permutations((link.source, link.target)):
-            if naming_item.repo in state.repositories and (
-                naming_item.repo not in public or naming_item == affected
-            ):
+            if naming_item.repo in state.repositories and (naming_item.repo not in public or naming_item == affected):
                 yield named_item.repo, naming_item.repo
     for item in state.items.values():
         if item.state is ItemState.OPEN and item.body is not None:
-            for named_item in find_short_name_references(
-                words(item.body) or "", item.id.repo, state
-            ):
+            for named_item in find_short_name_references(words(item.body) or "", item.id.repo, state):
                 yield named_item.repo, item.id.repo
 
 
@@ -79,11 +67,7 @@ def _choose_remedy(repositories: list[Repository], policy: Policy, people: set[U
         return f", since {_join_repository_names(public)} is public: to show them to everybody, {trust_advice}"
     owners = {repository.snapshot.owner for repository in repositories}
     is_personal = owners <= people or any(repository.readers for repository in repositories)
-    if (
-        len(owners) > 1
-        or not is_personal
-        or any(repository.installation is None for repository in repositories)
-    ):
+    if len(owners) > 1 or not is_personal or any(repository.installation is None for repository in repositories):
         return f": to show them to the readers of both, {trust_advice}"
     if not policy.trust_same_readers:
         return ": to show them where all readers may see them, add `trust_same_readers: true` to ecosystem.yml"
@@ -97,14 +81,10 @@ def _describe_public_trust(state: State) -> Iterator[str]:
     """Yield a warning for each ``trust`` group that has both private and public repositories."""
     for group in state.policy.trust:
         repositories = [
-            repository
-            for repository in state.repositories.values()
-            if is_in_trust_group(repository.snapshot, group)
+            repository for repository in state.repositories.values() if is_in_trust_group(repository.snapshot, group)
         ]
         public = _join_repository_names(filter(_is_public, repositories))
-        private = _join_repository_names(
-            repository for repository in repositories if not _is_public(repository)
-        )
+        private = _join_repository_names(repository for repository in repositories if not _is_public(repository))
         if public and private:
             yield (
                 f"`trust` joins the private {private} to the public {public}, where everybody can read the titles "

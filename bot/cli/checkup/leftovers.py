@@ -28,9 +28,7 @@ def check_leftovers(state: State) -> Iterator[DoctorFinding]:
     items = sorted(item for item in state.items if _has_unproven_label(item, state))
     if items:
         names = _join_first_names([str(get_issue_ref(state, item)) for item in items])
-        yield report_skipped(
-            "labels", f"ecos cannot tell who set its blocked label on {names}, {_ADVICE}"
-        )
+        yield report_skipped("labels", f"ecos cannot tell who set its blocked label on {names}, {_ADVICE}")
     links = sorted(link for link in state.links if _is_unproven_relation(link, state))
     if links:
         names = _join_first_names([_describe_relation(link, state) for link in links])
@@ -42,10 +40,7 @@ def _has_unproven_label(item: IssueId, state: State) -> bool:
     if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.own:
         return False
     label = get_blocked_label(state, item.repo)
-    return (
-        label is not None
-        and hash_label_as_skill(label) in get_stored_marks(item, state).marks.labels
-    )
+    return label is not None and hash_label_as_skill(label) in get_stored_marks(item, state).marks.labels
 
 
 def _is_unproven_relation(link: Link, state: State) -> bool:
@@ -55,9 +50,7 @@ def _is_unproven_relation(link: Link, state: State) -> bool:
     """
     record = state.links[link]
     is_stated = record.declaration is not None or bool(record.active_proofs)
-    return (
-        record.native.is_made_by_others and is_stated and _is_open_and_adopted(link.source, state)
-    )
+    return record.native.is_made_by_others and is_stated and _is_open_and_adopted(link.source, state)
 
 
 def _is_open_and_adopted(item: IssueId, state: State) -> bool:
@@ -73,8 +66,4 @@ def _describe_relation(link: Link, state: State) -> str:
 def _join_first_names(names: Sequence[str]) -> str:
     """Join the names with commas, and only count those beyond ``MAX_NAMES_SHOWN``."""
     listed = ", ".join(names[:MAX_NAMES_SHOWN])
-    return (
-        f"{listed} and {len(names) - MAX_NAMES_SHOWN} more"
-        if len(names) > MAX_NAMES_SHOWN
-        else listed
-    )
+    return f"{listed} and {len(names) - MAX_NAMES_SHOWN} more" if len(names) > MAX_NAMES_SHOWN else listed

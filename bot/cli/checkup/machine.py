@@ -14,13 +14,7 @@ from bot.cli.output.formatting import format_count
 from bot.config.crews import KEY_FILE_VARIABLE
 from bot.config.folder import find_ledger_to_read, list_private_files
 from bot.config.settings import find_misspelt_variables, read_settings
-from bot.config.variables import (
-    NO_AGENT,
-    PRIVATE_KEY_PATH_VARIABLE,
-    PRIVATE_KEY_VARIABLE,
-    VARIABLES,
-    get_data_dir,
-)
+from bot.config.variables import NO_AGENT, PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, VARIABLES, get_data_dir
 from bot.crews.settings import EXTRACTIVE
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_private_key
@@ -29,17 +23,9 @@ from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.model import State
 from bot.state.views import list_parked_causes
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
-from bot.system.private_files import (
-    format_restrict_command,
-    format_restrict_key_command,
-    is_exposed,
-)
+from bot.system.private_files import format_restrict_command, format_restrict_key_command, is_exposed
 
-_VALID_SETTINGS = {
-    "ECOS_APP_ID": "1",
-    PRIVATE_KEY_VARIABLE: "a key",
-    "ECOS_WEBHOOK_SECRET": "a secret",
-}
+_VALID_SETTINGS = {"ECOS_APP_ID": "1", PRIVATE_KEY_VARIABLE: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid stand-ins for the required settings, so that one variable can be tested at a time."""
 _CHOICES_OF_NONE = (
     ("ECOS_LLM", EXTRACTIVE),
@@ -51,11 +37,7 @@ _CHOICES_OF_NONE = (
 
 
 def check_settings(
-    environment: Mapping[str, str],
-    running: bool,
-    *,
-    keyless: bool = False,
-    unused: Collection[str] = (),
+    environment: Mapping[str, str], running: bool, *, keyless: bool = False, unused: Collection[str] = ()
 ) -> Iterator[DoctorFinding]:
     """Yield a finding for each setting of this terminal.
 
@@ -64,19 +46,11 @@ def check_settings(
     does not need.
     """
     make_finding = report_warning if running else report_wrong
-    for name in (
-        row.name for row in VARIABLES if row.name not in (PRIVATE_KEY_PATH_VARIABLE, *unused)
-    ):
+    for name in (row.name for row in VARIABLES if row.name not in (PRIVATE_KEY_PATH_VARIABLE, *unused)):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
-        variables = (
-            (PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
-            if name == PRIVATE_KEY_VARIABLE
-            else (name,)
-        )
-        set_variables = [
-            variable for variable in variables if environment.get(variable, "").strip()
-        ]
+        variables = (PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE) if name == PRIVATE_KEY_VARIABLE else (name,)
+        set_variables = [variable for variable in variables if environment.get(variable, "").strip()]
         fault = _find_setting_error(environment, variables)
         if keyless and name == PRIVATE_KEY_VARIABLE:
             key_rule = "only the executor may have the App's key"
@@ -93,16 +67,12 @@ def check_settings(
             elsewhere = " (on this terminal; the running bot has its own)" if running else ""
             subject, _, message = fault.partition(" ")
             yield make_finding(subject.removesuffix(":"), f"{message}{elsewhere}")
-    yield from (
-        report_warning(name, advice) for name, advice in find_misspelt_variables(environment)
-    )
+    yield from (report_warning(name, advice) for name, advice in find_misspelt_variables(environment))
 
 
 def _find_setting_error(environment: Mapping[str, str], variables: tuple[str, ...]) -> str | None:
     """Validate ``variables`` apart from all other settings, and return the error message, or None if they are valid."""
-    valid_settings = {
-        name: value for name, value in _VALID_SETTINGS.items() if name not in variables
-    }
+    valid_settings = {name: value for name, value in _VALID_SETTINGS.items() if name not in variables}
     tested_settings = {name: environment[name] for name in variables if name in environment}
     try:
         parsed = read_settings(valid_settings | tested_settings)
@@ -121,9 +91,7 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
         yield report_wrong("replica", f"{error}; so GitHub was not asked")
         return
     for name, check in checks.items():
-        make_finding: Callable[[str, str], DoctorFinding] = (
-            report_ok if check.get("ok") is True else report_wrong
-        )
+        make_finding: Callable[[str, str], DoctorFinding] = report_ok if check.get("ok") is True else report_wrong
         yield make_finding(f"replica, {name}", str(check.get("detail", "")))
     if not all(check.get("ok") is True for check in checks.values()):
         yield report_warning("GitHub", "not asked, since the bot is not ready")
@@ -135,21 +103,18 @@ def check_ledger(history: LedgerReader, state: State) -> Iterator[DoctorFinding]
     log_check = history.verify()
     if not log_check.is_valid:
         yield report_wrong(
-            "log",
-            f"entry {log_check.bad} is damaged: {log_check.reason}; restore the ledger from a backup",
+            "log", f"entry {log_check.bad} is damaged: {log_check.reason}; restore the ledger from a backup"
         )
     elif head.recorded_at is None:
         yield report_warning("log", "empty: nothing was received yet")
     else:
         yield report_ok(
-            "log",
-            f"{log_check.checked} entries, all intact, the last at {format_timestamp(head.recorded_at)}",
+            "log", f"{log_check.checked} entries, all intact, the last at {format_timestamp(head.recorded_at)}"
         )
     parked_causes = list_parked_causes(state)
     if parked_causes:
         yield report_warning(
-            "parked",
-            f"{format_count(len(parked_causes), 'event')} could not be handled: `ecos parked` lists them",
+            "parked", f"{format_count(len(parked_causes), 'event')} could not be handled: `ecos parked` lists them"
         )
     else:
         yield report_ok("parked", "nothing")
@@ -170,41 +135,23 @@ def check_disk(environment: Mapping[str, str]) -> DoctorFinding:
     if not space.is_low and space.free_bytes >= ledger_bytes:
         return report_ok("disk", message)
     make_finding = report_wrong if space.is_full else report_warning
-    return make_finding(
-        "disk", f"only {message}: make room, since ecos stops when the disk is full"
-    )
+    return make_finding("disk", f"only {message}: make room, since ecos stops when the disk is full")
 
 
 def check_file_permissions(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
     """Warn of ledger and key files that other users may read, and name the command that prevents it."""
-    key_paths = [
-        environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
-    ]
+    key_paths = [environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)]
     keys = [Path(path) for path in key_paths if os.path.isfile(path)]  # noqa: PTH113 false for a key given as its path
     try:
         ledger_files = list_private_files(get_data_dir(environment))
         exposed = [*filter(is_exposed, ledger_files)]
         warnings = (
-            [
-                _report_readable_files(
-                    ", ".join(map(str, exposed)), format_restrict_command(*exposed)
-                )
-            ]
-            if exposed
-            else []
+            [_report_readable_files(", ".join(map(str, exposed)), format_restrict_command(*exposed))] if exposed else []
         )
-        commands = {
-            key: format_restrict_key_command(key, next(iter(ledger_files), None)) for key in keys
-        }
-        warnings += [
-            _report_readable_files(str(key), command)
-            for key, command in commands.items()
-            if command
-        ]
+        commands = {key: format_restrict_key_command(key, next(iter(ledger_files), None)) for key in keys}
+        warnings += [_report_readable_files(str(key), command) for key, command in commands.items() if command]
     except OSError as error:
-        yield report_warning(
-            "files", f"not all could be checked ({error.strerror}): run this as ecos's user"
-        )
+        yield report_warning("files", f"not all could be checked ({error.strerror}): run this as ecos's user")
         return
     yield from warnings
     if not warnings and (ledger_files or keys):

@@ -15,16 +15,7 @@ from bot.crews.shell import CrewPool
 from bot.features.drafts.texts import explain_crew_fault
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import (
-    DraftId,
-    FactId,
-    IssueId,
-    ItemState,
-    Language,
-    Relation,
-    RepoId,
-    Visibility,
-)
+from bot.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 _CORRECT_MATCH = PlanWorkPair(FactId("T2"), FactId("W1"))
 _TEST_QUESTION = Brief(
@@ -64,14 +55,11 @@ def probe_model(settings: CrewSettings, subject: str, model_name: str) -> Doctor
     if isinstance(step, Finished):
         reason = explain_crew_fault(step.fault or CrewFault.UNANSWERED)
         error = str(step.trouble).removeprefix("matching: ")
-        return report_warning(
-            subject, f"{model_name} failed a small question: {reason}. The error: {error}"
-        )
+        return report_warning(subject, f"{model_name} failed a small question: {reason}. The error: {error}")
     duration_text = f"in {step.spent.millis / 1000:.1f} s"
     if parse_matched_pairs(step.answer) != {_CORRECT_MATCH}:
         return report_warning(
-            subject,
-            f"{model_name} answered a small question {duration_text}, but wrongly: use a larger model",
+            subject, f"{model_name} answered a small question {duration_text}, but wrongly: use a larger model"
         )
     return report_ok(subject, f"{model_name} answered a small question correctly {duration_text}")
 

@@ -4,13 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.registration import RegisteredApp
 from bot.config.policy import (
@@ -30,12 +24,7 @@ _REMEDY = "check the name, and that the App or the token reaches it"
 
 
 def check_policy(
-    state: State,
-    file: str,
-    *,
-    running: bool,
-    grouped: bool = False,
-    app: RegisteredApp | None = None,
+    state: State, file: str, *, running: bool, grouped: bool = False, app: RegisteredApp | None = None
 ) -> Iterator[DoctorFinding]:
     """Check that the policy is valid and in force, and that ecos knows its owners, repositories and master issues.
 
@@ -54,21 +43,15 @@ def check_policy(
     if file_policy is not None and compute_policy_hash(file_policy) != state.policy_hash:
         current = file_policy
         if grouped:
-            yield report_warning(
-                "policy", "this file is not in force: restart most members with it"
-            )
+            yield report_warning("policy", "this file is not in force: restart most members with it")
         elif running:
-            yield report_warning(
-                "policy", "this file is not in force yet: if that lasts, restart ecos with it"
-            )
+            yield report_warning("policy", "this file is not in force yet: if that lasts, restart ecos with it")
         yield from (
             report_warning("policy", f"at the next start, {loss}")
             for loss in describe_policy_deletions(state.policy, file_policy)
         )
     if not file and state.policy_hash:
-        yield report_ok(
-            "policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last policy that it had"
-        )
+        yield report_ok("policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last policy that it had")
     if file_policy is not None or state.policy_hash:
         yield from (report_warning("policy", doubt) for doubt in find_policy_warnings(current))
     elif not current.owners:
@@ -76,16 +59,12 @@ def check_policy(
         yield report_ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
     if app is None and not state.applied:
         if current.owners:
-            yield report_skipped(
-                "policy", "its owners and master issues are checked once ecos has run"
-            )
+            yield report_skipped("policy", "its owners and master issues are checked once ecos has run")
         return
     yield from _check_owners(current.owners, state, app)
     for repo in dict.fromkeys(row.repo for row in current.aliases):
         if state.resolve_repository_name(repo) is None:
-            yield report_warning(
-                f"repository {repo}", "not known, so its aliases mean nothing: " + _REMEDY
-            )
+            yield report_warning(f"repository {repo}", "not known, so its aliases mean nothing: " + _REMEDY)
     for ref in current.masters:
         yield _check_master_issue(ref, state)
     for subject, problem in list_invalid_config_files(state):
@@ -103,9 +82,7 @@ def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[D
         yield report_warning("privacy", warning)
 
 
-def _check_owners(
-    owners: Sequence[str], state: State, app: RegisteredApp | None
-) -> Iterator[DoctorFinding]:
+def _check_owners(owners: Sequence[str], state: State, app: RegisteredApp | None) -> Iterator[DoctorFinding]:
     """Check that ecos is installed for each owner in the policy.
 
     Without GitHub's list of installations, only the owners that the log does not know get a finding.
@@ -116,9 +93,7 @@ def _check_owners(
         if owner.casefold() not in in_log and any(map(is_token_installation, state.installations)):
             yield report_warning(f"owner {owner}", "not served: check the name")
         elif owner.casefold() not in (in_log if listed_by_github is None else listed_by_github):
-            message = (
-                "ecos is not installed there, or suspended: install the App, or unlist the owner"
-            )
+            message = "ecos is not installed there, or suspended: install the App, or unlist the owner"
             if app and not app.is_known_public and app.owner.casefold() != owner.casefold():
                 message += f". The App belongs to {app.owner}: only a public one can be installed for others"
             yield report_warning(f"owner {owner}", message)
@@ -143,8 +118,5 @@ def _check_master_issue(ref: IssueRef, state: State) -> DoctorFinding:
     if repository is None:
         return report_warning(subject, f"its repository is not known: {_REMEDY}")
     if IssueId(repository.snapshot.id, ref.number) not in state.items:
-        return report_warning(
-            subject,
-            "not known yet: it gets its roll-up once something happens there or links to it",
-        )
+        return report_warning(subject, "not known yet: it gets its roll-up once something happens there or links to it")
     return report_ok(subject, "known")

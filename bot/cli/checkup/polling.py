@@ -9,31 +9,16 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.preflight import report_preflight_finding
-from bot.cli.checkup.registration import (
-    AskViaBot,
-    check_clock_skew,
-    check_rate_limit,
-    require_answer_body,
-)
+from bot.cli.checkup.registration import AskViaBot, check_clock_skew, check_rate_limit, require_answer_body
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.service import describe_polling_progress, describe_writer, runs_with_user_token
 from bot.config.normalization import WEBHOOK_SECRET_VARIABLE
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.values import parse_yes_or_no
-from bot.config.variables import (
-    PRIVATE_KEY_PATH_VARIABLE,
-    PRIVATE_KEY_VARIABLE,
-    read_variables_with_defaults,
-)
+from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage
 from bot.features.polling.worker import POLLING_PROGRESS_KEY
 from bot.features.preflight.rights import find_missing_scopes
@@ -61,10 +46,7 @@ class RunMode:
     @property
     def unused_variables(self) -> tuple[str, ...]:
         """The environment variables that the bot does not need in this mode."""
-        return (WEBHOOK_SECRET_VARIABLE,) * self.polls + (
-            "ECOS_APP_ID",
-            PRIVATE_KEY_VARIABLE,
-        ) * self.token
+        return (WEBHOOK_SECRET_VARIABLE,) * self.polls + ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE) * self.token
 
 
 def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -> RunMode:
@@ -76,10 +58,7 @@ def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -
     if report.get("running"):
         return RunMode("polling" in report, runs_with_user_token(State(), report))
     setting_texts = read_variables_with_defaults(environment)
-    has_app = any(
-        setting_texts[name]
-        for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
-    )
+    has_app = any(setting_texts[name] for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE))
     with suppress(Misconfigured, Outage):  # other checks say what is wrong
         if parse_yes_or_no("ECOS_POLL", setting_texts["ECOS_POLL"]):
             return RunMode(polls=True, token=not has_app)
@@ -87,10 +66,7 @@ def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -
             state = recover_state(history)
             marks = history.find_entries_by_key(POLLING_PROGRESS_KEY)
             if marks and marks[-1].entry.term == state.term:
-                return RunMode(
-                    polls=True,
-                    token=not has_app and (runs_with_user_token(state, {}) or not state.app),
-                )
+                return RunMode(polls=True, token=not has_app and (runs_with_user_token(state, {}) or not state.app))
     return RunMode()
 
 
@@ -103,25 +79,17 @@ def check_polling_progress(report: Mapping[str, Any]) -> Iterator[DoctorFinding]
         return
     if problem := polling["unreachable"]:
         make_finding = report_wrong if TOKEN_REFUSED_PHRASE in problem else report_warning
-        yield make_finding(
-            "polling",
-            f"{describe_polling_progress(polling)}; ecos keeps trying, and then catches up",
-        )
+        yield make_finding("polling", f"{describe_polling_progress(polling)}; ecos keeps trying, and then catches up")
         yield report_skipped("GitHub", "not asked, since it does not answer the bot")
         return
-    yield report_ok(
-        "polling", f"ecos asks GitHub for changes, and {describe_polling_progress(polling)}"
-    )
+    yield report_ok("polling", f"ecos asks GitHub for changes, and {describe_polling_progress(polling)}")
     yield report_ok("writes", describe_writer(polling))
     for name, problem in polling["failing"].items():
-        yield report_warning(
-            f"polling of {name}", f"{problem}; its changes are read once that works again"
-        )
+        yield report_warning(f"polling of {name}", f"{problem}; its changes are read once that works again")
     refused = {(kind, reason): count for kind, reason, count in report["refused"]}
     if polling["token"] and (count := refused.get(("write", "forbidden"))):
         yield report_warning(
-            "token",
-            f"writes that GitHub forbade since the start: {count}. It needs {FINE_GRAINED_PERMISSIONS}",
+            "token", f"writes that GitHub forbade since the start: {count}. It needs {FINE_GRAINED_PERMISSIONS}"
         )
 
 
@@ -133,11 +101,7 @@ def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
     """
     answer = ask(USER_PATH, None)
     require_answer_body(answer)
-    expiry_note = (
-        f" until {answer['headers'][TOKEN_EXPIRY_HEADER]}"
-        if TOKEN_EXPIRY_HEADER in answer["headers"]
-        else ""
-    )
+    expiry_note = f" until {answer['headers'][TOKEN_EXPIRY_HEADER]}" if TOKEN_EXPIRY_HEADER in answer["headers"] else ""
     yield report_ok("GitHub", f"it accepts the token{expiry_note}")
     yield from _check_token_scopes(answer["headers"].get(SCOPES_HEADER))
     yield check_clock_skew(answer, answer["at"], signs=False)
@@ -145,17 +109,13 @@ def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
     reached = {repository.installation for repository in state.repositories.values()}
     for installation, account in sorted(state.installations.items()):
         if installation not in reached:
-            message = (
-                "no repository is served: the token must reach them, and you need the right to push"
-            )
+            message = "no repository is served: the token must reach them, and you need the right to push"
             yield report_warning(f"owner {account.login}", message)
 
 
 def _check_token_scopes(scopes: str | None) -> Iterator[DoctorFinding]:
     if scopes is None:
-        yield report_skipped(
-            "token", f"GitHub does not say what it may do. It needs {FINE_GRAINED_PERMISSIONS}"
-        )
+        yield report_skipped("token", f"GitHub does not say what it may do. It needs {FINE_GRAINED_PERMISSIONS}")
     elif missing := find_missing_scopes(scopes):
         yield from map(report_preflight_finding, missing)
     else:
@@ -168,8 +128,6 @@ def check_token_available(environment: Mapping[str, str]) -> Iterator[DoctorFind
         settings = read_settings(environment, complete=False)
         try:
             refuse_token_redirect(settings, click.get_current_context().obj.environment)
-            yield report_ok(
-                "token", f"from {build_user_auth(settings.github_host, environment).source}"
-            )
+            yield report_ok("token", f"from {build_user_auth(settings.github_host, environment).source}")
         except Misconfigured as error:
             yield report_wrong("token", str(error))

@@ -3,13 +3,7 @@
 from collections.abc import Iterator, Mapping
 from contextlib import closing
 
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.preflight.client import PreflightClient
 from bot.features.preflight.report import BaseTest, PreflightFinding, PreflightRequest, Problem
@@ -18,9 +12,7 @@ from bot.features.preflight.texts import describe_base_test, describe_finding, d
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
 
 
-def check_agent_work(
-    environment: Mapping[str, str], *, test_bases: bool
-) -> Iterator[DoctorFinding]:
+def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Iterator[DoctorFinding]:
     """Yield what applies to the agents' work and what would stop it, and wait for the tests of the bases."""
     with closing(PreflightClient(environment)) as client:
         preflight = client.check_work(PreflightRequest(test_bases=test_bases))

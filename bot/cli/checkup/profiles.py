@@ -7,12 +7,7 @@ from bot.cli.checkup.finding import DoctorFinding, report_warning
 from bot.errors import Misconfigured
 from bot.features.runs.limits import build_budget
 from bot.features.runs.service.obstacle_texts import explain_pause
-from bot.runner.agents.profiles import (
-    load_accepted_tests,
-    load_profiles,
-    locate_accepted_tests,
-    locate_user_profiles,
-)
+from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
@@ -38,11 +33,7 @@ def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Doc
     except Misconfigured as error:
         yield report_warning("profiles", str(error))
         return
-    files |= {
-        name: locate_user_profiles(environment)
-        for profile in profiles
-        for name in profile.repositories
-    }
+    files |= {name: locate_user_profiles(environment) for profile in profiles for name in profile.repositories}
     served = [
         str(repository.snapshot.name).casefold()
         for repository in state.repositories.values()
@@ -50,7 +41,4 @@ def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Doc
     ]
     for pattern, file in files.items():
         if served and not filter_names(served, pattern):
-            yield report_warning(
-                "profiles",
-                f"{pattern} matches no repository that ecos serves: correct it in {file}",
-            )
+            yield report_warning("profiles", f"{pattern} matches no repository that ecos serves: correct it in {file}")

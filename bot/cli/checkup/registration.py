@@ -8,13 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    report_ok,
-    report_skipped,
-    report_warning,
-    report_wrong,
-)
+from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.errors import Outage
 from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
 from bot.github.app_permissions import (
@@ -27,12 +21,7 @@ from bot.github.app_permissions import (
 )
 from bot.github.objects import GitHubInstallation, GitHubShape, parse_shape, to_actor
 from bot.github.reader import App
-from bot.github.registration import (
-    APP_PATH,
-    INSTALLATIONS_PATH,
-    RATE_LIMIT_PATH,
-    WEBHOOK_CONFIG_PATH,
-)
+from bot.github.registration import APP_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, WEBHOOK_CONFIG_PATH
 from bot.system.http_date import parse_http_instant
 from bot.vocabulary import Instant
 
@@ -86,28 +75,17 @@ def fetch_registered_app(ask: AskViaBot, *, keyless: bool) -> RegisteredApp | No
     if not keyless:
         with suppress(Outage):
             installations = parse_shape(
-                require_answer_body(ask(INSTALLATIONS_PATH, None)),
-                list[GitHubInstallation],
-                "installations",
+                require_answer_body(ask(INSTALLATIONS_PATH, None)), list[GitHubInstallation], "installations"
             )
             active_accounts = (
-                to_actor(installation.account)
-                for installation in installations
-                if installation.suspended_at is None
+                to_actor(installation.account) for installation in installations if installation.suspended_at is None
             )
-            installed = frozenset(
-                account.login.casefold() for account in active_accounts if account.login
-            )
+            installed = frozenset(account.login.casefold() for account in active_accounts if account.login)
     return RegisteredApp(app.id, to_actor(app.owner).login, app.owner.type == "User", installed)
 
 
 def check_app_registration(
-    ask: AskViaBot,
-    owners: frozenset[str],
-    now: Callable[[], Instant],
-    *,
-    keyless: bool = False,
-    polls: bool = False,
+    ask: AskViaBot, owners: frozenset[str], now: Callable[[], Instant], *, keyless: bool = False, polls: bool = False
 ) -> Iterator[DoctorFinding]:
     """Yield all findings about the App on GitHub.
 
@@ -122,12 +100,8 @@ def check_app_registration(
     except Outage as outage:
         executor_note = " at the executor" if keyless else ""
         causes = "the network" if "reason" in answer else "ECOS_APP_ID, the private key"
-        yield report_wrong(
-            "GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{executor_note}"
-        )
-        yield report_skipped(
-            "App", "its permissions, events, webhook and deliveries were not checked"
-        )
+        yield report_wrong("GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{executor_note}")
+        yield report_skipped("App", "its permissions, events, webhook and deliveries were not checked")
         if "date" in answer.get("headers", ()):  # a wrong clock is one cause of a refusal
             yield check_clock_skew(answer, bot_time)
         return
@@ -156,8 +130,7 @@ def _check_permissions(granted: Mapping[str, str]) -> Iterator[DoctorFinding]:
             )
         else:
             yield report_wrong(
-                f"permission {name}",
-                f"{granted_level}, and {level} is needed: give it in the App's settings",
+                f"permission {name}", f"{granted_level}, and {level} is needed: give it in the App's settings"
             )
 
 
@@ -184,30 +157,21 @@ def _check_webhook_config(answer: GitHubAnswer) -> Iterator[DoctorFinding]:
     url = hook.get("url")
     content_type = hook.get("content_type")
     if not url:
-        yield report_wrong(
-            "webhook", "has no address: give https://your.host/webhooks in the App's settings"
-        )
+        yield report_wrong("webhook", "has no address: give https://your.host/webhooks in the App's settings")
     elif not str(url).endswith("/webhooks"):
-        yield report_wrong(
-            "webhook", f"goes to {url}, where ecos does not listen: its path is /webhooks"
-        )
+        yield report_wrong("webhook", f"goes to {url}, where ecos does not listen: its path is /webhooks")
     else:
         yield report_ok("webhook", f"goes to {url}")
     if content_type == "json":
         yield report_ok("webhook, content type", "json")
     else:
-        yield report_wrong(
-            "webhook, content type",
-            f"{content_type}: choose application/json in the App's settings",
-        )
+        yield report_wrong("webhook, content type", f"{content_type}: choose application/json in the App's settings")
     if not str(url).startswith("https:"):
         yield report_skipped("webhook, certificate", "the webhook's address does not use HTTPS")
     elif str(hook.get("insecure_ssl")) == "0":
         yield report_ok("webhook, certificate", "GitHub checks it")
     else:
-        yield report_warning(
-            "webhook, certificate", "GitHub does not check it: enable SSL verification"
-        )
+        yield report_warning("webhook, certificate", "GitHub does not check it: enable SSL verification")
 
 
 def _check_installations(
@@ -234,9 +198,7 @@ def _check_installation(
     login = to_actor(grant.account).login
     subject = f"installation {login}"
     if grant.suspended_at is not None:
-        yield report_warning(
-            subject, "suspended: nothing comes from there until somebody unsuspends it on GitHub"
-        )
+        yield report_warning(subject, "suspended: nothing comes from there until somebody unsuspends it on GitHub")
         return
     if owners and login.casefold() not in owners:
         yield report_warning(subject, "the policy does not list this owner: its events are ignored")
@@ -246,8 +208,7 @@ def _check_installation(
         make_finding = report_warning if name.partition(":")[0] in OPTIONAL_GRANTS else report_wrong
         kind = "permission" if ":" in name else "event"
         yield make_finding(
-            subject,
-            f"has not accepted the {kind} {name}, so {EFFECT_IF_MISSING[name]}: its owner accepts it on GitHub",
+            subject, f"has not accepted the {kind} {name}, so {EFFECT_IF_MISSING[name]}: its owner accepts it on GitHub"
         )
     if not pending:
         yield report_ok(subject, "has accepted all that the App asks for")
@@ -263,9 +224,7 @@ def _list_unaccepted(grant: InstallationGrant, app: App, subscribed: EventNames)
             yield f"{name}: {PERMISSIONS[name]}"
     accepted_events = grant.events
     if accepted_events is not None:
-        yield from (
-            event for event in EVENTS if event in subscribed and event not in accepted_events
-        )
+        yield from (event for event in EVENTS if event in subscribed and event not in accepted_events)
 
 
 class _RateLimit(GitHubShape):
@@ -283,20 +242,14 @@ class _RateLimitResponse(GitHubShape):
 
 def check_rate_limit(subject: str, answer: GitHubAnswer) -> DoctorFinding:
     try:
-        core = parse_shape(
-            require_answer_body(answer), _RateLimitResponse, "the rate limit"
-        ).resources.core
+        core = parse_shape(require_answer_body(answer), _RateLimitResponse, "the rate limit").resources.core
     except Outage as outage:
         return report_warning(subject, f"cannot be checked: {outage}")
-    make_finding = (
-        report_ok if core.remaining >= core.limit * LOW_RATE_LIMIT_SHARE else report_warning
-    )
+    make_finding = report_ok if core.remaining >= core.limit * LOW_RATE_LIMIT_SHARE else report_warning
     return make_finding(subject, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def check_clock_skew(
-    answer: GitHubAnswer, local_time: Instant, *, signs: bool = True
-) -> DoctorFinding:
+def check_clock_skew(answer: GitHubAnswer, local_time: Instant, *, signs: bool = True) -> DoctorFinding:
     """Compare ``local_time`` with the date in GitHub's answer.
 
     A large skew is an error only if ecos ``signs`` its requests with the time, as an App does.
@@ -308,8 +261,7 @@ def check_clock_skew(
     message = f"{skew_seconds:+.0f} s from GitHub's"
     if signs and abs(skew_seconds) * 1000 >= JWT_BACKDATING:
         return report_wrong(
-            "clock",
-            f"{message}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",
+            "clock", f"{message}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP"
         )
     if abs(skew_seconds) * 1000 >= MIN_CLOCK_CORRECTION:
         return report_warning("clock", f"{message}: keep it right with NTP")
@@ -321,11 +273,7 @@ def require_answer_body(answer: GitHubAnswer) -> Any:
     if "reason" in answer:
         raise Outage(f"GitHub gave no answer ({answer['reason']})")
     if answer.get("status") != 200:
-        quote = (
-            f" ({message[:MAX_QUOTED_CHARACTERS]})"
-            if (message := extract_error_message(answer))
-            else ""
-        )
+        quote = f" ({message[:MAX_QUOTED_CHARACTERS]})" if (message := extract_error_message(answer)) else ""
         raise Outage(f"GitHub answered {answer.get('status')}{quote}")
     return answer.get("body")
 

@@ -38,14 +38,10 @@ def check_runtime(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
         try:
             raise_if_ledger_lost(find_ledger_to_read(get_data_dir(environment)))
         except LedgerLost as lost:
-            if find_ledger_to_read(
-                get_data_dir(environment)
-            ).exists():  # else the ledger's check says it
+            if find_ledger_to_read(get_data_dir(environment)).exists():  # else the ledger's check says it
                 yield report_wrong("ledger", str(lost))
         with open_ledger_reader(environment) as history:
-            yield from check_future_entries(
-                history, report.get("clock", {}).get("now") or wall_clock()
-            )
+            yield from check_future_entries(history, report.get("clock", {}).get("now") or wall_clock())
 
 
 def check_background_tasks(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
@@ -67,9 +63,7 @@ def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     if clock_report["refuted"]:
         yield report_wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
     elif not full_report.get("polling", {}).get("unreachable"):  # else it has slept, and is offline
-        yield report_warning(
-            "time", f"{times} until GitHub confirms it: check the clock and the network"
-        )
+        yield report_warning("time", f"{times} until GitHub confirms it: check the clock and the network")
 
 
 def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[DoctorFinding]:
@@ -102,9 +96,7 @@ def check_messaging(full_report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
             yield report_warning(f"queue {name}", f"{jobs['dead']} dead: `ecos jobs` says why")
         if jobs["waiting"] and not jobs["running"]:
             advice = "start `ecos worker`, or see ECOS_LOCAL_QUEUES"
-            yield report_warning(
-                f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}"
-            )
+            yield report_warning(f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}")
 
 
 def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:

@@ -29,11 +29,7 @@ _CHECKS = (
         "Agents, issues and crews do not all depend on one person or token.",
     ),
     ("circles", plans.check_master_cycles, "No master issue waits for itself."),
-    (
-        "queues",
-        work.check_queues,
-        "Each queue has a worker, and no reader of events is far behind.",
-    ),
+    ("queues", work.check_queues, "Each queue has a worker, and no reader of events is far behind."),
     ("sessions", plans.check_sessions, "No open session contradicts its strategy."),
 )
 """The design checks, each with its name, its function, and the message to show if it finds nothing."""
@@ -112,9 +108,7 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
         raise click.UsageError("Add --validate-architecture.")
     for name in options["accept"]:
         if name.partition(":")[0].casefold() not in SOURCE_BY_RULE:
-            raise click.UsageError(
-                f"--accept {name} names no rule. Use one of {', '.join(SOURCE_BY_RULE)}."
-            )
+            raise click.UsageError(f"--accept {name} names no rule. Use one of {', '.join(SOURCE_BY_RULE)}.")
     description = describe_setup(environment, options["group"], options["parties"])
     report = _build_report(description, options["accept"], strict=options["strict"])
     theory = options["theory_mode"]
@@ -123,25 +117,15 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
     return 0 if report["passed"] else 1
 
 
-def _build_report(
-    description: SetupDescription, accept: Sequence[str], *, strict: bool
-) -> dict[str, Any]:
+def _build_report(description: SetupDescription, accept: Sequence[str], *, strict: bool) -> dict[str, Any]:
     """Run the checks, and build the JSON report, with the findings that ``accept`` names marked as accepted."""
     findings = [*description.doubts, *run_design_checks(description.setup)]
     if description.empty:  # ecos's own defaults say nothing about anybody's set-up
         findings = [finding for finding in findings if finding.level is not FindingLevel.OK]
     failing_levels = {*FindingLevel} - {FindingLevel.OK} if strict else {FindingLevel.WRONG}
     rows = [
-        {
-            "id": finding.id,
-            "level": finding.level,
-            "accepted": any(map(finding.is_accepted_by, accept)),
-        }
-        | {
-            "reason": finding.reason,
-            "source": SOURCE_BY_RULE.get(finding.rule, ""),
-            "mend": finding.mend,
-        }
+        {"id": finding.id, "level": finding.level, "accepted": any(map(finding.is_accepted_by, accept))}
+        | {"reason": finding.reason, "source": SOURCE_BY_RULE.get(finding.rule, ""), "mend": finding.mend}
         for finding in findings
     ]
     return {
@@ -149,9 +133,7 @@ def _build_report(
         "checked": {} if description.empty else count_checked_objects(description.setup),
         "read": description.read,
         "findings": sorted(rows, key=_build_sort_key),
-        "unused_accepts": [
-            name for name in accept if not any(finding.is_accepted_by(name) for finding in findings)
-        ],
+        "unused_accepts": [name for name in accept if not any(finding.is_accepted_by(name) for finding in findings)],
     }
 
 
@@ -172,9 +154,7 @@ def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]
         label = _choose_label(row)
         yield _wrap_with_label(f"{row['id'].removeprefix(f'{label}:')}  {row['reason']}", label)
         next_has_same_fix = (
-            label == FindingLevel.UNCHECKED
-            and following
-            and _build_sort_key(following) == _build_sort_key(row)
+            label == FindingLevel.UNCHECKED and following and _build_sort_key(following) == _build_sort_key(row)
         )
         if row["mend"] and not row["accepted"] and not next_has_same_fix:
             yield _wrap_with_label(f"Fix: {row['mend']}")
@@ -195,9 +175,7 @@ def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]
 
 def _render_scope_and_theory(report: Mapping[str, Any], *, theory: bool) -> Iterator[str]:
     """Yield the line that says how much was checked and, with ``theory``, the theory behind the checks."""
-    counts = (
-        format_count(count, key[:-1].replace("_", " ")) for key, count in report["checked"].items()
-    )
+    counts = (format_count(count, key[:-1].replace("_", " ")) for key, count in report["checked"].items())
     yield fill(f"Checked: {', '.join(counts)}.", 120)
     if theory:
         yield "\nThe theory behind the checks:"
@@ -207,6 +185,4 @@ def _render_scope_and_theory(report: Mapping[str, Any], *, theory: bool) -> Iter
 def _wrap_with_label(text: str, label: str = "") -> str:
     """Wrap ``text`` at 120 columns, with ``label`` in the left margin."""
     line = label.ljust(len(_LABEL_INDENT)) + text
-    return fill(
-        line, 120, subsequent_indent=_LABEL_INDENT, break_long_words=False, break_on_hyphens=False
-    )
+    return fill(line, 120, subsequent_indent=_LABEL_INDENT, break_long_words=False, break_on_hyphens=False)

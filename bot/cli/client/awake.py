@@ -19,9 +19,7 @@ MAX_UNANSWERED_POLLS = 24
 """For how many polls the bot's last answer still counts, so that the machine does not sleep while the bot restarts."""
 MAX_POLLS_FOR_MESSAGE = 60
 """For how many polls after the end of the work an unsent message keeps the machine awake."""
-GRANTED_NOTICE = (
-    "This machine stays awake while the work goes on. It still sleeps if you close the lid."
-)
+GRANTED_NOTICE = "This machine stays awake while the work goes on. It still sleeps if you close the lid."
 REFUSED_NOTICE = (
     "The system refused to keep this machine awake, and work stops while it sleeps. "
     f"Turn off sleep in its power settings; {KEEP_AWAKE_VARIABLE}=no then hides this line."
@@ -76,10 +74,7 @@ async def stay_awake_for_work(
 
 
 async def _follow_work(
-    guard: SleepGuard,
-    environment: Mapping[str, str],
-    has_attempt: Callable[[], bool],
-    has_message: Callable[[], bool],
+    guard: SleepGuard, environment: Mapping[str, str], has_attempt: Callable[[], bool], has_message: Callable[[], bool]
 ) -> None:
     can_go_on = False
     unanswered_polls = 0

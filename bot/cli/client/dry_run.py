@@ -21,10 +21,7 @@ from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.survey import build_installation_changes, survey_installations
-from bot.record.action import (
-    ActionId,
-    make_action_id,
-)
+from bot.record.action import ActionId, make_action_id
 from bot.record.inbound import Inbound, InstallationChanged
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Decided, Payload, Received
@@ -86,33 +83,23 @@ class DryRun:
     def survey_installation(self, inbound: Inbound) -> None:
         """If the installation of ``inbound`` is unknown, read its repositories from GitHub, as the bot does."""
         source = get_inbound_source(inbound)
-        if (
-            source is None
-            or source.installation is None
-            or isinstance(inbound, InstallationChanged)
-        ):
+        if source is None or source.installation is None or isinstance(inbound, InstallationChanged):
             return
         if source.installation not in self.state.installations:
-            for surveyed in run_without_event_loop(
-                survey_installations(lambda: self.state, self.send)
-            ):
+            for surveyed in run_without_event_loop(survey_installations(lambda: self.state, self.send)):
                 for change in build_installation_changes(surveyed, self.state):
                     self.decide(f"survey:{surveyed.installation.id}", change, ())
 
     def decide(self, cause: str, inbound: Inbound, texts: tuple[Text, ...]) -> Decided:
         """Decide ``inbound``, and apply the decision to the state in memory."""
         self.new |= {text.id: text.content for text in texts}
-        dependencies = GatherDependencies(
-            lambda: self.state, lambda: os.urandom(SALT_BYTES), self.host, self.app
-        )
+        dependencies = GatherDependencies(lambda: self.state, lambda: os.urandom(SALT_BYTES), self.host, self.app)
         gathered = run_without_event_loop(gather_inputs(cause, inbound, dependencies, self))
         self.app = gathered.app
         self.new |= {text.id: text.content for text in gathered.texts}
         observed = gathered.to_observed(self.now)
         state_slice = build_slice(self.state, gathered.wanted)
-        situation = build_situation_if_current(
-            cause, inbound, observed, state_slice, gathered.looked
-        )
+        situation = build_situation_if_current(cause, inbound, observed, state_slice, gathered.looked)
         if situation is None:
             raise BrokenInvariant("the state moved during a rehearsal, and nobody else holds it")
         decision = decide(inbound, situation)
@@ -175,10 +162,7 @@ def render_action_texts(decided: Decided, audience: Audience) -> Iterator[tuple[
     for position, action in enumerate(decided.actions):
         repository = audience.state.repositories.get(action.item.repo)
         local_audience = Audience(
-            audience.state,
-            audience.words,
-            audience.pages,
-            repository.snapshot if repository else None,
+            audience.state, audience.words, audience.pages, repository.snapshot if repository else None
         )
         text = get_write_kind(action).shown(action, local_audience)
         if text is not None:

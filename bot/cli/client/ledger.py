@@ -66,9 +66,7 @@ class LedgerView:
                 f"{reference!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"
             )
         if mention.repo is None:
-            raise UserMistake(
-                f"{reference} names no repository: write REPO{strip_punctuation(reference)}"
-            )
+            raise UserMistake(f"{reference} names no repository: write REPO{strip_punctuation(reference)}")
         resolved = name_lookup.look_up_mention(mention, None, self.state)
         if resolved is None:
             raise UserMistake(
@@ -93,9 +91,7 @@ def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]
     refuse_git_tracked_folder(get_data_dir(environment))
     with LedgerReader(path) as history:
         try:
-            refuse_newer_ledger(
-                history.get_newest_fold_version(), history.find_newest_entry("decided")
-            )
+            refuse_newer_ledger(history.get_newest_fold_version(), history.find_newest_entry("decided"))
             yield history
         except apsw.Error as error:
             raise Misconfigured(f"{path}: {describe_read_error(error)}") from error
@@ -143,18 +139,13 @@ def open_ledger_view(
     with open_ledger_reader(environment) as history:
         index = None if at is None else history.find_index_at_time(at)
         if index == 0:
-            raise UserMistake(
-                f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time"
-            )
+            raise UserMistake(f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time")
         with pause_garbage_collector():
             state = recover_state(history, index)
         if is_filled_by_scan(state) and state.imports and not quiet:
             names = sorted(str(state.repositories[repo].snapshot.name) for repo in state.imports)
             more = f" and {len(names) - 1} more" if names[1:] else ""
-            print_safe_text(
-                f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.",
-                err=True,
-            )
+            print_safe_text(f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.", err=True)
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
         state = add_filed_issues(add_missing_plan_entries(state, history), history.get_text)
         yield LedgerView(history, build_scan_view(state), api_url)
@@ -162,11 +153,7 @@ def open_ledger_view(
 
 def _describe_log_start(history: HistoryReader) -> str:
     first = next(iter(history.read_page(Index(0), 1)), None)
-    return (
-        f"its log starts at {format_timestamp(first.entry.recorded_at)}"
-        if first
-        else "its log is empty"
-    )
+    return f"its log starts at {format_timestamp(first.entry.recorded_at)}" if first else "its log is empty"
 
 
 @contextmanager

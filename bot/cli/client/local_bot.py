@@ -22,9 +22,7 @@ _LOOPBACK_BY_WILDCARD = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 wh
 
 def read_bot_address(environment: Mapping[str, str]) -> str:
     """Return the URL at which the bot of the data folder listens. Raises Outage if the bot does not run."""
-    parts = urlsplit(
-        _read_bot_file(get_bot_address_path(get_data_dir(environment)), environment).strip()
-    )
+    parts = urlsplit(_read_bot_file(get_bot_address_path(get_data_dir(environment)), environment).strip())
     host = _LOOPBACK_BY_WILDCARD.get(parts.hostname or "")
     return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
 
@@ -48,19 +46,14 @@ def _choose_start_advice(environment: Mapping[str, str]) -> str:
     if name := find_pbft_member_name({"ECOS_DATA_DIR": str(folder)}):
         command = "executor" if name == EXECUTOR_NAME else "serve"
         return f"start it with `ecos {command} --group {name}.yml`"
-    if installation and not (
-        get_settings_path(folder).exists() or get_operator_token_path(folder).exists()
-    ):
+    if installation and not (get_settings_path(folder).exists() or get_operator_token_path(folder).exists()):
         return (
             f"your installation is in {installation}: set ECOS_DATA_DIR to that, "
             f"or run this without ECOS_DATA_DIR in a folder that has no {DEFAULT_DATA_DIR}"
         )
     if find_ledger_to_read(folder).exists():
         with suppress(Misconfigured):
-            if (
-                is_scanned({"ECOS_DATA_DIR": str(folder)})
-                and not get_settings_path(folder).exists()
-            ):
+            if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not get_settings_path(folder).exists():
                 return "a scan only reads. Start the bot with `ecos up`, and then run this again"
         return "start it with `ecos serve`"
     return (
@@ -80,6 +73,4 @@ def _read_bot_file(path: Path, environment: Mapping[str, str]) -> str:
             f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"
         ) from None
     except OSError as error:
-        raise Misconfigured(
-            f"ECOS_DATA_DIR: {path} cannot be read ({error.strerror}): name the bot's folder"
-        ) from None
+        raise Misconfigured(f"ECOS_DATA_DIR: {path} cannot be read ({error.strerror}): name the bot's folder") from None

@@ -21,12 +21,7 @@ def post_to_bot(
     """Send one request to the running bot. Raises Outage if it does not answer."""
     try:
         return httpx.post(
-            url,
-            content=body,
-            headers=dict(headers),
-            timeout=timeout,
-            trust_env=False,
-            verify=_uses_tls(url),
+            url, content=body, headers=dict(headers), timeout=timeout, trust_env=False, verify=_uses_tls(url)
         )
     except httpx.TransportError as error:
         raise _build_no_answer_error(url, error) from None
@@ -36,34 +31,25 @@ def fetch_readiness_checks(environment: Mapping[str, str]) -> Mapping[str, Mappi
     """Return the results of the running bot's own readiness checks, by name. Raises Outage if the bot does not run."""
     url = f"{read_bot_address(environment)}/readyz"
     try:
-        response = httpx.get(
-            url, timeout=REQUEST_TIMEOUT_SECONDS, trust_env=False, verify=_uses_tls(url)
-        )
+        response = httpx.get(url, timeout=REQUEST_TIMEOUT_SECONDS, trust_env=False, verify=_uses_tls(url))
     except httpx.TransportError as error:
         raise _build_no_answer_error(url, error) from None
     with suppress(ValueError):
         match response.json():
             case {"checks": dict(checks)} if checks:
                 return checks
-    raise Outage(
-        f"what answers at {url} (with {response.status_code}) is not ecos: does `ecos serve` run?"
-    )
+    raise Outage(f"what answers at {url} (with {response.status_code}) is not ecos: does `ecos serve` run?")
 
 
 def send_operator_request(
-    environment: Mapping[str, str],
-    request: Mapping[str, Any],
-    timeout: float = REQUEST_TIMEOUT_SECONDS,
+    environment: Mapping[str, str], request: Mapping[str, Any], timeout: float = REQUEST_TIMEOUT_SECONDS
 ) -> Mapping[str, Any]:
     """Have the local bot carry out ``request`` in this user's name, and return its JSON answer.
 
     Raises UserMistake if the bot refuses, and Outage if it fails or does not answer.
     """
     url = f"{read_bot_address(environment)}/operator"
-    headers = {
-        "authorization": f"Bearer {read_terminal_token(environment)}",
-        "content-type": "application/json",
-    }
+    headers = {"authorization": f"Bearer {read_terminal_token(environment)}", "content-type": "application/json"}
     body = httpx.Request("POST", url, json={**request, "operator": _get_operator_name()}).content
     response = post_to_bot(url, body, headers, timeout)
     document: Mapping[str, Any] = response.json() if _is_json(response) else {}
@@ -73,9 +59,7 @@ def send_operator_request(
         case 422:
             raise UserMistake(str(document.get("error", "the bot refused")))
         case _:
-            raise Outage(
-                f"the bot answered {response.status_code}: {document.get('error', 'see its log')}"
-            )
+            raise Outage(f"the bot answered {response.status_code}: {document.get('error', 'see its log')}")
 
 
 def _uses_tls(url: str) -> bool:

@@ -30,13 +30,9 @@ def resolve_address(environment: Mapping[str, str]) -> BotAddress:
     """
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
     if remote_settings.url and not remote_settings.token:
-        raise Misconfigured(
-            "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
-        )
+        raise Misconfigured("ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one")
     if not remote_settings.token:
-        return BotAddress(
-            local_bot.read_bot_address(environment), local_bot.read_terminal_token(environment)
-        )
+        return BotAddress(local_bot.read_bot_address(environment), local_bot.read_terminal_token(environment))
     # With a token, the user's installation gives its address and nothing else.
     url = remote_settings.url or local_bot.read_bot_address(
         add_installation_to_environment({**environment, "ECOS_TOKEN": ""})
@@ -81,9 +77,7 @@ def mask_secrets_in_agent_run(params: Params, environment: Mapping[str, str]) ->
     return mask_outgoing(params, environment)
 
 
-def call_operation(
-    environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
-) -> Result:
+def call_operation(environment: Mapping[str, str], operation: Operation[Params, Result], params: Params) -> Result:
     """Call ``operation`` on the bot at ``ECOS_URL``, or else on the local bot, and wait for its result."""
     if operation.slow:
         environment = with_long_deadline(environment)
@@ -97,26 +91,18 @@ def call_operation(
         return asyncio.run(call_remote_bot())
     try:
         return asyncio.run(
-            LocalRpcClient(resolve_address(environment), remote_settings.deadline).call(
-                operation, params
-            )
+            LocalRpcClient(resolve_address(environment), remote_settings.deadline).call(operation, params)
         )
     except EcosError:
-        _refuse_pbft_replica(
-            environment
-        )  # A PBFT replica has no /rpc, which would explain the error.
+        _refuse_pbft_replica(environment)  # A PBFT replica has no /rpc, which would explain the error.
         raise
 
 
-def call_as_operator(
-    environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
-) -> Result:
+def call_as_operator(environment: Mapping[str, str], operation: Operation[Params, Result], params: Params) -> Result:
     """Call ``operation`` on the bot of the data folder, with the operator's rights.
 
     Raises Misconfigured if ``ECOS_TOKEN`` is set.
     """
     if read_variables_with_defaults(environment)["ECOS_TOKEN"]:
-        raise Misconfigured(
-            "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
-        )
+        raise Misconfigured("ECOS_TOKEN is set, and this is for the operator: use a terminal without it")
     return call_operation({**environment, "ECOS_URL": ""}, operation, params)

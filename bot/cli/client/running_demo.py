@@ -20,12 +20,7 @@ from bot.errors import Outage
 from bot.system.files import remove_file
 from bot.system.locks import FileLock
 from bot.system.places import get_state_folder
-from bot.system.private_files import (
-    has_trusted_owner,
-    is_writable_by_others,
-    make_private_folder,
-    write_private_file,
-)
+from bot.system.private_files import has_trusted_owner, is_writable_by_others, make_private_folder, write_private_file
 
 COMMANDS_NEVER_USING_DEMO = frozenset(
     (
@@ -38,9 +33,7 @@ COMMANDS_NEVER_USING_DEMO = frozenset(
 
 They run an ecos of their own or real agents, destroy or save data, or write files that outlast the demo.
 """
-COMMANDS_PREFERRING_SCAN = frozenset(
-    ("status", "ready", "brief", "graph", "plan", "why", "context")
-)
+COMMANDS_PREFERRING_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "context"))
 """The commands that use a scan in place of the demo or of a stopped bot if the scan is newer, since its user
 has just been told to run them.
 """
@@ -82,13 +75,9 @@ def announce_demo(environment: Mapping[str, str], demo: Demo) -> Iterator[Callab
     with ExitStack() as stack:
         mark_ready: Callable[[], object] = lambda: None  # noqa: E731
         try:
-            mark_ready = _write_announcement(
-                stack, _locate_demos_folder(environment, make=True), demo
-            )
+            mark_ready = _write_announcement(stack, _locate_demos_folder(environment, make=True), demo)
         except OSError as error:
-            _print_to_stderr(
-                f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there."
-            )
+            _print_to_stderr(f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there.")
         yield mark_ready
 
 
@@ -101,18 +90,14 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
     if not demos:
         return environment
     demo, file, ready = demos[-1]
-    if command in COMMANDS_PREFERRING_SCAN and _read_mtime(
-        _LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME
-    ) > _read_mtime(file):
+    if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME) > _read_mtime(file):
         _print_to_stderr(
             f"Using your scan in {_LOCAL_DATA_FOLDER}, which is newer than the running demo. "
             f"For the demo, set ECOS_DATA_DIR={demo.folder}"
         )
         return environment
     newest_note = f", the newest of {len(demos)}" if demos[1:] else ""
-    _print_to_stderr(
-        f"Using the demo at {demo.url}{newest_note}.{'' if ready else ' Waiting until it is loaded.'}"
-    )
+    _print_to_stderr(f"Using the demo at {demo.url}{newest_note}.{'' if ready else ' Waiting until it is loaded.'}")
     if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME):
         _print_to_stderr(f"For your scan, set ECOS_DATA_DIR={_LOCAL_DATA_FOLDER}")
     while not ready:
@@ -125,9 +110,7 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
 
 def find_running_demo(environment: Mapping[str, str]) -> Demo | None:
     """Return the newest running demo, or None if there is none or the user has another ecos here."""
-    return next(
-        (announcement.demo for announcement in reversed(_list_usable_demos(environment))), None
-    )
+    return next((announcement.demo for announcement in reversed(_list_usable_demos(environment))), None)
 
 
 def is_demo(environment: Mapping[str, str]) -> bool:
@@ -212,12 +195,7 @@ def _remove_announcement(path: Path) -> None:
 def _list_running_demos(environment: Mapping[str, str]) -> list[_DemoAnnouncement]:
     """Return the announcements of the user's running demos, the oldest first."""
     try:
-        return [
-            *filter(
-                None,
-                map(_read_announcement, sorted(_locate_demos_folder(environment).glob("*.json"))),
-            )
-        ]
+        return [*filter(None, map(_read_announcement, sorted(_locate_demos_folder(environment).glob("*.json"))))]
     except OSError:
         return []
 

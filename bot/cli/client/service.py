@@ -87,9 +87,7 @@ def list_served_accounts(state: State) -> tuple[str, ...]:
     """Return the sorted logins of the accounts that ecos works for."""
     owners = name_lookup.list_ecosystem_owners(state)
     accounts = (account for account in state.installations.values() if not account.suspended)
-    return tuple(
-        sorted(account.login for account in accounts if account.login.casefold() in owners)
-    )
+    return tuple(sorted(account.login for account in accounts if account.login.casefold() in owners))
 
 
 def explain_why_nobody_is_served(state: State, report: Mapping[str, Any]) -> str | None:
@@ -97,11 +95,7 @@ def explain_why_nobody_is_served(state: State, report: Mapping[str, Any]) -> str
     if list_served_accounts(state):
         return None
     owners = name_lookup.list_ecosystem_owners(state)
-    suspended = sorted(
-        account.login
-        for account in state.installations.values()
-        if account.login.casefold() in owners
-    )
+    suspended = sorted(account.login for account in state.installations.values() if account.login.casefold() in owners)
     if suspended:
         return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
     survey_delay = report.get("delays", {}).get(SURVEY_WORK_NAME)

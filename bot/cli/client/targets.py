@@ -52,21 +52,11 @@ def parse_target(text: str, host: str) -> ScanTarget:
     address = _URL_PATTERN.fullmatch(text)
     if address is not None:
         over_ssh = bool(address["ssh"]) or "ssh" in text.partition(":")[0]
-        _require_same_host(
-            address["host"] or address["ssh"] or address["bare"], host, over_ssh=over_ssh
-        )
-    match = (
-        _URL_PATH_PATTERN.fullmatch(address["path"])
-        if address
-        else _SHORT_NAME_PATTERN.fullmatch(text)
-    )
+        _require_same_host(address["host"] or address["ssh"] or address["bare"], host, over_ssh=over_ssh)
+    match = _URL_PATH_PATTERN.fullmatch(address["path"]) if address else _SHORT_NAME_PATTERN.fullmatch(text)
     if match is None:
-        shown_input = (
-            "That address" if address or ":" in text else quote_for_error(text)
-        )  # it may hold a token
-        raise Misconfigured(
-            f"{shown_input} names no owner, repository or issue: {TARGET_SYNTAX_ADVICE}"
-        )
+        shown_input = "That address" if address or ":" in text else quote_for_error(text)  # it may hold a token
+        raise Misconfigured(f"{shown_input} names no owner, repository or issue: {TARGET_SYNTAX_ADVICE}")
     return ScanTarget(match["owner"], match["repo"], int(match["number"] or 0) or None)
 
 
@@ -82,9 +72,7 @@ def find_checkout_repository(host: str, folder: Path = Path()) -> ScanTarget:
     preferred_urls = (remotes.get(f"remote.{name}.url") for name in ("upstream", "origin"))
     url = next(filter(None, (*preferred_urls, *remotes.values())), "")
     if not _URL_PATTERN.fullmatch(url):
-        raise Misconfigured(
-            f"This folder is no git checkout with a remote on GitHub: {TARGET_SYNTAX_ADVICE}"
-        )
+        raise Misconfigured(f"This folder is no git checkout with a remote on GitHub: {TARGET_SYNTAX_ADVICE}")
     return parse_target(url, host)
 
 

@@ -26,12 +26,7 @@ from bot.cli.scan.session import ScanSession
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import get_settings_path
 from bot.config.installation import remember_installation
-from bot.config.policy import (
-    describe_policy_deletions,
-    parse_repository_pattern,
-    parse_topic,
-    read_policy,
-)
+from bot.config.policy import describe_policy_deletions, parse_repository_pattern, parse_topic, read_policy
 from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import Misconfigured, UserMistake
@@ -76,9 +71,7 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
     environment = read_scan_environment(terminal)
     selection = _read_selection(options)
     file = _choose_policy_path(options, terminal, environment)
-    reader = ScanClient.from_terminal(
-        terminal, read_settings({**environment, POLICY_VARIABLE: ""}, complete=False)
-    )
+    reader = ScanClient.from_terminal(terminal, read_settings({**environment, POLICY_VARIABLE: ""}, complete=False))
     reader = replace(reader, reads_collaborators=True)
     login = _require_user_login(reader, options)
 
@@ -90,9 +83,7 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
             options, reader, login, lambda targets: reader.scan(folder, targets, should_scan)
         )
         if problem := describe_scan_problem(session):
-            raise UserMistake(
-                f"{problem} {file} is not written yet: run `ecos {options.command}` again."
-            )
+            raise UserMistake(f"{problem} {file} is not written yet: run `ecos {options.command}` again.")
         with reader.open_ledger(folder) as ledger:
             plans = PlanMenu(ledger, session.repos)
             print_safe_text("\n".join(_render_scan_summary(session)))
@@ -105,13 +96,9 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
             )
             writes = build_write_preview(session, ledger, answers)
             privacy = [*explain_privacy(session, ledger, answers)]
-    other_installations = (
-        [] if is_served_as_user(environment) else warn_of_other_writer(reader, session, login)
-    )
+    other_installations = [] if is_served_as_user(environment) else warn_of_other_writer(reader, session, login)
     skips_adoption = options.skips_empty_questions and not _has_anything_to_keep(session, answers)
-    preview = (
-        [f"ecos writes on GitHub as {login}."] if skips_adoption else writes.render_lines(login)
-    )
+    preview = [f"ecos writes on GitHub as {login}."] if skips_adoption else writes.render_lines(login)
     print_safe_text("\n".join(("", *privacy, *preview, *other_installations, "")))
     adopt = options.adopt
     if adopt is None and not (options.yes or skips_adoption):
@@ -132,9 +119,7 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
 def _has_anything_to_keep(session: ScanSession, answers: InitAnswers) -> bool:
     """Return whether an adoption could write anything now: at a plan, a link or an open pull request."""
     state = session.state
-    return bool(answers.masters or state.links) or any(
-        item.is_open_pull for item in state.items.values()
-    )
+    return bool(answers.masters or state.links) or any(item.is_open_pull for item in state.items.values())
 
 
 def _read_selection(options: Options) -> RepositorySelection:
@@ -148,9 +133,7 @@ def _read_selection(options: Options) -> RepositorySelection:
     )
 
 
-def _choose_policy_path(
-    options: Options, terminal: Terminal, environment: Mapping[str, str]
-) -> Path:
+def _choose_policy_path(options: Options, terminal: Terminal, environment: Mapping[str, str]) -> Path:
     """Return the path to write the policy to.
 
     Raises Misconfigured if the policy may not be written there, or if the server would read another file.
@@ -182,13 +165,10 @@ def _require_user_login(reader: ScanClient, options: Options) -> str:
     if reader.settings.app_id:
         raise Misconfigured("ECOS_APP_ID is set, and `ecos init` is for your own token: unset it")
     if not reader.source:
-        raise Misconfigured(
-            f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN_ADVICE}"
-        )
+        raise Misconfigured(f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN_ADVICE}")
     if options.needs_questions and not has_terminal():
         raise Misconfigured(
-            "There is no terminal to ask on: add --yes to take what ecos proposes, "
-            "and --owner or --master to choose"
+            "There is no terminal to ask on: add --yes to take what ecos proposes, and --owner or --master to choose"
         )
     if (login := reader.fetch_login()) is None:
         raise Misconfigured(
@@ -198,10 +178,7 @@ def _require_user_login(reader: ScanClient, options: Options) -> str:
 
 
 def _choose_and_scan_owners(
-    options: Options,
-    reader: ScanClient,
-    login: str,
-    scan: Callable[[list[ScanTarget]], ScanSession],
+    options: Options, reader: ScanClient, login: str, scan: Callable[[list[ScanTarget]], ScanSession]
 ) -> ScanSession:
     """Find out whose repositories to read, from the options or by asking, and ``scan`` them.
 
@@ -219,20 +196,14 @@ def _choose_and_scan_owners(
     with open_ledger_view_or_empty({"ECOS_DATA_DIR": str(reader.settings.data_dir)}) as ledger:
         state = ledger.state
     logins = {account.login.casefold(): account.login for account in state.installations.values()}
-    proposed = [
-        logins.get(owner, owner) for owner in sorted(name_lookup.list_ecosystem_owners(state))
-    ] or [login]
+    proposed = [logins.get(owner, owner) for owner in sorted(name_lookup.list_ecosystem_owners(state))] or [login]
     if options.yes:
         return scan_owners(proposed)
     if options.command == "up":
-        print_safe_text(
-            f"Reading the repositories of {', '.join(proposed)}. For others, add --owner NAME."
-        )
+        print_safe_text(f"Reading the repositories of {', '.join(proposed)}. For others, add --owner NAME.")
         return scan_owners(proposed)
     question = "Whose repositories should ecos serve?"
-    return prompt_until_valid(
-        question, " ".join(proposed), lambda text: scan_owners(text.replace(",", " ").split())
-    )
+    return prompt_until_valid(question, " ".join(proposed), lambda text: scan_owners(text.replace(",", " ").split()))
 
 
 def _list_owner_logins(session: ScanSession) -> tuple[str, ...]:
@@ -248,15 +219,9 @@ def _choose_master_issues(options: Options, plans: PlanMenu) -> tuple[IssueRef, 
     if options.skips_empty_questions and not plans.listed:
         return ()
     proposed_rows = " ".join(map(str, range(1, len(plans.proposed) + 1)))
-    answer_forms = (
-        f"rows of the list, REPO#12, {ALL_PLANS} or {NO_PLANS}"
-        if plans.listed
-        else f"REPO#12 or {NO_PLANS}"
-    )
+    answer_forms = f"rows of the list, REPO#12, {ALL_PLANS} or {NO_PLANS}" if plans.listed else f"REPO#12 or {NO_PLANS}"
     return prompt_until_valid(
-        f"\nWhich plans should ecos follow ({answer_forms})?",
-        proposed_rows or NO_PLANS,
-        plans.parse_answer,
+        f"\nWhich plans should ecos follow ({answer_forms})?", proposed_rows or NO_PLANS, plans.parse_answer
     )
 
 
@@ -294,9 +259,7 @@ def _build_json_result(
     return {
         "owners": answers.owners,
         "repositories": sorted(map(str, names)),
-        "left_out": sorted(
-            str(repository.snapshot.name) for repository in session.left_out + session.blocked
-        ),
+        "left_out": sorted(str(repository.snapshot.name) for repository in session.left_out + session.blocked),
         "plans": plans.listed,
         "master_issues": answers.masters,
         "adopted": answers.adopted,

@@ -118,11 +118,7 @@ def _format_selection(selection: RepositorySelection) -> Iterator[str]:
         ("exclude", selection.exclude, "*-old"),
     )
     for key, values, example in lists:
-        yield (
-            f"{key}: {_format_yaml_list(values)}"
-            if values
-            else f"# {key}: {_format_yaml_list([example])}"
-        )
+        yield (f"{key}: {_format_yaml_list(values)}" if values else f"# {key}: {_format_yaml_list([example])}")
     yield f"forks: {str(selection.forks).lower()}"
     yield f"archived: {str(selection.archived).lower()}"
 
@@ -134,18 +130,14 @@ def _format_yaml_list(values: Sequence[str]) -> str:
 def check_policy_path(file: Path, *, replace: bool) -> None:
     """Raise Misconfigured unless the policy may be written to ``file``."""
     if os.path.isdir(file):  # noqa: PTH112 unlike Path's, it raises nothing
-        raise Misconfigured(
-            f"{file} is a folder: name a file with --file, such as {file / POLICY_FILE_NAME}"
-        )
+        raise Misconfigured(f"{file} is a folder: name a file with --file, such as {file / POLICY_FILE_NAME}")
     if os.path.lexists(file) and not replace:
         raise Misconfigured(
             f"{file} exists already, and nothing was changed: replace it with --replace, or name another with --file. "
             "If you wrote it and want to keep it, set ECOS_ECOSYSTEM to it, and run `ecos serve --poll`"
         )
     if not os.access(file.parent, os.W_OK | os.X_OK):
-        raise Misconfigured(
-            f"{file} cannot be written: name a file in a folder of yours with --file"
-        )
+        raise Misconfigured(f"{file} cannot be written: name a file in a folder of yours with --file")
 
 
 def save_settings(folder: Path, changes: Mapping[str, str]) -> None:

@@ -40,12 +40,7 @@ class PlanMenu:
         plans = [*self._describe_unlisted_plans(named), *self.listed]
         yield f"\n{format_count(len(plans), 'open plan')}{':' if plans else '.'}"
         rows = [
-            (
-                f"{row_number:>3}",
-                plan["item"],
-                f"{plan['done']} of {plan['total']} done",
-                _shorten_title(plan),
-            )
+            (f"{row_number:>3}", plan["item"], f"{plan['done']} of {plan['total']} done", _shorten_title(plan))
             for row_number, plan in enumerate(plans[:MAX_LISTED_PLANS], start=1)
         ]
         if rows:
@@ -60,8 +55,7 @@ class PlanMenu:
         """
         words = answer.replace(",", " ").split()
         return self.resolve_issues(
-            self._get_item_in_row(int(word)) if _ROW_NUMBER.fullmatch(word) else word
-            for word in words
+            self._get_item_in_row(int(word)) if _ROW_NUMBER.fullmatch(word) else word for word in words
         )
 
     def resolve_issues(self, words: Iterable[str]) -> tuple[IssueRef, ...]:
@@ -85,9 +79,7 @@ class PlanMenu:
 
     def _get_item_in_row(self, row_number: int) -> str:
         if not 1 <= row_number <= len(self.listed[:MAX_LISTED_PLANS]):
-            raise UserMistake(
-                f"The list has no row {row_number}: for an issue, write REPO#{row_number}"
-            )
+            raise UserMistake(f"The list has no row {row_number}: for an issue, write REPO#{row_number}")
         return str(self.listed[row_number - 1]["item"])
 
     def _resolve_issue(self, reference: str) -> IssueRef:

@@ -42,9 +42,7 @@ class Options:
 def list_options() -> list[click.Parameter]:
     """Return a click option for each field of :class:`Options` that the user sets."""
     return [
-        _make_repeatable_option(
-            "--owner", "NAME", "The GitHub user or organization whose repositories ecos serves."
-        ),
+        _make_repeatable_option("--owner", "NAME", "The GitHub user or organization whose repositories ecos serves."),
         _make_repeatable_option(
             "--master",
             "ITEM",
@@ -56,13 +54,9 @@ def list_options() -> list[click.Parameter]:
             help="Let ecos keep all roll-ups, sub-issues, dependencies and checks up to date. --yes alone "
             "does not allow that.",
         ),
-        _make_repeatable_option(
-            "--name", "PATTERN", "Select the repositories whose names match, such as 'api-*'."
-        ),
+        _make_repeatable_option("--name", "PATTERN", "Select the repositories whose names match, such as 'api-*'."),
         _make_repeatable_option("--topic", "TOPIC", "Select the repositories with this topic."),
-        _make_repeatable_option(
-            "--exclude", "PATTERN", "Leave out the repositories whose names match."
-        ),
+        _make_repeatable_option("--exclude", "PATTERN", "Leave out the repositories whose names match."),
         click.Option(["--forks"], is_flag=True, help="Select forks too."),
         click.Option(["--archived"], is_flag=True, help="Select archived repositories too."),
         click.Option(
@@ -70,9 +64,7 @@ def list_options() -> list[click.Parameter]:
             type=click.Path(path_type=Path),
             help="Write the configuration to this file instead of ecosystem.yml.",
         ),
-        click.Option(
-            ["--replace"], is_flag=True, help="Replace the configuration file if it exists."
-        ),
+        click.Option(["--replace"], is_flag=True, help="Replace the configuration file if it exists."),
         click.Option(["--yes"], is_flag=True, help="Ask nothing, and take what ecos proposes."),
     ]
 

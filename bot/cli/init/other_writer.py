@@ -26,14 +26,10 @@ def warn_of_other_writer(reader: ScanClient, session: ScanSession, login: str) -
     The list is empty otherwise. The scan itself cannot tell this, since it skips the comments that it has
     read before.
     """
-    writes, outage = asyncio.run(
-        _find_sealed_comments(reader, _list_recently_changed_repositories(session), login)
-    )
+    writes, outage = asyncio.run(_find_sealed_comments(reader, _list_recently_changed_repositories(session), login))
     written_at, item = max(writes, key=lambda write: write[0], default=(Instant(0), None))
     if written_at < wall_clock() - RECENT_WRITE_WINDOW_MS:
-        check_failed = (
-            f"Warning: ecos could not check whether another installation writes as @{login}"
-        )
+        check_failed = f"Warning: ecos could not check whether another installation writes as @{login}"
         return [f"{check_failed}: {outage}. If one runs, stop it first."] if outage else []
     warning = (
         f"Warning: another installation of ecos wrote as @{login} in {item} at {format_minute(written_at)}. "
@@ -48,9 +44,7 @@ def _list_recently_changed_repositories(session: ScanSession) -> list[Repository
     for item in session.state.items.values():
         if item.id.repo in last_changes:
             last_changes[item.id.repo] = max(last_changes[item.id.repo], item.updated_at)
-    most_recent = sorted(last_changes, key=last_changes.__getitem__, reverse=True)[
-        :MAX_CHECKED_REPOSITORIES
-    ]
+    most_recent = sorted(last_changes, key=last_changes.__getitem__, reverse=True)[:MAX_CHECKED_REPOSITORIES]
     return [session.state.repositories[repo].snapshot for repo in most_recent]
 
 

@@ -39,19 +39,14 @@ class WritePreview:
             yield f"Once it runs, ecos answers commands as {login}, and posts this comment on {self.on}:\n"
             rows = [row for row in strip_github_markup(self.comment).splitlines() if row.strip()]
             yield quote_lines(
-                "\n".join(
-                    [*rows[:MAX_COMMENT_LINES], *(["…"] if rows[MAX_COMMENT_LINES:] else [])]
-                ),
-                "  ",
+                "\n".join([*rows[:MAX_COMMENT_LINES], *(["…"] if rows[MAX_COMMENT_LINES:] else [])]), "  "
             )
         yield "\nIf you allow it, it also makes these (a roll-up is a comment with a plan's progress):"
         yield from (f"  {line}" for line in self.adopted)
         yield "GitHub notifies the subscribers of each issue. ecos closes nothing, and holds back no pull request."
 
 
-def build_write_preview(
-    session: ScanSession, ledger: LedgerView, answers: InitAnswers
-) -> WritePreview:
+def build_write_preview(session: ScanSession, ledger: LedgerView, answers: InitAnswers) -> WritePreview:
     """Work out what ecos would write on GitHub under the policy that ``answers`` describe.
 
     A link counts even if its author's rights are unknown, so the result is the most that ecos would write.
@@ -60,9 +55,7 @@ def build_write_preview(
     state.policy = replace(answers, adopted=False).build_policy()
     audience = Audience(state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock())
     installations = {state.repositories[repo].installation for repo in session.repos}
-    adopted = tuple(
-        strip_github_markup(line) for line in render_adoption_previews(installations, audience)
-    )
+    adopted = tuple(strip_github_markup(line) for line in render_adoption_previews(installations, audience))
     if (item := adoption.find_proposal_issue(state)) is None:
         return WritePreview(None, None, adopted)
     repository = state.repositories[item.repo].snapshot

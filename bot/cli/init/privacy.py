@@ -10,23 +10,13 @@ from bot.vocabulary import Visibility
 
 
 def list_organizations(session: ScanSession) -> tuple[str, ...]:
-    owners = {
-        repository.snapshot.name.owner
-        for repository in session.selected
-        if not repository.is_personal
-    }
+    owners = {repository.snapshot.name.owner for repository in session.selected if not repository.is_personal}
     return tuple(sorted(owners))
 
 
-def explain_privacy(
-    session: ScanSession, ledger: LedgerView, answers: InitAnswers
-) -> Iterator[str]:
+def explain_privacy(session: ScanSession, ledger: LedgerView, answers: InitAnswers) -> Iterator[str]:
     """Yield sentences that say what the new policy reveals of private repositories, and what stays hidden."""
-    private = [
-        repository
-        for repository in session.selected
-        if repository.snapshot.visibility is Visibility.PRIVATE
-    ]
+    private = [repository for repository in session.selected if repository.snapshot.visibility is Visibility.PRIVATE]
     if any(repository.is_personal for repository in private):
         yield (
             "A plan may use the issues and code of several private repositories if the same people can read "
@@ -38,7 +28,5 @@ def explain_privacy(
             "An organization's private repositories do not name each other's items. To let them, whoever reads "
             f"them, add `{answers.format_trust_line()}` to the policy."
         )
-    for warning in list_privacy_warnings(
-        session.state, ledger.history.get_text, answers.build_policy()
-    ):
+    for warning in list_privacy_warnings(session.state, ledger.history.get_text, answers.build_policy()):
         yield f"Warning: {warning}."

@@ -90,10 +90,7 @@ class DemoOptions:
     @property
     def has_runner(self) -> bool:
         """Whether the story is one in which ``ecos run`` starts agents."""
-        return (
-            self.polls_by_default
-            or self.story.resolve() == resolve_story_path(RUNNER_STORY).resolve()
-        )
+        return self.polls_by_default or self.story.resolve() == resolve_story_path(RUNNER_STORY).resolve()
 
     @property
     def polls_by_default(self) -> bool:
@@ -113,14 +110,10 @@ class DemoOptions:
 @click.option("--once", is_flag=True, help="Play the story, check the result, and exit.")
 @json_option("Print the result of the final check as one JSON object.")
 @click.option(
-    "--story",
-    metavar="FILE",
-    help="Play `ecosystem`, `agents`, `run`, `together`, `night`, `first` or a file.",
+    "--story", metavar="FILE", help="Play `ecosystem`, `agents`, `run`, `together`, `night`, `first` or a file."
 )
 @click.option(
-    "--sabotage",
-    type=click.Choice(NAMES),
-    help="Break ecos on purpose, to see that the final check notices it.",
+    "--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose, to see that the final check notices it."
 )
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
 @click.option(
@@ -156,16 +149,10 @@ def demo_command(**chosen: Any) -> int:
     level = logging.WARNING if is_fault_free else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
-    is_plain_demo = is_fault_free and not (
-        chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"]
-    )
-    story = resolve_story_path(
-        chosen["story"] or (SHOWCASE_STORY if is_plain_demo else AUDITED_STORY)
-    )
+    is_plain_demo = is_fault_free and not (chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"])
+    story = resolve_story_path(chosen["story"] or (SHOWCASE_STORY if is_plain_demo else AUDITED_STORY))
     poll = chosen["poll"] and PollAs(chosen["poll"])
-    options = DemoOptions(
-        **(chosen | {"story": story, "poll": poll, "crews": _read_demo_crew_settings()})
-    )
+    options = DemoOptions(**(chosen | {"story": story, "poll": poll, "crews": _read_demo_crew_settings()}))
     if options.has_team and options.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM_STORY}` differ in who does what: choose another story"
@@ -258,9 +245,7 @@ async def _play_and_audit(options: DemoOptions) -> int:
         async with demo_run(story, folder, options.port, variant) as demo:
             has_faults = sabotage is not None or chaos is not None
             team = Team(demo, _print_to_stderr, not options.once) if options.has_team else None
-            failures = await _run_until_stopped(
-                stop, _play_scenes(demo, scenes, team, has_faults=has_faults)
-            )
+            failures = await _run_until_stopped(stop, _play_scenes(demo, scenes, team, has_faults=has_faults))
             if failures is None:
                 return EXIT_INTERRUPTED if options.once else 0
             failures = (*baseline_failures, *failures)
@@ -315,9 +300,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
     return 0 if report.holds else 1
 
 
-def _choose_script(
-    options: DemoOptions, lab: Lab
-) -> tuple[Plan | night.Night | together.Together, str]:
+def _choose_script(options: DemoOptions, lab: Lab) -> tuple[Plan | night.Night | together.Together, str]:
     """Return the script that plays the chosen story, and an introduction that says which parts are scripted."""
     if options.is_night_story:
         return night.Night(lab, _print_to_stderr), night.SCRIPTED
@@ -326,9 +309,7 @@ def _choose_script(
     return Plan(lab, _print_to_stderr, not options.once), SCRIPTED
 
 
-def _announce_demo(
-    options: DemoOptions, folder: Path, demo: DemoRun
-) -> AbstractContextManager[Callable[[], object]]:
+def _announce_demo(options: DemoOptions, folder: Path, demo: DemoRun) -> AbstractContextManager[Callable[[], object]]:
     """Return a context manager that lets commands in other terminals find this demo.
 
     It yields a function to call when the demo is ready; those commands wait until then.
@@ -337,9 +318,7 @@ def _announce_demo(
     return announce_demo(click.get_current_context().obj.environment, announcement)
 
 
-async def _play_baseline(
-    options: DemoOptions, story: Story, folder: Path
-) -> tuple[Projection | None, tuple[str, ...]]:
+async def _play_baseline(options: DemoOptions, story: Story, folder: Path) -> tuple[Projection | None, tuple[str, ...]]:
     """Play the story without faults, and return its result and its failures for a later comparison.
 
     If the options need no comparison, nothing is played and the result is None.
@@ -349,9 +328,7 @@ async def _play_baseline(
     variant = Variant(poll=options.poll, crews=options.crews)
     async with demo_run(story, folder, options.port, variant) as demo:
         failures = await _play_scenes(demo, tuple(as_written(story)))
-        return projection_of(demo, folder), tuple(
-            f"the calm play: {failure}" for failure in failures
-        )
+        return projection_of(demo, folder), tuple(f"the calm play: {failure}" for failure in failures)
 
 
 async def _play_scenes(
@@ -381,9 +358,7 @@ async def _play_scenes(
                 await cast.perform(act)
             await demo.rest()
             position = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
-            _print_to_stderr(
-                f"{position}  {_describe_scene(scene):<36} {time.monotonic() - started_at:5.2f} s"
-            )
+            _print_to_stderr(f"{position}  {_describe_scene(scene):<36} {time.monotonic() - started_at:5.2f} s")
         await _finish_group_fault(demo)
     except (Outage, BrokenInvariant, Misconfigured, apsw.Error) as error:
         return (str(error),)
@@ -410,14 +385,10 @@ async def _finish_group_fault(demo: DemoRun) -> None:
 def _describe_scene(scene: Scene) -> str:
     first_act = scene[0]
     other_count = len(scene) - 1
-    return f"{first_act.by}: {first_act.verb} {first_act.subject}" + (
-        f" and {other_count} more" if other_count else ""
-    )
+    return f"{first_act.by}: {first_act.verb} {first_act.subject}" + (f" and {other_count} more" if other_count else "")
 
 
-async def _run_until_stopped(
-    stop: asyncio.Event, work: Coroutine[Any, Any, Result]
-) -> Result | None:
+async def _run_until_stopped(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
     """Return the result of ``work``, or cancel it and return None if ``stop`` is set first."""
     work_task = asyncio.create_task(work)
     stop_task = asyncio.create_task(stop.wait())
@@ -448,9 +419,7 @@ def _open_demo_folder(keep: str | None) -> Iterator[Path]:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         reason = error.strerror
-        raise Misconfigured(
-            f"--keep: cannot make the folder {folder} ({reason}), name another"
-        ) from None
+        raise Misconfigured(f"--keep: cannot make the folder {folder} ({reason}), name another") from None
     yield folder
     _print_to_stderr("Kept. Read it with: " + format_command_line("status", ECOS_DATA_DIR=keep))
 

@@ -68,19 +68,12 @@ class Options:
     default=DEFAULT_PORT,
     help="The port to listen on. The default is 8030, and 0 takes any free port.",
 )
+@click.option("--story", metavar="FILE", default=AUDITED_STORY, help="Take the accounts of another story.")
 @click.option(
-    "--story", metavar="FILE", default=AUDITED_STORY, help="Take the accounts of another story."
-)
-@click.option(
-    "--data",
-    metavar="FOLDER",
-    default=".ecos/sandbox",
-    help="Write the App's key and the tokens to this folder.",
+    "--data", metavar="FOLDER", default=".ecos/sandbox", help="Write the App's key and the tokens to this folder."
 )
 @click.option("--webhook", metavar="URL", help="Send webhooks to this address.")
-@click.option(
-    "--secret-file", metavar="FILE", help="Sign the webhooks with the secret in this file."
-)
+@click.option("--secret-file", metavar="FILE", help="Sign the webhooks with the secret in this file.")
 @click.option("--no-app", is_flag=True, help="Install no App, to try `ecos init` with a token.")
 @click.option("--git", is_flag=True, help="Serve git repositories, to try `ecos run`.")
 def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
@@ -118,15 +111,11 @@ async def _serve_sandbox(story: Story, options: Options) -> None:
             sandbox = await stack.enter_async_context(server)
         except OSError as error:
             reason = error.strerror if WINDOWS else os.strerror(error.errno or 0)
-            raise Misconfigured(
-                f"--port: cannot listen on port {options.port} ({reason}): name another port"
-            ) from None
+            raise Misconfigured(f"--port: cannot listen on port {options.port} ({reason}): name another port") from None
         if options.git:
             serve_git(sandbox, Path(stack.enter_context(TemporaryDirectory(prefix="ecos-git-"))))
         policy = None if story.policy is None else story.policy.node
-        files.write_settings(
-            options.data, sandbox.world.store, options.dashboard_port, policy, options.webhook
-        )
+        files.write_settings(options.data, sandbox.world.store, options.dashboard_port, policy, options.webhook)
         print_safe_text("\n".join(_render_instructions(sandbox, options)))
         if options.webhook is not None:
             sandbox.delivered = partial(_warn_of_failed_delivery, options.webhook)
@@ -157,9 +146,7 @@ def _build_initial_store(story: Story, options: Options) -> Store:
     try:
         public_key = public_half(files.load_or_create_key(options.data))
     except ValueError:
-        raise Misconfigured(
-            f"--data: {get_app_key_path(options.data)} is no private key: delete it"
-        ) from None
+        raise Misconfigured(f"--data: {get_app_key_path(options.data)} is no private key: delete it") from None
     store = seed(_move_story_to_today(story), Identity(files.APP_ID, public_key, secret))
     persons = (owner for owner in story.ecosystem.owners if not owner.organization)
     logins = [*(user.login for user in story.ecosystem.users), *(owner.login for owner in persons)]
@@ -203,18 +190,12 @@ def _render_instructions(sandbox: shell.Sandbox, options: Options) -> Iterator[s
 
 def _describe_app(store: Store, options: Options) -> Iterator[str]:
     """Yield the lines about the sandbox's App: the dashboard, its key, its installations and its webhooks."""
-    location = (
-        f"at http://127.0.0.1:{options.dashboard_port}"
-        if options.dashboard_port
-        else "on a free port"
-    )
+    location = f"at http://127.0.0.1:{options.dashboard_port}" if options.dashboard_port else "on a free port"
     serve = format_command_line("serve", ECOS_DATA_DIR=str(options.data))
     yield f"Dashboard {location}, with {serve}"
     yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
     yield f"App       {files.APP_ID}, private key: {get_app_key_path(options.data)}"
-    for installation in sorted(
-        store.installations.values(), key=lambda installation: installation.id
-    ):
+    for installation in sorted(store.installations.values(), key=lambda installation: installation.id):
         yield f"          installation {installation.id} on {store.users[installation.account].login}"
     hook = f"to {options.webhook}" if options.webhook else "to nowhere (--webhook URL)"
     yield f"Webhooks  {hook}, secret: {options.secret or files.get_secret_path(options.data)}"
@@ -227,9 +208,7 @@ def _list_token_holders(store: Store, repo: Repository) -> list[tuple[Permission
     return sorted(holders, key=lambda holder: (-holder[0].value, holder[1].id))
 
 
-def _render_example_commands(
-    sandbox: shell.Sandbox, repo: Repository, token: Path
-) -> Iterator[str]:
+def _render_example_commands(sandbox: shell.Sandbox, repo: Repository, token: Path) -> Iterator[str]:
     """Yield a curl command and a Python command that use the sandbox's API and can be pasted into a shell."""
     name = str(sandbox.world.store.full_name(repo))
     issues = shlex.quote(f"{sandbox.api_url}/repos/{name}/issues")

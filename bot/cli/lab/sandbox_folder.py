@@ -81,8 +81,7 @@ def load_or_create_tokens(folder: Path, logins: Iterable[str]) -> dict[str, str]
     The tokens have the format of GitHub's personal access tokens.
     """
     return {
-        read_or_create_file(get_token_path(folder, login), lambda: f"ghp_{token_hex(18)}"): login
-        for login in logins
+        read_or_create_file(get_token_path(folder, login), lambda: f"ghp_{token_hex(18)}"): login for login in logins
     }
 
 
@@ -114,9 +113,7 @@ def write_settings(
         file = folder / "ecosystem.yml"
         settings["ECOS_ECOSYSTEM"] = file.name
         with _report_file_errors(file):
-            write_private_file(
-                file, yaml.serialize(policy, Dumper=yaml.SafeDumper, allow_unicode=True)
-            )
+            write_private_file(file, yaml.serialize(policy, Dumper=yaml.SafeDumper, allow_unicode=True))
     path = get_settings_path(folder)
     with _report_file_errors(path):
         write_private_file(path, render_settings_file(settings))

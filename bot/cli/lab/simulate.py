@@ -21,9 +21,7 @@ from bot.lab.simulation.run import Run, Simulation
 class MinutesParamType(click.FloatRange):
     """A click parameter type that accepts only a finite number of minutes."""
 
-    def convert(
-        self, value: Any, param: click.Parameter | None, ctx: click.Context | None
-    ) -> float:
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> float:
         minutes = float(super().convert(value, param, ctx))
         if not isfinite(minutes):
             self.fail(f"{minutes} is not a number of minutes.", param, ctx)
@@ -75,9 +73,7 @@ SIMULATIONS_BY_NAME: dict[str, type[EcosSimulation | Run | GossipRun]] = {
 )
 @click.option("--trace", is_flag=True, help="Show the whole run, not only the end of a failed one.")
 @json_option()
-def simulate_command(
-    seed: int, minutes: float, replicas: int | None, above: str, trace: bool
-) -> int:
+def simulate_command(seed: int, minutes: float, replicas: int | None, above: str, trace: bool) -> int:
     """Simulate a group of replicas while network, disks, clocks, processes and GitHub fail.
 
     The replicas run all of ecos, with people on GitHub and an operator who adds, removes and upgrades members; or only
@@ -97,9 +93,7 @@ def simulate_command(
     )
     verdict = simulation.verdict()
     events = verdict.story if trace or not verdict.holds else ()
-    violations = [
-        {"check": violation.check, "message": violation.found} for violation in verdict.violations
-    ]
+    violations = [{"check": violation.check, "message": violation.found} for violation in verdict.violations]
     figures = {"seed": seed, "counts": dict(verdict.counts), "digest": verdict.digest}
     result = {"passed": verdict.holds, **figures, "violations": violations, "trace": events}
     show_result(result, (*events, *verdict.lines(above)))

@@ -20,9 +20,7 @@ def list_existing_app_files(folder: Path) -> list[Path]:
     """
     make_data_folder(folder)
     if not os.access(folder, os.W_OK | os.X_OK):
-        raise Misconfigured(
-            f"ECOS_DATA_DIR: this user may not write into {folder}: name another folder"
-        )
+        raise Misconfigured(f"ECOS_DATA_DIR: this user may not write into {folder}: name another folder")
     key = [get_app_key_path(folder)] if os.path.lexists(get_app_key_path(folder)) else []
     return [*key, get_settings_path(folder)] if _read_saved_app_id(folder) else key
 
@@ -32,9 +30,7 @@ def _read_saved_app_id(folder: Path) -> str:
     return read_settings_file(folder).get("ECOS_APP_ID", "")
 
 
-def write_app_files(
-    folder: Path, app: RegisteredApp, extra_settings: Mapping[str, str], *, replace: bool
-) -> None:
+def write_app_files(folder: Path, app: RegisteredApp, extra_settings: Mapping[str, str], *, replace: bool) -> None:
     """Write the App's key and settings into ``folder``, along with ``extra_settings``. All other settings stay.
 
     No file changes before the contents of both are on disk. Raises OSError, also if a file of another App
@@ -49,10 +45,7 @@ def write_app_files(
     if app.client_secret:
         settings |= {"ECOS_CLIENT_ID": app.client_id, "ECOS_CLIENT_SECRET": app.client_secret}
     key = get_app_key_path(folder)
-    texts = {
-        key: app.key,
-        get_settings_path(folder): render_updated_settings_file(folder, settings),
-    }
+    texts = {key: app.key, get_settings_path(folder): render_updated_settings_file(folder, settings)}
     is_foreign = {
         key: key.exists() and key.read_bytes() != app.key.encode(),
         get_settings_path(folder): _read_saved_app_id(folder) not in ("", str(app.number)),

@@ -99,19 +99,14 @@ class PlannedApp:
 
         GitHub sends the browser to ``redirect_url`` after the registration.
         """
-        template: dict[str, Any] = yaml.safe_load(
-            Path(__file__).with_name("app.yml").read_text("utf-8")
-        )
+        template: dict[str, Any] = yaml.safe_load(Path(__file__).with_name("app.yml").read_text("utf-8"))
         return template | {
             "name": self.name or template["name"],
             "url": f"{self.pages}/{quote(self.org, safe='')}",
             "public": self.public,
             "redirect_url": redirect_url,
             "callback_urls": [self.dashboard + SIGN_IN_CALLBACK_PATH],
-            "hook_attributes": {
-                "url": self.hook or PLACEHOLDER_WEBHOOK_URL,
-                "active": bool(self.hook),
-            },
+            "hook_attributes": {"url": self.hook or PLACEHOLDER_WEBHOOK_URL, "active": bool(self.hook)},
         }
 
 

@@ -81,22 +81,11 @@ class Options:
     help="The public address of ecos for webhooks, such as https://ecos.example.org. Without it, "
     "ecos asks GitHub for changes.",
 )
-@click.option(
-    "--dashboard", metavar="URL", help="Turn on the dashboard, for browsers at this address."
-)
-@click.option(
-    "--org",
-    default="",
-    metavar="NAME",
-    help="Let this organization own the App, instead of your account.",
-)
+@click.option("--dashboard", metavar="URL", help="Turn on the dashboard, for browsers at this address.")
+@click.option("--org", default="", metavar="NAME", help="Let this organization own the App, instead of your account.")
 @click.option("--name", default="", help="The App's name. It must be unique on GitHub.")
 @click.option("--github", metavar="URL", help="The address of your GitHub Enterprise server.")
-@click.option(
-    "--public",
-    is_flag=True,
-    help="Let other accounts install the App, and sign in to the dashboard.",
-)
+@click.option("--public", is_flag=True, help="Let other accounts install the App, and sign in to the dashboard.")
 @click.option("--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, show_default=True,
               help="The port of the set-up page on this machine.")  # fmt: skip
 @click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
@@ -129,9 +118,7 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
             "ecos ignores accounts that ecosystem.yml does not list.\n"
         )
     if not planned.hook:
-        print_safe_text(
-            "Without --url the App's webhook is off, and ecos asks GitHub for changes.\n"
-        )
+        print_safe_text("Without --url the App's webhook is off, and ecos asks GitHub for changes.\n")
     app = asyncio.run(_register_app(planned, options, settings, environment, dashboard_settings))
     _show_next_steps(app, planned, settings, terminal.environment)
 
@@ -140,16 +127,12 @@ def _plan_app(options: Options, settings: Settings) -> PlannedApp:
     """Describe the App to register, from the options and the policy's owners. Raises Misconfigured."""
     owners = settings.policy.owners if settings.policy else ()
     if len(options.name) > MAX_APP_NAME_LENGTH:
-        raise Misconfigured(
-            f"--name has {len(options.name)} characters: GitHub takes {MAX_APP_NAME_LENGTH} at most"
-        )
+        raise Misconfigured(f"--name has {len(options.name)} characters: GitHub takes {MAX_APP_NAME_LENGTH} at most")
     owner = options.org or next(iter(owners), "")
     return PlannedApp(
         api=settings.github_api_url,
         pages=settings.github_url,
-        hook=derive_webhook_url(options.url, settings.github_url)
-        if options.url is not None
-        else "",
+        hook=derive_webhook_url(options.url, settings.github_url) if options.url is not None else "",
         org=options.org,
         name=options.name or f"ecos-{owner}"[:MAX_APP_NAME_LENGTH].rstrip("-"),
         public=options.public or bool(explain_why_public(owners, options.org)),
@@ -194,13 +177,7 @@ async def _register_app(
     extra_settings = {**_build_extra_settings(planned, environment), **extra_settings}
     store_app = partial(_store_app, settings.data_dir, extra_settings, replace=options.replace)
     with _listen_on_loopback(options.port) as listener:
-        site = SetupSite(
-            planned,
-            get_socket_url(listener),
-            settings.data_dir.absolute(),
-            store_app,
-            print_safe_text,
-        )
+        site = SetupSite(planned, get_socket_url(listener), settings.data_dir.absolute(), store_app, print_safe_text)
         server = HttpServer(site.build_asgi_app())
         server_task = asyncio.create_task(server.serve(sockets=[listener]))
         _open_setup_page(site, environment)
@@ -237,9 +214,7 @@ def _build_extra_settings(planned: PlannedApp, environment: Mapping[str, str]) -
     return {"ECOS_GITHUB_API_URL": planned.api, **policy_setting, **poll_setting}
 
 
-def _store_app(
-    folder: Path, extra_settings: Mapping[str, str], app: RegisteredApp, *, replace: bool
-) -> None:
+def _store_app(folder: Path, extra_settings: Mapping[str, str], app: RegisteredApp, *, replace: bool) -> None:
     """Write the App's key and settings. Raises Outage if that fails, so that the user can try again on the page."""
     try:
         files.write_app_files(folder, app, extra_settings, replace=replace)
@@ -257,9 +232,7 @@ def _listen_on_loopback(port: int) -> socket.socket:
     except OSError as error:
         # Python adds the address to the error's own words, and Windows has no others.
         reason = error.strerror if WINDOWS else os.strerror(error.errno or 0)
-        raise Misconfigured(
-            f"--port: cannot listen on port {port} ({reason}): name another one"
-        ) from None
+        raise Misconfigured(f"--port: cannot listen on port {port} ({reason}): name another one") from None
 
 
 def _open_setup_page(site: SetupSite, environment: Mapping[str, str]) -> None:
@@ -333,9 +306,7 @@ async def _handle_pasted_line(site: SetupSite, line: str) -> None:
         print_safe_text(f"{error}.")
 
 
-def _show_next_steps(
-    app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str]
-) -> None:
+def _show_next_steps(app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str]) -> None:
     folder = settings.data_dir
     overriding = _list_overriding_variables(exported, folder)
     steps = [*filter(None, [planned.advise_making_public(app.owner, app.slug)])]
@@ -353,9 +324,7 @@ def _show_next_steps(
     if planned.hook and not app.webhook_secret:
         steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
     data_dir_setting = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
-    serve, doctor = (
-        format_command_line(command, **data_dir_setting) for command in ("serve", "doctor")
-    )
+    serve, doctor = (format_command_line(command, **data_dir_setting) for command in ("serve", "doctor"))
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
     proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/reference/running.md), and check all"
     steps += [
@@ -367,12 +336,7 @@ def _show_next_steps(
         f"\n{app.name} is registered for {app.owner}. Only you can read these files:\n"
         f"    {get_app_key_path(folder)}   its private key\n    {get_settings_path(folder)}  the settings\n\nNext:"
     )
-    app_fields = {
-        "app_id": app.number,
-        "name": app.name,
-        "owner": app.owner,
-        "install": app.install_url,
-    }
+    app_fields = {"app_id": app.number, "name": app.name, "owner": app.owner, "install": app.install_url}
     paths = {"key_file": get_app_key_path(folder), "settings_file": get_settings_path(folder)}
     numbered = (f" {number}. {step}" for number, step in enumerate(steps, start=1))
     show_result({**app_fields, **paths, "next": steps}, numbered)

@@ -47,12 +47,7 @@ class SetupSite:
     """The App that GitHub returned. GitHub gives its key only once, so it is kept here in case storing it fails."""
 
     def build_asgi_app(self) -> Starlette:
-        return Starlette(
-            routes=[
-                Route(self.path, self.serve_start_page),
-                Route(CALLBACK_PATH, self.serve_callback),
-            ]
-        )
+        return Starlette(routes=[Route(self.path, self.serve_start_page), Route(CALLBACK_PATH, self.serve_callback)])
 
     async def serve_start_page(self, _: Request) -> Response:
         manifest = self.planned.build_manifest(self.url + CALLBACK_PATH)
@@ -129,8 +124,5 @@ def _load_stylesheet() -> str:
 @cache
 def _get_template_environment() -> Environment:
     return Environment(
-        loader=FileSystemLoader(_PACKAGE_DIR),
-        autoescape=True,
-        undefined=StrictUndefined,
-        trim_blocks=True,
+        loader=FileSystemLoader(_PACKAGE_DIR), autoescape=True, undefined=StrictUndefined, trim_blocks=True
     )

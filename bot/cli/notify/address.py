@@ -16,9 +16,7 @@ EXAMPLES = "windows://, ntfys://ntfy.sh/TOPIC or mailtos://USER:PASSWORD@example
 MANUAL = "docs/reference/laptop.md#get-a-message-when-it-is-your-turn"
 
 
-def choose_addresses(
-    environment: Mapping[str, str], settings: Mapping[str, str], *, may_ask: bool
-) -> str:
+def choose_addresses(environment: Mapping[str, str], settings: Mapping[str, str], *, may_ask: bool) -> str:
     """Return the addresses to save: those of the environment, or else of the user, or else the saved ones.
 
     Raises Misconfigured, whose message repeats no address.
@@ -44,9 +42,7 @@ def _ask_for_addresses(saved: str, environment: Mapping[str, str]) -> str:
     print_safe_text(f"Messages go to an address of Apprise, such as {EXAMPLES}")
     question = f"Which address? (hidden{'; Enter keeps the saved one' if saved else ''})"
     while True:
-        answer = click.prompt(
-            question, saved or None, hide_input=True, show_default=False, prompt_suffix=" "
-        )
+        answer = click.prompt(question, saved or None, hide_input=True, show_default=False, prompt_suffix=" ")
         try:
             return _check_addresses(strip_quotes(answer), environment)
         except Misconfigured as mistake:

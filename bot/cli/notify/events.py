@@ -109,23 +109,14 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
     assert entry.item is not None
     if entry.unfinished_count:
         keys = frozenset({f"{entry.key}:unfinished"})
-        return Event(
-            PLAN_UNFINISHED,
-            keys,
-            entry.item,
-            entry.since,
-            is_fault=True,
-            review_url=entry.page_url,
-        )
+        return Event(PLAN_UNFINISHED, keys, entry.item, entry.since, is_fault=True, review_url=entry.page_url)
     keys = frozenset(
         f"review:{pull.repo}#{pull.number}:{_find_delivered_commit(pull, state)}"
         for pull in entry.pulls or (entry.item,)
         if is_agent_pull(pull, state) and not _was_reviewed(pull, state)
     )
     if entry.pulls:
-        return Event(
-            PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since, review_url=entry.page_url
-        )
+        return Event(PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since, review_url=entry.page_url)
     return Event(entry.rule.value, keys, entry.item, entry.since) if keys else None
 
 
@@ -161,20 +152,14 @@ def _is_being_retried(entry: Entry, work: OpenWork) -> bool:
         for item, run in AGENT_RUNS.of(work.state).items()
         if run.is_running and (failed.ending in PROFILE_FAULTS or item.repo == entry.item.repo)
     )
-    return any(
-        attempt.profile == failed.profile and attempt.token > failed.token for attempt in running
-    )
+    return any(attempt.profile == failed.profile and attempt.token > failed.token for attempt in running)
 
 
 def _find_ended_merges(audience: Audience) -> Iterator[Event]:
     """Yield an event for each request to merge in which nothing waits any more, unless a person cancelled it all."""
     for item, request in sorted(MERGE_REQUESTS.of(audience.state).items()):
         stages = {pinned.stage for pinned in request.pulls}
-        if (
-            request.waiting_pulls
-            or stages <= {MergeStage.CANCELLED}
-            or not audience.can_see_item(item)
-        ):
+        if request.waiting_pulls or stages <= {MergeStage.CANCELLED} or not audience.can_see_item(item):
             continue
         kind = MERGED if stages == {MergeStage.MERGED} else MERGE_STOPPED
         yield Event(kind, frozenset({f"merge:{request.entry}"}), item, request.at)

@@ -41,9 +41,7 @@ class Messenger:
         # This forgets an address that was removed, so it gets no backlog if it comes back.
         self._save_records()
 
-    def announce(
-        self, needs: Sequence[Entry], audience: Audience, synced_repos: Collection[RepoId]
-    ) -> None:
+    def announce(self, needs: Sequence[Entry], audience: Audience, synced_repos: Collection[RepoId]) -> None:
         """Begin to send what is new among ``needs`` and the merges, and what failed to go out earlier."""
         if not self._outboxes:
             return
@@ -86,9 +84,7 @@ class Messenger:
                 outbox.record_success()
             self._save_records()
             if is_new_failure:
-                structlog.get_logger().warning(
-                    f"A message did not go out: {failure}. ecos tries again later."
-                )
+                structlog.get_logger().warning(f"A message did not go out: {failure}. ecos tries again later.")
 
     def _save_records(self) -> None:
         records = {hash_address(address): box.record for address, box in self._outboxes.items()}

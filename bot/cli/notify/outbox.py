@@ -28,9 +28,7 @@ class Outbox:
         self._failures = 0
         self._retry_at = Instant(0)
 
-    def observe(
-        self, events: Sequence[Event], synced_repos: Collection[RepoId], now: Instant
-    ) -> None:
+    def observe(self, events: Sequence[Event], synced_repos: Collection[RepoId], now: Instant) -> None:
         """Take note of all current ``events``. Nothing is concluded about repositories outside ``synced_repos``."""
         record = self.record
         repos = {None, *synced_repos}
@@ -40,9 +38,7 @@ class Outbox:
             if is_old and event.repo not in record.known_repos:
                 self._mark_told(event)
         record.known_repos |= repos
-        self._first_seen = {
-            key: self._first_seen.get(key, now) for event in events for key in event.keys
-        }
+        self._first_seen = {key: self._first_seen.get(key, now) for event in events for key in event.keys}
         self._forget_ended_causes(repos, now)
         self._ripe_events = [event for event in events if self._is_ripe(event, now)]
 

@@ -46,11 +46,7 @@ class SupervisedProcess(ABC):
     """An ``ecos`` child process that is restarted when it dies."""
 
     def __init__(
-        self,
-        name: str,
-        environment: Mapping[str, str],
-        log_path: Path,
-        print_line: Callable[[str], None],
+        self, name: str, environment: Mapping[str, str], log_path: Path, print_line: Callable[[str], None]
     ) -> None:
         self.name = name
         self.environment = environment
@@ -109,9 +105,7 @@ class SupervisedProcess(ABC):
         """Start ``ecos`` with ``arguments``, let it inherit ``sockets``, and append its output to the log file."""
         self._log_path.parent.mkdir(mode=0o700, exist_ok=True)
         ensure_private_file(self._log_path)
-        safe_path_flag = (
-            () if Path.cwd() == _PROJECT_ROOT else ("-P",)
-        )  # another `bot` may be in this folder
+        safe_path_flag = () if Path.cwd() == _PROJECT_ROOT else ("-P",)  # another `bot` may be in this folder
         command = sys.executable, *safe_path_flag, "-m", "bot", *arguments
         with self._log_path.open("ab") as log:
             process = ChildProcess(command, self.environment, None, log, log, descriptors=sockets)
@@ -151,9 +145,7 @@ class MemberProcess(SupervisedProcess):
         self._folder = local.get_member_folder(name)
         self._group_file = local.group_folder.get_config_path(name)
         overrides = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
-        super().__init__(
-            name, {**environment, **overrides}, get_logs_dir(data) / f"{name}.log", print_line
-        )
+        super().__init__(name, {**environment, **overrides}, get_logs_dir(data) / f"{name}.log", print_line)
         self._shared = shared
         self._command = command
 
@@ -163,9 +155,7 @@ class MemberProcess(SupervisedProcess):
         rows = self.status.members if self.status else ()
         return any(row.name == self.name and row.role in ACTIVE_ROLES for row in rows)
 
-    async def fetch_group_status(
-        self, client: httpx.AsyncClient, operation: str
-    ) -> GroupStatus | None:
+    async def fetch_group_status(self, client: httpx.AsyncClient, operation: str) -> GroupStatus | None:
         """Ask the member at its own address for the group's status. Return None if it does not answer.
 
         ``operation`` names the group request to send, such as ``status`` or ``current``.
@@ -173,9 +163,7 @@ class MemberProcess(SupervisedProcess):
         with suppress(httpx.HTTPError, Outage, Misconfigured, ValueError):
             url = f"{local_bot.read_bot_address(self.environment)}/operator"
             headers = {"authorization": f"Bearer {local_bot.read_terminal_token(self.environment)}"}
-            response = await client.post(
-                url, json={"group": operation}, headers=headers, timeout=STATUS_TIMEOUT_S
-            )
+            response = await client.post(url, json={"group": operation}, headers=headers, timeout=STATUS_TIMEOUT_S)
             return from_plain(GroupStatus, response.raise_for_status().json())
         return None
 
@@ -190,9 +178,7 @@ class MemberProcess(SupervisedProcess):
         shared_sockets = (shared.listening, shared.dashboard) if shared else ()
         sockets = [shared_socket.fileno() for shared_socket in shared_sockets if shared_socket]
         options = [f"--shared={descriptor}" for descriptor in sockets] or ["--child"]
-        process = await self._spawn_ecos(
-            self._command, f"--group={self._group_file}", *options, sockets=sockets
-        )
+        process = await self._spawn_ecos(self._command, f"--group={self._group_file}", *options, sockets=sockets)
         process.write(shared.token.encode() if shared else b"")
         return process
 
@@ -228,13 +214,9 @@ class RunnerProcess(SupervisedProcess):
     profile's agent.
     """
 
-    def __init__(
-        self, profile: str, environment: Mapping[str, str], print_line: Callable[[str], None]
-    ) -> None:
+    def __init__(self, profile: str, environment: Mapping[str, str], print_line: Callable[[str], None]) -> None:
         runner_environment = {
-            name: value
-            for name, value in environment.items()
-            if name not in ("ECOS_URL", "ECOS_TOKEN")
+            name: value for name, value in environment.items() if name not in ("ECOS_URL", "ECOS_TOKEN")
         }
         log = get_logs_dir(get_data_dir(environment)) / "runners" / f"{profile}.log"
         super().__init__(f"the runner of {profile}", runner_environment, log, print_line)

@@ -31,18 +31,8 @@ from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted.founding import validate_replica_names
-from bot.config.dashboard import (
-    HOST_VARIABLE,
-    PORT_VARIABLE,
-    derive_dashboard_key,
-    format_dashboard_addresses,
-)
-from bot.config.folder import (
-    get_bot_address_path,
-    get_local_group_path,
-    make_data_folder,
-    renew_operator_token,
-)
+from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE, derive_dashboard_key, format_dashboard_addresses
+from bot.config.folder import get_bot_address_path, get_local_group_path, make_data_folder, renew_operator_token
 from bot.config.group import EtcdAddress, parse_member_name
 from bot.config.settings import read_settings
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
@@ -74,9 +64,7 @@ class _GroupOptions:
 
 @click.command("orchestrate")
 @click.option(
-    "--agents",
-    metavar="NAME,...",
-    help="The names of the group's members. The default is those of the last run.",
+    "--agents", metavar="NAME,...", help="The names of the group's members. The default is those of the last run."
 )
 @algorithm_option
 @click.option(
@@ -87,10 +75,7 @@ class _GroupOptions:
 @add_etcd_options
 @click.option("--add", metavar="NAME", multiple=True, help="Add a member to the running group.")
 @click.option(
-    "--remove",
-    metavar="NAME",
-    multiple=True,
-    help="Remove a member from the running group, with its copy of the log.",
+    "--remove", metavar="NAME", multiple=True, help="Remove a member from the running group, with its copy of the log."
 )
 @click.pass_obj
 def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
@@ -109,9 +94,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     if to_add or to_remove:
         if len(to_add + to_remove) > 1 or any(value is not None for value in options.values()):
             raise click.UsageError("--add and --remove take one name, and no other option.")
-        _add_or_remove_member(
-            terminal.environment, parse_member_name(*to_add, *to_remove), adds=bool(to_add)
-        )
+        _add_or_remove_member(terminal.environment, parse_member_name(*to_add, *to_remove), adds=bool(to_add))
         return
     algorithm = parse_algorithm_option(options)
     names = _parse_agent_names(options["agents"])
@@ -146,25 +129,19 @@ def _find_demo_if_no_app(environment: Mapping[str, str]) -> Demo | None:
     A partly configured App also gives None, so that the user is told which settings are still missing.
     """
     if any(
-        environment.get(name, "").strip()
-        for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
+        environment.get(name, "").strip() for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
     ):
         return None
     return find_running_demo(environment)
 
 
 def _run_group(
-    environment: Mapping[str, str],
-    options: _GroupOptions,
-    runner: asyncio.Runner,
-    github: "SimulatedGitHub | None",
+    environment: Mapping[str, str], options: _GroupOptions, runner: asyncio.Runner, github: "SimulatedGitHub | None"
 ) -> None:
     """Check the settings, create or continue the local group, print its addresses, and supervise it until a signal."""
     settings = read_settings(environment, load_private_key)
     data = settings.data_dir
-    profiles = (
-        {} if github else {name.lower(): name for name in list_user_profile_names(environment)}
-    )
+    profiles = {} if github else {name.lower(): name for name in list_user_profile_names(environment)}
     with ExitStack() as stack:
         if existed := data.is_dir():
             stack.enter_context(folder.lock_data_folder(data))
@@ -173,9 +150,7 @@ def _run_group(
         dashboard_socket = (
             stack.enter_context(
                 open_listening_socket(
-                    dashboard_settings.host,
-                    dashboard_settings.port,
-                    f"{HOST_VARIABLE}, {PORT_VARIABLE}",
+                    dashboard_settings.host, dashboard_settings.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}"
                 )
             )
             if dashboard_settings
@@ -205,12 +180,8 @@ def _run_group(
             addresses = format_dashboard_addresses(dashboard_settings, dashboard_url, dashboard_key)
             print_safe_text(f"Dashboard {addresses}")
         print_safe_text(f"Logs      {get_logs_dir(data)}/NAME.log")
-        if runner_names := [
-            name for name in options.names or local.list_member_names() if name in profiles
-        ]:
-            print_safe_text(
-                f"Runners   {', '.join(runner_names)}: see {get_logs_dir(data)}/runners/NAME.log"
-            )
+        if runner_names := [name for name in options.names or local.list_member_names() if name in profiles]:
+            print_safe_text(f"Runners   {', '.join(runner_names)}: see {get_logs_dir(data)}/runners/NAME.log")
         if github:
             github.box.webhook_url = f"{get_socket_url(listening)}/webhooks"
             print_safe_text(github.render_instructions())
@@ -219,11 +190,7 @@ def _run_group(
         if options.is_pbft:
             runner.run(PbftSupervisor(environment, shared, options.names).run(profiles))
         else:
-            runner.run(
-                GroupSupervisor(environment, shared, options.names, etcd=bool(options.etcd)).run(
-                    profiles
-                )
-            )
+            runner.run(GroupSupervisor(environment, shared, options.names, etcd=bool(options.etcd)).run(profiles))
 
 
 def _check_existing_group(data: Path, options: _GroupOptions) -> _GroupOptions:
@@ -231,9 +198,7 @@ def _check_existing_group(data: Path, options: _GroupOptions) -> _GroupOptions:
     if file := folder.find_existing_pbft_file(data, options.algorithm):
         replicas = folder.check_existing_pbft_group(data, file, options.names, options.sync)
         return replace(options, names=replicas, algorithm="pbft")
-    return replace(
-        options, etcd=folder.check_existing_group(data, options.names, options.sync, options.etcd)
-    )
+    return replace(options, etcd=folder.check_existing_group(data, options.names, options.sync, options.etcd))
 
 
 def _show_group(local: LocalGroup, options: _GroupOptions, origin: str) -> None:
@@ -247,9 +212,7 @@ def _show_group(local: LocalGroup, options: _GroupOptions, origin: str) -> None:
             f"          {advice.describe_fault_tolerance(len(members))} Only the executor gets the App's key."
         )
         return
-    print_safe_text(
-        f"Group     {', '.join(members)} ({'etcd' if options.etcd else 'Raft'}, {origin})"
-    )
+    print_safe_text(f"Group     {', '.join(members)} ({'etcd' if options.etcd else 'Raft'}, {origin})")
     print_safe_text(f"          {describe_fault_tolerance(len(members), etcd=bool(options.etcd))}")
     if leaving := [name for name in local.list_member_names() if name not in members]:
         print_safe_text(f"Removing  {', '.join(leaving)}: not in --agents")
@@ -268,9 +231,7 @@ def _add_or_remove_member(environment: Mapping[str, str], name: str, *, adds: bo
             "a group beside the demo has a folder of its own: set ECOS_DATA_DIR as `ecos orchestrate` printed it"
         )
     if not folder.is_locked(data):
-        raise Outage(
-            f"`ecos orchestrate` does not run in {data} (ECOS_DATA_DIR): start it, with all names in --agents"
-        )
+        raise Outage(f"`ecos orchestrate` does not run in {data} (ECOS_DATA_DIR): start it, with all names in --agents")
     status = (
         add_local_member(environment, local, name)
         if adds

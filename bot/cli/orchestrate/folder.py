@@ -84,12 +84,7 @@ def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | Non
         )
     paths = filter(Path.exists, map(local.group_folder.get_config_path, local.list_member_names()))
     pbft_file = next(
-        (
-            member_file
-            for member_file in map(read_member_file, paths)
-            if isinstance(member_file, PbftFile)
-        ),
-        None,
+        (member_file for member_file in map(read_member_file, paths) if isinstance(member_file, PbftFile)), None
     )
     current_algorithm = "pbft" if pbft_file else "raft"
     if algorithm not in (None, current_algorithm):
@@ -100,22 +95,16 @@ def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | Non
     return pbft_file
 
 
-def check_existing_pbft_group(
-    data: Path, file: PbftFile, names: Sequence[str], sync: str | None
-) -> list[str]:
+def check_existing_pbft_group(data: Path, file: PbftFile, names: Sequence[str], sync: str | None) -> list[str]:
     """Check that the existing PBFT group fits the options and that its ports are free. Return its replicas' names."""
     replicas = [member.name for member in file.members[1:]]
     if sync == "etcd":
         raise Misconfigured(NO_ETCD_WITH_PBFT)
     if names and {*names} != {*replicas}:
-        raise Misconfigured(
-            f"the replicas in {data} are {', '.join(replicas)}, and {FIXED_MEMBERS_MESSAGE}"
-        )
+        raise Misconfigured(f"the replicas in {data} are {', '.join(replicas)}, and {FIXED_MEMBERS_MESSAGE}")
     files = LocalGroup(get_local_group_path(data)).group_folder.path
     for member in file.members:
-        _check_port_is_free(
-            member.name, parse_host_and_port(member.address), f"change it in all of {files}/*.yml"
-        )
+        _check_port_is_free(member.name, parse_host_and_port(member.address), f"change it in all of {files}/*.yml")
     return replicas
 
 
@@ -138,33 +127,23 @@ def check_existing_group(
             f"the group in {data} has --state-sync {current_sync}: "
             "keep that, or restore a backup (docs/reference/machines.md)"
         )
-    if (
-        requested_etcd
-        and etcd
-        and _normalize_etcd_settings(requested_etcd) != _normalize_etcd_settings(etcd)
-    ):
+    if requested_etcd and etcd and _normalize_etcd_settings(requested_etcd) != _normalize_etcd_settings(etcd):
         raise Misconfigured(
             f"the group in {data} has other settings for etcd: "
             f"leave out --etcd, or edit {local.group_folder.path}/*.yml"
         )
     if names and not any(local.group_folder.get_config_path(name).exists() for name in names):
-        raise Misconfigured(
-            f"--agents would remove all of {', '.join(files)}: name those that stay, too"
-        )
+        raise Misconfigured(f"--agents would remove all of {', '.join(files)}: name those that stay, too")
     _check_member_count(names, etcd)
     for name, file in files.items():
         if name in (names or files):
-            _check_port_is_free(
-                name, file.listen, f"leave {name} out of --agents and --add it again"
-            )
+            _check_port_is_free(name, file.listen, f"leave {name} out of --agents and --add it again")
     if etcd is not None:
         _check_any_etcd_node(etcd)
     return etcd
 
 
-def create_group(
-    data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False
-) -> int:
+def create_group(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False) -> int:
     """Create the members' folders and files, and return the number of entries taken over from an existing ledger.
 
     The group appears whole or not at all. A ledger in ``data`` is deleted only after the group has appeared.
@@ -184,10 +163,7 @@ def create_group(
         for path in (new_group.path, *map(new_group.get_member_folder, names)):
             make_data_folder(path)
         side_files = _list_database_files(
-            get_events_path(data),
-            get_bus_path(data),
-            get_sessions_path(data),
-            get_token_hashes_path(data),
+            get_events_path(data), get_bus_path(data), get_sessions_path(data), get_token_hashes_path(data)
         )
         for path in side_files:
             shutil.copy(path, new_group.get_member_folder(names[0]))
@@ -198,18 +174,13 @@ def create_group(
             init_group(first_folder, new_group.group_folder, seats, etcd, old_ledger)
         elif init_pbft_group(first_folder, new_group.group_folder, seats, old_ledger):
             for name in names[1:]:
-                shutil.copy(
-                    get_ledger_path(new_group.group_folder.path), new_group.get_member_folder(name)
-                )
+                shutil.copy(get_ledger_path(new_group.group_folder.path), new_group.get_member_folder(name))
             get_ledger_path(new_group.group_folder.path).unlink()
         new_group.update_leader_symlink(names[0])
         _sync_to_disk(*new_group.path.rglob("*"), new_group.path)
         new_group.path.rename(get_local_group_path(data))
         _sync_to_disk(data)
-    for path in (
-        *side_files,
-        *_list_database_files(ledger),
-    ):  # else erased texts would stay in them
+    for path in (*side_files, *_list_database_files(ledger)):  # else erased texts would stay in them
         path.unlink()
     return entry_count
 
@@ -217,9 +188,7 @@ def create_group(
 def _list_database_files(*databases: Path) -> list[Path]:
     """Return the existing files of these SQLite databases, including their WAL, shared memory and lock files."""
     suffixes = ("", "-wal", "-shm", ".lock")
-    paths = (
-        database.with_name(database.name + suffix) for database in databases for suffix in suffixes
-    )
+    paths = (database.with_name(database.name + suffix) for database in databases for suffix in suffixes)
     return [*filter(Path.exists, paths)]
 
 

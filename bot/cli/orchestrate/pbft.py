@@ -5,11 +5,7 @@ from collections.abc import Mapping, Sequence
 
 from bot.api.shared_socket import SharedSocket
 from bot.cli.orchestrate.child import MemberProcess
-from bot.cli.orchestrate.supervisor import (
-    LEADERLESS_GRACE_S,
-    TOO_FEW_MEMBERS_MESSAGE,
-    GroupSupervisor,
-)
+from bot.cli.orchestrate.supervisor import LEADERLESS_GRACE_S, TOO_FEW_MEMBERS_MESSAGE, GroupSupervisor
 from bot.cluster.group.status import render_group_summary
 from bot.config.crews import INHERITED_VARIABLES
 from bot.config.pbft import EXECUTOR_NAME
@@ -25,18 +21,14 @@ _REPLICA_VARIABLES = (
 def filter_replica_environment(environment: Mapping[str, str]) -> dict[str, str]:
     """Return only the variables that a PBFT replica needs, since any other variable may hold a secret."""
     return {
-        name: value
-        for name, value in environment.items()
-        if name in _REPLICA_VARIABLES or name.startswith("PYTHON")
+        name: value for name, value in environment.items() if name in _REPLICA_VARIABLES or name.startswith("PYTHON")
     }
 
 
 class PbftSupervisor(GroupSupervisor):
     """The supervisor of a PBFT group, whose members are fixed: one executor and the given replicas."""
 
-    def __init__(
-        self, environment: Mapping[str, str], shared: SharedSocket, replicas: Sequence[str]
-    ) -> None:
+    def __init__(self, environment: Mapping[str, str], shared: SharedSocket, replicas: Sequence[str]) -> None:
         super().__init__(environment, shared, (), etcd=False)
         self._replicas = replicas
 
@@ -45,12 +37,8 @@ class PbftSupervisor(GroupSupervisor):
 
     def _create_member_process(self, name: str) -> MemberProcess:
         if name == EXECUTOR_NAME:
-            return MemberProcess(
-                name, self._environment, self._shared, self._print_line, "executor"
-            )
-        return MemberProcess(
-            name, filter_replica_environment(self._environment), None, self._print_line
-        )
+            return MemberProcess(name, self._environment, self._shared, self._print_line, "executor")
+        return MemberProcess(name, filter_replica_environment(self._environment), None, self._print_line)
 
     def _find_writer(self) -> MemberProcess | None:
         return self._children.get(EXECUTOR_NAME)
@@ -76,9 +64,7 @@ class PbftSupervisor(GroupSupervisor):
         status = executor.status
         if status:
             for lie in status.lies:
-                self._print_if_changed(
-                    lie, f"{lie.what}: that is a lie; `ecos doctor` shows the proof"
-                )
+                self._print_if_changed(lie, f"{lie.what}: that is a lie; `ecos doctor` shows the proof")
         if status is None or status.acting:
             self._leader_seen_at = time.monotonic()
         if status and status.acting:

@@ -57,9 +57,7 @@ def run_simulated_github(
         folder = Path(name)
         app = Identity(files.APP_ID, public_half(files.load_or_create_key(folder)), token_hex(20))
         world = World(seed(replace(story, starts=wall_clock()), app))
-        sandbox = runner.run(
-            stack.enter_async_context(shell.running(world, None, None, wall_clock))
-        )
+        sandbox = runner.run(stack.enter_async_context(shell.running(world, None, None, wall_clock)))
         try:
             policy = None if story.policy is None else story.policy.node
             files.write_settings(folder, world.store, 0, policy, None)

@@ -42,12 +42,7 @@ class GroupSupervisor:
     """Runs the processes of a local group, and keeps them in line with the membership in the group's log."""
 
     def __init__(
-        self,
-        environment: Mapping[str, str],
-        shared: SharedSocket,
-        target_members: Sequence[str],
-        *,
-        etcd: bool,
+        self, environment: Mapping[str, str], shared: SharedSocket, target_members: Sequence[str], *, etcd: bool
     ) -> None:
         self._environment = environment
         self._shared = shared
@@ -107,9 +102,7 @@ class GroupSupervisor:
                     await self._check_group()
                     self._start_runners()
                 except OSError as error:
-                    self._print_if_changed(
-                        "disk", f"{self._data_dir} cannot be written: {error.strerror}"
-                    )
+                    self._print_if_changed("disk", f"{self._data_dir} cannot be written: {error.strerror}")
                 await asyncio.sleep(CHECK_INTERVAL_S)
 
     async def _check_group(self) -> None:
@@ -125,9 +118,7 @@ class GroupSupervisor:
                 self._report_faults(failed)
         elif all(child.status is None and not child.fault for child in self._children.values()):
             self._leader_seen_at = time.monotonic()
-        elif time.monotonic() > self._leader_seen_at + LEADERLESS_GRACE_S or len(failed) == len(
-            self._children
-        ):
+        elif time.monotonic() > self._leader_seen_at + LEADERLESS_GRACE_S or len(failed) == len(self._children):
             self._report_faults(failed)
             if len(failed) * (1 if self._uses_etcd else 2) >= len(self._children):
                 raise Misconfigured(TOO_FEW_MEMBERS_MESSAGE)
@@ -174,10 +165,7 @@ class GroupSupervisor:
         if names and (writer := self._find_writer()) and writer.status and writer.status.acting:
             for name in sorted(names.intersection(self._target_members or names)):
                 runner = RunnerProcess(self._profiles[name], self._environment, self._print_line)
-                self._runners[name] = (
-                    runner,
-                    self._tasks.create_task(runner.keep_running(self._client)),
-                )
+                self._runners[name] = (runner, self._tasks.create_task(runner.keep_running(self._client)))
 
     async def _delete_member(self, name: str) -> None:
         """Stop the member ``name`` and its runner, and delete its files, including its ledger."""
@@ -216,18 +204,12 @@ class GroupSupervisor:
         extra = [row for row in status.members if row.name not in self._target_members]
         are_others_up = all(row.role in ACTIVE_ROLES for row in status.members if row not in extra)
         if missing and len(status.members) < get_max_members(etcd=self._uses_etcd):
-            await asyncio.to_thread(
-                add_local_member, leader.environment, self._local_group, missing[0]
-            )
+            await asyncio.to_thread(add_local_member, leader.environment, self._local_group, missing[0])
         elif not extra:
             self._target_members = ()
         elif are_others_up:
-            next_to_leave = min(
-                extra, key=lambda row: (row.role in ACTIVE_ROLES, row.name == leader.name)
-            )
-            await asyncio.to_thread(
-                group.send_group_request, leader.environment, "remove", name=next_to_leave.name
-            )
+            next_to_leave = min(extra, key=lambda row: (row.role in ACTIVE_ROLES, row.name == leader.name))
+            await asyncio.to_thread(group.send_group_request, leader.environment, "remove", name=next_to_leave.name)
 
     def _find_writer(self) -> MemberProcess | None:
         """Return the member that writes on GitHub, if there is one now."""
@@ -236,11 +218,7 @@ class GroupSupervisor:
     def _find_leader(self) -> tuple[MemberProcess, GroupStatus] | None:
         """Return the member that reports itself as the acting leader with the highest term, and its status."""
         statuses = ((child, child.status) for child in self._children.values() if child.status)
-        leaders = (
-            (child, status)
-            for child, status in statuses
-            if status.acting and status.leader == child.name
-        )
+        leaders = ((child, status) for child, status in statuses if status.acting and status.leader == child.name)
         return max(leaders, key=lambda pair: pair[1].term, default=None)
 
     def _find_fallback_member(self) -> MemberProcess | None:
@@ -282,9 +260,7 @@ class GroupSupervisor:
         """Print ``line`` with the time and the number of members that are up."""
         up_count = sum(child.is_up for child in self._children.values())
         with suppress(OSError):  # The group keeps running if the output is closed.
-            print_safe_text(
-                f"{time.strftime('%H:%M:%S')}  {up_count}/{len(self._children)} up  {line}"
-            )
+            print_safe_text(f"{time.strftime('%H:%M:%S')}  {up_count}/{len(self._children)} up  {line}")
 
 
 def _get_member_names(status: GroupStatus) -> set[str]:

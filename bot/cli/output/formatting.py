@@ -90,9 +90,7 @@ def show_result(result: object, lines: Iterable[str] = ()) -> None:
 
 def replace_hidden_characters(text: str) -> str:
     """Return ``text`` without carriage returns, and with a dot in place of each hidden or control character."""
-    return "".join(
-        "·" if is_hidden_character(letter) else letter for letter in text.replace("\r", "")
-    )
+    return "".join("·" if is_hidden_character(letter) else letter for letter in text.replace("\r", ""))
 
 
 def quote_lines(text: str, margin: str = "") -> str:
@@ -125,10 +123,7 @@ def strip_github_markup(markdown: str) -> str:
     comments.
     """
     return _GITHUB_MARKUP.sub(
-        lambda markup: (
-            markup["code"] or strip_github_markup(markup["label"] or "") or markup["escaped"] or ""
-        ),
-        markdown,
+        lambda markup: markup["code"] or strip_github_markup(markup["label"] or "") or markup["escaped"] or "", markdown
     )
 
 
@@ -147,14 +142,10 @@ def to_json_value(value: Any) -> Any:
         case Enum():
             return value.value
         case dict() | Map():
-            return {
-                str(to_json_value(key)): to_json_value(element) for key, element in value.items()
-            }
+            return {str(to_json_value(key)): to_json_value(element) for key, element in value.items()}
         case tuple() | list():
             return [to_json_value(element) for element in value]
         case _ if is_dataclass(value):
-            return {
-                field.name: to_json_value(getattr(value, field.name)) for field in fields(value)
-            }
+            return {field.name: to_json_value(getattr(value, field.name)) for field in fields(value)}
         case _:
             return value

@@ -22,9 +22,7 @@ def configure_logs(redaction: SecretRedactor) -> None:
     if sys.stderr.isatty():
         configure_logs_for_person(redaction)
     else:
-        _send_logs_to_standard_error(
-            redaction, structlog.processors.JSONRenderer(ensure_ascii=False)
-        )
+        _send_logs_to_standard_error(redaction, structlog.processors.JSONRenderer(ensure_ascii=False))
 
 
 def _send_logs_to_standard_error(redaction: SecretRedactor, render: Processor) -> None:
@@ -39,15 +37,11 @@ def _send_logs_to_standard_error(redaction: SecretRedactor, render: Processor) -
     handler = logging.StreamHandler(sys.stderr)
     handler.setFormatter(
         structlog.stdlib.ProcessorFormatter(
-            foreign_pre_chain=steps,
-            processors=[structlog.stdlib.ProcessorFormatter.remove_processors_meta, render],
+            foreign_pre_chain=steps, processors=[structlog.stdlib.ProcessorFormatter.remove_processors_meta, render]
         )
     )
     logging.basicConfig(handlers=[handler], level=logging.WARNING, force=True)
-    structlog.configure(
-        processors=[*steps, render],
-        logger_factory=structlog.PrintLoggerFactory(sys.stderr),
-    )
+    structlog.configure(processors=[*steps, render], logger_factory=structlog.PrintLoggerFactory(sys.stderr))
 
 
 def configure_logs_for_person(redaction: SecretRedactor, *hidden_events: str) -> None:

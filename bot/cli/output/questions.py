@@ -11,9 +11,7 @@ from bot.errors import Misconfigured, UserMistake
 ParsedAnswer = TypeVar("ParsedAnswer")
 
 
-def prompt_until_valid(
-    question: str, default: str, parse: Callable[[str], ParsedAnswer]
-) -> ParsedAnswer:
+def prompt_until_valid(question: str, default: str, parse: Callable[[str], ParsedAnswer]) -> ParsedAnswer:
     """Ask ``question`` until ``parse`` accepts the answer, and return the parsed answer."""
     while True:
         try:

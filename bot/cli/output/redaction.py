@@ -8,11 +8,7 @@ from bot.config.crews import KEY_FILE_VARIABLE, collect_model_secrets
 from bot.config.normalization import parse_webhook_secrets
 from bot.config.notify import list_secret_addresses
 from bot.config.values import is_plausible_path
-from bot.config.variables import (
-    PRIVATE_KEY_PATH_VARIABLE,
-    PRIVATE_KEY_VARIABLE,
-    USER_TOKEN_VARIABLES,
-)
+from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, USER_TOKEN_VARIABLES
 from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.text.secrets import SecretScanner
 
@@ -41,10 +37,7 @@ class SecretRedactor:
 
     def add(self, secrets: Iterable[str]) -> None:
         """Add ``secrets`` to the strings that are removed."""
-        all_secrets = {
-            *self._secrets,
-            *(secret for secret in secrets if len(secret) >= _MIN_SECRET_LENGTH),
-        }
+        all_secrets = {*self._secrets, *(secret for secret in secrets if len(secret) >= _MIN_SECRET_LENGTH)}
         self._secrets = sorted(all_secrets, key=len, reverse=True)
 
     def add_settings(self, settings: Mapping[str, str]) -> None:
@@ -54,9 +47,7 @@ class SecretRedactor:
     def __call__(self, text: str) -> str:
         for secret in self._secrets:
             text = text.replace(secret, SECRET_PLACEHOLDER)
-        return SecretScanner().mask(
-            _SECRET_PATTERN.sub(SECRET_PLACEHOLDER, text), SECRET_PLACEHOLDER
-        )
+        return SecretScanner().mask(_SECRET_PATTERN.sub(SECRET_PLACEHOLDER, text), SECRET_PLACEHOLDER)
 
     def redact_value(self, value: Any) -> Any:
         """Return a value of a log line with the secrets removed, also from nested mappings and sequences."""
@@ -66,9 +57,7 @@ class SecretRedactor:
             case str():
                 return self(value)
             case Mapping():
-                return {
-                    self(str(name)): self.redact_value(element) for name, element in value.items()
-                }
+                return {self(str(name)): self.redact_value(element) for name, element in value.items()}
             case list() | tuple():
                 return [self.redact_value(element) for element in value]
             case _:
@@ -77,9 +66,7 @@ class SecretRedactor:
 
 def list_secret_settings(environment: Mapping[str, str]) -> tuple[str, ...]:
     """Return the values of the secret settings, including a key that was given in place of its path."""
-    paths = (
-        environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
-    )
+    paths = (environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE))
     misplaced = (path for path in paths if not is_plausible_path(path))
     webhook = parse_webhook_secrets(environment)
     keys = (

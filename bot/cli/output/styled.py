@@ -22,9 +22,7 @@ _STATUS_STYLES = {
 }
 _ITEM_REFERENCE = re.compile(r"(?:[\w.-]+/)?[\w.-]+#[0-9]+")
 _DETAILS_TAGS = re.compile(r"^<details>\s*<summary>(.*?)</summary>|^</details>", re.MULTILINE)
-_INLINE_HTML = re.compile(
-    r"(?P<kept>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`)|\\.)|<!--.*?-->|</?(?:sub|span)>", re.DOTALL
-)
+_INLINE_HTML = re.compile(r"(?P<kept>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`)|\\.)|<!--.*?-->|</?(?:sub|span)>", re.DOTALL)
 """Matches HTML comments and inline tags outside of code. They are removed, since rich prints an empty line for each."""
 _THEME = Theme({"markdown.code": "cyan"} | {f"markdown.h{level}": "bold" for level in "1234"})
 _TRUNCATED_COLUMN = "title"
@@ -46,9 +44,7 @@ def create_console(*, err: bool = False) -> Console:
 def print_markdown(text: str) -> None:
     from rich.markdown import Markdown  # noqa: PLC0415 tables do not need its parser and highlighter
 
-    unfolded = _DETAILS_TAGS.sub(
-        lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(text)
-    )
+    unfolded = _DETAILS_TAGS.sub(lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(text))
     without_html = _INLINE_HTML.sub(lambda matched: matched["kept"] or "", unfolded)
     with_shell_hints = _COMMAND_HINT.sub(
         lambda matched: f"`{shell_join((get_program_name(), *matched[1].split()))}`", without_html
@@ -65,13 +61,9 @@ def build_cell(words: str | None, url: str | None = None) -> Text:
     return text
 
 
-def print_table(
-    header: Sequence[str], rows: Sequence[Sequence[str | Text]], *, wrap: bool = True
-) -> None:
+def print_table(header: Sequence[str], rows: Sequence[Sequence[str | Text]], *, wrap: bool = True) -> None:
     """Print a table with rich, leaving out empty columns. Without ``wrap``, each row takes one line."""
-    cells = (
-        [value if isinstance(value, Text) else build_cell(value) for value in row] for row in rows
-    )
+    cells = ([value if isinstance(value, Text) else build_cell(value) for value in row] for row in rows)
     columns = {
         name: column
         for name, column in zip(header, zip(*cells, strict=True), strict=True)
@@ -91,7 +83,5 @@ def print_table(
     for row in zip(*columns.values(), strict=True):
         table.add_row(*row)
     output = create_console()
-    output.width = max(
-        output.width, min_width
-    )  # the terminal wraps it; an id or a number is never cut
+    output.width = max(output.width, min_width)  # the terminal wraps it; an id or a number is never cut
     output.print(table)

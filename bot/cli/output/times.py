@@ -17,9 +17,7 @@ def localize_times(sentence: str) -> str:
 
     Each gets its offset, so that it can be pasted into ``--at``. What stands in backticks is somebody's text.
     """
-    return (
-        _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence) if _is_output_a_terminal() else sentence
-    )
+    return _QUOTE_OR_UTC_TIME.sub(_localize_match, sentence) if _is_output_a_terminal() else sentence
 
 
 def _localize_match(match: re.Match[str]) -> str:

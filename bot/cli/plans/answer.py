@@ -17,16 +17,10 @@ from bot.features.claims.tools.arguments import Answer
 @click.command("answer")
 @click.argument("item")
 @click.argument("words", metavar="[TEXT]...", nargs=-1)
-@click.option(
-    "--confirm",
-    is_flag=True,
-    help="Agree that the issue needs no change, and close it as completed.",
-)
+@click.option("--confirm", is_flag=True, help="Agree that the issue needs no change, and close it as completed.")
 @json_option()
 @pass_settings
-def answer_command(
-    environment: Mapping[str, str], item: str, words: tuple[str, ...], *, confirm: bool
-) -> None:
+def answer_command(environment: Mapping[str, str], item: str, words: tuple[str, ...], *, confirm: bool) -> None:
     """Answer the open question of the issue ITEM, so that an agent goes on with it.
 
     ecos posts TEXT on the issue. If TEXT is -, it is read from standard input. `ecos brief` lists the open

@@ -70,21 +70,15 @@ def approve_draft(
         preflight = client.check_work(request) if shows_checks else Preflight()
         _show_preflight(preflight)
         if together is None and is_person and split.preselected is not None:
-            _print_line(
-                "Together, the plan gets one pull request in each repository, and no issue waits for a merge."
-            )
+            _print_line("Together, the plan gets one pull request in each repository, and no issue waits for a merge.")
             together = click.confirm("Run its issues together?", split.preselected, err=True)
         if together is not None:
             # First, since a runner may take the issues as soon as they are filed.
-            call_as_operator(
-                with_long_deadline(environment), TOGETHER, Together(split.plan, together)
-            )
+            call_as_operator(with_long_deadline(environment), TOGETHER, Together(split.plan, together))
         exit_code = send_approval(environment, [split.draft])
         if exit_code == 0 and any(test.is_running for test in preflight.base_tests):
             with suppress(KeyboardInterrupt):
-                _print_line(
-                    "Waiting for the tests. Ctrl-C ends the waiting, and the approval stays."
-                )
+                _print_line("Waiting for the tests. Ctrl-C ends the waiting, and the approval stays.")
                 for test in client.wait_for_base_tests(preflight):
                     _show_base_test(test)
     return exit_code

@@ -7,23 +7,11 @@ import click
 
 from bot.cli.client.ledger import open_ledger_view
 from bot.cli.client.service import fetch_bot_report, find_staleness, read_live_facts
-from bot.cli.output.formatting import (
-    parse_since_option,
-    print_safe_text,
-    show_result,
-    wants_json,
-    warn_if_stale,
-)
+from bot.cli.output.formatting import parse_since_option, print_safe_text, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import show_table
 from bot.cli.output.times import format_output_time, localize_times
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.awareness.needs import (
-    Entry,
-    collect_needs,
-    describe_entry,
-    list_advice,
-    select_brief_entries,
-)
+from bot.features.awareness.needs import Entry, collect_needs, describe_entry, list_advice, select_brief_entries
 from bot.features.awareness.ranking import format_silence_command, list_signals, list_silences
 from bot.features.awareness.signal import FIGURE_NAMES
 from bot.orchestrator.say.audience import Audience
@@ -42,10 +30,7 @@ from bot.vocabulary import DAY, Instant
     help="Show only what began since TIME, such as 2026-11-05 or 7d. Without TIME, one day.",
 )
 @click.option(
-    "--all",
-    "everything",
-    is_flag=True,
-    help="Print a line for every reminder, not only the most urgent ones.",
+    "--all", "everything", is_flag=True, help="Print a line for every reminder, not only the most urgent ones."
 )
 @json_option("Print JSON, with all evidence.")
 @pass_environment
@@ -60,9 +45,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         now = ledger.state.recorded_at
         start = Instant(0) if since is None else parse_since_option(since, now)
         if now and wall_clock() - now > DAY:
-            print_safe_text(
-                f"As of {localize_times(format_minute(now))}, when the log ends.", err=True
-            )
+            print_safe_text(f"As of {localize_times(format_minute(now))}, when the log ends.", err=True)
         else:  # Some waits end, or become too long, without a new entry.
             audience = replace(audience, now=max(now, wall_clock()))
         report = fetch_bot_report(environment)
@@ -75,17 +58,9 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         lines = [(entry, 0) for entry in entries] if everything else select_brief_entries(entries)
         silence_count = len(list_silences(audience))
         if wants_json():
-            data = [
-                _build_json_entry(entry, similar_count, audience) for entry, similar_count in lines
-            ]
+            data = [_build_json_entry(entry, similar_count, audience) for entry, similar_count in lines]
             show_result(
-                {
-                    "as_of": now,
-                    "signals": len(entries),
-                    "silences": silence_count,
-                    "lines": data,
-                    "stale": staleness,
-                }
+                {"as_of": now, "signals": len(entries), "silences": silence_count, "lines": data, "stale": staleness}
             )
         elif lines:
             rows = [_build_row(entry, similar_count, audience) for entry, similar_count in lines]
@@ -94,9 +69,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         else:
             print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
         if silence_count and not wants_json():
-            print_safe_text(
-                f"Silences in force: {silence_count}. `ecos silenced` lists them.", err=True
-            )
+            print_safe_text(f"Silences in force: {silence_count}. `ecos silenced` lists them.", err=True)
 
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
@@ -121,9 +94,7 @@ def _build_json_entry(entry: Entry, more: int, audience: Audience) -> dict[str, 
         "since": entry.since,
         "evidence": [get_issue_ref(state, item) for item in evidence],
         "cause": entry.turns[0].cause if entry.turns else None,
-        "figures": dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
-        if signal
-        else {},
+        "figures": dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True)) if signal else {},
         "text": describe_entry(entry, audience),
         "more": more,
         "silence": format_silence_command(signal, audience) if signal else None,

@@ -36,22 +36,14 @@ from bot.system.clock import wall_clock
 from bot.text.escape import escape_for_github
 from bot.text.mentions import parse_single_item_reference
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import (
-    CheckLevel,
-    IssueId,
-    IssueRef,
-    ItemKind,
-    RepoName,
-    UserId,
-)
+from bot.vocabulary import CheckLevel, IssueId, IssueRef, ItemKind, RepoName, UserId
 
 Environment = Mapping[str, str]
 _JSON_FIELDS = ("name", "conclusion", "title", "summary")
 RETRY_DELAYS_SECONDS = (1, 5)
 """How long to wait before each retry of a failed request."""
 HIDDEN_ITEMS_NOTE = (
-    "What is named and not found may be hidden from this token: "
-    "docs/reference/checks.md says which one can read it"
+    "What is named and not found may be hidden from this token: docs/reference/checks.md says which one can read it"
 )
 """The note that an item which was not found may be hidden from the token.
 
@@ -69,9 +61,7 @@ Its wording does not depend on what the token can read, so it reveals to nobody 
 @click.option("--github", is_flag=True, help="Write annotations and a summary for GitHub Actions.")
 @json_option()
 @pass_settings
-def check_command(
-    environment: Environment, /, pull: str | None, level: CheckLevel | None, github: bool
-) -> int:
+def check_command(environment: Environment, /, pull: str | None, level: CheckLevel | None, github: bool) -> int:
     """Say what a pull request waits for, without the App.
 
     It says the same as the App's check `ecos / dependencies`, needs only a token in GITHUB_TOKEN, and writes nothing.
@@ -82,9 +72,7 @@ def check_command(
     token = _find_token(settings, environment)
     ref = _parse_pull_reference(pull, settings) if pull else read_pull_from_event(environment)
     with open_read_only_github(HttpGitHub(settings.github_api_url, token)) as ask:
-        check_runs, notes = _compute_check_runs(
-            ref, level, settings, _with_cache_and_retries(_with_attribution(ask))
-        )
+        check_runs, notes = _compute_check_runs(ref, level, settings, _with_cache_and_retries(_with_attribution(ask)))
     if github or environment.get("GITHUB_ACTIONS") == "true":
         _report_to_workflow(check_runs, notes, environment)
         lines = []
@@ -170,12 +158,7 @@ def _compute_check_runs(
     state = State(policy=policy, policy_hash=compute_policy_hash(policy))
     app = AppIdentitySeen("ecos", UserId(0), settings.github_host)
     dry_run = DryRun(
-        state=state,
-        words=lambda _: None,
-        outcome=ask,
-        now=wall_clock(),
-        host=settings.github_host,
-        app=app,
+        state=state, words=lambda _: None, outcome=ask, now=wall_clock(), host=settings.github_host, app=app
     )
     threads = ThreadReader(dry_run)
     repository = threads.read_repository(ref.repo)
@@ -186,9 +169,7 @@ def _compute_check_runs(
             f"GitHub shows this token no {ref}: check the name, and whether the token may read pull requests there"
         )
     if item.kind is not ItemKind.PULL_REQUEST:
-        raise UserMistake(
-            f"{ref} is an issue, and only pull requests have checks: name a pull request"
-        )
+        raise UserMistake(f"{ref} is an issue, and only pull requests have checks: name a pull request")
     threads.read_dependencies(item.id)
     audience = Audience(dry_run.state, dry_run.read_text, settings.item_link_base_url, repository)
     check_runs = [*_build_check_runs(item.id, repository, audience)]
@@ -199,9 +180,7 @@ def _compute_check_runs(
     ]
 
 
-def _build_check_runs(
-    item: IssueId, repository: RepositorySnapshot, audience: Audience
-) -> Iterator[CheckRun]:
+def _build_check_runs(item: IssueId, repository: RepositorySnapshot, audience: Audience) -> Iterator[CheckRun]:
     """Yield every check run that a feature would write on ``item`` now."""
     state = audience.state
     installation = state.repositories[repository.id].installation
@@ -229,9 +208,7 @@ def _format_check_run(check_run: CheckRun) -> str:
     )
 
 
-def _report_to_workflow(
-    check_runs: list[CheckRun], notes: list[str], environment: Environment
-) -> None:
+def _report_to_workflow(check_runs: list[CheckRun], notes: list[str], environment: Environment) -> None:
     """Report the check runs and notes to GitHub Actions, as annotations and in the job's summary."""
     for check_run in check_runs:
         for annotation in check_run.annotations:
@@ -239,8 +216,7 @@ def _report_to_workflow(
         level = "error" if check_run.conclusion is Conclusion.FAILURE else "notice"
         print_annotation(level, check_run.name, check_run.title)
         append_job_summary(
-            environment,
-            f"### {check_run.name}: {escape_for_github(check_run.title)}\n\n{check_run.summary}\n",
+            environment, f"### {check_run.name}: {escape_for_github(check_run.title)}\n\n{check_run.summary}\n"
         )
     for note in notes:
         print_annotation("warning", "ecos check", note)

@@ -29,9 +29,7 @@ from bot.system.terminal import format_set_variables, has_terminal, is_closed_pi
 @click.command("checkout")
 @click.argument("plan")
 @click.argument("folder", required=False, type=click.Path(file_okay=False, path_type=Path))
-@click.option(
-    "--yes", is_flag=True, help="Set up and link without asking. That runs the branches' code."
-)
+@click.option("--yes", is_flag=True, help="Set up and link without asking. That runs the branches' code.")
 @click.option("--no-setup", is_flag=True, help="Only clone or update, and ask nothing.")
 @json_option()
 @pass_settings
@@ -72,13 +70,9 @@ def checkout_command(
     return _show_outcome(checkout)
 
 
-async def _update_clones(
-    checkout: PlanCheckout, environment: Mapping[str, str], *, with_set_up: bool
-) -> None:
+async def _update_clones(checkout: PlanCheckout, environment: Mapping[str, str], *, with_set_up: bool) -> None:
     folder = locate_runner_folder(environment, None).create()
-    async with open_runner_parts(
-        environment, AgentLaunchProfile(PLAIN_PROFILE_NAME), folder
-    ) as opened:
+    async with open_runner_parts(environment, AgentLaunchProfile(PLAIN_PROFILE_NAME), folder) as opened:
         parts = replace(opened, report=lambda event: print_safe_text(event.detail, err=True))
         await checkout.update_clones(parts, environment)
         print_safe_text("\n".join(_describe_clones(checkout)))
@@ -116,9 +110,7 @@ def _confirm_set_ups(checkout: PlanCheckout, *, yes: bool) -> bool:
 
 def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
     job = set_up.job
-    wrapper = (
-        f"in the wrapper of {job.profile.name}" if job.profile.has_wrapper else "without a wrapper"
-    )
+    wrapper = f"in the wrapper of {job.profile.name}" if job.profile.has_wrapper else "without a wrapper"
     yield f"  {job.workspace.name}, {wrapper}:"
     for command in job.setup_commands:
         yield f"    {job.format_for_people(command)}"
@@ -166,17 +158,13 @@ def _show_outcome(checkout: PlanCheckout) -> int:
     done = [row for row in checkout.set_ups if reports[row.job.repository].setup == "done"]
     commands = {set_up.job.repository: _list_commands_to_try(set_up) for set_up in done}
     is_complete = not checkout.left_out and all(
-        report.is_current and report.setup not in ("refused", "failed")
-        for report in reports.values()
+        report.is_current and report.setup not in ("refused", "failed") for report in reports.values()
     )
     result = {
         "ok": is_complete,
         "item": checkout.folder.record.plan,
         "folder": str(checkout.folder.path),
-        "clones": [
-            asdict(report) | {"try_with": commands.get(name, [])}
-            for name, report in reports.items()
-        ],
+        "clones": [asdict(report) | {"try_with": commands.get(name, [])} for name, report in reports.items()],
         "left_out": [{"item": name, "reason": why} for name, why in checkout.left_out.items()],
     }
     lines = [f"{report.folder}: {note}" for report in reports.values() for note in report.notes]

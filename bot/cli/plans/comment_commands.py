@@ -32,11 +32,7 @@ from bot.features.checks.plan import PlanShown
 from bot.features.checks.review import describe_review
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
-from bot.orchestrator.inputs.quoted_input import (
-    TERMINAL_LINE_ID,
-    add_terminal_line,
-    build_mistake_message,
-)
+from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, add_terminal_line, build_mistake_message
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import execute_command
 from bot.orchestrator.say import replies
@@ -72,11 +68,7 @@ def catalogue_command(name: str) -> click.Command | None:
     """The click command for the row with this name, if there is one."""
     for row in list_command_specs():
         if row.name == name:
-            return (
-                _build_from_spec(row)
-                if CommandPlace.TERMINAL in row.places
-                else _build_comment_only_stub(row)
-            )
+            return _build_from_spec(row) if CommandPlace.TERMINAL in row.places else _build_comment_only_stub(row)
     return None
 
 
@@ -89,10 +81,7 @@ def _build_comment_only_stub(spec: CommandSpec[Any]) -> click.Command:
 
     words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
     return click.Command(
-        spec.name,
-        callback=refuse_on_terminal,
-        params=[words],
-        help=f"{spec.render_help()}\n\n{hint}.",
+        spec.name, callback=refuse_on_terminal, params=[words], help=f"{spec.render_help()}\n\n{hint}."
     )
 
 
@@ -102,10 +91,7 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEM_SLOTS & {*spec.slots})
         words = _complete_items(environment, words, len(_ITEM_SLOTS & {*spec.slots}))
-        line = (
-            spec.name,
-            *(_ITEM_WITH_PUNCTUATION.sub(r"\1", word) if has_items else word for word in words),
-        )
+        line = (spec.name, *(_ITEM_WITH_PUNCTUATION.sub(r"\1", word) if has_items else word for word in words))
         send_to_bot = request_draft if spec.name in ("docs", "split") else send_to_running_bot
         execute = send_to_bot if spec.acting else _answer_from_ledger
         code = show_and_get_exit_code(execute(environment, line), _show_answer)
@@ -134,9 +120,7 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
     return json_option()(command)
 
 
-def _complete_items(
-    environment: Mapping[str, str], words: Sequence[str], max_items: int
-) -> list[str]:
+def _complete_items(environment: Mapping[str, str], words: Sequence[str], max_items: int) -> list[str]:
     """Prefix the checkout's repository to the bare numbers among the first ``max_items`` items in ``words``.
 
     A number is not an item if it follows an alias or an option such as ``for``, precedes a unit, or stands in
@@ -146,15 +130,11 @@ def _complete_items(
     if not (max_items and any(map(BARE_NUMBER_PATTERN.fullmatch, words))):
         return completed
     with open_ledger_view_or_empty(environment) as ledger:
-        aliases = name_lookup.get_thread_grammar(
-            ledger.state, get_app_or_default(ledger.state), None
-        ).aliases
+        aliases = name_lookup.get_thread_grammar(ledger.state, get_app_or_default(ledger.state), None).aliases
     item_count = 0
     for index, word in enumerate(words):
         previous_word = words[index - 1].lstrip("-").casefold() if index else ""
-        is_value = (
-            previous_word in SLOTS_BY_KEYWORD and SLOTS_BY_KEYWORD[previous_word] not in _ITEM_SLOTS
-        )
+        is_value = previous_word in SLOTS_BY_KEYWORD and SLOTS_BY_KEYWORD[previous_word] not in _ITEM_SLOTS
         is_duration = DURATION_PATTERN.fullmatch(" ".join(words[index : index + 2]))
         is_named_later = max_items == 1 and "--issue" in words[index:]
         if item_count == max_items or is_value or is_duration or is_named_later:
@@ -181,9 +161,7 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
     """Answer a read-only command from the ledger, without the running bot."""
     with open_ledger_view_or_empty(environment) as ledger:
         app = get_app_or_default(ledger.state)
-        parsed = parse_terminal_command(
-            words, name_lookup.get_thread_grammar(ledger.state, app, None)
-        )
+        parsed = parse_terminal_command(words, name_lookup.get_thread_grammar(ledger.state, app, None))
         message: Message | None
         if isinstance(parsed, CommandMistake):
             message = build_mistake_message(parsed, TERMINAL_LINE_ID)
@@ -194,13 +172,8 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
             speaker = Speaker(provenance, observed.at, TERMINAL_LINE_ID)
             message = execute_command(parsed, speaker, situation).message
         assert message is not None, "what only answers says something"
-        audience = replace(
-            ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text)
-        )
-        reply: CommandReply = {
-            "ok": not message.failed,
-            "message": replies.render_reply((message,), audience),
-        }
+        audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
+        reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value
         if isinstance(message, PlanShown):

@@ -8,22 +8,12 @@ import click
 
 from bot.api.arguments import Outcome
 from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
-from bot.cli.client.ledger import (
-    get_app_or_default,
-    open_ledger_reader,
-    open_ledger_view,
-    open_ledger_view_or_empty,
-)
+from bot.cli.client.ledger import get_app_or_default, open_ledger_reader, open_ledger_view, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.loopback import fetch_readiness_checks, send_operator_request
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.operations import show_and_get_exit_code
-from bot.cli.output.formatting import (
-    print_safe_text,
-    strip_github_markup,
-    strip_punctuation,
-    wants_json,
-)
+from bot.cli.output.formatting import print_safe_text, strip_github_markup, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.plans.draft_progress import DraftProgress
 from bot.cli.plans.proposal_address import describe_proposal_address
@@ -99,9 +89,7 @@ def show_reply(reply: CommandReply) -> None:
         show_draft(f"{reply.get('text', '')}\n\n{reply['message']}")
 
 
-def request_draft(
-    environment: Mapping[str, str], words: Sequence[str], *, if_empty: str = ""
-) -> CommandReply:
+def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str = "") -> CommandReply:
     """Send a ``docs`` or ``split`` command to the bot, wait for the draft, and return the final reply.
 
     The bot's first answer is printed at once. If ``if_empty`` is given, having nothing to propose is not a
@@ -121,24 +109,17 @@ def request_draft(
 
         print_safe_text(f"{profile} plans. Ctrl-C stops it.", err=True)
         run_planning_agent(
-            environment,
-            profile,
-            draft,
-            lambda: _find_decision(environment, make_report_cause(DraftId(draft))),
+            environment, profile, draft, lambda: _find_decision(environment, make_report_cause(DraftId(draft)))
         )
     else:
         print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
     if (report := _wait_for_draft_report(environment, draft, needs_worker=True)) is None:
-        no_worker_message = (
-            "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
-        )
+        no_worker_message = "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
         return {**reply, "message": no_worker_message, "waiting": True}
     if if_empty and isinstance(report[0], CrewReported) and report[0].fault is CrewFault.EMPTY:
         return {**reply, "ok": True, "message": if_empty}
-    reply_actions = (
-        reply_action for reply_action in report[1].actions if isinstance(reply_action, action.Reply)
-    )
+    reply_actions = (reply_action for reply_action in report[1].actions if isinstance(reply_action, action.Reply))
     messages = tuple(message for reply_action in reply_actions for message in reply_action.messages)
     if not messages:
         hint = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
@@ -146,10 +127,7 @@ def request_draft(
     with open_ledger_view(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
     if (proposal := find_section(reply["message"], "draft")) is not None:
-        reply |= {
-            "text": proposal.content,
-            "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft),
-        }
+        reply |= {"text": proposal.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
         if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
         if EmptyPlanClosed() in messages:
@@ -177,11 +155,7 @@ def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandRepl
     if report.trouble and report.fault is CrewFault.ABSENT:
         return _add_install_command(report.trouble, reply)
     paragraphs = []
-    if (
-        report.body
-        and report.fault
-        and (reason := explain_crew_fault(report.fault)) not in reply.get("text", "")
-    ):
+    if report.body and report.fault and (reason := explain_crew_fault(report.fault)) not in reply.get("text", ""):
         paragraphs.append(f"This draft was made without the model, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")
@@ -206,14 +180,11 @@ def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
     return getattr(parse_command_words(environment, words), "issue", "a mistake") is None
 
 
-def parse_command_words(
-    environment: Mapping[str, str], words: Sequence[str]
-) -> Command | CommandMistake:
+def parse_command_words(environment: Mapping[str, str], words: Sequence[str]) -> Command | CommandMistake:
     """Parse a command as the bot would, with the names of repositories that the ledger has."""
     with open_ledger_view_or_empty(environment) as ledger:
         return parse_terminal_command(
-            words,
-            name_lookup.get_thread_grammar(ledger.state, get_app_or_default(ledger.state), None),
+            words, name_lookup.get_thread_grammar(ledger.state, get_app_or_default(ledger.state), None)
         )
 
 
@@ -222,9 +193,7 @@ def _find_started_draft(environment: Mapping[str, str], reply: CommandReply) -> 
     decision = _find_decision(environment, reply["cause"]) if "cause" in reply else None
     facts = decision[1].facts if decision else ()
     answers = (fact.messages for fact in facts if isinstance(fact, TerminalCommandAnswered))
-    confirmations = (
-        message for message in next(answers, ()) if isinstance(message, DraftingConfirmed)
-    )
+    confirmations = (message for message in next(answers, ()) if isinstance(message, DraftingConfirmed))
     return next((message.draft for message in confirmations), None)
 
 
@@ -233,9 +202,7 @@ def _find_decision(environment: Mapping[str, str], cause: str) -> tuple[Inbound,
     with open_ledger_reader(environment) as history:
         events = read_cause_events(cause, history)
         for event in events:
-            if isinstance(event.payload, Decided) and did_decision_take_effect(
-                event, events, history
-            ):
+            if isinstance(event.payload, Decided) and did_decision_take_effect(event, events, history):
                 assert isinstance(events[0].payload, Received), "a cause begins with its inbound"
                 return events[0].payload.inbound, event.payload
     return None
@@ -286,9 +253,7 @@ def _describe_outcome(outcome: BibliographyCheckOutcome, draft: str) -> str:
 )
 @click.option("--domain", metavar="WORDS", help="Also suggest papers about this subject.")
 @click.option(
-    "--issue",
-    metavar="ITEM",
-    help="The issue to check. The default is every master issue that cites papers.",
+    "--issue", metavar="ITEM", help="The issue to check. The default is every master issue that cites papers."
 )
 @json_option()
 @pass_environment
@@ -297,9 +262,7 @@ def research_command(environment: Mapping[str, str], domain: str | None, issue: 
 
     The running bot sends their titles, authors and ids to arXiv and Crossref. The exit code is 1 if it could not check.
     """
-    issues = (
-        [*_list_masters_citing_papers(environment)] if issue is None else [strip_punctuation(issue)]
-    )
+    issues = [*_list_masters_citing_papers(environment)] if issue is None else [strip_punctuation(issue)]
     if not issues and domain and (master := find_first_open_master(environment)):
         issues = [announce_default_issue(master)]
     if not issues:
@@ -316,11 +279,7 @@ def _list_masters_citing_papers(environment: Mapping[str, str]) -> Iterator[str]
     with open_ledger_view(environment) as ledger:
         for item in dict.fromkeys(list_masters_in_order(ledger.state)):
             snapshot = ledger.state.items.get(item)
-            text = (
-                strip_sections(ledger.history.get_text(snapshot.body))
-                if snapshot and snapshot.body
-                else ""
-            )
+            text = strip_sections(ledger.history.get_text(snapshot.body)) if snapshot and snapshot.body else ""
             if find_references(text) or find_unparsed_entries(text):
                 yield str(get_issue_ref(ledger.state, item))
 
@@ -330,9 +289,7 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
     reply = send_to_running_bot(environment, [*words, "--issue", issue])
     reply["item"] = issue
     if reply["ok"] and "cause" not in reply:
-        raise Outage(
-            "the check has begun, but the running bot is older than this command: restart it"
-        )
+        raise Outage("the check has begun, but the running bot is older than this command: restart it")
     if (draft := _find_started_draft(environment, reply)) is None:
         print_safe_text(strip_github_markup(reply["message"]), err=True)
         return {**reply, "ok": False}

@@ -10,13 +10,7 @@ import click
 from bot.cli.agents.local_chores import LocalChores
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
-from bot.cli.output.formatting import (
-    collapse_whitespace,
-    print_safe_text,
-    show_result,
-    strip_punctuation,
-    wants_json,
-)
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.errors import UserMistake

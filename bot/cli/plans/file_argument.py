@@ -19,9 +19,7 @@ _FILE_URL = re.compile(
     r"(?:refs/(?:heads|tags)/)?(?P<path>[^?#]+).*",
     re.IGNORECASE,
 )
-_REPOSITORY_AND_PATH = re.compile(
-    r"(?P<repository>(?:[\w-]+/)?[\w.-]+):(?!//)(?P<path>.+)", re.ASCII
-)
+_REPOSITORY_AND_PATH = re.compile(r"(?P<repository>(?:[\w-]+/)?[\w.-]+):(?!//)(?P<path>.+)", re.ASCII)
 _WINDOWS_DRIVE = re.compile(r"[A-Za-z]:[\\/]")
 _ITEM_OR_OPTION = re.compile(r".*(?:#|/issues/|/pull/)[0-9]+.*|[0-9]+|--?\w.*")
 _TEXT_FILE_SUFFIX = re.compile(r"\.(?:md|markdown|txt)\Z", re.IGNORECASE)
@@ -45,13 +43,9 @@ def parse_file_argument(argument: str, repository: str | None, host: str) -> Fil
     argument = strip_quotes(argument)
     if address := _FILE_URL.fullmatch(argument):
         source_repository = str(parse_target(address["repository"], host).name)
-        return FileNamed(
-            unquote(address["path"]), source_repository, has_ref=True, repository=repository
-        )
+        return FileNamed(unquote(address["path"]), source_repository, has_ref=True, repository=repository)
     if "://" in argument:
-        raise UserMistake(
-            f"Nothing was written: give the address of the file's page on {host}, or REPO:PATH"
-        )
+        raise UserMistake(f"Nothing was written: give the address of the file's page on {host}, or REPO:PATH")
     remote = _REPOSITORY_AND_PATH.fullmatch(argument)
     if remote and not _WINDOWS_DRIVE.match(argument) and not os.path.isfile(argument):  # noqa: PTH113
         path = remote["path"].replace("\\", "/").removeprefix("./").removeprefix("/")
@@ -64,17 +58,13 @@ def refuse_mistyped_name(argument: str) -> None:
     path = os.path.expanduser(argument)  # noqa: PTH111 it never raises
     name = None if os.path.exists(path) else find_similar_file(path, MIN_SUGGESTION_SIMILARITY)  # noqa: PTH110
     if name and _TEXT_FILE_SUFFIX.search(name):
-        raise FileRefused(
-            argument, FileRefusalReason.NOT_FOUND, f'there is no such file, but there is "{name}"'
-        )
+        raise FileRefused(argument, FileRefusalReason.NOT_FOUND, f'there is no such file, but there is "{name}"')
 
 
 def _read_local_file(argument: str, repository: str | None, host: str) -> FileNamed:
     refuse_mistyped_name(argument)
     if " " in argument and not os.path.exists(os.path.expanduser(argument)):  # noqa: PTH110, PTH111
-        raise FileRefused(
-            argument, FileRefusalReason.NOT_FOUND, f"there is no such file. {SENTENCE_HINT}"
-        )
+        raise FileRefused(argument, FileRefusalReason.NOT_FOUND, f"there is no such file. {SENTENCE_HINT}")
     if repository is None:
         advice = "add --repository NAME for a file of this machine, or write REPO:PATH"
         raise FileRefused(argument, FileRefusalReason.NOT_FOUND, advice)
@@ -82,9 +72,7 @@ def _read_local_file(argument: str, repository: str | None, host: str) -> FileNa
     try:
         content = read_text(file)
     except OSError as error:
-        raise FileRefused(
-            argument, FileRefusalReason.NOT_FOUND, error.strerror or "it cannot be read"
-        ) from None
+        raise FileRefused(argument, FileRefusalReason.NOT_FOUND, error.strerror or "it cannot be read") from None
     except NotTextError as error:
         raise FileRefused(argument, FileRefusalReason.NO_TEXT, str(error)) from None
     # The folder's name may become the plan's title, so leave out the home folder: its name is the user's login.

@@ -32,15 +32,11 @@ text { text-anchor: middle; dominant-baseline: central }
 
 @click.command("graph")
 @click.argument("item")
-@click.option(
-    "--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z."
-)
+@click.option("--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z.")
 @click.option("--out", metavar="FILE", help="Write the picture to this file, as SVG.")
 @json_option()
 @pass_environment
-def graph_command(
-    environment: Mapping[str, str], item: str, at: str | None, out: str | None
-) -> None:
+def graph_command(environment: Mapping[str, str], item: str, at: str | None, out: str | None) -> None:
     """Draw ITEM with everything that is linked to it within two steps.
 
     Without --out, it prints a Mermaid flowchart, which you can paste into a comment on GitHub.

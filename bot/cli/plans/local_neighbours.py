@@ -23,11 +23,7 @@ def collect_neighbours(argument: str, repository: str | None) -> Attachments:
     folder = plan.parent
     is_mixed = folder == Path.home().resolve() or folder.name.casefold() in _MIXED_FOLDER_NAMES
     try:
-        others = [
-            path.name
-            for path in folder.iterdir()
-            if path != plan and not path.is_symlink() and path.is_file()
-        ]
+        others = [path.name for path in folder.iterdir() if path != plan and not path.is_symlink() and path.is_file()]
         names = select_neighbours(others, read_text(plan), only_named=is_mixed)
     except (OSError, NotTextError) as error:
         print_safe_text(f"The planner gets only the plan itself: {error}", err=True)

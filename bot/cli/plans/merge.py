@@ -73,11 +73,7 @@ MERGING_OFF_NOTICE = (
     multiple=True,
     help="Move the pins of this library to this version, in place of one that a tag names.",
 )
-@click.option(
-    "--cancel",
-    is_flag=True,
-    help="Cancel the request for the pull requests that are not merged yet.",
-)
+@click.option("--cancel", is_flag=True, help="Cancel the request for the pull requests that are not merged yet.")
 @json_option()
 @pass_settings
 def merge_command(
@@ -103,22 +99,16 @@ def merge_command(
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
     if despite_checks and despite_checks_of:
-        raise click.UsageError(
-            "give --despite-checks for all pull requests or --despite-checks-of for some, not both"
-        )
+        raise click.UsageError("give --despite-checks for all pull requests or --despite-checks-of for some, not both")
     item = strip_punctuation(item)
     if cancel:
         return _cancel_merge(environment, item)
     sleep_guard = SleepGuard(environment)
     named = tuple(map(_parse_release, releases))
-    waived = tuple(
-        complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of
-    )
+    waived = tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of)
     offers = list_local_offers(environment, partial(print_safe_text, err=True))
     merge_list = call_as_operator(
-        environment,
-        LIST_OPERATION,
-        ListMerge(item, releases=named, offers=offers, despite_checks_of=waived),
+        environment, LIST_OPERATION, ListMerge(item, releases=named, offers=offers, despite_checks_of=waived)
     )
     for line in _describe_merge_list(merge_list, despite_checks=despite_checks):
         print_safe_text(line, err=wants_json())
@@ -148,9 +138,7 @@ def merge_command(
             listed_at=merge_list.listed_at,
         ),
     )
-    print_safe_text(
-        f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
-    )
+    print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
     may_have_chores = any(row.pins or row.tester for row in merge_list.pulls)
     with closing(sleep_guard):
         final_state = _follow_merge(environment, item, sleep_guard, may_have_chores=may_have_chores)
@@ -192,9 +180,7 @@ def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False)
         yield f"Warning: {row.item} {row.note}"
 
 
-def _offer_to_enable_merging(
-    environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool
-) -> None:
+def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool) -> None:
     """Offer to turn merging on in the policy file, and wait until the bot has read the change.
 
     Raises UserMistake if merging stays off.
@@ -211,9 +197,7 @@ def _offer_to_enable_merging(
         raise UserMistake(f"{MERGING_OFF_MESSAGE} Yours is {file}")
     turn_on_merging(file)
     for _ in range(MAX_POLICY_POLLS):
-        if call_as_operator(
-            environment, LIST_OPERATION, ListMerge(merge_list.item, only_request=True)
-        ).is_on:
+        if call_as_operator(environment, LIST_OPERATION, ListMerge(merge_list.item, only_request=True)).is_on:
             return
         time.sleep(POLL_INTERVAL_SECONDS)
     raise Outage(f"the bot has not read {file} yet: restart it, and ask again")

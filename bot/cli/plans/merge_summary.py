@@ -33,9 +33,7 @@ def describe_summary(merge_list: MergeList) -> Iterator[str]:
         yield f'  {more} more: `ecos status "{merge_list.item}" --all`'
 
 
-def offer_to_close_plan(
-    environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool
-) -> None:
+def offer_to_close_plan(environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool) -> None:
     """Ask whether to close the plan, if it can be. Whatever happens here leaves the merge's exit code alone."""
     summary = merge_list.summary
     plan = merge_list.item

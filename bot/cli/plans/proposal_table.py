@@ -10,9 +10,7 @@ from bot.features.split.texts import TEXTS
 from bot.text.escape import format_code_block
 from bot.vocabulary import Language
 
-_MERMAID_GRAPH = re.compile(
-    r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL
-)
+_MERMAID_GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL)
 """Matches a Mermaid graph in a proposal, together with its caption."""
 _ISSUE_BLOCK = re.compile(r"^(`{3,})text\n(?P<content>.*?)\n\1$", re.MULTILINE | re.DOTALL)
 _REPEATED_FIELD = re.compile(r"(?:repository|dépôt|needs|dépend de|lines|lignes):|[^:]*:$")
@@ -24,9 +22,7 @@ def show_draft(text: str) -> None:
     """Print the text of a draft of any kind. A split gets a table of its issues, followed by their bodies."""
     proposal = comment.parse_proposal(text)
     checklist = _ISSUE_CHECKLIST.search(text)
-    issues = sorted(
-        (*proposal.issues, *proposal.unticked_issues), key=lambda issue: int(issue.key[1:])
-    )
+    issues = sorted((*proposal.issues, *proposal.unticked_issues), key=lambda issue: int(issue.key[1:]))
     if checklist is None or not issues:
         _show_markdown_part(text)
         return
@@ -63,6 +59,4 @@ def _strip_repeated_fields(block: re.Match[str]) -> str:
 
 
 def _show_markdown_part(markdown: str) -> None:
-    show_markdown(
-        markdown.strip() if is_stdout_terminal() else strip_github_markup(markdown.strip())
-    )
+    show_markdown(markdown.strip() if is_stdout_terminal() else strip_github_markup(markdown.strip()))

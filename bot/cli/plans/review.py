@@ -4,12 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
-from bot.cli.plans.verdicts import (
-    format_plan_review,
-    format_reasons,
-    format_remarks,
-    format_review_cost,
-)
+from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.checks.plan import SHORT_SHA_LENGTH
 from bot.features.checks.review_data import (
@@ -97,9 +92,7 @@ def _show_work_left_out(review: Review) -> None:
     for line in review.lines_without_issue:
         print_safe_text(f"  {line}: no issue yet")
     if review.uncounted:
-        print_safe_text(
-            f"\nCheckboxes outside the total: {review.uncounted_ticked} of {review.uncounted} ticked"
-        )
+        print_safe_text(f"\nCheckboxes outside the total: {review.uncounted_ticked} of {review.uncounted} ticked")
 
 
 def _describe_unchanged_issue(issue: UnchangedIssue) -> Iterator[str]:
@@ -154,11 +147,7 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
         yield f"  Commit {pin_commit.commit[:SHORT_SHA_LENGTH]} moves {moved}{caveat}"
     head_tested = pull.head_tested
     shown = (row.tested for issue in pull.issues for row in issue.deliveries)
-    if (
-        pull.head
-        and head_tested
-        and any(tested and tested.siblings != head_tested.siblings for tested in shown)
-    ):
+    if pull.head and head_tested and any(tested and tested.siblings != head_tested.siblings for tested in shown):
         yield f"  The test command last ran on the head {pull.head[:SHORT_SHA_LENGTH]}."
         yield from _describe_test_conditions(head_tested)
 

@@ -13,9 +13,7 @@ MAX_FILE_NAME_CHARS = 255
 SENTENCE_HINT = "If this is a sentence, end it with a full stop"
 _PATH_START = re.compile(r"[A-Za-z]:[\\/]|[.~]{0,2}[\\/]|%\w+%|\$\w+[\\/:]|[\w./-]+:[^\s:]")
 """Matches the start of a path, of an address, or of ``REPO:PATH``."""
-_DOCUMENT_SUFFIX = re.compile(
-    r"[.,](?:md\w?|m|dm|markdown|txt|rst|adoc|docx?|odt|pdf)\Z", re.IGNORECASE
-)
+_DOCUMENT_SUFFIX = re.compile(r"[.,](?:md\w?|m|dm|markdown|txt|rst|adoc|docx?|odt|pdf)\Z", re.IGNORECASE)
 _CITED_FILE = re.compile(
     r" (?:README|CHANGELOG|CONTRIBUTING|LICENSE|SECURITY|ARCHITECTURE|AGENTS|requirements|robots)\.\w+\Z"
     r"| (?:in|into|to|from|dans|à|vers) (?:\S+[\\/]\S+|(?-i:[A-Z_]{4,})\.\w+)\Z"

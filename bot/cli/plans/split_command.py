@@ -64,9 +64,7 @@ def run_split(
         split = split_file
     elif repositories:
         refuse_mistyped_name(words[0])
-        raise UserMistake(
-            "Nothing was written: --repository needs a file that exists, or a sentence in quotes"
-        )
+        raise UserMistake("Nothing was written: --repository needs a file that exists, or a sentence in quotes")
     elif not any(map(str.isdigit, "".join(words))) and not _names_item(environment, words):
         if len(words) == 1:
             refuse_mistyped_name(words[0])

@@ -37,9 +37,7 @@ class SplitOptions:
         return ("--agent", self.agent) if self.agent else ()
 
 
-def split_file(
-    environment: Mapping[str, str], words: Sequence[str], options: SplitOptions
-) -> CommandReply:
+def split_file(environment: Mapping[str, str], words: Sequence[str], options: SplitOptions) -> CommandReply:
     """Create or update the master issue of a plan file, have it split, and return the reply.
 
     The first of ``words`` names the file. The others are passed on to the ``split`` command.
@@ -58,15 +56,10 @@ def split_file(
     if preview.issue and not preview.is_changed:
         keep_neighbours(preview.issue)
         if should_plan_again(environment, preview.issue, options):
-            return request_split(
-                environment, preview.issue, words[1:], options, source="the file's text"
-            )
-        retry_command = shell_join(
-            (get_program_name(), "split", preview.issue, *words[1:], *options.agent_words)
-        )
+            return request_split(environment, preview.issue, words[1:], options, source="the file's text")
+        retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:], *options.agent_words))
         message = (
-            "The file is unchanged, so nothing was written. "
-            f"`{retry_command}` proposes what its issue still lacks."
+            f"The file is unchanged, so nothing was written. `{retry_command}` proposes what its issue still lacks."
         )
         return {"ok": True, "message": message, "item": preview.issue}
     for sentence in _describe_preview(file, preview):
@@ -77,18 +70,12 @@ def split_file(
     keep_neighbours(item)
     print_safe_text(f"{item} is the file's master issue.", err=True)
     if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
-    return request_split(
-        environment, item, words[1:], options, source="the file's text", if_empty=if_empty
-    )
+    return request_split(environment, item, words[1:], options, source="the file's text", if_empty=if_empty)
 
 
-def _read_neighbours(
-    environment: Mapping[str, str], argument: str, file: FileNamed
-) -> Callable[[str], None]:
+def _read_neighbours(environment: Mapping[str, str], argument: str, file: FileNamed) -> Callable[[str], None]:
     """Read the neighbours of a local file if an agent plans. Return a function that keeps them for a master issue."""
-    if not (
-        file.local and choose_planning_profile(environment.get(PLANNER_VARIABLE, ""), file.agent)
-    ):
+    if not (file.local and choose_planning_profile(environment.get(PLANNER_VARIABLE, ""), file.agent)):
         return lambda _: None
     from bot.cli.plans import local_neighbours  # noqa: PLC0415 it takes long
 

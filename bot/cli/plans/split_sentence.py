@@ -17,12 +17,7 @@ from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
 from bot.cli.terminal import require_confirmation
 from bot.errors import Misconfigured, UserMistake
-from bot.features.plan_files.arguments import (
-    TypedPlan,
-    TypedPlanConfirmed,
-    TypedPlanPreview,
-    split_repository_names,
-)
+from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview, split_repository_names
 from bot.features.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.features.plan_files.typed_text import clean_typed_text
 from bot.system.terminal import get_program_name, has_terminal, shell_join
@@ -31,9 +26,7 @@ _YES = ("y", "yes", "o", "oui")
 _NO = ("", "n", "no", "non")
 
 
-def split_sentence(
-    environment: Mapping[str, str], words: Sequence[str], options: SplitOptions
-) -> CommandReply:
+def split_sentence(environment: Mapping[str, str], words: Sequence[str], options: SplitOptions) -> CommandReply:
     """Open the master issue of the sentence or plan in the first of ``words``, have it split, and return the reply.
 
     The other words are a wish.
@@ -65,9 +58,7 @@ def _find_checkout(environment: Mapping[str, str]) -> str:
     return str(checkout.name) if checkout.repo else ""
 
 
-def _agree_on_repositories(
-    environment: Mapping[str, str], typed: TypedPlan, *, yes: bool
-) -> TypedPlanConfirmed:
+def _agree_on_repositories(environment: Mapping[str, str], typed: TypedPlan, *, yes: bool) -> TypedPlanConfirmed:
     """Show what would be written until the person confirms it. Raises UserMistake if they do not."""
     while True:
         answer = call_as_operator(environment, PREVIEW_TYPED, typed)

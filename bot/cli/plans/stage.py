@@ -21,9 +21,7 @@ _CONDITIONS_NAMED_BY_HEADLINE = (
 )
 
 
-def find_stage(
-    ledger: LedgerView, report: Mapping[str, Any] | None, plan: IssueId
-) -> StageDescription | None:
+def find_stage(ledger: LedgerView, report: Mapping[str, Any] | None, plan: IssueId) -> StageDescription | None:
     """Describe the stage of ``plan``. A view of the past has no ``report``, no turns, and so no stage."""
     if report is None or plan not in ledger.state.items:
         return None

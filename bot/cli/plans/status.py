@@ -66,9 +66,7 @@ OverviewLine = tuple[str, bool]
 
 @click.command("status")
 @click.argument("item", required=False)
-@click.option(
-    "--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z."
-)
+@click.option("--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z.")
 @click.option(
     "--all",
     "everything",
@@ -77,9 +75,7 @@ OverviewLine = tuple[str, bool]
 )
 @json_option()
 @pass_environment
-def status_command(
-    environment: Mapping[str, str], item: str | None, at: str | None, everything: bool
-) -> None:
+def status_command(environment: Mapping[str, str], item: str | None, at: str | None, everything: bool) -> None:
     """Show all plans, those with recent progress first. With ITEM, show that plan, issue or pull request.
 
     On a terminal, a plan shows as much of its open work as fits on the screen; a pipe always gets all of it. The
@@ -103,8 +99,7 @@ def status_command(
             return
         if wants_json():
             show_result(
-                _build_overview_json(ledger, report)
-                | {"plans": to_json_value(_build_plan_report(ledger).list_plans())}
+                _build_overview_json(ledger, report) | {"plans": to_json_value(_build_plan_report(ledger).list_plans())}
             )
             return
         first, *rows = _render_overview(build_overview(ledger.state), ledger, report)
@@ -123,18 +118,13 @@ def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -
     extra_fields = {
         "served": list_served_accounts(ledger.state),
         "unserved": explain_why_nobody_is_served(ledger.state, report or {}),
-        "waits": (
-            *list_pending_work(ledger.state, ledger.history, report),
-            *_describe_next_round(ledger, report),
-        ),
+        "waits": (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_round(ledger, report)),
         "polling": (report or {}).get("polling"),
         "stale": find_staleness(report, ledger.state),
         "privacy": list_privacy_warnings(ledger.state, ledger.history.get_text),
         "mistakes": dict(list_invalid_config_files(ledger.state)),
     }
-    return _add_referenced_texts(
-        to_json_value(build_overview(ledger.state)) | to_json_value(extra_fields), ledger
-    )
+    return _add_referenced_texts(to_json_value(build_overview(ledger.state)) | to_json_value(extra_fields), ledger)
 
 
 def _render_overview(
@@ -152,11 +142,7 @@ def _render_overview(
         yield from _render_scan_overview(totals, ledger)
         return
     unserved_reason = explain_why_nobody_is_served(ledger.state, report or {})
-    serves = (
-        f"nobody: {unserved_reason}"
-        if unserved_reason
-        else ", ".join(list_served_accounts(ledger.state))
-    )
+    serves = f"nobody: {unserved_reason}" if unserved_reason else ", ".join(list_served_accounts(ledger.state))
     yield f"  serves      {serves}", bool(unserved_reason)
     if polling := (report or {}).get("polling"):
         yield f"  writes      {describe_writer(polling)}", False
@@ -174,43 +160,29 @@ def _render_overview(
     yield f"  undecided   {totals.waiting}, and {totals.parked} parked", bool(totals.parked)
     for row in list_parked_causes(ledger.state):
         yield f"              {row.cause}: {row.parked}", True
-    for wait in (
-        *list_pending_work(ledger.state, ledger.history, report),
-        *_describe_next_round(ledger, report),
-    ):
+    for wait in (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_round(ledger, report)):
         yield f"  waits       {wait}", True
     for cycle in totals.circles:
         path = " → ".join(map(LogDescriber(ledger.build_audience()).format_item, cycle.path))
-        label = (
-            "cycle " if is_stdout_terminal() else "circle"
-        )  # Scripts may look for the word "circle".
+        label = "cycle " if is_stdout_terminal() else "circle"  # Scripts may look for the word "circle".
         yield f"  {label}      {path} ({cycle.relation.value})", True
     outbox = ", ".join(f"{number} {kind}" for kind, number in totals.outbox)
     yield f"  to be done  {outbox or 'nothing'}", False
     yield f"  batched     {totals.saved} roll-up edits so far were merged into later ones", False
     if totals.missed:
-        yield (
-            f"  missing     {_format_plural(len(totals.missed), 'webhook')}; requested again",
-            True,
-        )
+        yield (f"  missing     {_format_plural(len(totals.missed), 'webhook')}; requested again", True)
     for cause in totals.missed:
         yield f"              {cause}", False
     for login in totals.suspended:
         yield f"  suspended   {login}: its events wait until its owner unsuspends ecos", True
     mistakes = [*list_invalid_config_files(ledger.state)]
-    yield (
-        f"  policy      {totals.policy_hash[:12] or 'none: the first owner counts'}",
-        bool(mistakes),
-    )
+    yield (f"  policy      {totals.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes))
     for source, problem in mistakes:
         yield f"              {source}: {problem}", True
     for warning in list_privacy_warnings(ledger.state, ledger.history.get_text):
         yield f"  privacy     {warning}", True
     stopped = report is None or report is STOPPED_BOT_REPORT
-    yield (
-        f"  as of       entry {totals.applied}, {format_timestamp(totals.recorded_at)}, term {totals.term}",
-        stopped,
-    )
+    yield (f"  as of       entry {totals.applied}, {format_timestamp(totals.recorded_at)}, term {totals.term}", stopped)
 
 
 def _describe_next_round(ledger: LedgerView, report: Mapping[str, Any] | None) -> Iterator[str]:
@@ -228,18 +200,14 @@ def _describe_next_round(ledger: LedgerView, report: Mapping[str, Any] | None) -
 def _render_scan_overview(totals: StateOverview, ledger: LedgerView) -> Iterator[OverviewLine]:
     """Yield the overview's lines for a data folder that ``ecos scan`` filled."""
     repositories = (
-        f"{_format_plural(totals.installed, 'repository')}, "
-        f"of {', '.join(list_served_accounts(ledger.state))}"
+        f"{_format_plural(totals.installed, 'repository')}, of {', '.join(list_served_accounts(ledger.state))}"
     )
     yield f"  scanned     {totals.imported} of {repositories}", totals.imported < totals.installed
     yield f"  links       {totals.links}, {totals.confirmed} of them count", False
     yield f"  plans       {len(find_master_issues(ledger.state))}", False
     for row in list_parked_causes(ledger.state):
         yield f"  parked      {row.cause}: {row.parked}", True
-    yield (
-        f"  as of       {format_timestamp(totals.recorded_at)}: `ecos scan` reads what changed since",
-        True,
-    )
+    yield (f"  as of       {format_timestamp(totals.recorded_at)}: `ecos scan` reads what changed since", True)
 
 
 def _build_item_status(ledger: LedgerView, item: IssueId) -> ItemStatus:
@@ -256,32 +224,19 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> Any:
     audience = ledger.build_audience()
     plan_progress = compute_progress(item, audience.work)
     work = (
-        serialize_status(
-            audience.work.explain_status(item), audience.render_short_name, words=audience.words
-        )
+        serialize_status(audience.work.explain_status(item), audience.render_short_name, words=audience.words)
         if row.seen
         else {}
     )
     counts = {
-        "progress": {
-            "done": plan_progress.done,
-            "total": plan_progress.total,
-            "dropped": plan_progress.dropped,
-        },
+        "progress": {"done": plan_progress.done, "total": plan_progress.total, "dropped": plan_progress.dropped},
         "uncounted": len(plan_progress.uncounted_tasks),
         "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
     }
-    return (
-        _add_referenced_texts(to_json_value(row), ledger)
-        | {"status": None, "reasons": []}
-        | work
-        | counts
-    )
+    return _add_referenced_texts(to_json_value(row), ledger) | {"status": None, "reasons": []} | work | counts
 
 
-def _show_item(
-    ledger: LedgerView, item: IssueId, stage: StageDescription | None, show_all: bool
-) -> None:
+def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None, show_all: bool) -> None:
     """Print the roll-up of ``item`` if it is a plan, and then its status and links.
 
     Without ``show_all``, a plan gets only its roll-up. The proofs of the links are left to ``ecos why``.
@@ -289,8 +244,7 @@ def _show_item(
     row = _build_item_status(ledger, item)
     audience = ledger.build_audience()
     is_plan = bool(row.seen) and (
-        item in find_master_issues(ledger.state)
-        or bool(compute_progress(item, audience.work).pieces)
+        item in find_master_issues(ledger.state) or bool(compute_progress(item, audience.work).pieces)
     )
     if is_plan:
         headline = format_headline(stage, sum_plan_usage(item, audience.work)) if stage else ""
@@ -338,9 +292,7 @@ def _add_referenced_texts(document: Any, ledger: LedgerView) -> Any:
             words = ledger.history.get_text(text)  # type: ignore[arg-type]
             return {**document, "quote": None if words is None else words[start:end]}
         case dict():
-            expanded = {
-                name: _add_referenced_texts(value, ledger) for name, value in document.items()
-            }
+            expanded = {name: _add_referenced_texts(value, ledger) for name, value in document.items()}
             if isinstance(title := document.get("title"), str):
                 expanded["title_words"] = ledger.history.get_text(title)  # type: ignore[arg-type]
             return expanded

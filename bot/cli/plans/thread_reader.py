@@ -67,9 +67,7 @@ MAX_REPOSITORIES_PER_TEXT = 50
 _REPOSITORY_IN_REFERENCE = re.compile(
     r"(?:([A-Za-z0-9-]{1,39})/)?([\w.-]{1,100})(?:[ \u00a0\u202f]?#|/(?:issues|pull)/)[1-9]"
 )
-_REFERENCE_WITHOUT_HASH = re.compile(
-    r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MULTILINE
-)
+_REFERENCE_WITHOUT_HASH = re.compile(r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MULTILINE)
 """Matches a line such as ``Depends-On: WAZAA 31``, which lacks the ``#`` and so names no item.
 
 The check points that out if there is such a repository.
@@ -99,16 +97,12 @@ class ThreadReader:
             change = InstallationChange.REPOSITORIES
             self.rehearsal.decide(
                 f"repository:{repository.id}",
-                InstallationChanged(
-                    source, _make_installation_id(repository), account, change, (repository,)
-                ),
+                InstallationChanged(source, _make_installation_id(repository), account, change, (repository,)),
                 (),
             )
         return repository
 
-    def read_config_files(
-        self, repository: RepositorySnapshot, level: CheckLevel | None
-    ) -> list[str]:
+    def read_config_files(self, repository: RepositorySnapshot, level: CheckLevel | None) -> list[str]:
         """Read the configuration files that apply to ``repository``, and return the paths of those with mistakes.
 
         A file with mistakes has no effect. ``level``, if given, overrides the check level that the files set.
@@ -117,9 +111,7 @@ class ThreadReader:
         if level is not None:
             own_file = replace(own_file, settings=replace(own_file.settings, checks=Levels(level)))
         files = [(ConfigFileLocation(repository.id, FileKind.REPOSITORY), own_file)]
-        owner_repository = self.read_repository(
-            RepoName(repository.name.owner, OWNER_CONFIG_REPOSITORY)
-        )
+        owner_repository = self.read_repository(RepoName(repository.name.owner, OWNER_CONFIG_REPOSITORY))
         if owner_repository is not None:
             files.append(
                 (
@@ -131,22 +123,14 @@ class ThreadReader:
         return [place.path for place, file in files if file.wrong]
 
     def _read_config_file(self, repository: RepositorySnapshot, kind: FileKind) -> ConfigFile:
-        call = build_contents_call(
-            _make_installation_id(repository), repository.name, CONFIG_FILE_PATHS[kind]
-        )
+        call = build_contents_call(_make_installation_id(repository), repository.name, CONFIG_FILE_PATHS[kind])
         data = read_contents(self._send_call(call))
-        return (
-            ConfigFile()
-            if data is None
-            else build_config_file_record(data, kind, repository.name, None)
-        )
+        return ConfigFile() if data is None else build_config_file_record(data, kind, repository.name, None)
 
     def read_thread(self, repository: RepositorySnapshot, number: int) -> ItemSnapshot | None:
         """Read an item and its comments, except those of bots. Return the item, or None if GitHub does not show it."""
         ref = IssueRef(repository.name, number)
-        fetched = reader.read_item(
-            self._send_call(reader.build_item_call(_make_installation_id(repository), ref))
-        )
+        fetched = reader.read_item(self._send_call(reader.build_item_call(_make_installation_id(repository), ref)))
         if fetched is None:
             return None
         if (fetched.repository.casefold(), fetched.number) != (repository.name.casefold(), number):
@@ -157,9 +141,7 @@ class ThreadReader:
             if fetched.relatives.parent is not None:
                 self._read_native_relations(repository, item, Relation.PART_OF)
         for comment in run_without_event_loop(
-            listing.fetch_item_comments(
-                self.rehearsal.send, _make_installation_id(repository), fetched
-            )
+            listing.fetch_item_comments(self.rehearsal.send, _make_installation_id(repository), fetched)
         ):
             if not comment.author.bot and comment.body is not None:
                 self._replay_comment(repository, item, comment, comment.body)
@@ -175,11 +157,7 @@ class ThreadReader:
         while queue and len(visited) <= max_threads:
             next_item = queue.pop(0)
             repository = self.rehearsal.state.repositories.get(next_item.repo)
-            if (
-                next_item not in visited
-                and repository is not None
-                and repository.installation is not None
-            ):
+            if next_item not in visited and repository is not None and repository.installation is not None:
                 visited.add(next_item)
                 self.read_thread(repository.snapshot, next_item.number)
                 if not is_done(next_item, self.rehearsal.state):
@@ -189,9 +167,7 @@ class ThreadReader:
         """Read the open items that refer to ``item`` on its timeline, since they may say that it depends on them."""
         state = self.rehearsal.state
         repository = state.repositories[item.repo].snapshot
-        call = listing.build_timeline_call(
-            _make_installation_id(repository), IssueRef(repository.name, item.number)
-        )
+        call = listing.build_timeline_call(_make_installation_id(repository), IssueRef(repository.name, item.number))
         try:
             references = run_without_event_loop(
                 listing.fetch_all_pages(self.rehearsal.send, call, listing.read_cross_references)
@@ -203,9 +179,7 @@ class ThreadReader:
             for reference in references
             if name_lookup.is_in_ecosystem(reference.repository, repository, state)
         )
-        open_references = [
-            reference for reference in own_references if reference.state is ItemState.OPEN
-        ]
+        open_references = [reference for reference in own_references if reference.state is ItemState.OPEN]
         for open_reference in open_references[:MAX_EXTRA_THREADS]:
             if (other_repository := self.read_repository(open_reference.repository)) is not None:
                 self.read_thread(other_repository, open_reference.number)
@@ -218,9 +192,7 @@ class ThreadReader:
         state = self.rehearsal.state
         for link in state.list_links_in_effect(item):
             target = state.items.get(link.target)
-            is_relevant = target is not None and (
-                target.kind is ItemKind.ISSUE or target.is_open_pull
-            )
+            is_relevant = target is not None and (target.kind is ItemKind.ISSUE or target.is_open_pull)
             if link.source == item and link.relation in _FOLLOWED_RELATIONS and is_relevant:
                 yield link.target
 
@@ -230,15 +202,11 @@ class ThreadReader:
         texts = _make_text_collector(Place(repository.id, fetched.number))
         item = texts.build_item_snapshot(fetched)
         marks = fetched.marks if fetched.kind is ItemKind.ISSUE else None
-        written = ItemWritten(
-            _make_webhook_source(repository, fetched.author), item, ItemChange.OPENED, marks=marks
-        )
+        written = ItemWritten(_make_webhook_source(repository, fetched.author), item, ItemChange.OPENED, marks=marks)
         self.rehearsal.decide(f"item:{repository.id}/{fetched.number}", written, texts.all)
         return item
 
-    def _read_native_relations(
-        self, repository: RepositorySnapshot, item: ItemSnapshot, relation: Relation
-    ) -> None:
+    def _read_native_relations(self, repository: RepositorySnapshot, item: ItemSnapshot, relation: Relation) -> None:
         """Read the blockers or the parent that GitHub itself records for an issue, and feed them into the dry run.
 
         Setting such a relation takes triage rights, and GitHub does not say who set it.
@@ -250,9 +218,7 @@ class ThreadReader:
             others = (
                 read_related_items(self._send_call(call))
                 if relation is Relation.PART_OF
-                else run_without_event_loop(
-                    listing.fetch_all_pages(self.rehearsal.send, call, listing.read_items)
-                )
+                else run_without_event_loop(listing.fetch_all_pages(self.rehearsal.send, call, listing.read_items))
             )
         except NotOffered:
             return  # an older GitHub Enterprise Server has none
@@ -267,11 +233,7 @@ class ThreadReader:
                 self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", change, texts.all)
 
     def _replay_comment(
-        self,
-        repository: RepositorySnapshot,
-        item: ItemSnapshot,
-        fetched: FetchedComment,
-        words: str,
+        self, repository: RepositorySnapshot, item: ItemSnapshot, fetched: FetchedComment, words: str
     ) -> None:
         """Feed a fetched comment into the dry run as if it had just been written.
 
@@ -280,9 +242,7 @@ class ThreadReader:
         """
         texts = _make_text_collector(Place(repository.id, item.id.number, fetched.id))
         body = texts.add_text(words)
-        comment = CommentSnapshot(
-            fetched.id, fetched.author, body, fetched.created_at, fetched.updated_at
-        )
+        comment = CommentSnapshot(fetched.id, fetched.author, body, fetched.created_at, fetched.updated_at)
         self._look_up_named_repositories(repository, words)
         written = CommentWritten(_make_webhook_source(repository, fetched.author), item, comment)
         self.rehearsal.decide(f"comment:{repository.id}/{fetched.id}", written, texts.all)
@@ -292,19 +252,12 @@ class ThreadReader:
         state = self.rehearsal.state
         aliases = resolve_settings(state, repository).aliases
         names = dict[RepoName, None]()
-        for owner, name in (
-            *_REPOSITORY_IN_REFERENCE.findall(words),
-            *_REFERENCE_WITHOUT_HASH.findall(words),
-        ):
+        for owner, name in (*_REPOSITORY_IN_REFERENCE.findall(words), *_REFERENCE_WITHOUT_HASH.findall(words)):
             usable_aliases = () if owner else aliases
-            aliased = [
-                row.repo for row in usable_aliases if row.alias.casefold() == name.casefold()
-            ]
+            aliased = [row.repo for row in usable_aliases if row.alias.casefold() == name.casefold()]
             names |= dict.fromkeys(aliased or [RepoName(owner or repository.name.owner, name)])
         for candidate in [*names][:MAX_REPOSITORIES_PER_TEXT]:
-            if candidate.casefold() not in self.asked and name_lookup.is_in_ecosystem(
-                candidate, repository, state
-            ):
+            if candidate.casefold() not in self.asked and name_lookup.is_in_ecosystem(candidate, repository, state):
                 self.read_repository(candidate)
 
     def _send_call(self, call: Call) -> Outcome:

@@ -23,9 +23,7 @@ class TurnRow(TypedDict):
     text: str
 
 
-def list_turn_rows(
-    ledger: LedgerView, report: Mapping[str, Any] | None, item: IssueId
-) -> list[TurnRow]:
+def list_turn_rows(ledger: LedgerView, report: Mapping[str, Any] | None, item: IssueId) -> list[TurnRow]:
     """Describe the turns at ``item`` and at all that it waits for.
 
     ``report`` is None for a view of the past, which has no turns: the log does not say which runners were there.

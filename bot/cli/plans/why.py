@@ -28,10 +28,7 @@ from bot.orchestrator.why.cause_narrator import CauseNarrator
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import RefreshItemAspect
 from bot.record.message import LinkOriginsShown, StatusShown
-from bot.record.payload import (
-    Decided,
-    Received,
-)
+from bot.record.payload import Decided, Received
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId
 
@@ -64,9 +61,7 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
                 "written as REPO#12."
             )
         events = read_cause_events(cause, ledger.history)
-        show_result(
-            [_build_event_json(event) for event in events], _explain_cause(cause, events, ledger)
-        )
+        show_result([_build_event_json(event) for event in events], _explain_cause(cause, events, ledger))
 
 
 def _explain_cause(cause: str, events: tuple[CauseEvent, ...], ledger: LedgerView) -> Iterator[str]:
@@ -83,22 +78,11 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, turns: list[T
     if not causes and item not in ledger.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
     if wants_json():
-        links = [
-            (link, ledger.state.links[link]) for link in ledger.state.list_links_in_effect(item)
-        ]
+        links = [(link, ledger.state.links[link]) for link in ledger.state.list_links_in_effect(item)]
         keys = [cause for cause, _, _ in causes]
-        show_result(
-            {
-                "item": get_issue_ref(ledger.state, item),
-                "causes": keys,
-                "links": links,
-                "turns": turns,
-            }
-        )
+        show_result({"item": get_issue_ref(ledger.state, item), "causes": keys, "links": links, "turns": turns})
         return
-    show_markdown(
-        replies.render_reply((StatusShown(item), LinkOriginsShown(item)), ledger.build_audience())
-    )
+    show_markdown(replies.render_reply((StatusShown(item), LinkOriginsShown(item)), ledger.build_audience()))
     print_turns(turns)
     sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
@@ -106,18 +90,14 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, turns: list[T
             print_safe_text("\n".join(lines))
     print_safe_text("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
     check_only_count = 0
-    superseded_heartbeats = _find_superseded_heartbeats(
-        (cause, received) for cause, received, _ in causes
-    )
+    superseded_heartbeats = _find_superseded_heartbeats((cause, received) for cause, received, _ in causes)
     for cause, received, decided in causes:
         if cause in superseded_heartbeats:
             continue
         lines = _describe_effects_on_item(item, decided, sentences)
         check_only_count += not lines
         if lines:
-            description = (
-                sentences.describe_inbound(received.inbound) if received else "an older ecos knew"
-            )
+            description = sentences.describe_inbound(received.inbound) if received else "an older ecos knew"
             print_safe_text("\n    ".join((f"- {cause}: {description}", *lines)))
     if check_only_count:
         print_safe_text(
@@ -140,16 +120,12 @@ def _find_superseded_heartbeats(causes: Iterable[tuple[str, Received | None]]) -
     return {cause for _, cause in heartbeats} - {*latest_by_attempt.values()}
 
 
-def _describe_effects_on_item(
-    item: IssueId, decided: Decided, sentences: LogDescriber
-) -> list[str]:
+def _describe_effects_on_item(item: IssueId, decided: Decided, sentences: LogDescriber) -> list[str]:
     """Describe the facts of a decision that are about ``item``, or if there are none, its actions on the item.
 
     Routine refreshes of what ecos keeps up to date there are left out.
     """
-    fact_lines = [
-        sentences.describe_fact(fact) for fact in decided.facts if contains_item(fact, item)
-    ]
+    fact_lines = [sentences.describe_fact(fact) for fact in decided.facts if contains_item(fact, item)]
     return fact_lines or [
         f"to do: {sentences.describe_action(action)}"
         for action in decided.actions
@@ -162,12 +138,8 @@ def _explain_feature_subject(subject: str, ledger: LedgerView) -> bool:
     sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
         if (subject_history := trace.named(subject, ledger.history, sentences)) is not None:
-            documents = (
-                _build_event_json(CauseEvent(entry, None)) for entry in subject_history.entries
-            )
-            show_result(
-                [document | {"repeated": False} for document in documents], subject_history.lines
-            )
+            documents = (_build_event_json(CauseEvent(entry, None)) for entry in subject_history.entries)
+            show_result([document | {"repeated": False} for document in documents], subject_history.lines)
             return True
     return False
 

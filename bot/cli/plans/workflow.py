@@ -40,10 +40,7 @@ def append_job_summary(environment: Mapping[str, str], markdown: str) -> None:
     """Append ``markdown`` to the summary of the GitHub Actions job, if the runner provides one."""
     path = environment.get("GITHUB_STEP_SUMMARY", "")
     if path:
-        with (
-            _report_file_errors("GITHUB_STEP_SUMMARY", path),
-            Path(path).open("a", encoding="utf-8") as file,
-        ):
+        with _report_file_errors("GITHUB_STEP_SUMMARY", path), Path(path).open("a", encoding="utf-8") as file:
             file.write(f"{markdown}\n")
 
 

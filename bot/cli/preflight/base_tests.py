@@ -37,9 +37,7 @@ class _TestedBase:
 class BaseTester:
     """Runs set-up and tests as the runner does. ``on_result`` gets each result that is news."""
 
-    def __init__(
-        self, environment: Mapping[str, str], on_result: Callable[[BaseTest], None]
-    ) -> None:
+    def __init__(self, environment: Mapping[str, str], on_result: Callable[[BaseTest], None]) -> None:
         self._environment = environment
         self._on_result = on_result
         self._tested: dict[tuple[str, str], _TestedBase] = {}
@@ -95,10 +93,7 @@ class BaseTester:
             base = replace(base, commit=await clone.fetch_tip(base.remote, base.branch))
             log = parts.folder.get_base_branch_files(base.repository).log
             run = await run_suite_on_base(
-                replace(parts, report=lambda _: None),
-                base,
-                log,
-                with_tests=not tested.profile.tests_first,
+                replace(parts, report=lambda _: None), base, log, with_tests=not tested.profile.tests_first
             )
         if run.failure is None and run.report.had_no_test:
             return replace(tested.test, outcome="no-test", detail="", log=str(log))

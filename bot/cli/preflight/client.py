@@ -11,13 +11,7 @@ from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file
 from bot.errors import EcosError
 from bot.features.preflight.operations import BASE_TESTS, CHECK
-from bot.features.preflight.report import (
-    BaseTest,
-    Preflight,
-    PreflightFinding,
-    PreflightRequest,
-    Problem,
-)
+from bot.features.preflight.report import BaseTest, Preflight, PreflightFinding, PreflightRequest, Problem
 from bot.messaging.jsonrpc import Nothing
 from bot.system.event_loop import new_event_loop
 
@@ -46,11 +40,7 @@ class PreflightClient:
         try:
             preflight = call_as_operator(self._environment, CHECK, request)
             # The user's own token and profiles have nothing to do with a demo.
-            if (
-                preflight.is_machine_checked
-                or not preflight.repositories
-                or is_demo(self._environment)
-            ):
+            if preflight.is_machine_checked or not preflight.repositories or is_demo(self._environment):
                 return preflight
             settings = normalize_environment(merge_settings_file(self._environment))
         except EcosError as error:

@@ -49,9 +49,7 @@ _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", 
 class LocalMachine:
     """Adds to the bot's preflight what only the runner's machine knows. ``on_result`` gets the slow results."""
 
-    def __init__(
-        self, environment: Mapping[str, str], on_result: Callable[[BaseTest], None] = lambda _: None
-    ) -> None:
+    def __init__(self, environment: Mapping[str, str], on_result: Callable[[BaseTest], None] = lambda _: None) -> None:
         self._environment = environment
         self._tester = BaseTester(environment, on_result)
         self._git_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
@@ -76,19 +74,13 @@ class LocalMachine:
             for profile in profiles:
                 untested = filter(profile.lacks_tests, repositories)
                 findings += (PreflightFinding(Problem.NO_TESTS, name) for name in untested)
-                findings += await self._check_profile(
-                    profile, folder, repositories, test_bases=test_bases
-                )
+                findings += await self._check_profile(profile, folder, repositories, test_bases=test_bases)
         except Misconfigured as error:
             findings.append(PreflightFinding(Problem.BROKEN_PROFILE, detail=str(error)))
         names = {profile.name for profile in profiles}
         return replace(
             preflight,
-            commands=tuple(
-                self._describe_commands(profile, name)
-                for profile in profiles
-                for name in repositories
-            ),
+            commands=tuple(self._describe_commands(profile, name) for profile in profiles for name in repositories),
             findings=tuple(dict.fromkeys(findings)),
             base_tests=tuple(
                 test
@@ -97,15 +89,11 @@ class LocalMachine:
             ),
             is_machine_checked=True,
             reviewers=tuple(
-                PlannedReviewer(profile.name, profile.reviewer)
-                for profile in profiles
-                if profile.reviewer
+                PlannedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer
             ),
         )
 
-    def _load_likely_profiles(
-        self, preflight: Preflight, folder: Folder
-    ) -> list[AgentLaunchProfile]:
+    def _load_likely_profiles(self, preflight: Preflight, folder: Folder) -> list[AgentLaunchProfile]:
         """Load the profiles of the bot's runners on this machine, or else the user's own. Raises Misconfigured.
 
         A user without any gets a profile that has only the accepted commands.
@@ -115,11 +103,7 @@ class LocalMachine:
             names = (agent.profile for agent in preflight.agents)
             recorded = (load_recorded_profile(name, folder, environment) for name in names)
             return [*filter(None, recorded)]
-        own = [
-            profile
-            for profile in load_profiles(None, environment).values()
-            if not profile.is_shipped
-        ]
+        own = [profile for profile in load_profiles(None, environment).values() if not profile.is_shipped]
         return own or [AgentLaunchProfile("", accepted=load_accepted_tests(environment))]
 
     def _describe_commands(self, profile: AgentLaunchProfile, repository: str) -> PlannedCommands:
@@ -136,12 +120,7 @@ class LocalMachine:
         )
 
     async def _check_profile(
-        self,
-        profile: AgentLaunchProfile,
-        folder: Folder,
-        repositories: Sequence[str],
-        *,
-        test_bases: bool,
+        self, profile: AgentLaunchProfile, folder: Folder, repositories: Sequence[str], *, test_bases: bool
     ) -> list[PreflightFinding]:
         """Check the profile's programs, and what the runner's token may do in ``repositories``."""
         try:
@@ -150,28 +129,19 @@ class LocalMachine:
                     asyncio.to_thread(_check_programs, parts),
                     run_quick_check("GitHub", check_token_scopes(parts.pulls.github.send)),
                     *(
-                        run_quick_check(
-                            name, self._check_repository(parts, name, test_base=test_bases)
-                        )
+                        run_quick_check(name, self._check_repository(parts, name, test_base=test_bases))
                         for name in repositories
                     ),
                 )
                 secrets = parts.gather_secrets()
         except (Misconfigured, Outage) as error:
             return [PreflightFinding(Problem.NOT_CHECKED, "`ecos run`", str(error))]
-        return [
-            replace(finding, detail=secrets.mask(finding.detail))
-            for finding in chain.from_iterable(results)
-        ]
+        return [replace(finding, detail=secrets.mask(finding.detail)) for finding in chain.from_iterable(results)]
 
-    async def _check_repository(
-        self, parts: RunnerParts, name: str, *, test_base: bool
-    ) -> list[PreflightFinding]:
+    async def _check_repository(self, parts: RunnerParts, name: str, *, test_base: bool) -> list[PreflightFinding]:
         """Check that git may push to the repository ``name``, and start the test of its default branch."""
         profile = parts.profile
-        has_commands = profile.setup_commands_for(name) or (
-            profile.test_commands_for(name) and not profile.tests_first
-        )
+        has_commands = profile.setup_commands_for(name) or (profile.test_commands_for(name) and not profile.tests_first)
         try:
             remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
             branch = remote.default_branch

@@ -47,9 +47,7 @@ from bot.vocabulary import IssueId
 @click.command("scan")
 @click.argument("targets", nargs=-1, metavar="[TARGET]...")
 @json_option("Print one JSON object, with all items and links.")
-@click.option(
-    "--web", is_flag=True, help="Open the dashboard after the scan. Only this machine can reach it."
-)
+@click.option("--web", is_flag=True, help="Open the dashboard after the scan. Only this machine can reach it.")
 @click.pass_obj
 def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     """Read repositories on GitHub, and show their plans, what needs a person, and what can start.
@@ -63,19 +61,12 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     environment = read_scan_environment(terminal)
     settings = read_settings(environment, complete=False)
     port = (
-        parse_whole_number(
-            PORT_VARIABLE,
-            read_variables_with_defaults(environment)[PORT_VARIABLE] or "0",
-            0,
-            65_535,
-        )
+        parse_whole_number(PORT_VARIABLE, read_variables_with_defaults(environment)[PORT_VARIABLE] or "0", 0, 65_535)
         if web
         else 0
     )
     host = settings.github_host
-    parsed_targets = [parse_target(target, host) for target in targets] or [
-        find_checkout_repository(host)
-    ]
+    parsed_targets = [parse_target(target, host) for target in targets] or [find_checkout_repository(host)]
     reader = ScanClient.from_terminal(terminal, settings)
     with reader.choose_folder() as folder:
         session = reader.scan(folder, parsed_targets, partial(_is_selected, settings.policy))
@@ -107,10 +98,7 @@ def _explain_which_folder_answers(environment: Mapping[str, str]) -> None:
             f"To read this scan with them, set ECOS_DATA_DIR to {folder}."
         )
     else:
-        note = (
-            f"Reports in this folder show this scan, and not your bot in {installation}, "
-            "until you start the bot."
-        )
+        note = f"Reports in this folder show this scan, and not your bot in {installation}, until you start the bot."
     show_note(note, err=True)
 
 
@@ -131,9 +119,7 @@ def _is_worth_showing(session: ScanSession) -> bool:
 
     After a rate limit, what was read is all that there will be for an hour.
     """
-    return session.failure is None or (
-        isinstance(session.failure, RateLimited) and bool(session.repos)
-    )
+    return session.failure is None or (isinstance(session.failure, RateLimited) and bool(session.repos))
 
 
 @contextmanager
@@ -149,9 +135,7 @@ def _open_bot_ledger(
         with reader.open_ledger(reader.settings.data_dir) as bot_ledger:
             yield bot_ledger, reader.settings.data_dir
         return
-    installation = (
-        None if is_installation_overruled(environment) else find_installation(environment)
-    )
+    installation = None if is_installation_overruled(environment) else find_installation(environment)
     with ExitStack() as stack:
         bot = None
         # A scan needs no bot, and this one may never have run.
@@ -160,9 +144,7 @@ def _open_bot_ledger(
                 bot = stack.enter_context(reader.open_ledger(installation))
         yield (
             (bot, installation)
-            if bot
-            and installation
-            and get_app_or_default(bot.state).host == get_app_or_default(session.state).host
+            if bot and installation and get_app_or_default(bot.state).host == get_app_or_default(session.state).host
             else None
         )
 
@@ -172,9 +154,7 @@ def _show_scan_results(
 ) -> None:
     folder = reader.settings.data_dir
     is_saved = session.settings.data_dir == folder
-    audience = Audience(
-        ledger.state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock()
-    )
+    audience = Audience(ledger.state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock())
     report = PlanReport(audience, session.repos or ledger.state.repositories)
     with _open_bot_ledger(session, reader, environment) as bot:
         if bot:
@@ -197,27 +177,18 @@ def _show_scan_results(
     for note in _list_caveats(data, session):
         show_note(note, err=as_json)
     if not as_json:
-        show_note(
-            substitute_program_name(NEXT_STEPS_NOTE if is_saved else NOT_SAVED_NOTE).format(folder),
-            err=False,
-        )
+        show_note(substitute_program_name(NEXT_STEPS_NOTE if is_saved else NOT_SAVED_NOTE).format(folder), err=False)
 
 
 def _list_caveats(data: Data, session: ScanSession) -> list[str]:
     """Return the notes that say in which ways the scan's results may be incomplete or unreliable."""
     notes = [UNKNOWN_RIGHTS_NOTE] if data["rights_unknown"] else []
     if not session.github.token_source and session.failure is None:
-        notes.append(
-            "Without a token, only public repositories were read, and GitHub allows 60 requests an hour."
-        )
+        notes.append("Without a token, only public repositories were read, and GitHub allows 60 requests an hour.")
     if parked_count := data["counts"]["parked"]:
-        notes.append(
-            f"{format_count(parked_count, 'event')} could not be handled: `ecos parked` lists them."
-        )
+        notes.append(f"{format_count(parked_count, 'event')} could not be handled: `ecos parked` lists them.")
     if not session.repos and data["partial"]:
-        notes.append(
-            "Only these issues and their related items were read, so the data folder is partial."
-        )
+        notes.append("Only these issues and their related items were read, so the data folder is partial.")
     return notes + session.describe_blocked() + _describe_gaps(data["plan_file_gaps"])
 
 
@@ -240,8 +211,4 @@ def _serve_dashboard(ledger: LedgerView, port: int, plans: Sequence[IssueId]) ->
         else None
     )
     with suppress(KeyboardInterrupt), asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(
-            web.serve_scan_dashboard(
-                ledger, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"
-            )
-        )
+        runner.run(web.serve_scan_dashboard(ledger, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"))

@@ -99,10 +99,7 @@ class ReadOnlyGitHub:
         """
         while self._failure is None:
             now = wall_clock()
-            ready_at = max(
-                self.resume_at,
-                self._response_times.find_send_time(self._response_time_budget_ms, now),
-            )
+            ready_at = max(self.resume_at, self._response_times.find_send_time(self._response_time_budget_ms, now))
             if ready_at <= now:
                 break
             await asyncio.sleep((ready_at - now) / 1000)
@@ -125,14 +122,10 @@ class ReadOnlyGitHub:
             advice = f"run the scan again after {format_output_time(Instant(until + MINUTE), '%H:%M %Z')}"
             if self.token_source:
                 raise RateLimited(f"GitHub's rate limit is used up: {advice}")
-            raise RateLimited(
-                f"GitHub's rate limit without a token is used up: {SIGN_IN_ADVICE}, or {advice}"
-            )
+            raise RateLimited(f"GitHub's rate limit without a token is used up: {SIGN_IN_ADVICE}, or {advice}")
         # Halve the budget only once for requests that were under way together.
         if now >= self.resume_at:
-            self._response_time_budget_ms = max(
-                MAX_RESPONSE_TIME, self._response_time_budget_ms // 2
-            )
+            self._response_time_budget_ms = max(MAX_RESPONSE_TIME, self._response_time_budget_ms // 2)
         self.resume_at = max(self.resume_at, until)
 
     def _validate_answer(self, answer: GitHubAnswer) -> GitHubAnswer:
@@ -146,19 +139,13 @@ class ReadOnlyGitHub:
         if answer.status == 401 and not self.token_source:
             raise ScanInterrupted(f"{self._host} shows nothing without a token: {SIGN_IN_ADVICE}")
         if answer.status == 401:
-            remedy = (
-                "run `gh auth login`" if self.token_source == "gh" else "replace it, or unset it"
-            )
+            remedy = "run `gh auth login`" if self.token_source == "gh" else "replace it, or unset it"
             raise ScanInterrupted(
                 f"GitHub refuses the token from {self.token_source}, which may have expired: {remedy}"
             )
         sso = answer.headers.get("x-github-sso", "")
         if answer.status == 403 and (sso or "SAML" in extract_error_message(answer)):
-            location = (
-                url_match[1]
-                if (url_match := _SSO_URL.search(sso))
-                else "the token's settings on GitHub"
-            )
+            location = url_match[1] if (url_match := _SSO_URL.search(sso)) else "the token's settings on GitHub"
             raise ScanInterrupted(
                 f"The organization requires SSO for the token from {self.token_source}: authorize it at {location}"
             )

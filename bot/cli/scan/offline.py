@@ -29,9 +29,7 @@ class _RecordedAccess(RepositoryAccess):
     """Looks up people's roles in what the last scan recorded, without asking GitHub."""
 
     async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
-        return (
-            Permission.TRIAGE if is_trusted_author(user, repo, self.state()) else Permission.UNKNOWN
-        )
+        return Permission.TRIAGE if is_trusted_author(user, repo, self.state()) else Permission.UNKNOWN
 
 
 def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyList:
@@ -39,12 +37,8 @@ def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyL
 
     async def list_ready() -> tools.ReadyList:
         unused_log = SoloLog(MemoryHistory(), ReplicaId("none"), wall_clock)
-        ports = Ports(
-            wall_clock, ledger.history, unused_log, _OfflineGitHub(), pages=ledger.pages_base_url
-        )
+        ports = Ports(wall_clock, ledger.history, unused_log, _OfflineGitHub(), pages=ledger.pages_base_url)
         access = _RecordedAccess(lambda: ledger.state, ports.github, wall_clock)
-        return await list_ready_issues(
-            RankedBacklog(), await build_caller(OPERATOR_GRANT, access, ports), request
-        )
+        return await list_ready_issues(RankedBacklog(), await build_caller(OPERATOR_GRANT, access, ports), request)
 
     return asyncio.run(list_ready())

@@ -26,11 +26,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.scan_view import trust_unknown_writers
-from bot.orchestrator.sync.import_differences import (
-    fetch_item_or_log_removal,
-    is_item_at_ref,
-    log_deleted_comments,
-)
+from bot.orchestrator.sync.import_differences import fetch_item_or_log_removal, is_item_at_ref, log_deleted_comments
 from bot.orchestrator.sync.import_entries import ImportEntryWriter
 from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import RelationImporter
@@ -77,9 +73,7 @@ class PlanReader:
         scanner.github = self._send_cached
         for ref in refs:
             if (item := await self._fetch_item(ref)) is None:
-                raise UserMistake(
-                    f"GitHub shows no {ref}: check the number, and that the token may read issues there"
-                )
+                raise UserMistake(f"GitHub shows no {ref}: check the number, and that the token may read issues there")
             plans.append(item)
         visited = set[IssueId]()
         pending = {*plans}
@@ -91,14 +85,10 @@ class PlanReader:
             view = trust_unknown_writers(scanner.state)
             view.tables = view.tables.set(TRACKED_MASTERS.name, Map(dict.fromkeys(plans, True)))
             work = build_work_for_readers(view, None)
-            pending = {
-                issue for plan in plans for issue in find_remaining_items(plan, work)
-            } - visited
+            pending = {issue for plan in plans for issue in find_remaining_items(plan, work)} - visited
         for repo, entries in self._entries_by_repo.items():
             await PullImporter(entries).run()
-            await scanner.record_scan_end(
-                entries, Instant(0), (issue.number for issue in plans if issue.repo == repo)
-            )
+            await scanner.record_scan_end(entries, Instant(0), (issue.number for issue in plans if issue.repo == repo))
         await log_part_matches_of_all_plans(scanner.context)
         return plans
 
@@ -135,16 +125,12 @@ class PlanReader:
         repository = entries.work.repository.snapshot
         comments = await listing.fetch_item_comments(work.send_request, work.installation, fetched)
         referenced = [
-            *await self._list_referenced_items(
-                repository, [fetched.body or ""], with_mentions=is_plan, as_plan=True
-            ),
+            *await self._list_referenced_items(repository, [fetched.body or ""], with_mentions=is_plan, as_plan=True),
             *await self._list_referenced_items(
                 repository, _list_human_comment_bodies(comments), with_mentions=False, as_plan=False
             ),
         ]
-        await self._scanner.run_import_jobs(
-            *(partial(self._fetch_item_if_served, other) for other in referenced)
-        )
+        await self._scanner.run_import_jobs(*(partial(self._fetch_item_if_served, other) for other in referenced))
         neighbours = await _fetch_neighbours(work, fetched)
         for other in neighbours:
             await self._fetch_item_if_served(IssueRef(other.repository, other.number), other)
@@ -157,18 +143,12 @@ class PlanReader:
             await entries.log_comments(comments)
             await log_deleted_comments(work, fetched, comments)
             for repo, repo_entries in [*self._entries_by_repo.items()]:
-                await repo_entries.log_bodies(
-                    other.number for other in fetched_neighbours if other.repo == repo
-                )
+                await repo_entries.log_bodies(other.number for other in fetched_neighbours if other.repo == repo)
         # The timeline does not say whether a reference came from a comment,
         # so read the comments where no body explains it.
-        others = self._select_fetched(
-            IssueRef(other.repository, other.number) for other in neighbours
-        )
+        others = self._select_fetched(IssueRef(other.repository, other.number) for other in neighbours)
         unexplained = others - _find_related_items(item, work.state)
-        await work.way.run_import_jobs(
-            *(partial(self._read_comments, other) for other in unexplained)
-        )
+        await work.way.run_import_jobs(*(partial(self._read_comments, other) for other in unexplained))
 
     async def _read_comments(self, item: IssueId) -> None:
         entries = self._entries_by_repo[item.repo]
@@ -185,12 +165,7 @@ class PlanReader:
         return {lookup[1] for lookup in lookups if lookup and lookup[1] in self._fetched_items}
 
     async def _list_referenced_items(
-        self,
-        repository: RepositorySnapshot,
-        texts: list[str],
-        *,
-        with_mentions: bool,
-        as_plan: bool,
+        self, repository: RepositorySnapshot, texts: list[str], *, with_mentions: bool, as_plan: bool
     ) -> list[IssueRef]:
         """Return the items that ``texts`` link to.
 
@@ -201,14 +176,10 @@ class PlanReader:
         scanner = self._scanner
         await scanner.prefetch_named_repositories(repository, texts)
         assert scanner.dependencies.app is not None
-        grammar = name_lookup.get_thread_grammar(
-            scanner.state, scanner.dependencies.app, repository
-        )
+        grammar = name_lookup.get_thread_grammar(scanner.state, scanner.dependencies.app, repository)
         mentions: list[ItemMention] = []
         for text in texts:
-            with suppress(
-                Exception
-            ):  # A text that cannot be parsed is parked by the decision about it.
+            with suppress(Exception):  # A text that cannot be parsed is parked by the decision about it.
                 reading = parse_content(text, grammar, plan=as_plan)
                 mentions += (
                     claim.mention
@@ -218,21 +189,15 @@ class PlanReader:
                 if reading.outline:
                     for entry in reading.outline.entries:
                         mentions += (*entry.stands, *entry.requires)
-        refs = (
-            name_lookup.resolve_mention(mention, repository, scanner.state) for mention in mentions
-        )
+        refs = (name_lookup.resolve_mention(mention, repository, scanner.state) for mention in mentions)
         return [*dict.fromkeys(filter(None, refs))]
 
-    async def _fetch_item_if_served(
-        self, ref: IssueRef, fetched: FetchedItem | None = None
-    ) -> None:
+    async def _fetch_item_if_served(self, ref: IssueRef, fetched: FetchedItem | None = None) -> None:
         """Fetch and log the item ``ref`` if its repository belongs to an owner that ecos serves."""
         if ref.repo.owner.casefold() in name_lookup.list_ecosystem_owners(self._scanner.state):
             await self._fetch_item(ref, fetched)
 
-    async def _fetch_item(
-        self, ref: IssueRef, fetched: FetchedItem | None = None
-    ) -> IssueId | None:
+    async def _fetch_item(self, ref: IssueRef, fetched: FetchedItem | None = None) -> IssueId | None:
         """Log the current state of the item ``ref``, and return its id, or None if GitHub does not show it.
 
         The item is fetched unless ``fetched`` already holds it. Its body is not read for links yet.
@@ -252,12 +217,8 @@ class PlanReader:
                 if fetched is None and item in work.state.items:
                     fetched = await fetch_item_or_log_removal(work, item)
                 elif fetched is None:
-                    fetched = reader.read_item(
-                        await work.send_request(reader.build_item_call(work.installation, ref))
-                    )
-                if fetched is not None and is_item_at_ref(
-                    fetched, work.build_issue_ref(ref.number)
-                ):
+                    fetched = reader.read_item(await work.send_request(reader.build_item_call(work.installation, ref)))
+                if fetched is not None and is_item_at_ref(fetched, work.build_issue_ref(ref.number)):
                     await entries.log_items([fetched])
                     self._fetched_items[item] = fetched
         return item if item in self._fetched_items else None
@@ -269,14 +230,10 @@ async def _fetch_neighbours(work: RepositoryImport, item: FetchedItem) -> list[F
     neighbours = list[FetchedItem]()
     with suppress(NotOffered):
         timeline = listing.build_timeline_call(work.installation, ref)
-        neighbours += await listing.fetch_all_pages(
-            work.send_request, timeline, listing.read_cross_references
-        )
+        neighbours += await listing.fetch_all_pages(work.send_request, timeline, listing.read_cross_references)
     if item.relatives.parts:
         neighbours += await listing.fetch_all_pages(
-            work.send_request,
-            listing.build_sub_issues_call(work.installation, ref),
-            read_related_items,
+            work.send_request, listing.build_sub_issues_call(work.installation, ref), read_related_items
         )
     if item.relatives.blockers:
         blockers = build_related_items_call(work.installation, ref, Relation.DEPENDS_ON)
@@ -291,8 +248,7 @@ def _find_related_items(item: IssueId, state: State) -> set[IssueId]:
         get_other_end(link, item)
         for link, record in records
         if link.relation is not Relation.RELATES
-        if record.native.is_made_by_others
-        or any(not proof.origin.comment for proof in record.proofs)
+        if record.native.is_made_by_others or any(not proof.origin.comment for proof in record.proofs)
     }
 
 

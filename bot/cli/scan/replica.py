@@ -29,12 +29,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.recovery import (
-    build_snapshot,
-    load_waiting_inbounds,
-    recover_state,
-    refuse_newer_ledger,
-)
+from bot.orchestrator.runtime.recovery import build_snapshot, load_waiting_inbounds, recover_state, refuse_newer_ledger
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
@@ -106,9 +101,7 @@ class _FailFastGitHub:
 def check_scan_folder(folder: Path) -> None:
     """Raise Misconfigured unless a scan may use ``folder``, as far as its files show."""
     refuse_git_tracked_folder(folder)
-    has_app = any(
-        get_path(folder).exists() for get_path in (get_app_key_path, get_local_group_path)
-    )
+    has_app = any(get_path(folder).exists() for get_path in (get_app_key_path, get_local_group_path))
     if has_app or read_settings_file(folder).get("ECOS_APP_ID"):
         raise _build_app_folder_error(folder)
 
@@ -128,28 +121,19 @@ async def run_scan_replica(
         refuse_newer_ledger(ledger.get_newest_fold_version(), ledger.find_newest_entry("decided"))
         with pause_garbage_collector():
             state = recover_state(ledger)
-        if ledger.get_meta("group") is not None or (
-            state.app is not None and not state.app.is_accountless_scan
-        ):
+        if ledger.get_meta("group") is not None or (state.app is not None and not state.app.is_accountless_scan):
             raise _build_app_folder_error(folder)
         if state.app is not None and state.app.host != host:
-            raise Misconfigured(
-                f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR"
-            )
+            raise Misconfigured(f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR")
         clock = CheckedClock(wall_clock, monotonic_clock_ms, lambda: ledger.get_head().recorded_at)
         clock.observe_date_header(github.last_date_header)
         log = SoloLog(ledger, load_or_create_replica_id(folder), clock)
         stack.push_async_callback(log.close)
-        ports = Ports(
-            clock, ledger, log, _FailFastGitHub(github, lambda: context), warn=lambda _: None
-        )
+        ports = Ports(clock, ledger, log, _FailFastGitHub(github, lambda: context), warn=lambda _: None)
         context: WorkerContext = WorkerContext(ports, Pacer(UNLIMITED_ALLOWANCE), "", SCAN_LIMITS)
         context.resume(state, load_waiting_inbounds(ledger, state))
         dependencies = GatherDependencies(
-            lambda: context.state,
-            generate_salt,
-            host,
-            AppIdentitySeen("ecos", SCANNER_USER_ID, host),
+            lambda: context.state, generate_salt, host, AppIdentitySeen("ecos", SCANNER_USER_ID, host)
         )
         leader = _ScanLeader(context, dependencies)
         shell = Shell(context, leader, logs=False)
@@ -162,10 +146,7 @@ async def run_scan_replica(
             shell.halt()
             await asyncio.wait({replica_task})
             snapshot = ledger.get_latest_snapshot(FOLD_VERSION)
-            if (
-                context.state.applied - (snapshot.index if snapshot else 0)
-                >= MIN_ENTRIES_FOR_SNAPSHOT
-            ):
+            if context.state.applied - (snapshot.index if snapshot else 0) >= MIN_ENTRIES_FOR_SNAPSHOT:
                 ledger.save_snapshot(build_snapshot(context.state))
 
 
@@ -174,12 +155,7 @@ def _open_scan_ledger(folder: Path) -> Ledger:
     make_data_folder(folder)
     refuse_moved_or_emptied_ledger(folder)
     if not (gitignore := folder / ".gitignore").exists():
-        names = (
-            gitignore.name,
-            f"{get_ledger_path(folder).name}*",
-            "replica.id",
-            get_settings_path(folder).name,
-        )
+        names = (gitignore.name, f"{get_ledger_path(folder).name}*", "replica.id", get_settings_path(folder).name)
         own_patterns = "".join(f"/{name}\n" for name in names)  # other files stay visible
         write_private_file(gitignore, own_patterns if any(folder.iterdir()) else "*\n")
     return Ledger(get_ledger_path(folder), DEDUPLICATED_KINDS, erases=codec.list_erased_texts)

@@ -15,11 +15,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import list_signals
 from bot.features.awareness.signal import AwarenessSignal
 from bot.features.claims.texts import render_rank_reasons
-from bot.features.plan_finder.report import (
-    describe_plan_file,
-    list_incomplete_repositories,
-    list_plan_files,
-)
+from bot.features.plan_finder.report import describe_plan_file, list_incomplete_repositories, list_plan_files
 from bot.features.rollup.data import PlanSummary
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.say.audience import Audience
@@ -59,9 +55,7 @@ class PlanReport:
         self._state = audience.state
         self._repos = {*repos}
 
-    def build_summary(
-        self, bot_view: Audience | None = None, live: LiveFacts = NO_LIVE_FACTS
-    ) -> Data:
+    def build_summary(self, bot_view: Audience | None = None, live: LiveFacts = NO_LIVE_FACTS) -> Data:
         """Return the plans, what needs a person, and the blocked and ready work.
 
         ``bot_view`` and ``live`` come from the user's bot, if they have one.
@@ -70,20 +64,14 @@ class PlanReport:
         repos = self._repos
         items = [item for item in state.items.values() if item.id.repo in repos]
         work = self._audience.work
-        backlog = group_by_status(
-            (item_id for item_id in find_open_items(work) if item_id.repo in repos), work
-        )
+        backlog = group_by_status((item_id for item_id in find_open_items(work) if item_id.repo in repos), work)
         ready = backlog.ready
         blocked = sorted(backlog.list_with_status(Status.BLOCKED), key=self._rank_by_recency)
-        statements = (
-            statement for origin, statement in state.statements.items() if origin.item.repo in repos
-        )
+        statements = (statement for origin, statement in state.statements.items() if origin.item.repo in repos)
         return {
             "repositories": sorted(str(state.repositories[repo].snapshot.name) for repo in repos),
             "partial": not repos.isdisjoint(state.imports),
-            "rights_unknown": any(
-                statement.provenance.right is Permission.UNKNOWN for statement in statements
-            ),
+            "rights_unknown": any(statement.provenance.right is Permission.UNKNOWN for statement in statements),
             "counts": {
                 "items": len(items),
                 "open": sum(self._audience.is_open(item.id) for item in items),
@@ -103,32 +91,20 @@ class PlanReport:
     def list_plans(self) -> list[Data]:
         """Return all plans, the live ones first, by recent progress."""
         state = self._state
-        plans = (
-            master
-            for master in find_master_issues(state)
-            if master.repo in self._repos and master in state.items
-        )
+        plans = (master for master in find_master_issues(state) if master.repo in self._repos and master in state.items)
         activities = {plan: assess_plan_activity(plan, self._audience.work) for plan in plans}
-        return [
-            self._describe_plan(plan, activities[plan])
-            for plan in sort_plans_by_activity(activities)
-        ]
+        return [self._describe_plan(plan, activities[plan]) for plan in sort_plans_by_activity(activities)]
 
     def list_items_and_links(self) -> Data:
         """Return every item and every link of the repositories, including closed items."""
         items = sorted(item for item in self._state.items if item.repo in self._repos)
-        return {
-            "items": [*map(self._describe_item, items)],
-            "links": [*map(self._describe_link, self._list_links())],
-        }
+        return {"items": [*map(self._describe_item, items)], "links": [*map(self._describe_link, self._list_links())]}
 
     def build_roll_up(self, item: IssueId) -> Data:
         """Return the plan ``item`` with its work, grouped by status. An entry of a checklist has only a title."""
         summary = PlanSummary(item, self._audience)
         ticked, unticked = summary.list_task_texts(self._audience)
-        ticked_uncounted = self._audience.get_entry_texts(
-            item, summary.progress.ticked_uncounted_tasks
-        )
+        ticked_uncounted = self._audience.get_entry_texts(item, summary.progress.ticked_uncounted_tasks)
         work = {
             "waiting": [self._describe_blocked_item(wait.item) for wait in summary.waits],
             "in_progress": [*map(self._describe_item_in_progress, summary.in_progress)],
@@ -176,9 +152,7 @@ class PlanReport:
         Only the bot knows of questions, proposals and repairs. If the bot is not running, only the scan knows
         what was opened or closed since it stopped.
         """
-        scan_needs = dict.fromkeys(
-            collect_needs(all_signals, self._audience, NO_LIVE_FACTS), self._audience
-        )
+        scan_needs = dict.fromkeys(collect_needs(all_signals, self._audience, NO_LIVE_FACTS), self._audience)
         if bot_view is None:
             return scan_needs
         needs = {
@@ -188,9 +162,7 @@ class PlanReport:
         }
         watched_repos = OpenWork(bot_view).watched_repositories
         for entry in scan_needs:
-            if entry.item and not (
-                entry.item.repo in watched_repos and bot_view.is_open(entry.item)
-            ):
+            if entry.item and not (entry.item.repo in watched_repos and bot_view.is_open(entry.item)):
                 needs[entry] = self._audience
         return needs
 
@@ -198,8 +170,7 @@ class PlanReport:
         return sorted(
             link
             for link, record in self._state.links.items()
-            if record.is_in_effect
-            and (link.source.repo in self._repos or link.target.repo in self._repos)
+            if record.is_in_effect and (link.source.repo in self._repos or link.target.repo in self._repos)
         )
 
     def _describe_item(self, item: IssueId) -> Data:
@@ -214,9 +185,7 @@ class PlanReport:
             "trusted": is_trusted_author(snapshot.author, item.repo, self._state),
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
         } | serialize_status(
-            self._audience.work.explain_status(item),
-            self._audience.render_short_name,
-            words=self._audience.words,
+            self._audience.work.explain_status(item), self._audience.render_short_name, words=self._audience.words
         )
 
     def _describe_link(self, link: Link) -> Data:
@@ -245,9 +214,7 @@ class PlanReport:
 
     def _describe_blocked_item(self, item: IssueId) -> Data:
         blockers = self._audience.work.find_blockers(item)
-        return self._describe_item(item) | {
-            "waits_for": [self._format_reference(blocker.item) for blocker in blockers]
-        }
+        return self._describe_item(item) | {"waits_for": [self._format_reference(blocker.item) for blocker in blockers]}
 
     def _describe_item_in_progress(self, item: IssueId) -> Data:
         holder = find_taken_reason(item, self._state)

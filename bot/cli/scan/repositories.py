@@ -66,14 +66,8 @@ class RepositoryFinder:
         Raises UserMistake if GitHub does not show the target.
         """
         if target.repo is None:
-            return [
-                candidate
-                for candidate in await self._list_cached(target.owner, None)
-                if not candidate.unused
-            ]
-        outcome = await self._github.send(
-            reader.build_repository_call(_PLACEHOLDER_INSTALLATION, target.name)
-        )
+            return [candidate for candidate in await self._list_cached(target.owner, None) if not candidate.unused]
+        outcome = await self._github.send(reader.build_repository_call(_PLACEHOLDER_INSTALLATION, target.name))
         repository = _parse_repository(self._require_body(outcome, f"repository {target.name}"))
         self._by_name[repository.snapshot.name.casefold()] = repository
         return [repository]
@@ -81,9 +75,7 @@ class RepositoryFinder:
     async def find_by_name(self, name: RepoName) -> Found | None:
         """Return the repository ``name``, or None if GitHub does not show it."""
         if (key := name.casefold()) not in self._by_name:
-            answer = await self._github.send(
-                reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name)
-            )
+            answer = await self._github.send(reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name))
             is_visible = answer.status == 200
             self._by_name[key] = _parse_repository(answer.body) if is_visible else None
         return self._by_name[key]
@@ -99,9 +91,7 @@ class RepositoryFinder:
         if owner.casefold() not in self._by_owner:
             repositories = await self._fetch_owner_repositories(owner, max_pages)
             self._by_owner[owner.casefold()] = repositories
-            self._by_name |= {
-                repository.snapshot.name.casefold(): repository for repository in repositories
-            }
+            self._by_name |= {repository.snapshot.name.casefold(): repository for repository in repositories}
         return self._by_owner[owner.casefold()]
 
     async def _fetch_owner_repositories(self, owner: str, max_pages: int | None) -> list[Found]:
@@ -117,33 +107,21 @@ class RepositoryFinder:
             call = Call(_PLACEHOLDER_INSTALLATION, "GET", f"/users/{name}/repos", _PAGE_SIZE_QUERY)
             if (await self.fetch_login() or "").casefold() == owner.casefold():
                 call = Call(
-                    _PLACEHOLDER_INSTALLATION,
-                    "GET",
-                    "/user/repos",
-                    (("affiliation", "owner"), *_PAGE_SIZE_QUERY),
+                    _PLACEHOLDER_INSTALLATION, "GET", "/user/repos", (("affiliation", "owner"), *_PAGE_SIZE_QUERY)
                 )
             outcome = await send(call)
         repositories: list[Found] = []
         for page in count(1):
-            listed = parse_shape(
-                self._require_body(outcome, f"account {owner}"), list[object], "repositories"
-            )
+            listed = parse_shape(self._require_body(outcome, f"account {owner}"), list[object], "repositories")
             repositories += map(_parse_repository, listed)
-            if (
-                page == max_pages
-                or (next_call := reader.build_next_page_call(call, outcome)) is None
-            ):
+            if page == max_pages or (next_call := reader.build_next_page_call(call, outcome)) is None:
                 break
             outcome = await send(next_call)
         return repositories
 
     async def fetch_login(self) -> str | None:
         """Return the login of the token's account, or None if there is none, as with the token of a workflow."""
-        outcome = (
-            await self._github.send(Call(_PLACEHOLDER_INSTALLATION, "GET", "/user"))
-            if self.has_token
-            else None
-        )
+        outcome = await self._github.send(Call(_PLACEHOLDER_INSTALLATION, "GET", "/user")) if self.has_token else None
         user = reader.read_user(outcome) if outcome and outcome.status == 200 else None
         return user.login if user else None
 
@@ -159,9 +137,7 @@ class RepositoryFinder:
                 "check what the token may read"
             )
         private_hint = (
-            ""
-            if subject.startswith("account")
-            else f"; if it is private, {self._suggest_access_remedy(answer)}"
+            "" if subject.startswith("account") else f"; if it is private, {self._suggest_access_remedy(answer)}"
         )
         raise UserMistake(f"GitHub shows no {subject}: check the name{private_hint}")
 

@@ -64,9 +64,7 @@ class ScanClient:
 
         return asyncio.run(ask_github())
 
-    def scan(
-        self, folder: Path, targets: Sequence[ScanTarget], is_selected: Callable[[Found], bool]
-    ) -> ScanSession:
+    def scan(self, folder: Path, targets: Sequence[ScanTarget], is_selected: Callable[[Found], bool]) -> ScanSession:
         """Scan ``targets`` into the ledger in ``folder``, and return the finished session.
 
         ``is_selected`` says which repositories of an owner to read. Raises the same errors as
@@ -77,9 +75,7 @@ class ScanClient:
                 return runner.run(self._scan_with_progress_bar(folder, targets, is_selected))
         except KeyboardInterrupt:
             is_saved = folder == self.settings.data_dir
-            print_safe_text(
-                f"Stopped.{' The next scan goes on from here.' if is_saved else ''}", err=True
-            )
+            print_safe_text(f"Stopped.{' The next scan goes on from here.' if is_saved else ''}", err=True)
             raise click.Abort from None
 
     @contextmanager
@@ -116,10 +112,7 @@ class ScanClient:
     ) -> ScanSession:
         async with self.connect() as github:
             session = ScanSession(
-                replace(self.settings, data_dir=folder),
-                github,
-                is_selected,
-                self.reads_collaborators,
+                replace(self.settings, data_dir=folder), github, is_selected, self.reads_collaborators
             )
             with show_progress_bar() as (bar, task):
 
@@ -157,9 +150,7 @@ def describe_scan_problem(session: ScanSession) -> str | None:
     state = session.state
     if session.failure is not None:
         done_count = sum(repo_id not in state.imports for repo_id in session.repos)
-        repository_progress = (
-            f", {done_count} of {len(session.repos)} repositories complete" if session.repos else ""
-        )
+        repository_progress = f", {done_count} of {len(session.repos)} repositories complete" if session.repos else ""
         progress = f"{format_count(len(state.items), 'item')}{repository_progress}"
         return f"{session.failure}. Read so far: {progress}; the next scan goes on from there."
     if not session.refused_lists:

@@ -26,13 +26,7 @@ from bot.orchestrator.sync.import_entries import ImportEntryWriter
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
 from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport, build_import_source
-from bot.record.inbound import (
-    Actor,
-    Inbound,
-    RepositoryChange,
-    RepositoryChanged,
-    RepositorySnapshot,
-)
+from bot.record.inbound import Actor, Inbound, RepositoryChange, RepositoryChanged, RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, Received, UnparkChoice, Unparked
 from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFileLocation, FileKind
 from bot.state.deliveries import MAX_WEBHOOK_DELAY
@@ -91,16 +85,12 @@ class Scanner:
             if isinstance(result, BaseException):
                 raise result
 
-    async def prefetch_named_repositories(
-        self, home: RepositorySnapshot, texts: Iterable[str]
-    ) -> None:
+    async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Log the unknown repositories that ``texts`` may refer to by a short name, so that those names resolve."""
         async with self._short_names_lock:
             nearby = await self.repositories.list_for_short_names(home.name.owner)
             unknown = [
-                repository.snapshot
-                for repository in nearby
-                if repository.snapshot.id not in self.state.repositories
+                repository.snapshot for repository in nearby if repository.snapshot.id not in self.state.repositories
             ]
             if not unknown:
                 return
@@ -144,9 +134,7 @@ class Scanner:
             or current.snapshot.id != repo
         ]
 
-    async def install_repositories(
-        self, repositories: Iterable[Found], removed: Collection[RepoId] = ()
-    ) -> None:
+    async def install_repositories(self, repositories: Iterable[Found], removed: Collection[RepoId] = ()) -> None:
         """Record ``repositories`` as if an App were installed in them, and ``removed`` as no longer installed.
 
         Each repository that is new gets an import.
@@ -157,9 +145,7 @@ class Scanner:
             owner = Actor(repository.snapshot.owner, repository.snapshot.name.owner)
             owners.setdefault(owner, []).append(repository.snapshot)
         for owner, snapshots in owners.items():
-            installation = FetchedInstallation(
-                make_scan_installation_id(owner.id), owner, suspended=False
-            )
+            installation = FetchedInstallation(make_scan_installation_id(owner.id), owner, suspended=False)
             for inbound in survey.build_installation_changes(
                 survey.Found(installation, (*snapshots,), (*removed,)), self.state
             ):
@@ -171,9 +157,7 @@ class Scanner:
         Imports that the last scan did not finish come first.
         """
         known_items = {*self.state.items}
-        start_times = {
-            repo: self._get_import_start_time(repo) for repo in repos if repo in self.state.imports
-        }
+        start_times = {repo: self._get_import_start_time(repo) for repo in repos if repo in self.state.imports}
         full_importers = [self._create_importer(repo) for repo in start_times]
         await self._run_step_for_all(full_importers, self._import_items)
         await self._run_step_for_all(full_importers, self._finish_import)
@@ -185,19 +169,13 @@ class Scanner:
         to_update = [*(repo for repo in repos if repo not in start_times), *stale]
         for repo in to_update:
             if repo not in self.state.imports:
-                await self.submit_inbound(
-                    RescanAsked(IssueId(repo, 0), self._compute_rescan_start(repo))
-                )
-        update_importers = [
-            self._create_importer(repo) for repo in to_update if repo not in self.refused_lists
-        ]
+                await self.submit_inbound(RescanAsked(IssueId(repo, 0), self._compute_rescan_start(repo)))
+        update_importers = [self._create_importer(repo) for repo in to_update if repo not in self.refused_lists]
         await self._run_step_for_all(update_importers, self._import_items)
         await self._run_step_for_all(update_importers, self._finish_import)
         outside = sorted(self._find_external_items({*repos}) & known_items)
         visible_repos = {
-            repo
-            for repo in sorted({item.repo for item in outside})
-            if await self._check_still_visible(repo)
+            repo for repo in sorted({item.repo for item in outside}) if await self._check_still_visible(repo)
         }
         await self.run_import_jobs(
             *(partial(self._refresh_item, item) for item in outside if item.repo in visible_repos)
@@ -229,17 +207,11 @@ class Scanner:
         for kind in (*owner_kinds, FileKind.REPOSITORY):
             place = ConfigFileLocation(repo, kind)
             try:
-                data = read_contents(
-                    await self.send(build_contents_call(work.installation, name, place.path))
-                )
+                data = read_contents(await self.send(build_contents_call(work.installation, name, place.path)))
             except NotOffered:
                 return
             stored_file = self.state.files.get(place)
-            file = (
-                None
-                if data is None
-                else build_config_file_record(data, place.kind, name, stored_file)
-            )
+            file = None if data is None else build_config_file_record(data, place.kind, name, stored_file)
             if file != stored_file:
                 await self.context.propose(ConfigFilesRead(((place, file),)), "configuration files")
 
@@ -251,9 +223,7 @@ class Scanner:
         async with self._repository_slots:
             await update_file_list(repo, pushed_at, self.context, self.send, generate_salt())
 
-    async def record_scan_end(
-        self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()
-    ) -> None:
+    async def record_scan_end(self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()) -> None:
         """Log how far a repository has been read, and which authors are trusted so that an agent may see
         their titles.
         """
@@ -264,17 +234,10 @@ class Scanner:
             for item in self.state.items.values()
             if item.id.repo == repo and item.state is ItemState.OPEN and item.kind is ItemKind.ISSUE
         }
-        others = sorted(
-            (author for author in authors if author.id != owner), key=lambda author: author.id
-        )
-        rights = (
-            await entries.fetch_rights(others[0]) if others else self.dependencies.rights.get(repo)
-        )
+        others = sorted((author for author in authors if author.id != owner), key=lambda author: author.id)
+        rights = await entries.fetch_rights(others[0]) if others else self.dependencies.rights.get(repo)
         permissions = rights.known.items() if rights else ()
-        trusted = {
-            owner,
-            *(user for user, right in permissions if right.is_at_least(Permission.TRIAGE)),
-        }
+        trusted = {owner, *(user for user, right in permissions if right.is_at_least(Permission.TRIAGE))}
         previous_scan = SCANS.of(self.state).get(repo, Scan(Instant(0)))
         scan = Scan(
             max(complete, previous_scan.complete),
@@ -289,11 +252,7 @@ class Scanner:
         @cache
         def find_listed_items(plan: IssueId) -> set[IssueId]:
             plan_entries = PLAN_ENTRIES.of(self.state).get(plan)
-            return {
-                item
-                for row in (plan_entries.entries if plan_entries else ())
-                for item in row.items + row.requires
-            }
+            return {item for row in (plan_entries.entries if plan_entries else ()) for item in row.items + row.requires}
 
         return {
             outside
@@ -315,25 +274,19 @@ class Scanner:
             return False
         if current.snapshot.name != former_name:
             source = build_import_source(replace(stored, snapshot=current.snapshot), GHOST)
-            await self.submit_inbound(
-                RepositoryChanged(source, RepositoryChange.CHANGED, former_name)
-            )
+            await self.submit_inbound(RepositoryChanged(source, RepositoryChange.CHANGED, former_name))
         return True
 
     async def _refresh_item(self, item: IssueId) -> None:
         """Fetch and log ``item`` again, since its state may have changed since the last scan."""
         work = self.build_import(item.repo)
         if fetched := await fetch_item_or_log_removal(work, item):
-            await ImportEntryWriter(work).log_items(
-                [fetched if work.is_scan else replace(fetched, body=None)]
-            )
+            await ImportEntryWriter(work).log_items([fetched if work.is_scan else replace(fetched, body=None)])
 
     def _create_importer(self, repo: RepoId) -> Importer:
         return Importer(self.build_import(repo), ListProgress())
 
-    async def _run_step_for_all(
-        self, importers: list[Importer], step: Callable[[Importer], Awaitable[None]]
-    ) -> None:
+    async def _run_step_for_all(self, importers: list[Importer], step: Callable[[Importer], Awaitable[None]]) -> None:
         """Run ``step`` for each importer, a limited number at a time, and count the finished steps."""
 
         async def run_step(importer: Importer) -> None:
@@ -349,9 +302,7 @@ class Scanner:
         """
         await importer.list_items()
         work = importer.repo_import
-        is_owner_config_repository = (
-            work.repository.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
-        )
+        is_owner_config_repository = work.repository.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
         if is_owner_config_repository or any(item.repo == work.repo for item in self.state.items):
             await self.read_config_files(work.repo)
 
@@ -379,7 +330,5 @@ class Scanner:
         ahead.
         """
         scan = SCANS.of(self.state).get(repo)
-        times = (
-            item.updated_at + 1000 for item in self.state.items.values() if item.id.repo == repo
-        )
+        times = (item.updated_at + 1000 for item in self.state.items.values() if item.id.repo == repo)
         return Instant(min(scan.complete if scan else 0, max(times, default=0)))

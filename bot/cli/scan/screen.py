@@ -8,12 +8,7 @@ from functools import partial
 from rich.progress import BarColumn, Progress, SpinnerColumn, TaskID, TextColumn, TimeElapsedColumn
 from rich.text import Text
 
-from bot.cli.output.formatting import (
-    collapse_whitespace,
-    format_count,
-    print_safe_text,
-    replace_hidden_characters,
-)
+from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text, replace_hidden_characters
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console, print_table
 from bot.cli.scan.report import Data
@@ -34,19 +29,8 @@ _GROUP_LABELS = (
     *(("waiting", "blocked"), ("in_progress", "in progress"), ("on_hold", "on hold")),
     *(("ready", "ready"), ("tasks", "without an issue"), ("dropped", "dropped")),
 )
-_OPEN_GROUP_LABELS = {
-    key: words for key, words in _GROUP_LABELS if key in ("waiting", "in_progress", "ready")
-}
-_TABLE_GROUP_ORDER = (
-    "in_progress",
-    "waiting",
-    "ready",
-    "on_hold",
-    "tasks",
-    "done",
-    "uncounted_ticked",
-    "dropped",
-)
+_OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS if key in ("waiting", "in_progress", "ready")}
+_TABLE_GROUP_ORDER = ("in_progress", "waiting", "ready", "on_hold", "tasks", "done", "uncounted_ticked", "dropped")
 _TASK_STATUS_BY_GROUP = {"tasks": "no issue", "done": "done", "uncounted_ticked": "ticked"}
 _FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
@@ -59,12 +43,10 @@ NEXT_STEPS_NOTE = (
 )
 PLAN_FILE_GAP_NOTES = {
     ListGapReason.REFUSED: (
-        "GitHub does not show the files of {}: "
-        "to find plans there, the token needs read access to contents."
+        "GitHub does not show the files of {}: to find plans there, the token needs read access to contents."
     ),
     ListGapReason.TRUNCATED: (
-        "There are too many files to list all plans of {}. "
-        "`ecos split OWNER/REPO:PATH` takes any file."
+        "There are too many files to list all plans of {}. `ecos split OWNER/REPO:PATH` takes any file."
     ),
 }
 NOT_SAVED_NOTE = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
@@ -74,18 +56,9 @@ NOT_SAVED_NOTE = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `r
 def show_progress_bar() -> Iterator[tuple[Progress, TaskID]]:
     """Show a progress bar on standard error, if that is a terminal, and remove it when the block ends."""
     output = create_console(err=True)
-    columns = (
-        SpinnerColumn(),
-        BarColumn(),
-        TextColumn("{task.description}", markup=False),
-        TimeElapsedColumn(),
-    )
+    columns = (SpinnerColumn(), BarColumn(), TextColumn("{task.description}", markup=False), TimeElapsedColumn())
     with Progress(
-        *columns,
-        console=output,
-        transient=True,
-        disable=not output.is_terminal,
-        refresh_per_second=4,
+        *columns, console=output, transient=True, disable=not output.is_terminal, refresh_per_second=4
     ) as bar:
         yield bar, bar.add_task("Asking GitHub", total=None)
 
@@ -169,13 +142,10 @@ def show_roll_up(plan: Data, *, whole: bool = True, headline: str = "") -> None:
     if rows:
         print_table(("status", "item", "title", "why"), rows, wrap=whole)
     if plan["indirect"]:
-        output.print(
-            "\nWhat the plan needs only indirectly is listed, but not in its total.", style="dim"
-        )
+        output.print("\nWhat the plan needs only indirectly is listed, but not in its total.", style="dim")
     if hidden_count := sum(map(len, work.values())) - len(rows):
         output.print(
-            f"\n{hidden_count} more: {get_program_name()} status '{_strip_owner(plan['item'])}' --all",
-            style="dim",
+            f"\n{hidden_count} more: {get_program_name()} status '{_strip_owner(plan['item'])}' --all", style="dim"
         )
 
 
@@ -196,15 +166,11 @@ def _join_reasons(entry: Data) -> str:
 def _select_rows_that_fit(groups: list[list[Row]], max_rows: int) -> list[Row]:
     """Return at most ``max_rows`` rows, taking the first ones of each group so that a long group hides no other."""
     positions = sorted(
-        (row_index, group_index)
-        for group_index, group in enumerate(groups)
-        for row_index in range(len(group))
+        (row_index, group_index) for group_index, group in enumerate(groups) for row_index in range(len(group))
     )
     return [
         groups[group_index][row_index]
-        for row_index, group_index in sorted(
-            positions[:max_rows], key=lambda position: position[::-1]
-        )
+        for row_index, group_index in sorted(positions[:max_rows], key=lambda position: position[::-1])
     ]
 
 
@@ -238,11 +204,7 @@ def _render_roll_up(plan: Data, headline: str, width: int | None) -> Iterator[Te
     yield from _render_plan(plan, width, headline)
     if own_status := _describe_own_status(plan):
         yield Text(f"    {own_status}")
-    for key, label in (
-        *_GROUP_LABELS,
-        ("done", "done"),
-        ("uncounted_ticked", "ticked, outside the total"),
-    ):
+    for key, label in (*_GROUP_LABELS, ("done", "done"), ("uncounted_ticked", "ticked, outside the total")):
         if rows := plan["work"][key]:
             yield _render_heading(label.capitalize(), str(len(rows)))
         for entry in rows:
@@ -274,27 +236,20 @@ def _render_scan_summary(data: Data, width: int | None) -> Iterator[Text]:
     for entry in blocked:
         yield _render_title_line(entry, width)
         yield _render_url_line(entry, "; ".join(entry["reasons"]))
-    yield _render_heading(
-        "Ready to start", f"{min(MAX_READY_SHOWN, counts['ready'])} of {counts['ready']:,}"
-    )
+    yield _render_heading("Ready to start", f"{min(MAX_READY_SHOWN, counts['ready'])} of {counts['ready']:,}")
     for entry in data["ready"][:MAX_READY_SHOWN]:
         yield _render_title_line(entry, width)
         yield _render_url_line(entry, f"{entry['why']}, last active {entry['active']}")
 
 
-def _render_plan_list(
-    plans: list[Data], max_plans: int, width: int | None, *, unfold: bool = False
-) -> Iterator[Text]:
+def _render_plan_list(plans: list[Data], max_plans: int, width: int | None, *, unfold: bool = False) -> Iterator[Text]:
     open_plans = [plan for plan in plans if plan["state"] == "open"]
     no_plans_hint = (
         "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic. "
         f"The dashboard of `{get_program_name()} up` offers plain checklists as plans"
     )
     yield _render_heading(
-        "Plans",
-        f"{len(open_plans)} open, {len(plans) - len(open_plans)} closed"
-        if plans
-        else no_plans_hint,
+        "Plans", f"{len(open_plans)} open, {len(plans) - len(open_plans)} closed" if plans else no_plans_hint
     )
     listed = _select_plans(plans, unfold=unfold)
     for plan in listed[:max_plans]:
@@ -346,9 +301,7 @@ def _render_progress(plan: Data) -> Text:
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
     parts += [f"{plan[key]} {label}" for key, label in _GROUP_LABELS if plan[key]]
     if plan["uncounted"]:
-        parts.append(
-            f"checkboxes outside the total: {plan['uncounted_ticked']} of {plan['uncounted']} ticked"
-        )
+        parts.append(f"checkboxes outside the total: {plan['uncounted_ticked']} of {plan['uncounted']} ticked")
     if plan["criteria"]:
         parts.append(f"criteria: {plan['criteria_met']} of {plan['criteria']}")
     if plan["activity"] == PlanLiveness.DORMANT:
@@ -383,9 +336,7 @@ def _strip_owner(item: str) -> str:
 
 
 def _render_url_line(entry: Data, detail: str) -> Text:
-    return Text.assemble(
-        "    ", f"{_sanitize_line(detail)}  " if detail else "", (entry["url"], "dim")
-    )
+    return Text.assemble("    ", f"{_sanitize_line(detail)}  " if detail else "", (entry["url"], "dim"))
 
 
 def _sanitize_line(words: str | None) -> str:

@@ -61,32 +61,20 @@ class ScanSession:
         for target in sorted(targets, key=lambda target: target.repo is not None):
             repositories_by_target[target] = await repositories.find_for_target(target)
             if not repositories_by_target[target]:
-                raise UserMistake(
-                    f"GitHub shows no repositories of {target}: check the name and the token"
-                )
+                raise UserMistake(f"GitHub shows no repositories of {target}: check the name and the token")
             if target.repo is None:
-                repositories_by_target[target] = self._select_repositories(
-                    target, repositories_by_target[target]
-                )
+                repositories_by_target[target] = self._select_repositories(target, repositories_by_target[target])
         host = repositories_by_target[targets[0]][0].host or self.settings.github_host
-        async with run_scan_replica(self.settings.data_dir, self.github, host) as (
-            context,
-            dependencies,
-            replica_task,
-        ):
+        async with run_scan_replica(self.settings.data_dir, self.github, host) as (context, dependencies, replica_task):
             scanner = Scanner(context, dependencies, self.github, repositories)
             read_task = asyncio.create_task(self._read_targets(scanner, repositories_by_target))
             try:
                 while not (read_task.done() or replica_task.done()):
-                    await asyncio.wait(
-                        {read_task, replica_task}, timeout=0.2, return_when="FIRST_COMPLETED"
-                    )
+                    await asyncio.wait({read_task, replica_task}, timeout=0.2, return_when="FIRST_COMPLETED")
                     summary = f"{len(context.state.items):,} items, {self.github.request_count:,} requests"
                     # Fewer repositories all end at about the same time, so a total would say little.
                     has_many = len(self.repos) > MAX_CONCURRENT_REPOSITORIES
-                    on_progress(
-                        summary, scanner.steps_done, 2 * len(self.repos) if has_many else None
-                    )
+                    on_progress(summary, scanner.steps_done, 2 * len(self.repos) if has_many else None)
                 (replica_task if replica_task.done() else read_task).result()
             except ScanInterrupted as failure:
                 self.failure = failure
@@ -115,9 +103,7 @@ class ScanSession:
             "(docs/reference/configuration.md#select-repositories)"
         )
 
-    async def _read_targets(
-        self, scanner: Scanner, repositories_by_target: dict[ScanTarget, list[Found]]
-    ) -> None:
+    async def _read_targets(self, scanner: Scanner, repositories_by_target: dict[ScanTarget, list[Found]]) -> None:
         """Record the policy and the repositories, import those that are read completely, and then read the
         single plans.
         """
@@ -128,11 +114,7 @@ class ScanSession:
             )
         await scanner.catch_up()
         owners = [target.owner for target in repositories_by_target if target.repo is None]
-        listed = [
-            repository
-            for repositories in repositories_by_target.values()
-            for repository in repositories
-        ]
+        listed = [repository for repositories in repositories_by_target.values() for repository in repositories]
         left_out = {repository.snapshot.id for repository in self.left_out} - {
             repository.snapshot.id for repository in listed
         }
@@ -159,9 +141,7 @@ class ScanSession:
             if target.number
         ]
         self.plans = await PlanReader(scanner).read_plans(refs)
-        await scanner.run_import_jobs(
-            *(partial(scanner.record_plan_files, repo) for repo in self.repos)
-        )
+        await scanner.run_import_jobs(*(partial(scanner.record_plan_files, repo) for repo in self.repos))
 
     def _leave_out_blocked_repositories(self, scanner: Scanner) -> None:
         """Move the repositories that GitHub has blocked to ``blocked``. Raises UserMistake if no other is left.
@@ -174,16 +154,12 @@ class ScanSession:
             if repository.snapshot.name.casefold() in self.github.blocked_repositories
         }
         self.blocked = [*blocked.values()]
-        self.selected = [
-            repository for repository in self.selected if repository.snapshot.id not in blocked
-        ]
+        self.selected = [repository for repository in self.selected if repository.snapshot.id not in blocked]
         self.repos = [repo for repo in self.repos if repo not in blocked]
         for repo in blocked:
             scanner.refused_lists.pop(repo, None)
         if not self.selected:
-            raise UserMistake(
-                " ".join((*self.describe_blocked(), "No other repository is selected."))
-            )
+            raise UserMistake(" ".join((*self.describe_blocked(), "No other repository is selected.")))
 
     def describe_blocked(self) -> list[str]:
         """Return a note for each repository that GitHub has blocked."""

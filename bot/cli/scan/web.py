@@ -15,16 +15,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts
-from bot.dashboard.pages import (
-    agents,
-    ecosystem,
-    home,
-    issues,
-    masters,
-    plan_files,
-    related,
-    search,
-)
+from bot.dashboard.pages import agents, ecosystem, home, issues, masters, plan_files, related, search
 from bot.dashboard.review import page as review
 from bot.dashboard.runs import pages as run_pages
 from bot.dashboard.web import Dashboard

@@ -12,12 +12,7 @@ from bot.features.claims.barriers import list_agent_issues
 from bot.features.plan_finder.facts import FILE_LISTS
 from bot.features.split.names import can_file_issues
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    list_user_profile_names,
-    load_profile,
-    load_profiles,
-)
+from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
 from bot.vocabulary import RepoName

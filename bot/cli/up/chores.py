@@ -56,9 +56,7 @@ class ChoreWorker:
         """
         offers = await asyncio.to_thread(_list_offers, self.environment)
         calls = {
-            offer.profile: OfferMergeTests(
-                offer.profile, _RUNNER_NAME, offer.patterns, bool(offer.has_wrapper)
-            )
+            offer.profile: OfferMergeTests(offer.profile, _RUNNER_NAME, offer.patterns, bool(offer.has_wrapper))
             for offer in offers
         }
         async with aclosing(remote.create_rpc_client(self.environment)) as bot:

@@ -15,9 +15,7 @@ from bot.config.variables import DEFAULT_DATA_DIR, NOTIFY_VARIABLE
 
 @click.command("up", params=list_options(), context_settings={"allow_extra_args": True})
 @click.option(
-    "--agent",
-    metavar="PROFILE",
-    help="Start this coding agent, now and at later starts. `none` starts no agent.",
+    "--agent", metavar="PROFILE", help="Start this coding agent, now and at later starts. `none` starts no agent."
 )
 @click.option(
     "--model",
@@ -34,13 +32,7 @@ from bot.config.variables import DEFAULT_DATA_DIR, NOTIFY_VARIABLE
 @click.option("--no-browser", is_flag=True, help="Only print the address of the dashboard.")
 @click.pass_obj
 def up_command(
-    terminal: Terminal,
-    /,
-    agent: str | None,
-    model: str | None,
-    notify: bool | None,
-    no_browser: bool,
-    **chosen: Any,
+    terminal: Terminal, /, agent: str | None, model: str | None, notify: bool | None, no_browser: bool, **chosen: Any
 ) -> None:
     """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
 
@@ -55,15 +47,11 @@ def up_command(
     options = Options(**chosen, command="up")
     folder = choose_data_folder(terminal.environment)
     if is_hidden_by_scan(folder, terminal.environment):
-        print_safe_text(
-            f"Other commands in this folder still read the old scan in {DEFAULT_DATA_DIR}: delete it."
-        )
+        print_safe_text(f"Other commands in this folder still read the old scan in {DEFAULT_DATA_DIR}: delete it.")
     terminal.environment = {**terminal.environment, "ECOS_DATA_DIR": str(folder)}
     if show_running_dashboard(terminal.environment, in_browser=not no_browser):
         if agent or model or options.replace or notify is not None:
-            print_safe_text(
-                "Your options were not used: stop ecos with Ctrl-C in its terminal, and try again."
-            )
+            print_safe_text("Your options were not used: stop ecos with Ctrl-C in its terminal, and try again.")
         return
     verb = "Starting" if is_set_up(terminal.load_settings()) else "Setting up"
     print_safe_text(f"{verb} ecos in {folder}")

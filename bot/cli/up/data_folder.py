@@ -4,12 +4,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.config.folder import (
-    get_ledger_path,
-    get_operator_token_path,
-    get_settings_path,
-    is_folder_of_server,
-)
+from bot.config.folder import get_ledger_path, get_operator_token_path, get_settings_path, is_folder_of_server
 from bot.config.installation import find_installation, get_default_data_folder, is_in_agent_run
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir, read_variables_with_defaults
@@ -28,9 +23,7 @@ def choose_data_folder(environment: Mapping[str, str]) -> Path:
     local_folder = Path(DEFAULT_DATA_DIR).absolute()
     if environment.get("ECOS_DATA_DIR", "").strip():
         return get_data_dir(environment).absolute()
-    if get_settings_path(local_folder).exists() or _was_made_by_user(
-        get_operator_token_path(local_folder)
-    ):
+    if get_settings_path(local_folder).exists() or _was_made_by_user(get_operator_token_path(local_folder)):
         return local_folder
     if installation := find_installation(environment):
         return installation
@@ -72,9 +65,7 @@ def _require_operator(environment: Mapping[str, str]) -> None:
     address.
     """
     if is_in_agent_run(environment):
-        raise Misconfigured(
-            "`ecos up` is for the operator, and not for a program that ecos started"
-        )
+        raise Misconfigured("`ecos up` is for the operator, and not for a program that ecos started")
     for name in ("ECOS_TOKEN", "ECOS_URL"):
         if environment.get(name, "").strip():
             raise Misconfigured(

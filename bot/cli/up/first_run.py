@@ -34,9 +34,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
         return requested
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
-        print_safe_text(
-            "\nNo coding agent is on the PATH. Install one, and run `ecos up --agent NAME`."
-        )
+        print_safe_text("\nNo coding agent is on the PATH. Install one, and run `ecos up --agent NAME`.")
         return NO_AGENT
     with open_ledger_view_or_empty(settings) as ledger:
         ledger.state.policy = read_settings(settings, complete=False).policy or ledger.state.policy
@@ -45,9 +43,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     name = requested or _ask_for_agent(terminal, candidates)
     if may_ask and name != NO_AGENT:
         profile = load_profile(name, None, settings)
-        _offer_test_commands(
-            terminal, [repo for repo in repositories if profile.lacks_tests(str(repo))]
-        )
+        _offer_test_commands(terminal, [repo for repo in repositories if profile.lacks_tests(str(repo))])
     return name
 
 
@@ -62,9 +58,7 @@ def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) 
         return {}
     if not may_ask or agent == NO_AGENT or load_profile(agent, None, settings).reviewer is not None:
         if reviewer:
-            print_safe_text(
-                f"{REVIEWER_VARIABLE} no longer names {reviewer}, since the agent has changed."
-            )
+            print_safe_text(f"{REVIEWER_VARIABLE} no longer names {reviewer}, since the agent has changed.")
         return {REVIEWER_VARIABLE: ""} if reviewer else {}
     print_safe_text(
         f"{agent} also reviews the work before you do. That costs one more run for each issue, three if it "
@@ -74,9 +68,7 @@ def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) 
 
 
 def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
-    print_safe_text(
-        "Outside a container, the agent runs as you, and can read all your files and credentials."
-    )
+    print_safe_text("Outside a container, the agent runs as you, and can read all your files and credentials.")
     question = f"Which agent should ecos start ({', '.join(candidates)} or {NO_AGENT})?"
     return prompt_until_valid(
         question, candidates[0], partial(parse_agent_choice, environment=terminal.load_settings())
@@ -90,9 +82,7 @@ def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> No
     same later.
     """
     try:
-        proposals = fetch_test_proposals(
-            terminal, terminal.load_settings(), repositories[:MAX_TEST_PROPOSALS]
-        )
+        proposals = fetch_test_proposals(terminal, terminal.load_settings(), repositories[:MAX_TEST_PROPOSALS])
     except Outage as outage:
         print_safe_text(f"No test commands are proposed: {outage}")
         return

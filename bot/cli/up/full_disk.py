@@ -10,12 +10,7 @@ from bot.cli.notify.wording import TEXTS
 from bot.cli.up.needs import print_with_time
 from bot.config.notify import read_notify_addresses
 from bot.config.settings import Settings
-from bot.system.disk import (
-    BYTES_PER_MB,
-    DISK_NEARLY_FULL_BYTES,
-    find_disk_shortage,
-    mentions_full_disk,
-)
+from bot.system.disk import BYTES_PER_MB, DISK_NEARLY_FULL_BYTES, find_disk_shortage, mentions_full_disk
 from bot.system.network.messages import Request, run_apprise
 from bot.system.signals import create_stop_event
 from bot.system.tasks import cancel_and_wait, wait_for

@@ -4,12 +4,7 @@ from collections.abc import Mapping
 
 import httpx
 
-from bot.config.crews import (
-    KEY_FILE_VARIABLE,
-    KEY_VARIABLE,
-    READS_CODE_VARIABLE,
-    read_crew_settings,
-)
+from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, READS_CODE_VARIABLE, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import EXTRACTIVE, ModelSettings
@@ -59,9 +54,7 @@ def parse_model_choice(answer: str, environment: Mapping[str, str]) -> dict[str,
     return settings
 
 
-def decide_code_access(
-    model: Mapping[str, str], environment: Mapping[str, str]
-) -> tuple[dict[str, str], str | None]:
+def decide_code_access(model: Mapping[str, str], environment: Mapping[str, str]) -> tuple[dict[str, str], str | None]:
     """Return the setting that says whether the model may read code, and the notice that must be shown with it.
 
     ``model`` is the result of :func:`parse_model_choice`. If the user has turned that access off, it stays

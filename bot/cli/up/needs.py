@@ -9,11 +9,7 @@ from collections.abc import Collection
 
 from bot.app import Bot
 from bot.cli.notify.messenger import Messenger
-from bot.cli.output.formatting import (
-    collapse_whitespace,
-    replace_hidden_characters,
-    strip_github_markup,
-)
+from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, strip_github_markup
 from bot.features.awareness.needs import Entry, Wait, describe_entry, list_needs
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.orchestrator.say.audience import Audience
@@ -45,9 +41,7 @@ class NeedsTracker:
         self._announced_heads: dict[str, list[str | None]] = {}
         """For the key of each review that was announced, the newest commits while it was known."""
 
-    def describe_new_needs(
-        self, audience: Audience, live: LiveFacts, synced_repos: Collection[RepoId]
-    ) -> list[str]:
+    def describe_new_needs(self, audience: Audience, live: LiveFacts, synced_repos: Collection[RepoId]) -> list[str]:
         """Return a line for each entry that needs a person and has not been announced.
 
         Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while
@@ -70,9 +64,7 @@ class NeedsTracker:
             for entry in new_entries[:MAX_LINES_AT_ONCE]
         ]
         if new_entries[MAX_LINES_AT_ONCE:]:
-            lines.append(
-                f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists."
-            )
+            lines.append(f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists.")
         return lines
 
     def _is_news(self, entry: Entry, audience: Audience) -> bool:
@@ -80,11 +72,7 @@ class NeedsTracker:
 
         A pull request that waits for a review again is news only if it has a new commit.
         """
-        if (
-            entry.rule is Wait.REVIEW
-            and entry.item
-            and is_awaiting_merge(entry.item, audience.state)
-        ):
+        if entry.rule is Wait.REVIEW and entry.item and is_awaiting_merge(entry.item, audience.state):
             return False  # The user has just asked for that merge.
         if entry.item and entry.key in self._announced_heads:
             return _list_heads(entry, audience) != self._announced_heads[entry.key]
@@ -111,25 +99,17 @@ class NeedsPrinter:
             state = bot.state
             started_at = time.monotonic()
             ports = bot.calls.ports
-            audience = Audience(
-                state, ports.history.get_text, bot.settings.github_url, now=ports.now()
-            )
+            audience = Audience(state, ports.history.get_text, bot.settings.github_url, now=ports.now())
             live = bot.runs.collect_live_facts()
             self._synced_repos |= self._find_up_to_date_repos()
-            lines = await asyncio.to_thread(
-                self._tracker.describe_new_needs, audience, live, self._synced_repos
-            )
+            lines = await asyncio.to_thread(self._tracker.describe_new_needs, audience, live, self._synced_repos)
             for line in lines:
                 print_with_time(f"Needs you: {line}")
             self._messenger.announce(self._tracker.needs, audience, self._synced_repos)
             self.fault = None
-            await asyncio.sleep(
-                min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS)
-            )
+            await asyncio.sleep(min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS))
             is_message_coming = self._messenger.has_message()
-            interval = (
-                MESSAGE_CHECK_INTERVAL_SECONDS if is_message_coming else MAX_CHECK_INTERVAL_SECONDS
-            )
+            interval = MESSAGE_CHECK_INTERVAL_SECONDS if is_message_coming else MAX_CHECK_INTERVAL_SECONDS
             while bot.state is state and time.monotonic() < started_at + interval:
                 has_caught_up = self._find_up_to_date_repos() - self._synced_repos
                 if has_caught_up or bot.runs.collect_live_facts() != live:
@@ -145,7 +125,4 @@ def print_with_time(line: str) -> None:
     """Print ``line`` with the current time. It uses ``print``, since only then does it stay above the
     runner's table.
     """
-    print(
-        f"{time.strftime('%H:%M:%S')}  {replace_hidden_characters(substitute_program_name(line))}",
-        flush=True,
-    )
+    print(f"{time.strftime('%H:%M:%S')}  {replace_hidden_characters(substitute_program_name(line))}", flush=True)

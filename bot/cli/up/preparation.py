@@ -29,12 +29,7 @@ from bot.system.terminal import has_terminal
 
 
 def prepare_start(
-    terminal: Terminal,
-    options: Options,
-    agent: str | None,
-    model: str | None,
-    *,
-    notify: bool | None = None,
+    terminal: Terminal, options: Options, agent: str | None, model: str | None, *, notify: bool | None = None
 ) -> str | None:
     """Set up and save whatever is missing or newly given as an option, and return the profile to run, if any."""
     model_settings = _validate_agent_and_model(terminal.load_settings(), agent, model)
@@ -43,9 +38,7 @@ def prepare_start(
     if options.replace or not is_set_up(terminal.load_settings()):
         _run_init_steps(terminal, options)
     elif replace(options, yes=False) != Options(command="up"):
-        print_safe_text(
-            "ecos is set up already, so the options of `ecos init` count only with --replace."
-        )
+        print_safe_text("ecos is set up already, so the options of `ecos init` count only with --replace.")
     _save_model(terminal, model_settings)
     _save_and_apply_settings(terminal, notify_settings)
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
@@ -65,9 +58,7 @@ def prepare_start(
     return None if name == NO_MODEL else name
 
 
-def _validate_agent_and_model(
-    settings: Mapping[str, str], agent: str | None, model: str | None
-) -> dict[str, str]:
+def _validate_agent_and_model(settings: Mapping[str, str], agent: str | None, model: str | None) -> dict[str, str]:
     """Validate ``--agent`` and ``--model``, and return the model's settings.
 
     This happens before the scan, which may take minutes.
@@ -79,18 +70,14 @@ def _validate_agent_and_model(
     return parse_model_choice(model, settings) if model else {}
 
 
-def _choose_notify_settings(
-    terminal: Terminal, notify: bool | None, *, may_ask: bool
-) -> dict[str, str]:
+def _choose_notify_settings(terminal: Terminal, notify: bool | None, *, may_ask: bool) -> dict[str, str]:
     """Return the settings to save for ``--notify`` or ``--no-notify``. Raises Misconfigured."""
     if notify is None:
         return {}
     if notify:
         from bot.cli.notify.address import choose_addresses  # noqa: PLC0415
 
-        addresses = choose_addresses(
-            terminal.environment, terminal.load_settings(), may_ask=may_ask
-        )
+        addresses = choose_addresses(terminal.environment, terminal.load_settings(), may_ask=may_ask)
         print_safe_text("You get a message when it is your turn. --no-notify turns that off.")
         return {NOTIFY_VARIABLE: addresses}
     print_safe_text("ecos sends no more messages.")
@@ -113,16 +100,12 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
     for warning in outcome.warnings:
         print_safe_text(f"Now {warning}.")
     if not outcome.answers.adopted:
-        print_safe_text(
-            "Once you have a plan, the dashboard offers to keep its progress up to date on GitHub."
-        )
+        print_safe_text("Once you have a plan, the dashboard offers to keep its progress up to date on GitHub.")
 
 
 def _save_planner(terminal: Terminal, agent: str, *, may_ask: bool) -> None:
     if planner := choose_planner_setting(terminal.load_settings(), agent, may_ask=may_ask):
-        print_safe_text(
-            f"{planner} also splits your plans, within its limits. {PLANNER_VARIABLE}=none turns that off."
-        )
+        print_safe_text(f"{planner} also splits your plans, within its limits. {PLANNER_VARIABLE}=none turns that off.")
     if planner is not None:
         _save_and_apply_settings(terminal, {PLANNER_VARIABLE: planner})
 
@@ -144,20 +127,12 @@ def choose_planner_setting(settings: Mapping[str, str], agent: str, *, may_ask: 
 
 def _ask_for_model(settings: Mapping[str, str], agent: str) -> dict[str, str]:
     if agent == NO_AGENT:
-        print_safe_text(
-            "\nWith a language model, ecos splits plans in prose. Checklists need none."
-        )
+        print_safe_text("\nWith a language model, ecos splits plans in prose. Checklists need none.")
     else:
-        print_safe_text(
-            f"\n{agent} can split your plans. Name a language model only if that should do it instead."
-        )
+        print_safe_text(f"\n{agent} can split your plans. Name a language model only if that should do it instead.")
     print_safe_text("It gets the plan, its comments and the code that it asks for.")
-    print_safe_text(
-        f"Write its address, its name and the variable that holds its key: {EXAMPLE_MODEL_LINE}"
-    )
-    return prompt_until_valid(
-        "Which model?", NO_MODEL, partial(parse_model_choice, environment=settings)
-    )
+    print_safe_text(f"Write its address, its name and the variable that holds its key: {EXAMPLE_MODEL_LINE}")
+    return prompt_until_valid("Which model?", NO_MODEL, partial(parse_model_choice, environment=settings))
 
 
 def _save_model(terminal: Terminal, model: Mapping[str, str]) -> None:
@@ -177,7 +152,5 @@ def _save_and_apply_settings(terminal: Terminal, changes: Mapping[str, str]) -> 
     if changes:
         make_data_folder(get_data_dir(terminal.environment))
         save_settings(get_data_dir(terminal.environment), changes)
-        remaining = {
-            name: text for name, text in terminal.environment.items() if name not in changes
-        }
+        remaining = {name: text for name, text in terminal.environment.items() if name not in changes}
         terminal.environment = remaining

@@ -50,9 +50,7 @@ class ReadingWorker:
         self._busy_profiles.remove(job.profile)
 
 
-def _import_runner() -> Callable[
-    [Mapping[str, str], str, str, Callable[[str], None]], Awaitable[None]
-]:
+def _import_runner() -> Callable[[Mapping[str, str], str, str, Callable[[str], None]], Awaitable[None]]:
     """Import and return ``do_reading``. Call this in a thread, since the import takes long."""
     from bot.cli.agents.local_readings import do_reading  # noqa: PLC0415
 

@@ -66,9 +66,7 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
 
 
-async def _run_until_stopped(
-    terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool
-) -> None:
+async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool) -> None:
     stop = create_stop_event()
     address_file = get_dashboard_address_path(settings.data_dir)
     async with start_bot(settings) as replica, aclosing(LazyMachine(terminal)) as machine:
@@ -80,32 +78,22 @@ async def _run_until_stopped(
         show_dashboard(address, in_browser=in_browser)
         print_safe_text("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor
-        messenger = Messenger(
-            terminal.load_settings(), str(replica.dashboard), replica.bot.calls.ports.now()
-        )
+        messenger = Messenger(terminal.load_settings(), str(replica.dashboard), replica.bot.calls.ports.now())
         supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot, messenger))
         busy_profiles = {agent} if agent else set()
-        supervisor.keep_running(
-            _CHORES_WORKER_NAME, ChoreWorker(terminal.load_settings(), busy_profiles)
-        )
+        supervisor.keep_running(_CHORES_WORKER_NAME, ChoreWorker(terminal.load_settings(), busy_profiles))
         board = replica.bot.calls.ports.reading_board
-        supervisor.keep_running(
-            _READINGS_WORKER_NAME, ReadingWorker(terminal.load_settings(), board)
-        )
+        supervisor.keep_running(_READINGS_WORKER_NAME, ReadingWorker(terminal.load_settings(), board))
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
             supervisor.start_essential("runner", _run_agent(terminal, agent, stop, busy_profiles)),
         ]
         try:
-            async with stay_awake_for_work(
-                terminal.load_settings(), has_message=messenger.has_message
-            ):
+            async with stay_awake_for_work(terminal.load_settings(), has_message=messenger.has_message):
                 await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop_parts(
-                _NEEDS_WORKER_NAME, _CHORES_WORKER_NAME, _READINGS_WORKER_NAME
-            )
+            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _CHORES_WORKER_NAME, _READINGS_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
             await messenger.aclose()
 
@@ -124,17 +112,13 @@ async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> Non
         print_with_time(crewai_problem)
 
 
-async def _run_agent(
-    terminal: Terminal, agent: str | None, stop: asyncio.Event, busy_profiles: set[str]
-) -> None:
+async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event, busy_profiles: set[str]) -> None:
     """Run the runner for ``agent``, which takes over Ctrl-C, and set ``stop`` when it ends.
 
     If the runner cannot run, the bot goes on without it, and ``agent`` leaves ``busy_profiles``.
     """
     if agent is None:
-        print_safe_text(
-            substitute_program_name("No agent works on issues. `ecos up --agent NAME` starts one.")
-        )
+        print_safe_text(substitute_program_name("No agent works on issues. `ecos up --agent NAME` starts one."))
     else:
         run_with_limit = await asyncio.to_thread(_import_runner)
         try:
@@ -142,9 +126,7 @@ async def _run_agent(
         except (Misconfigured, UserMistake, Outage) as error:
             busy_profiles.clear()
             add_stop_signal_handler(stop.set)
-            print_with_time(
-                terminal.redaction(f"No agent works until you restart `ecos up`: {error}")
-            )
+            print_with_time(terminal.redaction(f"No agent works until you restart `ecos up`: {error}"))
         except click.Abort:  # a second Ctrl-C
             stop.set()
         else:

@@ -59,10 +59,7 @@ class Batch:
             batch.erases |= term is None and bool(row.erased_texts)
         batch.pieces = layout.split_texts_into_pieces(batch.texts.values())
         batch.text_size = sum(map(len, batch.pieces.values()))
-        if (
-            batch.size > MAX_TRANSACTION_BYTES
-            or len(batch.partition_text_keys()) > MAX_TEXT_KEYS_PER_TRANSACTION
-        ):
+        if batch.size > MAX_TRANSACTION_BYTES or len(batch.partition_text_keys()) > MAX_TEXT_KEYS_PER_TRANSACTION:
             raise Refused(
                 f"too large for etcd: {batch.size} bytes of entries, and {len(batch.texts)} texts "
                 f"of {batch.text_size} bytes"
@@ -74,9 +71,7 @@ class Batch:
         whether it did.
         """
         size = self.size + self.text_size + other.size + other.text_size
-        if self.rows and (
-            size > max_bytes or len(self.pieces) + len(other.pieces) > MAX_TEXT_KEYS_PER_TRANSACTION
-        ):
+        if self.rows and (size > max_bytes or len(self.pieces) + len(other.pieces) > MAX_TEXT_KEYS_PER_TRANSACTION):
             return False
         self.rows += other.rows
         self.texts |= other.texts
@@ -100,10 +95,7 @@ class Batch:
 
     async def stage_texts(self, gateway: EtcdGateway, timeout: float = math.inf) -> None:
         """Write the texts to etcd ahead of the batch, if they do not fit into the batch's own transaction."""
-        if (
-            self.size + self.text_size <= MAX_TRANSACTION_BYTES
-            and len(self.pieces) <= MAX_TEXT_KEYS_PER_TRANSACTION
-        ):
+        if self.size + self.text_size <= MAX_TRANSACTION_BYTES and len(self.pieces) <= MAX_TEXT_KEYS_PER_TRANSACTION:
             return
         for part_number, part in enumerate(self.partition_text_keys()):
             listing_key = f"{STAGED_PREFIX}{self.id}/{part_number}"
@@ -122,19 +114,13 @@ class Batch:
             keys.require_revision(layout.build_batch_key(position.batches, self.id), 0),
             keys.require_revision(position.key, position.revision),
             keys.require_version_below(HEAD_KEY, position.batches + layout.WINDOW_BATCHES),
-            *(
-                keys.require_revision(listing_key, revision)
-                for listing_key, revision in self.staged.items()
-            ),
+            *(keys.require_revision(listing_key, revision) for listing_key, revision in self.staged.items()),
         ]
 
     def build_writes(self, keys: KeySpace, position: Position) -> list[Json]:
         """Return the etcd operations that commit this batch, for a writer that has read up to ``position``."""
         key = layout.build_batch_key(position.batches, self.id)
-        writes = [
-            keys.build_put(key, layout.encode_value(self.rows)),
-            keys.build_put(HEAD_KEY, self.id.encode()),
-        ]
+        writes = [keys.build_put(key, layout.encode_value(self.rows)), keys.build_put(HEAD_KEY, self.id.encode())]
         if self.erases:
             writes.append(keys.build_put(ERASE_PREFIX + key.removeprefix(LOG_PREFIX)))
         if self.staged:

@@ -115,15 +115,9 @@ class EtcdElection:
             (leader,) = self._keys.parse_get_results(
                 await self._gateway.call(TRANSACTION_PATH, read, deadline - started_monotonic)
             )
-            if (
-                fence != self.fence
-                or get_first_or_absent(leader).revision != self._mirror.term_start_revision
-            ):
+            if fence != self.fence or get_first_or_absent(leader).revision != self._mirror.term_start_revision:
                 break
-            if (
-                max(monotonic() - started_monotonic, time() - started_wall_clock)
-                <= self._timeouts.fresh
-            ):
+            if max(monotonic() - started_monotonic, time() - started_wall_clock) <= self._timeouts.fresh:
                 return
         raise NotCommitted(f"term {fence.term} does not lead any more")
 
@@ -153,11 +147,7 @@ class EtcdElection:
     @property
     def _can_campaign(self) -> bool:
         leader = self._mirror.leader_key
-        return (
-            leader is ABSENT_KEY
-            or leader.value.decode() == self._replica
-            or self._pending_claims > 0
-        )
+        return leader is ABSENT_KEY or leader.value.decode() == self._replica or self._pending_claims > 0
 
     def _update_fence(self) -> None:
         """Derive ``fence`` from the leader's key, call the listeners if it changed, and trigger a campaign if
@@ -187,9 +177,7 @@ class EtcdElection:
         self._lease_id = int(granted["ID"])
         term_start = Batch(token_hex(8), [EtcdEntry(TERM_STARTED, self._replica, b"", self._now())])
         put_leader = self._keys.build_put(LEADER_KEY, self._replica.encode(), self._lease_id)
-        if not await self._mirror.commit_batch(
-            term_start, lambda _: None, [unchanged], [put_leader]
-        ):
+        if not await self._mirror.commit_batch(term_start, lambda _: None, [unchanged], [put_leader]):
             await self.resign()
 
     async def _maintain_leadership(self) -> None:
@@ -198,14 +186,10 @@ class EtcdElection:
         if successor := self._successor:
             still_leader = self._keys.require_revision(LEADER_KEY, self._mirror.term_start_revision)
             offer = self._keys.build_put(LEADER_KEY, successor.encode(), self.step_down())
-            await self._gateway.call(
-                TRANSACTION_PATH, build_transaction([offer], [still_leader]), timeout
-            )
+            await self._gateway.call(TRANSACTION_PATH, build_transaction([offer], [still_leader]), timeout)
         elif self._is_out_of_date:  # for example, its disk hangs
             await self.resign()
         else:
-            renewal = await self._gateway.call(
-                "lease/keepalive", {"ID": str(self._lease_id)}, timeout
-            )
+            renewal = await self._gateway.call("lease/keepalive", {"ID": str(self._lease_id)}, timeout)
             if int(renewal.get("TTL", 0)) <= 0:
                 self.step_down()

@@ -58,10 +58,7 @@ class EtcdEngine:
     def guarantees(self) -> LogGuarantees:
         """The fault tolerance of the log, from the number of nodes that etcd had when this replica started."""
         return LogGuarantees(
-            True,
-            self._voting_node_count // 2 + 1,
-            (self._voting_node_count - 1) // 2,
-            byzantine=False,
+            True, self._voting_node_count // 2 + 1, (self._voting_node_count - 1) // 2, byzantine=False
         )
 
     @property
@@ -90,9 +87,7 @@ class EtcdEngine:
         validate_batch(batch)
         if not batch:
             return ()
-        return await self._sender.append(
-            Batch.from_entries(batch, self._now()), find_required_term(batch)
-        )
+        return await self._sender.append(Batch.from_entries(batch, self._now()), find_required_term(batch))
 
     def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
@@ -161,9 +156,7 @@ class EtcdEngine:
         self._voting_node_count = sum(not member.get("isLearner") for member in members)
         await self._mirror.run()
 
-    async def _await_unless_stopped(
-        self, work: Coroutine[Any, Any, _Result], timeout: float | None
-    ) -> _Result:
+    async def _await_unless_stopped(self, work: Coroutine[Any, Any, _Result], timeout: float | None) -> _Result:
         """Return the result of ``work``. Raises ``Stopped`` if the engine ends first, and ``NoLeader`` after
         ``timeout``.
         """

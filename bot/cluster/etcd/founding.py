@@ -29,9 +29,7 @@ async def check_cluster(address: EtcdAddress) -> None:
     finally:
         await gateway.close()
     if len({answer["header"]["cluster_id"] for answer in answers}) > 1:
-        raise Misconfigured(
-            f"{', '.join(address.endpoints)} are in different etcd clusters: name the nodes of one"
-        )
+        raise Misconfigured(f"{', '.join(address.endpoints)} are in different etcd clusters: name the nodes of one")
 
 
 async def upload_log(history: History, address: EtcdAddress) -> None:
@@ -41,28 +39,20 @@ async def upload_log(history: History, address: EtcdAddress) -> None:
     """
     gateway, head, position = EtcdGateway(address), history.get_head(), Position()
     keys = gateway.keys
-    other_log_error = Misconfigured(
-        f"etcd has another log under {address.key_prefix}: found a new group"
-    )
+    other_log_error = Misconfigured(f"etcd has another log under {address.key_prefix}: found a new group")
     try:
         for batch in _split_log_into_batches(history, head.hash.hex()[:16]):
             await batch.stage_texts(gateway, UPLOAD_TIMEOUT_SECONDS)
-            read = keys.build_get(
-                layout.build_batch_key(position.batches, batch.id), keys_only=True
-            )
+            read = keys.build_get(layout.build_batch_key(position.batches, batch.id), keys_only=True)
             conditions = [
                 keys.require_revision(FOUNDED_KEY, 0),
                 keys.require_revision(position.key, position.revision),
                 keys.require_version_below(HEAD_KEY, position.batches + 1),
             ]
-            body = build_transaction(
-                [*batch.build_writes(keys, position), read], conditions, [read]
-            )
+            body = build_transaction([*batch.build_writes(keys, position), read], conditions, [read])
             (stored,) = map(
                 get_first_or_absent,
-                keys.parse_get_results(
-                    await gateway.call(TRANSACTION_PATH, body, UPLOAD_TIMEOUT_SECONDS)
-                ),
+                keys.parse_get_results(await gateway.call(TRANSACTION_PATH, body, UPLOAD_TIMEOUT_SECONDS)),
             )
             if stored is ABSENT_KEY:
                 raise other_log_error
@@ -72,9 +62,7 @@ async def upload_log(history: History, address: EtcdAddress) -> None:
         body = build_transaction([put, read], [keys.require_revision(FOUNDED_KEY, 0)], [read])
         (stored,) = map(
             get_first_or_absent,
-            keys.parse_get_results(
-                await gateway.call(TRANSACTION_PATH, body, UPLOAD_TIMEOUT_SECONDS)
-            ),
+            keys.parse_get_results(await gateway.call(TRANSACTION_PATH, body, UPLOAD_TIMEOUT_SECONDS)),
         )
         if layout.decode_value(stored.value, FoundingRecord) != founded:
             raise other_log_error
@@ -106,9 +94,7 @@ async def _probe_endpoint(gateway: EtcdGateway, endpoint: str) -> Json:
     try:
         return await gateway.call_endpoint(endpoint, TRANSACTION_PATH, read, CHECK_TIMEOUT_SECONDS)
     except NoEtcd as error:
-        raise Misconfigured(
-            f"{error}: name a client URL of etcd 3.4 or later, with --enable-grpc-gateway"
-        ) from error
+        raise Misconfigured(f"{error}: name a client URL of etcd 3.4 or later, with --enable-grpc-gateway") from error
     except Outage as error:
         raise _add_connection_advice(error, endpoint) from error
 
@@ -124,6 +110,4 @@ def _add_connection_advice(error: Outage, endpoint: str) -> Exception:
         return Outage(f"{error}: start etcd, or correct the URL")
     if httpx.URL(endpoint).scheme == "http":
         return Misconfigured(f"{error}: if this is etcd and it uses TLS, write https://")
-    return Misconfigured(
-        f"{error}: name a client certificate that it accepts, or write http:// if it has no TLS"
-    )
+    return Misconfigured(f"{error}: name a client certificate that it accepts, or write http:// if it has no TLS")

@@ -33,9 +33,7 @@ WATCH_TIMEOUT_SECONDS = 60.0
 WARNING_INTERVAL_SECONDS = 10.0
 
 _LIMITS_ADVICE = "ecos needs at least etcd's defaults for --max-request-bytes and --max-txn-ops"
-_USER_LOGIN_ADVICE = (
-    "ecos cannot log in as a user of etcd: use an etcd that checks client certificates only"
-)
+_USER_LOGIN_ADVICE = "ecos cannot log in as a user of etcd: use an etcd that checks client certificates only"
 
 
 class NoEtcd(Outage):
@@ -98,12 +96,7 @@ class EtcdGateway:
 
         Raises NoLeader after ``timeout`` seconds. LeaseGone and Misconfigured are raised without a retry.
         """
-        deadline, attempt_timeout, failures, call_key = (
-            monotonic() + timeout,
-            INITIAL_TIMEOUT_SECONDS,
-            0,
-            object(),
-        )
+        deadline, attempt_timeout, failures, call_key = (monotonic() + timeout, INITIAL_TIMEOUT_SECONDS, 0, object())
         try:
             while (seconds_left := deadline - monotonic()) > 0 and not self._http.is_closed:
                 failover_count = self._failover_count
@@ -118,9 +111,7 @@ class EtcdGateway:
                     self._fail_over(failover_count, error)
                     failures += 1
                     if isinstance(error.__cause__, httpx.TimeoutException):
-                        attempt_timeout = min(
-                            attempt_timeout * 2 ** (1 / len(self._endpoints)), MAX_TIMEOUT_SECONDS
-                        )
+                        attempt_timeout = min(attempt_timeout * 2 ** (1 / len(self._endpoints)), MAX_TIMEOUT_SECONDS)
                     if isinstance(error, Full):
                         await asyncio.sleep(min(QUOTA_RETRY_DELAY_SECONDS, seconds_left))
                     elif failures % len(self._endpoints) == 0:
@@ -129,14 +120,10 @@ class EtcdGateway:
         finally:
             self._errors_by_call.pop(call_key, None)
 
-    async def call_endpoint(
-        self, endpoint: str, path: str, body: Json, timeout_seconds: float
-    ) -> Json:
+    async def call_endpoint(self, endpoint: str, path: str, body: Json, timeout_seconds: float) -> Json:
         """Send a request to ``endpoint`` once, and return the answer. Raises Outage or Misconfigured."""
         try:
-            response = await self._http.post(
-                _build_url(endpoint, path), json=body, timeout=timeout_seconds
-            )
+            response = await self._http.post(_build_url(endpoint, path), json=body, timeout=timeout_seconds)
         except (httpx.RequestError, OSError) as error:
             reason = str(error) or type(error).__name__
             raise Outage(f"etcd at {endpoint} does not answer ({reason})") from error
@@ -148,9 +135,7 @@ class EtcdGateway:
             case _ if "CommonName" in response.text:
                 error_text = response.text.strip()
             case _:
-                raise NoEtcd(
-                    f"{endpoint} does not answer as etcd does (HTTP {response.status_code})"
-                )
+                raise NoEtcd(f"{endpoint} does not answer as etcd does (HTTP {response.status_code})")
         for words, (error_type, advice) in _ERRORS_BY_TEXT.items():
             if words in error_text:
                 raise error_type(f"etcd at {endpoint} says '{error_text}': {advice}")
@@ -209,18 +194,11 @@ class EtcdGateway:
 
         request.extensions["trace"] = trace_connection
 
-    async def _stream_watch_events(
-        self, name: str, on_change: Callable[[Stored | None], None]
-    ) -> None:
+    async def _stream_watch_events(self, name: str, on_change: Callable[[Stored | None], None]) -> None:
         """Open one watch on the current endpoint, and pass its events to ``on_change`` until the connection ends."""
-        url, body = (
-            _build_url(self._current_endpoint, "watch"),
-            {"create_request": self.keys.build_range(name)},
-        )
+        url, body = (_build_url(self._current_endpoint, "watch"), {"create_request": self.keys.build_range(name)})
         with suppress(httpx.RequestError, OSError):  # calls report what is wrong with the endpoint
-            async with self._http.stream(
-                "POST", url, json=body, timeout=WATCH_TIMEOUT_SECONDS
-            ) as response:
+            async with self._http.stream("POST", url, json=body, timeout=WATCH_TIMEOUT_SECONDS) as response:
                 async for line in response.aiter_lines():
                     match _parse_json_or_none(line):
                         case {"result": {"events": list(events)}}:

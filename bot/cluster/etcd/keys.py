@@ -43,9 +43,7 @@ class KeySpace:
         """Return the key range for ``name``: one key, all keys below it, or the keys from it up to ``end``."""
         if name.endswith("/"):
             end = name[:-1] + chr(ord("/") + 1)
-        return {"key": self._encode_key(name)} | (
-            {"range_end": self._encode_key(end)} if end else {}
-        )
+        return {"key": self._encode_key(name)} | ({"range_end": self._encode_key(end)} if end else {})
 
     def build_get(self, name: str, end: str | None = None, **options: object) -> Json:
         return {"request_range": self.build_range(name, end) | options}
@@ -65,19 +63,13 @@ class KeySpace:
 
     def require_version_below(self, name: str, version: int) -> Json:
         """Return the condition that ``name`` has been written fewer than ``version`` times."""
-        return self.build_range(name) | {
-            "target": "VERSION",
-            "result": "LESS",
-            "version": str(version),
-        }
+        return self.build_range(name) | {"target": "VERSION", "result": "LESS", "version": str(version)}
 
     def parse_get_results(self, answer: Json) -> list[list[Stored]]:
         """Return the keys that each read of a transaction found, as one list for each read."""
         ranges = (response.get("response_range") for response in answer.get("responses", ()))
         return [
-            list(map(self.parse_key_value, key_range.get("kvs", ())))
-            for key_range in ranges
-            if key_range is not None
+            list(map(self.parse_key_value, key_range.get("kvs", ()))) for key_range in ranges if key_range is not None
         ]
 
     def parse_key_value(self, pair: Json) -> Stored:
@@ -91,9 +83,7 @@ class KeySpace:
         return b64encode((self._prefix + name).encode()).decode()
 
 
-def build_transaction(
-    then: Sequence[Json], when: Sequence[Json] = (), otherwise: Sequence[Json] = ()
-) -> Json:
+def build_transaction(then: Sequence[Json], when: Sequence[Json] = (), otherwise: Sequence[Json] = ()) -> Json:
     """Return an etcd transaction that runs ``then`` if all conditions in ``when`` hold, and ``otherwise`` if not."""
     return {"compare": when, "success": then, "failure": otherwise}
 

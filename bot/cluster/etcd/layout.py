@@ -64,9 +64,7 @@ class EtcdEntry(msgspec.Struct, array_like=True, frozen=True):
     @property
     def erased_texts(self) -> tuple[TextId, ...]:
         """The ids of the texts that this entry erases."""
-        return list_erased_texts(
-            Entry(START_INDEX, NO_TERM, self.kind, self.key, self.payload, self.stamped_at)
-        )
+        return list_erased_texts(Entry(START_INDEX, NO_TERM, self.kind, self.key, self.payload, self.stamped_at))
 
 
 class Position(msgspec.Struct, array_like=True, frozen=True):
@@ -121,9 +119,7 @@ def split_texts_into_pieces(texts: Iterable[Text]) -> dict[str, bytes]:
     for text in texts:
         data = frame.encode_proposal(Proposal("", "", b"", (text,)))
         for piece_number, start in enumerate(range(0, len(data), TEXT_PIECE_BYTES)):
-            pieces[f"{build_text_prefix(text.id)}{piece_number:03}"] = data[
-                start : start + TEXT_PIECE_BYTES
-            ]
+            pieces[f"{build_text_prefix(text.id)}{piece_number:03}"] = data[start : start + TEXT_PIECE_BYTES]
     return pieces
 
 

@@ -11,14 +11,7 @@ from time import monotonic
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway, TooLarge
-from bot.cluster.etcd.keys import (
-    ABSENT_KEY,
-    Json,
-    Stored,
-    build_transaction,
-    get_first_or_absent,
-    get_revision,
-)
+from bot.cluster.etcd.keys import ABSENT_KEY, Json, Stored, build_transaction, get_first_or_absent, get_revision
 from bot.cluster.etcd.layout import (
     FOUNDED_KEY,
     HEAD_KEY,
@@ -93,8 +86,7 @@ class LogMirror:
     def on_watch_event(self, written: Stored | None) -> None:
         """Schedule a read of etcd after a write, unless the answer to a commit of this replica brings the same news."""
         if written is None or (
-            written.revision > self.position.revision
-            and written.value.decode() not in self._pending_batches
+            written.revision > self.position.revision and written.value.decode() not in self._pending_batches
         ):
             self._read_needed.set()
 
@@ -123,9 +115,7 @@ class LogMirror:
         )
         self._pending_batches[batch.id] = (batch, on_stored)
         try:
-            await self._process_read_results(
-                position, await self._gateway.call(TRANSACTION_PATH, body)
-            )
+            await self._process_read_results(position, await self._gateway.call(TRANSACTION_PATH, body))
             return batch.id not in self._pending_batches
         finally:
             self._pending_batches.pop(batch.id, None)
@@ -137,11 +127,7 @@ class LogMirror:
     async def _restore_position(self) -> None:
         """Check that etcd has this group's whole log, and find the position up to which the ledger has copied it."""
         keys, head = self._keys, self._history.get_head()
-        reads = [
-            keys.build_get(LOG_PREFIX, count_only=True),
-            keys.build_get(FOUNDED_KEY),
-            keys.build_get(HEAD_KEY),
-        ]
+        reads = [keys.build_get(LOG_PREFIX, count_only=True), keys.build_get(FOUNDED_KEY), keys.build_get(HEAD_KEY)]
         answer = await self._gateway.call(TRANSACTION_PATH, build_transaction(reads))
         _, founded, head_key = map(get_first_or_absent, keys.parse_get_results(answer))
         if founded is ABSENT_KEY:
@@ -178,10 +164,7 @@ class LogMirror:
         """Read the next batches from etcd and copy them into the ledger. Returns the number of batches in etcd."""
         position = self.position
         return await self._process_read_results(
-            position,
-            await self._gateway.call(
-                TRANSACTION_PATH, build_transaction(self._build_reads(position))
-            ),
+            position, await self._gateway.call(TRANSACTION_PATH, build_transaction(self._build_reads(position)))
         )
 
     async def _process_read_results(self, position: Position, answer: Json) -> int:
@@ -194,10 +177,7 @@ class LogMirror:
         ):
             raise self._build_lost_log_error("has lost or rolled back the log")
         if get_revision(answer) > self._last_read_revision:
-            self._last_read_revision, self.leader_key = (
-                get_revision(answer),
-                get_first_or_absent(leader),
-            )
+            self._last_read_revision, self.leader_key = (get_revision(answer), get_first_or_absent(leader))
             self.on_change()
         async with self._copy_lock:
             while new_batches := batches[self.position.batches - position.batches :]:
@@ -210,16 +190,12 @@ class LogMirror:
     async def _write_batches_to_ledger(self, batches: Sequence[Stored]) -> None:
         """Commit the entries of ``batches`` to the ledger, and notify the readers and the senders of these batches."""
         rows = [layout.decode_value(batch.value, list[EtcdEntry]) for batch in batches]
-        texts = await self._fetch_texts(
-            {text for batch_rows in rows for row in batch_rows for text in row.texts}
-        )
+        texts = await self._fetch_texts({text for batch_rows in rows for row in batch_rows for text in row.texts})
         index, term, term_start_revision = self.tail.head_index, self.term, self.term_start_revision
         slots: list[LogSlot] = []
         slices_by_batch: dict[str, slice] = {}
         for batch, batch_rows in zip(batches, rows, strict=True):
-            slices_by_batch[batch.key.rpartition("/")[2]] = slice(
-                len(slots), len(slots) + len(batch_rows)
-            )
+            slices_by_batch[batch.key.rpartition("/")[2]] = slice(len(slots), len(slots) + len(batch_rows))
             for row in batch_rows:
                 if row.term is not None:
                     term = row.term
@@ -227,18 +203,14 @@ class LogMirror:
                     term, term_start_revision = Term(term + 1), batch.revision
                 index = Index(index + 1)
                 row_texts = tuple(texts[text] for text in row.texts if text in texts)
-                slots.append(
-                    LogSlot(index, term, row.kind, row.key, row.payload, row.stamped_at, row_texts)
-                )
+                slots.append(LogSlot(index, term, row.kind, row.key, row.payload, row.stamped_at, row_texts))
         last = batches[-1]
         position = Position(self.position.batches + len(batches), last.key, last.revision)
         slots[-1] = replace(slots[-1], mark=layout.encode_value(position))
         vote = self._history.get_vote()
         new_vote = replace(vote, term=term, candidate=None) if term > vote.term else None
         committed = await asyncio.get_running_loop().run_in_executor(
-            self._write_executor,
-            self._history.write,
-            Change(new_vote, slots=slots, commit_to=index),
+            self._write_executor, self._history.write, Change(new_vote, slots=slots, commit_to=index)
         )
         self._check_founding_hash()
         self.position, self.term, self.term_start_revision = position, term, term_start_revision
@@ -254,19 +226,13 @@ class LogMirror:
         A text that etcd does not have is left out: a later entry erases it.
         """
         texts = {
-            stored_id: text
-            for batch, _ in self._pending_batches.values()
-            for stored_id, text in batch.texts.items()
+            stored_id: text for batch, _ in self._pending_batches.values() for stored_id, text in batch.texts.items()
         }
-        reads = [
-            self._keys.build_get(layout.build_text_prefix(text)) for text in text_ids - texts.keys()
-        ]
+        reads = [self._keys.build_get(layout.build_text_prefix(text)) for text in text_ids - texts.keys()]
         reads_per_call = layout.MAX_TEXT_KEYS_PER_TRANSACTION
         while reads:
             try:
-                answer = await self._gateway.call(
-                    TRANSACTION_PATH, build_transaction(reads[:reads_per_call])
-                )
+                answer = await self._gateway.call(TRANSACTION_PATH, build_transaction(reads[:reads_per_call]))
             except TooLarge:
                 if (reads_per_call := min(reads_per_call, len(reads)) // 2) == 0:
                     raise

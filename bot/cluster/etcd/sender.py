@@ -50,9 +50,7 @@ class BatchSender:
             raise Overloaded(f"{self.waiting_proposals} proposals wait for etcd; ask again")
         loop = asyncio.get_running_loop()
         call = _PendingAppend(batch, term, loop.create_future())
-        timer = loop.call_later(
-            self._timeout, lambda: self._fail_append(call, NoLeader(self._gateway.retry_reason))
-        )
+        timer = loop.call_later(self._timeout, lambda: self._fail_append(call, NoLeader(self._gateway.retry_reason)))
         self._queued[call] = None
         self.waiting_proposals += len(batch.rows)
         self._work_available.set()
@@ -93,18 +91,14 @@ class BatchSender:
             self._reject_ended_terms(ended_terms)
             return
         term_start_revision = self._mirror.term_start_revision
-        leader_conditions = (
-            [self._gateway.keys.require_revision(LEADER_KEY, term_start_revision)] if terms else []
-        )
+        leader_conditions = [self._gateway.keys.require_revision(LEADER_KEY, term_start_revision)] if terms else []
         await batch.stage_texts(self._gateway)
         while True:
             seen_batches = self._mirror.position.batches
             if await self._mirror.commit_batch(batch, self._deliver_receipts, leader_conditions):
                 return
             if terms and self._mirror.leader_key.revision != term_start_revision:
-                if (
-                    self._mirror.position.batches < seen_batches + BATCHES_PER_READ
-                ):  # all is read, and it is not there
+                if self._mirror.position.batches < seen_batches + BATCHES_PER_READ:  # all is read, and it is not there
                     self._reject_ended_terms(terms)
                     return
             elif self._mirror.position.batches < seen_batches + WINDOW_BATCHES:

@@ -9,13 +9,7 @@ from time import monotonic
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway
 from bot.cluster.etcd.keys import Stored, build_transaction, get_first_or_absent
-from bot.cluster.etcd.layout import (
-    ERASE_PREFIX,
-    LOG_PREFIX,
-    MAX_TEXT_KEYS_PER_TRANSACTION,
-    STAGED_PREFIX,
-    EtcdEntry,
-)
+from bot.cluster.etcd.layout import ERASE_PREFIX, LOG_PREFIX, MAX_TEXT_KEYS_PER_TRANSACTION, STAGED_PREFIX, EtcdEntry
 from bot.cluster.etcd.mirror import LogMirror
 from bot.log.history import HistoryReader
 from bot.vocabulary import TextId
@@ -28,11 +22,7 @@ class TextSweeper:
     """Deletes erased and abandoned texts from etcd while this replica leads."""
 
     def __init__(
-        self,
-        gateway: EtcdGateway,
-        mirror: LogMirror,
-        ledger: HistoryReader,
-        abandon_after_seconds: float,
+        self, gateway: EtcdGateway, mirror: LogMirror, ledger: HistoryReader, abandon_after_seconds: float
     ) -> None:
         self._gateway = gateway
         self._keys = gateway.keys
@@ -58,15 +48,9 @@ class TextSweeper:
         """Delete the texts that one batch erases, and then the key ``erasure`` that asked for it."""
         (batch,) = await self._read_keys(LOG_PREFIX + erasure.key.removeprefix(ERASE_PREFIX))
         rows = layout.decode_value(get_first_or_absent(batch).value, list[EtcdEntry])
-        names = [
-            *(layout.build_text_prefix(text) for row in rows for text in row.erased_texts),
-            erasure.key,
-        ]
+        names = [*(layout.build_text_prefix(text) for row in rows for text in row.erased_texts), erasure.key]
         for start in range(0, len(names), MAX_TEXT_KEYS_PER_TRANSACTION):
-            deletes = [
-                self._keys.build_delete(name)
-                for name in names[start : start + MAX_TEXT_KEYS_PER_TRANSACTION]
-            ]
+            deletes = [self._keys.build_delete(name) for name in names[start : start + MAX_TEXT_KEYS_PER_TRANSACTION]]
             await self._gateway.call(TRANSACTION_PATH, build_transaction(deletes))
 
     async def _delete_abandoned_texts(self, listing: Stored) -> None:
@@ -78,18 +62,13 @@ class TextSweeper:
         await self._mirror.catch_up()
         keys, revision = self._keys, listing.revision
         deletes = [
-            {
-                "request_txn": build_transaction(
-                    [keys.build_delete(name)], [keys.require_revision(name, revision)]
-                )
-            }
+            {"request_txn": build_transaction([keys.build_delete(name)], [keys.require_revision(name, revision)])}
             for name in layout.decode_value(listing.value, list[str])
             if self._ledger.get_text(TextId(name.split("/")[1])) is None
         ]
         unchanged = keys.require_revision(listing.key, revision)
         await self._gateway.call(
-            TRANSACTION_PATH,
-            build_transaction([*deletes, keys.build_delete(listing.key)], [unchanged]),
+            TRANSACTION_PATH, build_transaction([*deletes, keys.build_delete(listing.key)], [unchanged])
         )
 
     async def _read_keys(self, *names: str) -> list[list[Stored]]:

@@ -23,9 +23,7 @@ def validate_seats(seats: Collection[GroupMemberSeat], *, etcd: bool) -> None:
     """Raise UserMistake if a group would have too many members, or if two would share a name or an address."""
     max_members = MAX_ETCD_MEMBERS if etcd else MAX_RAFT_MEMBERS
     if len(seats) > max_members:
-        raise UserMistake(
-            f"this group can have {max_members} members at most: see docs/reference/machines.md#etcd"
-        )
+        raise UserMistake(f"this group can have {max_members} members at most: see docs/reference/machines.md#etcd")
     for values in ([seat.name for seat in seats], [seat.address for seat in seats]):
         for value in values:
             if values.count(value) > 1:
@@ -45,9 +43,7 @@ class GroupAdmin:
         await self._member.catch_up()
         etcd = self._member.engine.electorate is None
         validate_seats({*self._roster.seats.values(), seat}, etcd=etcd)
-        await self._member.commit_group_change(
-            ReplicaGroupChanged(self._roster.group, added=(seat,))
-        )
+        await self._member.commit_group_change(ReplicaGroupChanged(self._roster.group, added=(seat,)))
         if self._roster.seats.get(seat.name) != seat:
             raise UserMistake(f"{seat.name} was added or removed meanwhile: try again")
 
@@ -55,19 +51,13 @@ class GroupAdmin:
         """Remove the member ``name``, unless too few members would be up, and wait until it no longer votes."""
         member, seat = self._member, await self._find_seat(name)
         replica, electorate = self._roster.replicas.get(seat.serial), member.engine.electorate
-        remaining = {
-            joined_replica for joined_replica in self._roster.joined if joined_replica != replica
-        }
+        remaining = {joined_replica for joined_replica in self._roster.joined if joined_replica != replica}
         remaining &= electorate.voters if electorate else remaining
-        if len(remaining & member.reports.current.keys()) <= (
-            len(remaining) // 2 if electorate else 0
-        ):
+        if len(remaining & member.reports.current.keys()) <= (len(remaining) // 2 if electorate else 0):
             raise UserMistake(
                 f"without {name}, too few members would be up: first start or remove those that are down, or add one"
             )
-        await member.commit_group_change(
-            ReplicaGroupChanged(self._roster.group, removed=(seat.serial,))
-        )
+        await member.commit_group_change(ReplicaGroupChanged(self._roster.group, removed=(seat.serial,)))
         if seat.serial not in self._roster.revoked:
             raise UserMistake(f"{name} is the last member now")
         if replica == member.peers.me.replica:

@@ -33,9 +33,7 @@ class StateCheckpoints:
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Schedule the state ``after`` for hashing if the entry that led to it is a checkpoint."""
-        starts_new_period = (
-            after.recorded_at // CHECKPOINT_PERIOD_MS > before.recorded_at // CHECKPOINT_PERIOD_MS
-        )
+        starts_new_period = after.recorded_at // CHECKPOINT_PERIOD_MS > before.recorded_at // CHECKPOINT_PERIOD_MS
         if starts_new_period or isinstance(payload, (TermStarted, ReplicaGroupChanged)):
             self._state_to_hash = after
 
@@ -45,6 +43,4 @@ class StateCheckpoints:
             await asyncio.sleep(MIN_HASH_INTERVAL_SECONDS)
             state, self._state_to_hash = self._state_to_hash, None
             if state is not None:
-                self.digests = (*self.digests, (state.applied, await self._hash_state(state)))[
-                    -MAX_KEPT_DIGESTS:
-                ]
+                self.digests = (*self.digests, (state.applied, await self._hash_state(state)))[-MAX_KEPT_DIGESTS:]

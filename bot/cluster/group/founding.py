@@ -43,26 +43,18 @@ class GroupFolder:
         return self.path / f"{name}.pem"
 
     def write_group_files(
-        self,
-        seats: Sequence[GroupMemberSeat],
-        founder: ReplicaId,
-        founding_index: int,
-        etcd: EtcdAddress | None = None,
+        self, seats: Sequence[GroupMemberSeat], founder: ReplicaId, founding_index: int, etcd: EtcdAddress | None = None
     ) -> ReplicaGroupChanged:
         """Write all files of a new group, and return the entry that founds it, which belongs at ``founding_index``."""
         group = f"group-{token_hex(6)}"
         shared_config = {"group": group, "founder": founder, "founded": founding_index}
-        write_private_file(
-            self.get_certificate_path(AUTHORITY_NAME), CertificateAuthority.generate(group).pem
-        )
+        write_private_file(self.get_certificate_path(AUTHORITY_NAME), CertificateAuthority.generate(group).pem)
         write_private_file(
             self.get_config_path(AUTHORITY_NAME),
             yaml.safe_dump(shared_config | _build_etcd_config(etcd), sort_keys=False),
         )
         issued_seats = tuple(map(self.issue_member_files, seats))
-        return ReplicaGroupChanged(
-            group, issued_seats, ((issued_seats[0].serial, founder),), agreed=get_own_version()
-        )
+        return ReplicaGroupChanged(group, issued_seats, ((issued_seats[0].serial, founder),), agreed=get_own_version())
 
     def issue_member_files(self, seat: GroupMemberSeat) -> GroupMemberSeat:
         """Write the certificate and the configuration of ``seat``, and return the seat with its certificate's
@@ -71,14 +63,11 @@ class GroupFolder:
         certificate = self.get_certificate_path(seat.name)
         write_private_file(
             certificate,
-            CertificateAuthority.read(self.get_certificate_path(AUTHORITY_NAME)).issue_certificate(
-                seat.name
-            ),
+            CertificateAuthority.read(self.get_certificate_path(AUTHORITY_NAME)).issue_certificate(seat.name),
         )
         member_config = yaml.safe_dump({"certificate": certificate.name, "listen": seat.address})
         write_private_file(
-            self.get_config_path(seat.name),
-            member_config + read_text(self.get_config_path(AUTHORITY_NAME)),
+            self.get_config_path(seat.name), member_config + read_text(self.get_config_path(AUTHORITY_NAME))
         )
         return changed(seat, serial=TlsCredentials.read(certificate).serial)
 
@@ -103,15 +92,9 @@ async def create_group(
     """
     founder = generate_replica_id()
     try:
-        founding_change = folder.write_group_files(
-            seats, founder, history.get_tip().index + len(tokens) + 2, etcd
-        )
-        timestamp = (
-            history.get_head().recorded_at or wall_clock()
-        )  # GitHub is not asked for the time here
-        history.write(
-            build_founding_write(history, founding_change, str(uuid.uuid4()), timestamp, tokens)
-        )
+        founding_change = folder.write_group_files(seats, founder, history.get_tip().index + len(tokens) + 2, etcd)
+        timestamp = history.get_head().recorded_at or wall_clock()  # GitHub is not asked for the time here
+        history.write(build_founding_write(history, founding_change, str(uuid.uuid4()), timestamp, tokens))
         if address := read_group_file(folder.get_config_path(seats[0].name)).etcd:
             await upload_log(history, address)
         assign_ledger_owner(history, founding_change.group, seats[0].name, founder)
@@ -121,11 +104,7 @@ async def create_group(
 
 
 def build_founding_write(
-    history: History,
-    founding_change: ReplicaGroupChanged,
-    key: str,
-    now: Instant,
-    tokens: Sequence[Proposal] = (),
+    history: History, founding_change: ReplicaGroupChanged, key: str, now: Instant, tokens: Sequence[Proposal] = ()
 ) -> Change:
     """Return the write that starts a new term, and appends ``tokens`` and ``founding_change``.
 
@@ -133,11 +112,7 @@ def build_founding_write(
     """
     tip, proposals = (
         history.get_tip(),
-        (
-            Proposal(TERM_STARTED, key, b""),
-            *tokens,
-            codec.encode_as_proposal(founding_change, GROUP_ENTRY_KEY),
-        ),
+        (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode_as_proposal(founding_change, GROUP_ENTRY_KEY)),
     )
     term = Term(max(history.get_vote().term, tip.term) + 1)
     slots = tuple(

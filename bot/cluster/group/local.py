@@ -47,9 +47,7 @@ class LocalGroup:
         new_link.replace(self.path / LEADER_LINK_NAME)
 
 
-def allocate_local_seats(
-    names: Iterable[str], taken_addresses: Iterable[str] = ()
-) -> list[GroupMemberSeat]:
+def allocate_local_seats(names: Iterable[str], taken_addresses: Iterable[str] = ()) -> list[GroupMemberSeat]:
     """Return a seat for each name, with a free port on the loopback address.
 
     ``taken_addresses`` are the addresses of other members, which must not be used again.

@@ -170,17 +170,9 @@ class GroupMember:
         roster, me = self.roster, self.peers.me
         if self.engine.electorate is None and me.serial in roster.revoked:
             raise Removed(me.name)  # it may hold the lease of etcd, and reach no other member
-        leaving = {
-            serial: seat
-            for serial, seat in roster.revoked.items()
-            if self.needs_removed_member(serial)
-        }
-        addresses = {
-            seat.name: seat.address for seat in (*leaving.values(), *roster.seats.values())
-        }
-        self.peers.update_connections_and_revocations(
-            addresses, roster.revoked.keys() - leaving.keys()
-        )
+        leaving = {serial: seat for serial, seat in roster.revoked.items() if self.needs_removed_member(serial)}
+        addresses = {seat.name: seat.address for seat in (*leaving.values(), *roster.seats.values())}
+        self.peers.update_connections_and_revocations(addresses, roster.revoked.keys() - leaving.keys())
 
     def _exchange_reports(self) -> None:
         """Send this member's report to the others. Raises Misconfigured if its state differs from that of a
@@ -188,25 +180,12 @@ class GroupMember:
         """
         applied, digests = self._state.applied, self._checkpoints.digests
         own_report = Report(
-            __version__,
-            self.version,
-            applied,
-            self.starting,
-            self.can_act,
-            digests,
-            self.settings_hashes,
+            __version__, self.version, applied, self.starting, self.can_act, digests, self.settings_hashes
         )
         self.reports.exchange(own_report)
-        disagreeing = [
-            report
-            for report in self.reports.current.values()
-            if own_report.has_same_state(report) is False
-        ]
+        disagreeing = [report for report in self.reports.current.values() if own_report.has_same_state(report) is False]
         for other in disagreeing:
-            if (
-                sum(bool(other.has_same_state(report)) for report in disagreeing)
-                > len(self.roster.seats) / 2
-            ):
+            if sum(bool(other.has_same_state(report)) for report in disagreeing) > len(self.roster.seats) / 2:
                 raise Misconfigured(
                     f"the state of {self.peers.me.name} differs from that of a majority: "
                     "move ledger.sqlite away, keep it for a bug report, and start again"
@@ -236,16 +215,8 @@ class GroupMember:
     def list_successors(self) -> list[ReplicaId]:
         """Return the members that can lead and act, beginning with the one that has applied the most entries."""
         reports, electorate = self.reports.current, self.engine.electorate
-        able_replicas = (
-            replica
-            for replica in self.roster.joined
-            if replica in reports and reports[replica].able
-        )
-        able_voters = (
-            replica
-            for replica in able_replicas
-            if electorate is None or replica in electorate.voters
-        )
+        able_replicas = (replica for replica in self.roster.joined if replica in reports and reports[replica].able)
+        able_voters = (replica for replica in able_replicas if electorate is None or replica in electorate.voters)
         return sorted(able_voters, key=lambda replica: -reports[replica].applied)
 
     def _list_newcomers(self) -> tuple[tuple[str, ReplicaId], ...]:
@@ -269,9 +240,7 @@ class GroupMember:
         old.
         """
         members, reports, agreed = self.roster.joined, self.reports.current, self.roster.version
-        if not members.keys() <= reports.keys() or any(
-            map(self.needs_removed_member, self.roster.revoked)
-        ):
+        if not members.keys() <= reports.keys() or any(map(self.needs_removed_member, self.roster.revoked)):
             return None
         common = find_common_version([reports[replica].version for replica in members])
         return common if common and common != agreed and common.can_read(agreed) else None
@@ -288,6 +257,4 @@ class GroupMember:
 def require_agreed_version(own_version: SupportedLogVersions, roster: MemberRoster) -> None:
     """Raise NewerLedger if this ecos is older than the version that the group agreed on."""
     if not own_version.can_read(roster.version):
-        raise NewerLedger(
-            "the log of this group is", f"{roster.version}; this one has {own_version}"
-        )
+        raise NewerLedger("the log of this group is", f"{roster.version}; this one has {own_version}")

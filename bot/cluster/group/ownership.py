@@ -28,11 +28,7 @@ def assign_ledger_owner(history: History, group: str, name: str, replica: Replic
 
 
 def ensure_ledger_owner(
-    history: History,
-    group: str,
-    name: str,
-    path: Path,
-    generate_id: Callable[[], ReplicaId] = generate_replica_id,
+    history: History, group: str, name: str, path: Path, generate_id: Callable[[], ReplicaId] = generate_replica_id
 ) -> ReplicaId:
     """Return this member's replica id, after assigning a new one if the ledger at ``path`` is empty and unowned.
 

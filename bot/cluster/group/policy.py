@@ -13,9 +13,7 @@ from bot.record.policy import Policy
 from bot.replica import Replica
 
 
-async def adopt_policy_at_startup(
-    member: GroupMember, replica: Replica, policy: Policy | None
-) -> None:
+async def adopt_policy_at_startup(member: GroupMember, replica: Replica, policy: Policy | None) -> None:
     """Adopt this member's policy before the member acts, if a majority has the same one.
 
     The first policy of a group needs no majority. Raises Misconfigured if the policy file was emptied.
@@ -45,7 +43,6 @@ def _has_policy_majority(member: GroupMember) -> bool:
     """
     members, reports = member.roster.joined, member.reports.current
     matching_count = sum(
-        replica in reports and reports[replica].setup.policy == member.settings_hashes.policy
-        for replica in members
+        replica in reports and reports[replica].setup.policy == member.settings_hashes.policy for replica in members
     )
     return member.roster.version == member.version and matching_count > len(members) / 2

@@ -26,9 +26,7 @@ class SettingsHashes:
 
     @classmethod
     def from_settings(cls, settings: Settings) -> "SettingsHashes":
-        secrets = (
-            codec.encode_document((settings.app_id, secret)) for secret in settings.webhook_secrets
-        )
+        secrets = (codec.encode_document((settings.app_id, secret)) for secret in settings.webhook_secrets)
         policy = compute_policy_hash(settings.policy) if settings.policy else ""
         return cls(policy, frozenset(sha256(encoded).hexdigest() for encoded in secrets))
 

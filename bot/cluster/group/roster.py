@@ -41,17 +41,9 @@ class MemberRoster:
             if seat.serial not in self.revoked:
                 self.seats.setdefault(seat.name, seat)
         self.replicas.update(change.joined)
-        remaining = {
-            name: member
-            for name, member in self.seats.items()
-            if member.serial not in change.removed
-        }
+        remaining = {name: member for name, member in self.seats.items() if member.serial not in change.removed}
         if any(member.serial in self.replicas for member in remaining.values()):
-            self.revoked |= {
-                member.serial: member
-                for member in self.seats.values()
-                if member.name not in remaining
-            }
+            self.revoked |= {member.serial: member for member in self.seats.values() if member.name not in remaining}
             self.seats = remaining
         if change.agreed and change.agreed.can_read(self.version):
             self.version = change.agreed
@@ -65,11 +57,5 @@ class MemberRoster:
 
 def has_joined(replica: str | None, history: HistoryReader) -> bool:
     """Return whether ``history`` contains the entry that admitted ``replica`` to its group."""
-    changes = (
-        codec.decode(committed.entry) for committed in history.find_entries_by_key(GROUP_ENTRY_KEY)
-    )
-    return any(
-        replica in dict(change.joined).values()
-        for change in changes
-        if isinstance(change, ReplicaGroupChanged)
-    )
+    changes = (codec.decode(committed.entry) for committed in history.find_entries_by_key(GROUP_ENTRY_KEY))
+    return any(replica in dict(change.joined).values() for change in changes if isinstance(change, ReplicaGroupChanged))

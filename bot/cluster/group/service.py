@@ -43,13 +43,7 @@ class GroupService:
     The constructor raises Misconfigured. The caller closes ``engine`` and ``listening``.
     """
 
-    def __init__(
-        self,
-        file: GroupFile,
-        history: History,
-        settings: Settings,
-        now: Callable[[], Instant],
-    ) -> None:
+    def __init__(self, file: GroupFile, history: History, settings: Settings, now: Callable[[], Instant]) -> None:
         credentials = TlsCredentials.read(file.certificate)
         me = ensure_ledger_owner(history, file.group, credentials.name, settings.ledger_path)
         roster, version = MemberRoster(file.group, history), get_own_version()
@@ -83,9 +77,7 @@ class GroupService:
             return Check(ok=False, detail="no leader: see `ecos group status`")
         return Check(ok=True, detail=f"term {status.term}, led by {status.leader}")
 
-    def wrap_terminal_handler(
-        self, replica: Replica, replica_handler: TerminalHandler
-    ) -> TerminalHandler:
+    def wrap_terminal_handler(self, replica: Replica, replica_handler: TerminalHandler) -> TerminalHandler:
         """Return a handler that answers ``ecos group`` requests, and passes all others to a single replica's
         handler.
         """
@@ -99,15 +91,8 @@ class GroupService:
                 return dict(to_plain(self.build_status()))
             if "report" in request:
                 status = self.build_status()
-                group_fields = {
-                    "group": to_plain(status),
-                    "group_summary": render_group_summary(status),
-                }
-                return {
-                    **await replica_handler(request),
-                    **await self.fetch_leader_work_report(),
-                    **group_fields,
-                }
+                group_fields = {"group": to_plain(status), "group_summary": render_group_summary(status)}
+                return {**await replica_handler(request), **await self.fetch_leader_work_report(), **group_fields}
             return await replica_handler(request)
 
         self.mesh.register_request_handler(_WORK_REPORT_TOPIC, serve_work_report)
@@ -136,18 +121,14 @@ class GroupService:
         if (leader := self.member.leader) is not None:
             with suppress(Outage, TimeoutError):
                 async with asyncio.timeout(CATCH_UP_TIMEOUT_SECONDS / 4):
-                    return dict(
-                        json.loads(await self.mesh.send_request(leader, _WORK_REPORT_TOPIC, b""))
-                    )
+                    return dict(json.loads(await self.mesh.send_request(leader, _WORK_REPORT_TOPIC, b"")))
         return {}
 
 
 def listen_for_members(host: str, port: int, settings: Settings) -> socket.socket:
     """Open the socket on which the other members reach this one. Raises Misconfigured if that fails."""
     if (host, port) == (settings.host, settings.port):
-        raise Misconfigured(
-            f"port {port} is where the other members reach this one: give ECOS_PORT another one"
-        )
+        raise Misconfigured(f"port {port} is where the other members reach this one: give ECOS_PORT another one")
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     try:
         return socket.create_server((host, port), family=family)

@@ -122,12 +122,9 @@ def render_group_summary(status: GroupStatus) -> str:
         source = "etcd" if status.engine == "etcd" else "a member that leads"
         return f"{status.asked} has no log yet: it waits for {source}. Its own output, or another member, tells more."
     if status.leader is None:
-        requirement = (
-            "etcd must answer" if status.engine == "etcd" else "a majority must be connected"
-        )
+        requirement = "etcd must answer" if status.engine == "etcd" else "a majority must be connected"
         return (
-            f"{status.asked} knows no leader, and refuses webhooks: "
-            f"{members_up}, and {requirement}.{LOST_DISKS_ADVICE}"
+            f"{status.asked} knows no leader, and refuses webhooks: {members_up}, and {requirement}.{LOST_DISKS_ADVICE}"
         )
     if not status.acting:
         return f"{status.leader} leads, but decides nothing yet: {members_up}."
@@ -143,10 +140,7 @@ def has_pbft_quorum(status: GroupStatus) -> bool:
 def _render_pbft_summary(status: GroupStatus) -> str:
     executor, *replicas = status.members
     up_count = sum(row.role in ACTIVE_ROLES for row in replicas)
-    replicas_up, quorum_size = (
-        f"{up_count} of {len(replicas)} replicas are up",
-        compute_quorum_size(len(replicas)),
-    )
+    replicas_up, quorum_size = (f"{up_count} of {len(replicas)} replicas are up", compute_quorum_size(len(replicas)))
     liar_notes = "".join(f" {lie.name} has lied." for lie in status.lies)
     if not has_pbft_quorum(status):
         return f"Nothing is decided: {replicas_up}, and {quorum_size} are needed.{liar_notes}"
@@ -160,38 +154,22 @@ def _render_pbft_summary(status: GroupStatus) -> str:
     return f"{status.leader} is the primary (view {status.term}). {replicas_up}; {tolerance}.{liar_notes}"
 
 
-def _build_member_status(
-    member: GroupMember, seat: GroupMemberSeat, problems: Mapping[str, str]
-) -> MemberStatus:
+def _build_member_status(member: GroupMember, seat: GroupMemberSeat, problems: Mapping[str, str]) -> MemberStatus:
     row, reports = MemberStatus(seat.name, seat.address, seat.repositories), member.reports.current
-    me, electorate, agreed_version = (
-        member.peers.me,
-        member.engine.electorate,
-        member.roster.version,
-    )
-    peer = next(
-        (identity for identity in (me, *member.peers.connected) if identity.serial == seat.serial),
-        None,
-    )
+    me, electorate, agreed_version = (member.peers.me, member.engine.electorate, member.roster.version)
+    peer = next((identity for identity in (me, *member.peers.connected) if identity.serial == seat.serial), None)
     if peer is None or peer.replica not in reports or me.replica not in reports:
         return replace(row, note=problems.get(seat.name, "no answer"))
     report = reports[peer.replica]
     is_voter = peer.replica in (electorate.voters if electorate else member.roster.joined)
-    same_state, joined = (
-        report.has_same_state(reports[me.replica]),
-        is_voter and not report.starting,
-    )
+    same_state, joined = (report.has_same_state(reports[me.replica]), is_voter and not report.starting)
     peer_hashes, own_hashes = report.setup, member.settings_hashes
-    same_app = peer_hashes.secrets == own_hashes.secrets or bool(
-        peer_hashes.secrets & own_hashes.secrets
-    )
+    same_app = peer_hashes.secrets == own_hashes.secrets or bool(peer_hashes.secrets & own_hashes.secrets)
     notes = {
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {me.name}": not same_app,
         "its ecos is too old for this group": not report.version.can_read(agreed_version),
         f"its state differs from that of {me.name}": same_state is False,
-        "has a new disk, and cannot vote before a leader admits it": not (
-            is_voter or member.leader
-        ),
+        "has a new disk, and cannot vote before a leader admits it": not (is_voter or member.leader),
         "waits for a leader": not (joined or member.leader),
         "catches up with the log": not joined,
         "waits until all have the newer ecos": report.version != agreed_version,

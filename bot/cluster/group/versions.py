@@ -24,10 +24,7 @@ def get_own_version() -> SupportedLogVersions:
 
 def find_common_version(versions: Collection[SupportedLogVersions]) -> SupportedLogVersions | None:
     """Return the one of ``versions`` that all the others support, or None if there is none."""
-    return next(
-        (version for version in versions if all(other.can_read(version) for other in versions)),
-        None,
-    )
+    return next((version for version in versions if all(other.can_read(version) for other in versions)), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,9 +42,7 @@ class VersionCheckedLog:
             raise NotCommitted("this member has not joined its group yet")
         if agreed != self.own:
             agreed_kinds = dict(agreed.kinds)
-            for kind, version in (
-                used for proposal in batch for used in iter_kind_versions(proposal)
-            ):
+            for kind, version in (used for proposal in batch for used in iter_kind_versions(proposal)):
                 if agreed_kinds.get(kind, 0) < version:
                     raise NotCommitted(f"{kind} needs the newer ecos on all members")
         return await self.log.append(batch)

@@ -34,9 +34,7 @@ class CertificateAuthority:
     @classmethod
     def generate(cls, group: str) -> "CertificateAuthority":
         key, name = ec.generate_private_key(ec.SECP256R1()), f"ecos group {group}"
-        unsigned = _build_unsigned_certificate(name, key, authority=True).issuer_name(
-            _build_x509_name(name)
-        )
+        unsigned = _build_unsigned_certificate(name, key, authority=True).issuer_name(_build_x509_name(name))
         return cls(key, unsigned.sign(key, hashes.SHA256()))
 
     @classmethod
@@ -59,9 +57,7 @@ class CertificateAuthority:
     def issue_certificate(self, name: str) -> str:
         """Return, as PEM, a new key for the member ``name``, its certificate, and the authority's certificate."""
         key = ec.generate_private_key(ec.SECP256R1())
-        unsigned = _build_unsigned_certificate(name, key, authority=False).issuer_name(
-            self.certificate.subject
-        )
+        unsigned = _build_unsigned_certificate(name, key, authority=False).issuer_name(self.certificate.subject)
         return _encode_pem(key, unsigned.sign(self.key, hashes.SHA256()), self.certificate)
 
 
@@ -89,11 +85,7 @@ class TlsCredentials:
                 context.load_verify_locations(cadata=authority.public_bytes(_PEM).decode())
         except (OSError, ValueError) as error:
             raise _build_unreadable_error(path, error) from None
-        return cls(
-            *parse_name_and_serial(own_certificate.public_bytes(serialization.Encoding.DER)),
-            server,
-            client,
-        )
+        return cls(*parse_name_and_serial(own_certificate.public_bytes(serialization.Encoding.DER)), server, client)
 
 
 def parse_name_and_serial(der: bytes) -> tuple[str, str]:
@@ -122,21 +114,11 @@ def _build_x509_name(name: str) -> x509.Name:
 
 
 def _encode_pem(key: ec.EllipticCurvePrivateKey, *certificates: x509.Certificate) -> str:
-    key_pem = key.private_bytes(
-        _PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
-    )
-    return b"".join(
-        (key_pem, *(certificate.public_bytes(_PEM) for certificate in certificates))
-    ).decode()
+    key_pem = key.private_bytes(_PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    return b"".join((key_pem, *(certificate.public_bytes(_PEM) for certificate in certificates))).decode()
 
 
 def _build_unreadable_error(path: Path, error: Exception) -> Misconfigured:
     is_os_error = isinstance(error, OSError) and not isinstance(error, ssl.SSLError)
-    reason = (
-        getattr(error, "strerror", "")
-        if is_os_error
-        else "it is not as ecos wrote it, perhaps in UTF-16"
-    )
-    return Misconfigured(
-        f"{path} cannot be read ({reason}): copy it from the folder of `ecos group init`"
-    )
+    reason = getattr(error, "strerror", "") if is_os_error else "it is not as ecos wrote it, perhaps in UTF-16"
+    return Misconfigured(f"{path} cannot be read ({reason}): copy it from the folder of `ecos group init`")

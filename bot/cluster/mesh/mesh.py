@@ -101,14 +101,10 @@ class Mesh:
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._disconnect_handlers.append(handler)
 
-    def update_connections_and_revocations(
-        self, addresses: Mapping[str, str], revoked: Collection[str]
-    ) -> None:
+    def update_connections_and_revocations(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
         self._addresses, self._revoked_serials = addresses, revoked
         for connection in [
-            connection
-            for connection in self._connections
-            if connection.peer and connection.serial in revoked
+            connection for connection in self._connections if connection.peer and connection.serial in revoked
         ]:
             self._refuse_connection(connection, _REMOVED_REASON)
 
@@ -135,9 +131,7 @@ class Mesh:
                 task.cancel()
             for connection in [*self._connections]:
                 connection.transport.abort()
-            await asyncio.gather(
-                asyncio.sleep(0), *self._connect_tasks.values(), return_exceptions=True
-            )
+            await asyncio.gather(asyncio.sleep(0), *self._connect_tasks.values(), return_exceptions=True)
 
     def _maintain_connections(self) -> None:
         """Run one round: close silent connections, ping the others, and connect to the members that are missing."""
@@ -147,33 +141,20 @@ class Mesh:
                 connection.transport.abort()
             elif connection.peer:
                 connection.send(Frame(FrameKind.PING))
-        self._connect_tasks = {
-            name: task for name, task in self._connect_tasks.items() if not task.done()
-        }
-        skipped_names = {
-            self.me.name,
-            *self._connect_tasks,
-            *(connection.name for connection in self._connections),
-        }
+        self._connect_tasks = {name: task for name, task in self._connect_tasks.items() if not task.done()}
+        skipped_names = {self.me.name, *self._connect_tasks, *(connection.name for connection in self._connections)}
         for name in self._addresses.keys() - skipped_names:
-            self._connect_tasks[name] = asyncio.create_task(
-                self._connect_to_member(name, self._addresses[name])
-            )
+            self._connect_tasks[name] = asyncio.create_task(self._connect_to_member(name, self._addresses[name]))
 
     async def _connect_to_member(self, name: str, address: str) -> None:
         url = urlsplit(f"//{address}")
         try:
             async with asyncio.timeout(CONNECT_TIMEOUT_SECONDS):
                 transport, connection = await asyncio.get_running_loop().create_connection(
-                    self._create_connection,
-                    url.hostname or "",
-                    url.port or 0,
-                    ssl=self._credentials.client,
+                    self._create_connection, url.hostname or "", url.port or 0, ssl=self._credentials.client
                 )
         except ssl.SSLError:
-            self._record_problem(
-                name, f"what listens at {address} has no certificate of this group"
-            )
+            self._record_problem(name, f"what listens at {address} has no certificate of this group")
         except OSError as error:
             reason = os.strerror(error.errno) if error.errno and error.errno > 0 else error.strerror
             self._record_problem(name, f"{address}: {(reason or 'no answer').lower()}")
@@ -183,26 +164,18 @@ class Mesh:
                 self._record_problem(name, f"{connection.name} listens at {address}")
 
     def _create_connection(self) -> PeerConnection:
-        return PeerConnection(
-            self._on_connection_opened, self._on_frame_received, self._on_connection_closed
-        )
+        return PeerConnection(self._on_connection_opened, self._on_frame_received, self._on_connection_closed)
 
     def _on_connection_opened(self, connection: PeerConnection) -> None:
         self._connections.append(connection)
-        connection.send(
-            Frame(FrameKind.HELLO, f"{PROTOCOL_VERSION} {self._group} {self.me.replica}".encode())
-        )
+        connection.send(Frame(FrameKind.HELLO, f"{PROTOCOL_VERSION} {self._group} {self.me.replica}".encode()))
         if self._ended:
             connection.transport.abort()
 
     def _on_frame_received(self, connection: PeerConnection, frame: Frame) -> None:
         if frame.kind == FrameKind.REFUSED:
             reason = frame.body.decode(errors="replace")
-            self._removed |= (
-                reason == _REMOVED_REASON
-                and connection.peer is not None
-                and self._fixed_ids is None
-            )
+            self._removed |= reason == _REMOVED_REASON and connection.peer is not None and self._fixed_ids is None
             self._record_problem(connection.name, f"it refuses this member: {reason}")
             connection.transport.abort()
         elif connection.peer is None:
@@ -223,9 +196,7 @@ class Mesh:
     def _handle_hello(self, connection: PeerConnection, hello: list[str]) -> None:
         """Check the other side's hello, and either accept it as a peer or refuse the connection."""
         if len(hello) != 3 or hello[0] != PROTOCOL_VERSION:
-            return self._refuse_connection(
-                connection, f"its protocol is not {PROTOCOL_VERSION}: install the same ecos"
-            )
+            return self._refuse_connection(connection, f"its protocol is not {PROTOCOL_VERSION}: install the same ecos")
         if hello[1] != self._group:
             return self._refuse_connection(connection, "its file names another group")
         if connection.serial in self._revoked_serials:
@@ -234,12 +205,8 @@ class Mesh:
         if self._fixed_ids is not None and self._fixed_ids.get(peer.name) != peer.replica:
             return self._refuse_connection(connection, f"{peer.name} has another id in this group")
         others = (self.me, *(identity for identity in self.connected if identity != peer))
-        if any(
-            identity.name == peer.name or identity.replica == peer.replica for identity in others
-        ):
-            return self._refuse_connection(
-                connection, f"another process is connected as {peer.name}"
-            )
+        if any(identity.name == peer.name or identity.replica == peer.replica for identity in others):
+            return self._refuse_connection(connection, f"another process is connected as {peer.name}")
         connection.peer = peer
         if self._routes.setdefault(peer.replica, connection) is connection:
             self.connection_problems.pop(peer.name, None)
@@ -254,19 +221,11 @@ class Mesh:
         self._record_problem(connection.name, reason)
         self._release_connection(connection)
 
-    async def _answer_request(
-        self, connection: PeerConnection, peer: MemberIdentity, request: Frame
-    ) -> None:
+    async def _answer_request(self, connection: PeerConnection, peer: MemberIdentity, request: Frame) -> None:
         try:
-            if (
-                request.topic not in self._request_handlers
-                or len(connection.handler_tasks) > MAX_CONCURRENT_REQUESTS
-            ):
+            if request.topic not in self._request_handlers or len(connection.handler_tasks) > MAX_CONCURRENT_REQUESTS:
                 raise Outage(f"{self.me.name} does not answer this at present; try again")
-            kind, body = (
-                FrameKind.ANSWER,
-                await self._request_handlers[request.topic](peer, request.body),
-            )
+            kind, body = (FrameKind.ANSWER, await self._request_handlers[request.topic](peer, request.body))
         except (Outage, UserMistake) as error:
             kind = FrameKind.OUTAGE if isinstance(error, Outage) else FrameKind.MISTAKE
             body = str(error).encode(errors="replace")
@@ -288,9 +247,7 @@ class Mesh:
         lost.
         """
         peer, connection.peer = connection.peer, None
-        outage_frame = Frame(
-            FrameKind.OUTAGE, f"the connection to {connection.name} was lost; try again".encode()
-        )
+        outage_frame = Frame(FrameKind.OUTAGE, f"the connection to {connection.name} was lost; try again".encode())
         for pending in connection.pending_requests.values():
             if not pending.done():
                 pending.set_result(outage_frame)
@@ -299,9 +256,7 @@ class Mesh:
         if peer is None or self._routes.get(peer.replica) is not connection:
             return
         del self._routes[peer.replica]
-        if replacement := next(
-            (candidate for candidate in self._connections if candidate.peer == peer), None
-        ):
+        if replacement := next((candidate for candidate in self._connections if candidate.peer == peer), None):
             self._routes[peer.replica] = replacement
         elif not self._ended:
             for handler in self._disconnect_handlers:

@@ -43,9 +43,7 @@ class PbftEngine:
     @property
     def guarantees(self) -> LogGuarantees:
         committee = self.member.committee
-        return LogGuarantees(
-            self._history.is_durable, committee.quorum_size, committee.max_faulty, byzantine=True
-        )
+        return LogGuarantees(self._history.is_durable, committee.quorum_size, committee.max_faulty, byzantine=True)
 
     @property
     def fence(self) -> Fence | None:
@@ -86,9 +84,7 @@ class PbftEngine:
         validate_batch(batch)
         if not batch:
             return ()
-        return await self._runner.submit_batch(
-            batch, no_deadline=find_required_term(batch) is not None
-        )
+        return await self._runner.submit_batch(batch, no_deadline=find_required_term(batch) is not None)
 
     def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
@@ -136,8 +132,7 @@ class PbftEngine:
         self._tail.closing, pending_calls = True, self._runner.pending_calls
         try:
             await self._runner.wait_until(
-                lambda: all(call.answer.done() for call in pending_calls.values()),
-                CLOSE_TIMEOUT_SECONDS,
+                lambda: all(call.answer.done() for call in pending_calls.values()), CLOSE_TIMEOUT_SECONDS
             )
         finally:
             await self._runner.stop()

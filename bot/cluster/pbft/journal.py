@@ -64,10 +64,7 @@ class PbftJournal:
             texts |= {hash_bytes(data): data for data in encoded}
             after = slots[-1].index
         requests = (
-            replace(
-                request,
-                attachments=tuple(texts.get(text_hash, b"") for text_hash in request.hashes),
-            )
+            replace(request, attachments=tuple(texts.get(text_hash, b"") for text_hash in request.hashes))
             for request in batch.requests
         )
         return replace(batch, requests=tuple(requests))
@@ -82,15 +79,11 @@ class PbftJournal:
         for executed in ready.executed:
             after = start + len(slots)
             self._add_batch_entries(executed, slots, receipts_by_request, webhook_receipts)
-            bare_requests = tuple(
-                [replace(request, attachments=()) for request in executed.batch.requests]
-            )
+            bare_requests = tuple([replace(request, attachments=()) for request in executed.batch.requests])
             stored = (after, start + len(slots), replace(executed.batch, requests=bare_requests))
             records.append((RecordKind.BATCH.value, executed.batch.seq, encode(stored)))
         end = slots[-1].index if slots else None
-        return Change(
-            slots=slots, commit_to=end, sync=ready.sync, records=records
-        ), receipts_by_request
+        return Change(slots=slots, commit_to=end, sync=ready.sync, records=records), receipts_by_request
 
     def _add_batch_entries(
         self,
@@ -107,28 +100,13 @@ class PbftJournal:
         index, term = last.index, last.term
         for digest, request in executed.requests.items():
             proposals, first_slot = decode_proposals(request), len(slots)
-            term_has_ended = request.origin == EXECUTOR and find_required_term(proposals) not in (
-                None,
-                term,
-            )
-            if request.origin != EXECUTOR and (
-                earlier := self._find_duplicate_webhook(proposals, webhook_receipts)
-            ):
+            term_has_ended = request.origin == EXECUTOR and find_required_term(proposals) not in (None, term)
+            if request.origin != EXECUTOR and (earlier := self._find_duplicate_webhook(proposals, webhook_receipts)):
                 receipts_by_request[digest] = (earlier,)
                 continue
             for proposal in () if term_has_ended else proposals:
                 index, term = Index(index + 1), Term(term + (proposal.kind == TERM_STARTED))
-                slots.append(
-                    LogSlot(
-                        index,
-                        term,
-                        proposal.kind,
-                        proposal.key,
-                        proposal.payload,
-                        stamp,
-                        proposal.texts,
-                    )
-                )
+                slots.append(LogSlot(index, term, proposal.kind, proposal.key, proposal.payload, stamp, proposal.texts))
                 if proposal.kind == _RECEIVED_KIND:
                     webhook_receipts.setdefault(proposal.key, Receipt(index, term))
             if request.origin == self._me:
@@ -144,10 +122,6 @@ class PbftJournal:
         """
         if len(proposals) != 1 or proposals[0].kind != _RECEIVED_KIND:
             return None
-        entries = (
-            committed.entry for committed in self._history.find_entries_by_key(proposals[0].key)
-        )
-        receipts = (
-            Receipt(entry.index, entry.term) for entry in entries if entry.kind == _RECEIVED_KIND
-        )
+        entries = (committed.entry for committed in self._history.find_entries_by_key(proposals[0].key))
+        receipts = (Receipt(entry.index, entry.term) for entry in entries if entry.kind == _RECEIVED_KIND)
         return next(receipts, None) or webhook_receipts.get(proposals[0].key)

@@ -26,10 +26,7 @@ def to_pbft_replica_id(node: NodeId) -> ReplicaId:
 def encode_request(batch: Sequence[Proposal], origin: NodeId, nonce: int, base: int) -> Request:
     """Pack the proposals of ``batch`` into one request, with their texts as attachments."""
     body = encode(
-        [
-            (proposal.kind, proposal.key, proposal.payload, proposal.term, len(proposal.texts))
-            for proposal in batch
-        ]
+        [(proposal.kind, proposal.key, proposal.payload, proposal.term, len(proposal.texts)) for proposal in batch]
     )
     texts = tuple([encode_text(text) for proposal in batch for text in proposal.texts])
     return Request(origin, nonce, base, body, tuple(map(hash_bytes, texts)), texts)
@@ -45,9 +42,7 @@ def decode_proposals(request: Request) -> list[Proposal]:
                 kind,
                 key,
                 payload,
-                tuple(map(decode_text, filter(None, islice(attachments, text_count))))
-                if text_count
-                else (),
+                tuple(map(decode_text, filter(None, islice(attachments, text_count)))) if text_count else (),
                 None if term is None else Term(term),
             )
             for kind, key, payload, term, text_count in body
@@ -60,6 +55,4 @@ def is_valid_text(text: Text) -> bool:
     """Return whether the id of ``text`` is its digest, and the ledger can store the numbers of its place."""
     place = text.place
     numbers = () if place is None else (place.repo, place.number, place.comment)
-    return text == make_salted_text(text.content, text.salt, place) and all(
-        number < 2**63 for number in numbers
-    )
+    return text == make_salted_text(text.content, text.salt, place) and all(number < 2**63 for number in numbers)

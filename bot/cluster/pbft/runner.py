@@ -6,12 +6,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from itertools import count
 
 from bot.cluster.pbft.journal import PbftJournal
-from bot.cluster.pbft.requests import (
-    decode_proposals,
-    encode_request,
-    is_valid_text,
-    to_pbft_replica_id,
-)
+from bot.cluster.pbft.requests import decode_proposals, encode_request, is_valid_text, to_pbft_replica_id
 from bot.cluster.protocol_driver import ProtocolDriver, WriteFunction
 from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.member import PbftMember
@@ -90,23 +85,17 @@ class PbftRunner(ProtocolDriver):
         self._term_start_batch = [Proposal(TERM_STARTED, committee.group, b"")]
         self.check: RequestCheck = approve_everything
         self.pending_calls: dict[Digest, _PendingCall] = {}
-        self._other_nodes = [
-            node for node in (EXECUTOR, *committee.replicas) if node != committee.me
-        ]
+        self._other_nodes = [node for node in (EXECUTOR, *committee.replicas) if node != committee.me]
         super().__init__(history, settings.write)
         self._update_fence()
         nodes = {to_pbft_replica_id(node): node for node in self._other_nodes}
         peers.register_message_handler(
             PBFT_TOPIC,
-            lambda sender, body: self.step_protocol(
-                self.node.receive_messages, body, nodes.get(sender.replica)
-            ),
+            lambda sender, body: self.step_protocol(self.node.receive_messages, body, nodes.get(sender.replica)),
         )
         peers.on_member_lost(self._on_peer_lost)
 
-    def submit_batch(
-        self, batch: Sequence[Proposal], *, no_deadline: bool
-    ) -> "asyncio.Future[tuple[Receipt, ...]]":
+    def submit_batch(self, batch: Sequence[Proposal], *, no_deadline: bool) -> "asyncio.Future[tuple[Receipt, ...]]":
         """Submit ``batch`` as a request, and return the future of its receipts. Raises ``NotCommitted``.
 
         With ``no_deadline``, the call waits however long it takes.
@@ -125,9 +114,7 @@ class PbftRunner(ProtocolDriver):
         member = self.member
         request = encode_request(call.batch, member.me, next(self._nonces), member.last_executed)
         if request.size > (limit := member.options.batch_size):
-            raise Refused(
-                f"a batch has {request.size} bytes with its texts, {limit} at most with PBFT"
-            )
+            raise Refused(f"a batch has {request.size} bytes with its texts, {limit} at most with PBFT")
         if not member.pool.has_room(request):
             raise Overloaded(f"{len(self.pending_calls)} requests wait for the group; ask again")
         self.pending_calls[self.node.submit(request)] = call
@@ -203,9 +190,7 @@ class PbftRunner(ProtocolDriver):
             body = encode(messages)
             fits_in_one = len(body) <= MAX_MESSAGE_BYTES // 16
             for part in (body,) if fits_in_one else (encode([message]) for message in messages):
-                self._peers.send_message(
-                    to_pbft_replica_id(target), PBFT_TOPIC, part
-                )  # what is dropped is repaired
+                self._peers.send_message(to_pbft_replica_id(target), PBFT_TOPIC, part)  # what is dropped is repaired
 
     def _complete_call(self, digest: Digest, receipts: tuple[Receipt, ...] | None) -> None:
         """Give a waiting call its receipts, or fail it if there are none because its term has ended."""
@@ -234,9 +219,7 @@ class PbftRunner(ProtocolDriver):
         self._settings.observe(member)
         leads = member.is_active_primary and not self.tail.ended.is_set()
         if leads != (self.fence is not None) or (self.fence and self.fence.term != member.view):
-            self._set_fence(
-                Fence(Term(member.view), to_pbft_replica_id(member.me)) if leads else None
-            )
+            self._set_fence(Fence(Term(member.view), to_pbft_replica_id(member.me)) if leads else None)
 
     def _fail_pending_calls(self, reason: str) -> None:
         for digest in [*self.pending_calls]:

@@ -140,10 +140,7 @@ class RaftDriver:
         if size > limit:
             raise Refused(f"a batch has {size} bytes with its texts, {limit} at most in a group")
         ticket = self._allocate_ticket()
-        first, self._last_request_number = (
-            self._last_request_number + 1,
-            self._last_request_number + len(batch),
-        )
+        first, self._last_request_number = (self._last_request_number + 1, self._last_request_number + len(batch))
         oldest = next(iter(self._tickets_by_command), None)  # a dict keeps the order of insertion
         settled = first if oldest is None else oldest.number
         commands = {}
@@ -151,9 +148,7 @@ class RaftDriver:
             command_id = CommandId(member.me, self._incarnation, number)
             commands[number] = Command(command_id, settled, data)
             self._tickets_by_command[command_id] = ticket
-        self._appends[ticket] = _PendingAppend(
-            commands, size, find_required_term(batch), since=self._current_tick
-        )
+        self._appends[ticket] = _PendingAppend(commands, size, find_required_term(batch), since=self._current_tick)
         self._unsent[ticket], member.clock = None, now
         return ticket
 
@@ -250,9 +245,7 @@ class RaftDriver:
             return
         bundle: list[_PendingAppend] = []
         size = 0
-        for ticket in (
-            due if previous_leadership == self._leadership else [*self._appends, *self._barriers]
-        ):
+        for ticket in due if previous_leadership == self._leadership else [*self._appends, *self._barriers]:
             if append := self._appends.get(ticket):
                 if append.term is not None and append.term != member.term:
                     continue  # it may be in the log already; else it is given up in time
@@ -278,9 +271,7 @@ class RaftDriver:
             if number not in pending.placed
         ]
         self.node.propose(*missing)
-        dropped = any(
-            isinstance(response, ProposalsDropped) for response in self.node.member.responses
-        )
+        dropped = any(isinstance(response, ProposalsDropped) for response in self.node.member.responses)
         for append in appends:
             append.tried = append.tried or not dropped
             append.again_at = self._current_tick + (1 if dropped else self._retry.again)

@@ -56,9 +56,7 @@ class RaftEngine:
     def guarantees(self) -> LogGuarantees:
         voters = len(self._member.configuration.voters.incoming.voters)
         tolerated = max(0, (voters - 1) // 2)
-        return LogGuarantees(
-            self._history.is_durable, voters - tolerated, tolerated, byzantine=False
-        )
+        return LogGuarantees(self._history.is_durable, voters - tolerated, tolerated, byzantine=False)
 
     @property
     def fence(self) -> Fence | None:
@@ -67,10 +65,7 @@ class RaftEngine:
     @property
     def electorate(self) -> Electorate:
         configuration = self._member.configuration
-        voters, learners = (
-            map(to_replica_id, configuration.voters.voters),
-            map(to_replica_id, configuration.learners),
-        )
+        voters, learners = (map(to_replica_id, configuration.voters.voters), map(to_replica_id, configuration.learners))
         return Electorate(frozenset(voters), frozenset(learners))
 
     def on_leadership_change(self, changed: Callable[[], None]) -> None:
@@ -81,10 +76,7 @@ class RaftEngine:
 
         No transfer goes to a member that is down, since a leader accepts no proposals while it tries.
         """
-        if self._driver.is_leader and to_node_id(to) in {
-            self._member.me,
-            *wire.get_connected_nodes(self._peers),
-        }:
+        if self._driver.is_leader and to_node_id(to) in {self._member.me, *wire.get_connected_nodes(self._peers)}:
             self._runner.step_protocol(self._driver.node.transfer_leadership, to_node_id(to))
 
     def step_towards_voters(self, target_voters: frozenset[ReplicaId]) -> None:
@@ -92,9 +84,7 @@ class RaftEngine:
         if self.fence is None or self._tail.closing:
             return
         nodes = frozenset(map(to_node_id, target_voters)) - {NO_NODE}
-        step = membership_planner.plan_next_step(
-            self._member, nodes, wire.get_connected_nodes(self._peers)
-        )
+        step = membership_planner.plan_next_step(self._member, nodes, wire.get_connected_nodes(self._peers))
         if isinstance(step, MembershipChange):
             self._runner.step_protocol(self._driver.node.propose, step)
         elif step is not None:
@@ -105,9 +95,7 @@ class RaftEngine:
         while (fence := self.fence) is None:
             self._tail.raise_if_stopped()
             self._runner.step_protocol(self._driver.seek_leadership, self._now())
-            await self._runner.wait_until(
-                lambda: self.fence, self._settings.election_timeout_seconds
-            )
+            await self._runner.wait_until(lambda: self.fence, self._settings.election_timeout_seconds)
         return fence
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
@@ -116,9 +104,7 @@ class RaftEngine:
         if not batch:
             return ()
         if self._driver.pending_command_count + len(batch) > MAX_WAITING_PROPOSALS:
-            raise Overloaded(
-                f"{self._driver.pending_command_count} proposals wait for the group; ask again"
-            )
+            raise Overloaded(f"{self._driver.pending_command_count} proposals wait for the group; ask again")
         answer = await self._runner.register_call(self._driver.append(batch, self._now()))
         return answer.receipts
 
@@ -148,10 +134,7 @@ class RaftEngine:
                 await self.fetch_read_index()
             if fence != self.fence:
                 raise NotCommitted(f"term {fence.term} does not lead any more")
-            if (
-                loop.time() - started_at
-                < MAX_CONFIRM_TIMEOUT_FRACTION * self._settings.election_timeout_seconds
-            ):
+            if loop.time() - started_at < MAX_CONFIRM_TIMEOUT_FRACTION * self._settings.election_timeout_seconds:
                 return
         raise NotCommitted("the majority answers too slowly to confirm who leads; ask again")
 
@@ -200,10 +183,7 @@ class RaftEngine:
             return
 
         def is_transfer_over() -> bool:
-            return member.leader not in (
-                None,
-                member.me,
-            ) or successor not in wire.get_connected_nodes(self._peers)
+            return member.leader not in (None, member.me) or successor not in wire.get_connected_nodes(self._peers)
 
         self.transfer_leadership(to_replica_id(successor))
         await self._runner.wait_until(is_transfer_over, self._settings.election_timeout_seconds)

@@ -11,22 +11,8 @@ from msgspec import MsgspecError, msgpack
 
 from bot.cluster.frame import decode_proposal, encode_proposal
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.entry import (
-    Command,
-    CommandId,
-    Entry,
-    HardState,
-    Opening,
-    Position,
-    RaftSnapshot,
-)
-from bot.consensus.raft.membership import (
-    Change,
-    ChangeKind,
-    Configuration,
-    JointTransition,
-    MembershipChange,
-)
+from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Opening, Position, RaftSnapshot
+from bot.consensus.raft.membership import Change, ChangeKind, Configuration, JointTransition, MembershipChange
 from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.frozen import replace
@@ -65,9 +51,7 @@ class RaftJournal:
     the group. They are copied, and mean nothing to the protocol.
     """
 
-    def __init__(
-        self, history: History, founders: Configuration, founded: Index = START_INDEX
-    ) -> None:
+    def __init__(self, history: History, founders: Configuration, founded: Index = START_INDEX) -> None:
         self._history = history
         self._founders = founders
         self._founded = founded
@@ -208,9 +192,7 @@ class RaftJournal:
     def _build_vote_record(self, hard_state: HardState) -> Vote:
         candidate = None if hard_state.vote is None else to_replica_id(hard_state.vote)
         old_vote = self._history.get_vote()
-        return replace(
-            old_vote, term=hard_state.term, candidate=candidate, checkpoint=self._checkpoint
-        )
+        return replace(old_vote, term=hard_state.term, candidate=candidate, checkpoint=self._checkpoint)
 
     def _read_chunk(self, after: Index, upto: Index) -> list[Entry]:
         """Return the first few entries after ``after``, up to ``upto`` at most, from the cache or from one
@@ -239,9 +221,7 @@ class RaftJournal:
             low, high = start, last
             while low < high:
                 middle = (low + high + 1) // 2
-                low, high = (
-                    (middle, high) if self._read_term_at(middle) == term else (low, middle - 1)
-                )
+                low, high = (middle, high) if self._read_term_at(middle) == term else (low, middle - 1)
             start = low + 1
         return terms
 
@@ -256,28 +236,12 @@ def entry_to_slot(entry: Entry) -> LogSlot:
     stamp = Instant(entry.stamp)
     match entry.content:
         case Command() as command:
-            proposal, command_id, settled = (
-                decode_proposal(command.data),
-                command.id,
-                command.settled,
-            )
-            mark = _COMMAND_MARK.pack(
-                command_id.origin, command_id.incarnation, command_id.number, settled
-            )
+            proposal, command_id, settled = (decode_proposal(command.data), command.id, command.settled)
+            mark = _COMMAND_MARK.pack(command_id.origin, command_id.incarnation, command_id.number, settled)
             mark = b"" if command_id.origin == NO_NODE else mark
-            return LogSlot(
-                *position,
-                proposal.kind,
-                proposal.key,
-                proposal.payload,
-                stamp,
-                proposal.texts,
-                mark,
-            )
+            return LogSlot(*position, proposal.kind, proposal.key, proposal.payload, stamp, proposal.texts, mark)
         case MembershipChange() as change:
-            proposal = codec.encode_as_proposal(
-                MembershipChanged(format_membership_change(change)), MEMBERSHIP_CHANGED
-            )
+            proposal = codec.encode_as_proposal(MembershipChanged(format_membership_change(change)), MEMBERSHIP_CHANGED)
             return LogSlot(*position, proposal.kind, proposal.key, proposal.payload, stamp)
         case Opening(leader):
             return LogSlot(*position, TERM_STARTED, to_replica_id(leader), b"", stamp)
@@ -291,9 +255,7 @@ def slot_to_entry(slot: LogSlot) -> Entry:
             return Entry(slot.index, slot.term, opening, slot.stamped_at)
         case kind if kind == MEMBERSHIP_CHANGED:
             payload: MembershipChanged = codec.from_bytes(slot.kind, slot.payload)
-            return Entry(
-                slot.index, slot.term, parse_membership_change(payload.change), slot.stamped_at
-            )
+            return Entry(slot.index, slot.term, parse_membership_change(payload.change), slot.stamped_at)
         case _ if not slot.mark:
             return _build_inherited_entry(slot)
         case _:
@@ -325,6 +287,5 @@ def parse_membership_change(text: str) -> MembershipChange:
     transition, _, changes = text.partition(":")
     pairs = re.findall(r"(\w+) (\d+)", changes)
     return MembershipChange(
-        tuple(Change(ChangeKind(kind), NodeId(int(node))) for kind, node in pairs),
-        JointTransition(transition),
+        tuple(Change(ChangeKind(kind), NodeId(int(node))) for kind, node in pairs), JointTransition(transition)
     )

@@ -92,9 +92,7 @@ class RaftRunner(ProtocolDriver):
         of the machine can undo.
         """
         member, gap = self._member, self._settings.tick / 2
-        other_voters = member.configuration.voters.voters & wire.get_connected_nodes(
-            self._peers
-        ) - {leader}
+        other_voters = member.configuration.voters.voters & wire.get_connected_nodes(self._peers) - {leader}
         rank, delay = sum(other < member.me for other in other_voters), gap / 10
         for _ in range(MAX_EARLY_CAMPAIGNS):
             term = member.term
@@ -119,10 +117,7 @@ class RaftRunner(ProtocolDriver):
             if is_only_voter and member.role is RaftRole.FOLLOWER:
                 self.step_protocol(self.driver.node.campaign)
             await asyncio.sleep(tick)
-            previous_ticks, total_ticks = (
-                total_ticks,
-                round((self._loop.time() - started_at) / tick),
-            )
+            previous_ticks, total_ticks = (total_ticks, round((self._loop.time() - started_at) / tick))
             self.step_protocol(self.driver.tick, self._now(), total_ticks - previous_ticks)
             self._check_write_timeout(tick)
 

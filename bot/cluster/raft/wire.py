@@ -42,9 +42,7 @@ class RaftOutbox:
             target = message.target
             delayed = self._delayed.pop(target, None)
             if not isinstance(message, AppendEntries):
-                messages_by_target.setdefault(target, []).extend(
-                    (delayed, message) if delayed else (message,)
-                )
+                messages_by_target.setdefault(target, []).extend((delayed, message) if delayed else (message,))
             elif message.entries or target in self.awaited_commits:
                 messages_by_target.setdefault(target, []).append(message)
                 if message.commit >= self.awaited_commits.get(target, 0):
@@ -55,11 +53,7 @@ class RaftOutbox:
             self.flush()
         elif self._timer is None:
             self._timer = asyncio.get_running_loop().call_later(self._delay_seconds, self.flush)
-        return [
-            target
-            for target, bundle in messages_by_target.items()
-            if not self._send_to_member(target, bundle)
-        ]
+        return [target for target, bundle in messages_by_target.items() if not self._send_to_member(target, bundle)]
 
     def flush(self) -> None:
         """Send the delayed messages now."""
@@ -71,8 +65,7 @@ class RaftOutbox:
 
     def _send_to_member(self, target: NodeId, messages: list[RaftMessage]) -> bool:
         return all(
-            self._peers.send_message(to_replica_id(target), RAFT_TOPIC, body)
-            for body in _encode_bodies(messages)
+            self._peers.send_message(to_replica_id(target), RAFT_TOPIC, body) for body in _encode_bodies(messages)
         )
 
 
@@ -81,14 +74,10 @@ def decode_received_messages(me: NodeId, sender: MemberIdentity, body: bytes) ->
     try:
         messages: list[RaftMessage] = decode(body)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
-        _log.warning(
-            "cannot read a member; check its version", member=sender.name, error=str(error)
-        )
+        _log.warning("cannot read a member; check its version", member=sender.name, error=str(error))
         return []
     source = to_node_id(sender.replica)
-    return [
-        message for message in messages if message.source == source != me and message.target == me
-    ]
+    return [message for message in messages if message.source == source != me and message.target == me]
 
 
 def get_connected_nodes(peers: Peers) -> frozenset[NodeId]:

@@ -3,17 +3,12 @@
 from bot.cluster.group.status import GroupStatus
 from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
 
-HOW_TO_VERIFY = (
-    "In hexadecimal. Each message has an Ed25519 signature, and they differ only in their digests."
-)
+HOW_TO_VERIFY = "In hexadecimal. Each message has an Ed25519 signature, and they differ only in their digests."
 
 
 def describe_fault_tolerance(replica_count: int) -> str:
     """Return a sentence that says how many replicas of a group may fail, and how many may lie."""
-    max_failures, max_liars = (
-        replica_count - compute_quorum_size(replica_count),
-        compute_max_faulty(replica_count),
-    )
+    max_failures, max_liars = (replica_count - compute_quorum_size(replica_count), compute_max_faulty(replica_count))
     if max_failures == max_liars:
         return f"Of {replica_count} replicas, {max_liars} may lie or fail."
     return f"Of {replica_count} replicas, {max_failures} may fail, but only {max_liars} may lie."

@@ -44,16 +44,9 @@ class DeliveryCache:
     """
 
     def __init__(
-        self,
-        github: GitHub,
-        on_listed: Callable[[DeliveryAttempt], None],
-        listing_delay_seconds: float,
+        self, github: GitHub, on_listed: Callable[[DeliveryAttempt], None], listing_delay_seconds: float
     ) -> None:
-        self._github, self._on_listed, self._listing_delay_seconds = (
-            github,
-            on_listed,
-            listing_delay_seconds,
-        )
+        self._github, self._on_listed, self._listing_delay_seconds = (github, on_listed, listing_delay_seconds)
         self._recent_refreshes: deque[tuple[float, AttemptId]] = deque()
         """For each recent reading of the list, the time at which it ended and its newest attempt."""
         self._seen_up_to: AttemptId | None = None
@@ -108,9 +101,7 @@ class DeliveryCache:
                 with suppress(TimeoutError):
                     await wait_for(self._refresh_requested.wait(), period_seconds)
         finally:
-            await cancel_and_wait(
-                *self._payloads.values()
-            )  # shielded, so they outlive their callers
+            await cancel_and_wait(*self._payloads.values())  # shielded, so they outlive their callers
 
     async def _refresh_list(self) -> None:
         now = asyncio.get_running_loop().time
@@ -123,10 +114,7 @@ class DeliveryCache:
             self.last_error = str(outage)
             return
         self.last_error = None
-        while (
-            self._recent_refreshes
-            and self._recent_refreshes[0][0] + self._listing_delay_seconds <= started_at
-        ):
+        while self._recent_refreshes and self._recent_refreshes[0][0] + self._listing_delay_seconds <= started_at:
             _, self._seen_up_to = self._recent_refreshes.popleft()
         if attempts:
             self._recent_refreshes.append((now(), attempts[0].id))

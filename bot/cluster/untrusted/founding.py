@@ -11,13 +11,7 @@ from bot.cluster.group.ownership import assign_ledger_owner, ensure_ledger_owner
 from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.config.folder import get_ledger_path
-from bot.config.pbft import (
-    EXECUTOR_NAME,
-    PbftFile,
-    PbftMember,
-    compute_group_name,
-    read_member_file,
-)
+from bot.config.pbft import EXECUTOR_NAME, PbftFile, PbftMember, compute_group_name, read_member_file
 from bot.consensus.pbft.committee import EXECUTOR, MAX_REPLICAS, MIN_REPLICAS
 from bot.consensus.pbft.ed25519 import KEY_BYTES, derive_public_key
 from bot.errors import Misconfigured
@@ -40,10 +34,7 @@ def validate_replica_names(names: Sequence[str]) -> None:
 
 
 def create_pbft_group(
-    history: History,
-    folder: GroupFolder,
-    seats: Sequence[GroupMemberSeat],
-    copy_to: Callable[[Path], None],
+    history: History, folder: GroupFolder, seats: Sequence[GroupMemberSeat], copy_to: Callable[[Path], None]
 ) -> None:
     """Write the files of a new PBFT group into ``folder``, and make ``history`` the executor's ledger.
 
@@ -63,9 +54,7 @@ def create_pbft_group(
         raise
 
 
-def write_member_files(
-    folder: GroupFolder, seats: Sequence[GroupMemberSeat], founded: CommittedHead
-) -> None:
+def write_member_files(folder: GroupFolder, seats: Sequence[GroupMemberSeat], founded: CommittedHead) -> None:
     """Write the configuration file and the certificate of each member. Raises OSError.
 
     ``seats`` lists the executor first, then the replicas. ``founded`` is the end of the log that all members
@@ -73,19 +62,15 @@ def write_member_files(
     """
     keys = [secrets.token_bytes(KEY_BYTES) for _ in seats]
     members = [
-        PbftMember(member.name, member.address, derive_public_key(key))
-        for member, key in zip(seats, keys, strict=True)
+        PbftMember(member.name, member.address, derive_public_key(key)) for member, key in zip(seats, keys, strict=True)
     ]
     group = compute_group_name(members, founded.index, founded.hash)
     authority = CertificateAuthority.generate(group)
     member_rows = [
-        {"name": member.name, "address": member.address, "public_key": member.public_key.hex()}
-        for member in members
+        {"name": member.name, "address": member.address, "public_key": member.public_key.hex()} for member in members
     ]
     for seat, key in zip(seats, keys, strict=True):
-        write_private_file(
-            folder.get_certificate_path(seat.name), authority.issue_certificate(seat.name)
-        )
+        write_private_file(folder.get_certificate_path(seat.name), authority.issue_certificate(seat.name))
         file_contents = {
             "group": group,
             "name": seat.name,
@@ -96,18 +81,14 @@ def write_member_files(
             "founded_hash": founded.hash.hex(),
             "members": member_rows,
         }
-        write_private_file(
-            folder.get_config_path(seat.name), yaml.safe_dump(file_contents, sort_keys=False)
-        )
+        write_private_file(folder.get_config_path(seat.name), yaml.safe_dump(file_contents, sort_keys=False))
 
 
 def load_member_credentials(file: PbftFile) -> TlsCredentials:
     """Load the TLS credentials that ``file`` names. Raises Misconfigured if they are unreadable or another member's."""
     credentials = TlsCredentials.read(file.certificate)
     if credentials.name != file.name:
-        raise Misconfigured(
-            f"{file.certificate} is not that of {file.name}: copy {file.name}.pem again"
-        )
+        raise Misconfigured(f"{file.certificate} is not that of {file.name}: copy {file.name}.pem again")
     return credentials
 
 
@@ -129,8 +110,6 @@ def validate_initial_ledger(file: PbftFile, head: CommittedHead, path: Path) -> 
 def enrol_ledger(history: History, file: PbftFile, path: Path) -> None:
     """Tie the ledger at ``path`` to this member, unless that is already done. Raises Misconfigured."""
     if history.get_vote().group is None:
-        validate_initial_ledger(
-            file, CommittedHead(history.get_tip().index, history.get_head().hash), path
-        )
+        validate_initial_ledger(file, CommittedHead(history.get_tip().index, history.get_head().hash), path)
         assign_ledger_owner(history, file.group, file.name, to_pbft_replica_id(file.me))
     ensure_ledger_owner(history, file.group, file.name, path)

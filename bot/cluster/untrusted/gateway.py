@@ -54,19 +54,9 @@ class ExecutorGateway:
     """Answers, on the executor, the requests of replicas that need the App's key."""
 
     def __init__(
-        self,
-        peers: Peers,
-        replica: Replica,
-        github: GitHub,
-        progress: AppliedIndexWatcher,
-        find_delivery: FindDelivery,
+        self, peers: Peers, replica: Replica, github: GitHub, progress: AppliedIndexWatcher, find_delivery: FindDelivery
     ) -> None:
-        self._replica, self._github, self._progress, self._find_delivery = (
-            replica,
-            github,
-            progress,
-            find_delivery,
-        )
+        self._replica, self._github, self._progress, self._find_delivery = (replica, github, progress, find_delivery)
         peers.register_request_handler(_APP_CALL_TOPIC, self._serve_app_call)
         peers.register_request_handler(_DELIVERY_TOPIC, self._serve_delivery)
 
@@ -82,11 +72,7 @@ class ExecutorGateway:
         outcome = await self._github.send(call) if call else GitHubAnswer(403)
         if not isinstance(outcome, GitHubAnswer):
             raise Outage(outcome.reason)
-        if (
-            call
-            and outcome.status in (403, 404)
-            and (path_match := _INSTALLATION_PATH.fullmatch(path))
-        ):
+        if call and outcome.status in (403, 404) and (path_match := _INSTALLATION_PATH.fullmatch(path)):
             self._replica.note_token_refused(InstallationId(int(path_match[1])))
         return json.dumps((outcome.status, dict(outcome.headers), outcome.body)).encode()
 
@@ -109,12 +95,7 @@ class ExecutorGateway:
             return None
         if not path_match[2]:
             return build_installation_grant_call(installation)
-        return Call(
-            None,
-            method,
-            path,
-            body={"permissions": await self._fetch_read_permissions(installation)},
-        )
+        return Call(None, method, path, body={"permissions": await self._fetch_read_permissions(installation)})
 
     async def _fetch_read_permissions(self, installation: InstallationId) -> dict[str, str]:
         """Return the read-only permissions to request for a token of ``installation``.
@@ -125,11 +106,7 @@ class ExecutorGateway:
         """
         match await self._github.send(build_installation_grant_call(installation)):
             case GitHubAnswer(status=200, body={"permissions": dict(granted)}):
-                return {
-                    name: "read"
-                    for name in READ_ONLY_PERMISSIONS
-                    if name in granted or name == "metadata"
-                }
+                return {name: "read" for name in READ_ONLY_PERMISSIONS if name in granted or name == "metadata"}
             case _:
                 return dict.fromkeys(READ_ONLY_PERMISSIONS, "read")
 
@@ -140,10 +117,7 @@ class ExecutorGateway:
         """
         return installation in self._replica.state.installations or any(
             (isinstance(inbound, InstallationChanged) and inbound.installation == installation)
-            or (
-                (source := get_inbound_source(inbound)) is not None
-                and source.installation == installation
-            )
+            or ((source := get_inbound_source(inbound)) is not None and source.installation == installation)
             for inbound in self._replica.inbounds.values()
         )
 
@@ -164,9 +138,7 @@ class ExecutorClient:
         """Let the executor send ``call`` to GitHub as the App, and return the outcome."""
         request_body = json.dumps((call.method, call.path, self._progress.applied)).encode()
         try:
-            return GitHubAnswer(
-                *json.loads(await self._ask_executor(_APP_CALL_TOPIC, request_body))
-            )
+            return GitHubAnswer(*json.loads(await self._ask_executor(_APP_CALL_TOPIC, request_body)))
         except Outage as outage:
             return NoAnswer(str(outage), sent=False)
 
@@ -176,9 +148,7 @@ class ExecutorClient:
         It also waits until this replica has applied as much as the executor, so that it knows the executor's
         policy.
         """
-        applied, event, payload = (
-            await self._ask_executor(_DELIVERY_TOPIC, delivery.encode())
-        ).split(b" ", 2)
+        applied, event, payload = (await self._ask_executor(_DELIVERY_TOPIC, delivery.encode())).split(b" ", 2)
         await self._progress.wait_until_applied(int(applied))
         return (event.decode(), payload) if event else None
 

@@ -122,9 +122,7 @@ class MissedWebhookSweeper:
             log.warning("a webhook is still not in the log", key=cause, tries=tries)
         try:
             payload = await self.deliveries.load_payload(attempt)
-            return (
-                await self._endpoint.receive_delivery(attempt.event, attempt.delivery, payload)
-            ).status == 202
+            return (await self._endpoint.receive_delivery(attempt.event, attempt.delivery, payload)).status == 202
         except Outage as outage:
             log.warning("webhook not committed", key=cause, why=str(outage))
             return True

@@ -107,10 +107,7 @@ class RequestReviewer:
         if refusal.startswith(UNCHECKED):
             self._errors_by_kind[kind] = refusal.removeprefix(UNCHECKED).lstrip(": ")
         else:
-            self.refusals_by_origin[origin] = (
-                self.refusals_by_origin.get(origin, (0, ""))[0] + 1,
-                refusal,
-            )
+            self.refusals_by_origin[origin] = (self.refusals_by_origin.get(origin, (0, ""))[0] + 1, refusal)
 
     async def _find_batch_refusal(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         if origin != EXECUTOR and len(batch) > 1:
@@ -150,9 +147,7 @@ class RequestReviewer:
             return ALTERED_REFUSAL
         if not self._endpoint.admits(translated):
             return "the policy does not list the owner of this webhook"
-        expected = codec.encode_as_proposal(
-            Received(translated.inbound), proposal.key, translated.texts
-        )
+        expected = codec.encode_as_proposal(Received(translated.inbound), proposal.key, translated.texts)
         return None if proposal == expected else ALTERED_REFUSAL
 
     async def _wait_for_delivery(self, delivery: DeliveryId) -> tuple[str, bytes] | None:

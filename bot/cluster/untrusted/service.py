@@ -58,10 +58,7 @@ class _DecisionsOnlyLog:
     log: Log
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        if any(
-            proposal.kind not in (codec.get_kind_name(Decided), codec.get_kind_name(Parked))
-            for proposal in batch
-        ):
+        if any(proposal.kind not in (codec.get_kind_name(Decided), codec.get_kind_name(Parked)) for proposal in batch):
             raise Refused("a replica of a PBFT group takes no commands: run this at the executor")
         return await self.log.append(batch)
 
@@ -81,12 +78,7 @@ class PbftService:
     """
 
     def __init__(
-        self,
-        file: PbftFile,
-        history: History,
-        settings: Settings,
-        now: Callable[[], Instant],
-        timeouts: PbftTimeouts,
+        self, file: PbftFile, history: History, settings: Settings, now: Callable[[], Instant], timeouts: PbftTimeouts
     ) -> None:
         self._file, self._now, self._timeouts = file, now, timeouts
         credentials = load_member_credentials(file)
@@ -95,9 +87,7 @@ class PbftService:
         members = {NodeId(number): party for number, party in enumerate(file.members)}
         ids = {party.name: to_pbft_replica_id(node) for node, party in members.items()}
         self.mesh = Mesh(file.group, to_pbft_replica_id(file.me), credentials, ids)
-        self.mesh.update_connections_and_revocations(
-            {party.name: party.address for party in file.members}, ()
-        )
+        self.mesh.update_connections_and_revocations({party.name: party.address for party in file.members}, ())
         keys = Ed25519Keys(file.key, {node: party.public_key for node, party in members.items()})
         committee = Committee(file.group, len(members) - 1, file.me, keys)
         self.engine = PbftEngine(history, committee, self.mesh, now, timeouts.pace)
@@ -108,14 +98,8 @@ class PbftService:
         self._connected = asyncio.Event()
         self._executor_client = ExecutorClient(self.mesh, self._progress)
         self.relay = None if file.is_executor else self._executor_client.send_as_app
-        self._reports, self._checkpoints = (
-            ReportExchange(self.mesh),
-            StateCheckpoints(hash_state_in_thread),
-        )
-        self._settings_hashes, self._version = (
-            SettingsHashes.from_settings(settings),
-            get_own_version(),
-        )
+        self._reports, self._checkpoints = (ReportExchange(self.mesh), StateCheckpoints(hash_state_in_thread))
+        self._settings_hashes, self._version = (SettingsHashes.from_settings(settings), get_own_version())
 
     def restrict_log(self, agreement: Log) -> Log:
         """Return the log that this member's ``Replica`` may append to. Only the executor gets the unrestricted one."""
@@ -129,16 +113,10 @@ class PbftService:
             replace(endpoint, propose=WebhookIntake(agreement, replica).enqueue) for _ in range(2)
         )
         self._replica = replica
-        self._reviewer = RequestReviewer(
-            replica, github, endpoint, self._executor_client, self._timeouts
-        )
-        self._sweeper = MissedWebhookSweeper(
-            replica, github, sweeper_endpoint, self._now, self._timeouts
-        )
+        self._reviewer = RequestReviewer(replica, github, endpoint, self._executor_client, self._timeouts)
+        self._sweeper = MissedWebhookSweeper(replica, github, sweeper_endpoint, self._now, self._timeouts)
         if self._file.is_executor:
-            ExecutorGateway(
-                self.mesh, replica, github, self._progress, self._sweeper.deliveries.find
-            )
+            ExecutorGateway(self.mesh, replica, github, self._progress, self._sweeper.deliveries.find)
         self._progress.set_applied(replica.state.applied)
         self._connected.set()
         return public_endpoint
@@ -167,9 +145,7 @@ class PbftService:
             raise errors.exceptions[0] from None
 
     def build_status(self) -> GroupStatus:
-        return build_pbft_status(
-            self._file, self.engine.member, self._reports.current, self.mesh.connection_problems
-        )
+        return build_pbft_status(self._file, self.engine.member, self._reports.current, self.mesh.connection_problems)
 
     def check_readiness(self) -> Check:
         """Report whether the webhooks that this member takes can be committed."""
@@ -178,9 +154,7 @@ class PbftService:
             return Check(ok=False, detail="the group does not work: see `ecos group status`")
         return Check(ok=True, detail=f"view {status.term}, led by {status.leader}")
 
-    def wrap_terminal_handler(
-        self, _: Replica, replica_handler: TerminalHandler
-    ) -> TerminalHandler:
+    def wrap_terminal_handler(self, _: Replica, replica_handler: TerminalHandler) -> TerminalHandler:
         """Return a handler that answers ``ecos group`` requests, and passes all others to a single replica's
         handler.
         """
@@ -193,20 +167,13 @@ class PbftService:
                     "a PBFT group has fixed members, which choose their primary: "
                     "see docs/reference/machines.md to replace one"
                 )
-            if request.keys() & {"words", "erase", "unpark"} and not has_pbft_quorum(
-                status := self.build_status()
-            ):
-                raise Outage(
-                    f"{render_group_summary(status)} The command was not sent: try again later."
-                )
+            if request.keys() & {"words", "erase", "unpark"} and not has_pbft_quorum(status := self.build_status()):
+                raise Outage(f"{render_group_summary(status)} The command was not sent: try again later.")
             if "group" in request:
                 return dict(to_plain(self.build_status()))
             if "report" in request:
                 status = self.build_status()
-                group_fields = {
-                    "group": to_plain(status),
-                    "group_summary": render_group_summary(status),
-                }
+                group_fields = {"group": to_plain(status), "group_summary": render_group_summary(status)}
                 return {**await replica_handler(request), **group_fields}
             return await replica_handler(request)
 
@@ -257,16 +224,8 @@ class PbftService:
         return await self._reviewer.check(origin, batch)
 
     def _exchange_reports(self) -> None:
-        applied, digests, able = (
-            self._progress.applied,
-            self._checkpoints.digests,
-            not self.starting,
-        )
-        own_report = Report(
-            __version__, self._version, applied, self.starting, able, digests, self._settings_hashes
-        )
+        applied, digests, able = (self._progress.applied, self._checkpoints.digests, not self.starting)
+        own_report = Report(__version__, self._version, applied, self.starting, able, digests, self._settings_hashes)
         trouble = self._sweeper.deliveries.last_error or self._reviewer.last_error or ""
-        refused = tuple(
-            (origin, *refusal) for origin, refusal in self._reviewer.refusals_by_origin.items()
-        )
+        refused = tuple((origin, *refusal) for origin, refusal in self._reviewer.refusals_by_origin.items())
         self._reports.exchange(changed(own_report, trouble=trouble, refused=refused))

@@ -7,13 +7,7 @@ from prometheus_client.core import CounterMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from bot.cluster.group.reports import Report
-from bot.cluster.group.status import (
-    ACTIVE_ROLES,
-    GroupStatus,
-    LieEvidence,
-    MemberStatus,
-    SignedVote,
-)
+from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus, LieEvidence, MemberStatus, SignedVote
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.config.pbft import PbftFile
 from bot.consensus.pbft.committee import EXECUTOR, Committee
@@ -50,13 +44,10 @@ def build_pbft_status(
     """
     committee = member.committee
     rows = tuple(
-        _build_member_status(file, member, reports, problems, node)
-        for node in (EXECUTOR, *committee.replicas)
+        _build_member_status(file, member, reports, problems, node) for node in (EXECUTOR, *committee.replicas)
     )
     replicas_up = [row for row in rows[1:] if row.role in ACTIVE_ROLES]
-    executor_report, own_report = (
-        reports.get(to_pbft_replica_id(node)) for node in (EXECUTOR, file.me)
-    )
+    executor_report, own_report = (reports.get(to_pbft_replica_id(node)) for node in (EXECUTOR, file.me))
     can_decide = len(replicas_up) >= committee.quorum_size and not member.in_view_change
     acting = can_decide and executor_report is not None and executor_report.able
     return GroupStatus(
@@ -70,33 +61,20 @@ def build_pbft_status(
         healthy=acting and all(row.healthy for row in rows),
         version=str(own_report.version) if own_report else None,
         members=rows,
-        lies=tuple(
-            _build_lie_evidence(file, committee, member.proofs[node])
-            for node in sorted(member.proofs)
-        ),
+        lies=tuple(_build_lie_evidence(file, committee, member.proofs[node]) for node in sorted(member.proofs)),
     )
 
 
 def _build_member_status(
-    file: PbftFile,
-    member: PbftMember,
-    reports: ReportsByReplica,
-    problems: Mapping[str, str],
-    node: NodeId,
+    file: PbftFile, member: PbftMember, reports: ReportsByReplica, problems: Mapping[str, str], node: NodeId
 ) -> MemberStatus:
     party, lied = file.members[node], node in member.proofs
     row = MemberStatus(party.name, party.address, (), lied=lied)
     report, own_report = (reports.get(to_pbft_replica_id(node_id)) for node_id in (node, file.me))
     if report is None or own_report is None:
         return replace(row, note=_sanitize_text(problems.get(party.name, "no answer"), 200))
-    same_state, same_app = (
-        report.has_same_state(own_report),
-        bool(report.setup.secrets & own_report.setup.secrets),
-    )
-    same_version, refusal_note = (
-        report.version == own_report.version,
-        _describe_refusals(file, member, reports, node),
-    )
+    same_state, same_app = (report.has_same_state(own_report), bool(report.setup.secrets & own_report.setup.secrets))
+    same_version, refusal_note = (report.version == own_report.version, _describe_refusals(file, member, reports, node))
     notes = {
         "it signed two votes that contradict each other": lied,
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {file.name}": not same_app,
@@ -119,9 +97,7 @@ def _build_member_status(
     )
 
 
-def _describe_refusals(
-    file: PbftFile, member: PbftMember, reports: ReportsByReplica, node: NodeId
-) -> str:
+def _describe_refusals(file: PbftFile, member: PbftMember, reports: ReportsByReplica, node: NodeId) -> str:
     """Return a note on how many requests of ``node`` the replicas refused, or an empty string if none.
 
     Only what f + 1 replicas report counts, so that a liar cannot blame an honest member.
@@ -129,24 +105,18 @@ def _describe_refusals(
     refusal_rows = []
     for replica in member.committee.replicas:
         report = reports.get(to_pbft_replica_id(replica))
-        refusals = (
-            refusal[1:] for refusal in (report.refused if report else ()) if refusal[0] == node
-        )
+        refusals = (refusal[1:] for refusal in (report.refused if report else ()) if refusal[0] == node)
         refusal_rows.append((*next(refusals, (0, "")), file.members[replica].name))
     count, reason, reporter = sorted(refusal_rows)[-member.committee.max_faulty - 1]
     if count <= 0:
         return ""
     requests = "1 request" if count == 1 else f"{count} requests"
-    return (
-        f"the replicas refused {requests} from it; {reporter} says: {_sanitize_text(reason, 200)}"
-    )
+    return f"the replicas refused {requests} from it; {reporter} says: {_sanitize_text(reason, 200)}"
 
 
 def _build_lie_evidence(file: PbftFile, committee: Committee, proof: Proof) -> LieEvidence:
     def to_signed_vote(vote: Vote) -> SignedVote:
-        return SignedVote(
-            vote.digest.hex(), committee.encode_for_signing(vote).hex(), vote.signature.hex()
-        )
+        return SignedVote(vote.digest.hex(), committee.encode_for_signing(vote).hex(), vote.signature.hex())
 
     vote, party = proof.first, file.members[proof.first.signer]
     if vote.phase is Phase.CHECKPOINT:

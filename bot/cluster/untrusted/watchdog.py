@@ -37,9 +37,7 @@ async def watch_primary(engine: PbftEngine, replica: Replica, period_seconds: fl
     backoffs: dict[str, tuple[int, int]] = {}
     for check_number in count():
         await asyncio.sleep(period_seconds / CHECKS_PER_PERIOD)
-        backoffs = {
-            cause: backoff for cause, backoff in backoffs.items() if cause in replica.inbounds
-        }
+        backoffs = {cause: backoff for cause, backoff in backoffs.items() if cause in replica.inbounds}
         cause = next(
             (
                 candidate

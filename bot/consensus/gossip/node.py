@@ -34,9 +34,7 @@ class GossipNode:
         self._pushed_lengths: dict[m.StreamId, int] = {}
         self._last_notification_numbers: dict[int, int] = {}
 
-    def update_time_and_members(
-        self, now: int, members: Collection[str], connected: Collection[str]
-    ) -> None:
+    def update_time_and_members(self, now: int, members: Collection[str], connected: Collection[str]) -> None:
         """Set the current time, the members and the connections. Newly connected members get a heartbeat at once."""
         self._now = now
         names = sorted(name for name in members if name != self._name)
@@ -45,9 +43,7 @@ class GossipNode:
             self._connected_names,
             [name for name in names if name in connected],
         )
-        if newly_connected := [
-            name for name in self._connected_names if name not in previously_connected
-        ]:
+        if newly_connected := [name for name in self._connected_names if name not in previously_connected]:
             self._send_heartbeat(newly_connected)
 
     def tick(self) -> None:
@@ -92,11 +88,7 @@ class GossipNode:
         standings = []
         for name, peer in self._peers.items():
             peer_lengths = peer.lengths.topics.get(topic, {})
-            age = (
-                None
-                if peer.lengths.confirmed_at is None
-                else Duration(self._now - peer.lengths.confirmed_at)
-            )
+            age = None if peer.lengths.confirmed_at is None else Duration(self._now - peer.lengths.confirmed_at)
             standings.append(
                 Standing(
                     name,
@@ -108,9 +100,7 @@ class GossipNode:
             )
         return standings
 
-    def list_unsynced_peers(
-        self, topic: str, required_lengths: Mapping[str, int], ticket: int
-    ) -> list[str]:
+    def list_unsynced_peers(self, topic: str, required_lengths: Mapping[str, int], ticket: int) -> list[str]:
         """Return the live members that are not known to be in sync with this one in ``topic``.
 
         These are members that have answered no question after ``ticket``, lack some of ``required_lengths``,
@@ -170,13 +160,7 @@ class GossipNode:
 
     def _send_heartbeat(self, recipients: list[str]) -> None:
         self._length_changes.refresh(self._piece_store.lengths())
-        own_pulse = m.Pulse(
-            self._name,
-            self._make_next_stamp(),
-            0,
-            self._length_changes.version,
-            self._presence.stamp,
-        )
+        own_pulse = m.Pulse(self._name, self._make_next_stamp(), 0, self._length_changes.version, self._presence.stamp)
         pulses = [peer.build_pulse(self._now) for peer in self._peers.values()]
         self.outbox.append((recipients, m.Beat([own_pulse, *pulses])))
 
@@ -206,9 +190,7 @@ class GossipNode:
                 self.announce_presence(self._presence.body)
             self._send_heartbeat(self._connected_names)
 
-    def _ask_for_lengths(
-        self, peer: PeerState, own_version: m.LengthsVersion | None = None
-    ) -> None:
+    def _ask_for_lengths(self, peer: PeerState, own_version: m.LengthsVersion | None = None) -> None:
         self.ticket += 1
         self._send_or_relay(peer, m.Ask(self.ticket, peer.lengths.version, own_version))
 
@@ -225,9 +207,7 @@ class GossipNode:
 
     def _pull_missing_updates(self, peer: PeerState) -> None:
         is_direct = peer.name in self._connected_names and peer.is_directly_reachable(self._now)
-        if is_direct and (
-            pull := self._pulls.start_pull(peer, self._length_changes.version, self._now)
-        ):
+        if is_direct and (pull := self._pulls.start_pull(peer, self._length_changes.version, self._now)):
             self.outbox.append(([peer.name], pull))
 
     def _store_pieces(self, peer: PeerState, pieces: list[m.Piece]) -> bool:
@@ -258,32 +238,22 @@ class GossipNode:
         self.notifications.append(news.body)
         return True
 
-    def _spread_rumor(
-        self, news: m.Push | m.Presence | m.Notification, reached: Collection[str] = ()
-    ) -> None:
+    def _spread_rumor(self, news: m.Push | m.Presence | m.Notification, reached: Collection[str] = ()) -> None:
         """Send ``news`` to the connected members that it has not reached yet.
 
         A member behind a silent connection does not count as reached, so the other members try to reach it
         too.
         """
         if recipients := [name for name in self._connected_names if name not in reached]:
-            near = [
-                name for name in recipients if self._peers[name].is_directly_reachable(self._now)
-            ]
+            near = [name for name in recipients if self._peers[name].is_directly_reachable(self._now)]
             self.outbox.append((recipients, m.Rumor(sorted({self._name, *reached, *near}), news)))
 
     def _choose_next_hop(self, peer: PeerState) -> str | None:
         """Return the connected member through which ``peer`` is best reached, which may be ``peer`` itself, or None."""
-        candidates = (
-            (peer.name, peer.via)
-            if peer.is_directly_reachable(self._now)
-            else (peer.via, peer.name)
-        )
+        candidates = (peer.name, peer.via) if peer.is_directly_reachable(self._now) else (peer.via, peer.name)
         return next((name for name in candidates if name in self._connected_names), None)
 
-    def _send_or_relay(
-        self, peer: PeerState, message: m.Ask | m.Report, path: Collection[str] = ()
-    ) -> None:
+    def _send_or_relay(self, peer: PeerState, message: m.Ask | m.Report, path: Collection[str] = ()) -> None:
         next_hop = self._choose_next_hop(peer)
         if next_hop == peer.name and not path:
             self.outbox.append(([peer.name], message))

@@ -43,15 +43,10 @@ class PeerState:
 
     def is_directly_reachable(self, now: int) -> bool:
         """Return whether a message has arrived from the member itself within the last two rounds."""
-        return (
-            self.last_message_at is not None
-            and now - self.last_message_at < 2 * HEARTBEAT_INTERVAL_MS
-        )
+        return self.last_message_at is not None and now - self.last_message_at < 2 * HEARTBEAT_INTERVAL_MS
 
     def build_pulse(self, now: int) -> Pulse:
-        return Pulse(
-            self.name, self.stamp, now - self._last_heartbeat_at, self._version, self.presence.stamp
-        )
+        return Pulse(self.name, self.stamp, now - self._last_heartbeat_at, self._version, self.presence.stamp)
 
     def apply_pulse(self, pulse: Pulse, via: str, now: int) -> bool:
         """Record a heartbeat of the member, and return whether it was new."""

@@ -66,9 +66,7 @@ class PieceStore:
     def add(self, piece: Piece) -> bool:
         """Store the updates of ``piece`` that continue its stream, and return whether the stream grew."""
         overlap = self.get_length(piece.stream) - piece.start
-        if overlap < 0 or not self.is_missing_updates(
-            piece.stream, piece.start + len(piece.updates)
-        ):
+        if overlap < 0 or not self.is_missing_updates(piece.stream, piece.start + len(piece.updates)):
             return False
         try:
             self._streams.extend(*piece.stream, piece.updates[overlap:])
@@ -113,15 +111,11 @@ class PullTracker:
     def start_pull(self, peer: PeerState, own_version: LengthsVersion, now: int) -> Pull | None:
         """Return a request for the updates that only ``peer`` has, or None if nothing should be pulled from it now."""
         versions = own_version, peer.lengths.version
-        if peer.name in self._open_pulls or (
-            peer.synced_versions == versions and not peer.offered_lengths
-        ):
+        if peer.name in self._open_pulls or (peer.synced_versions == versions and not peer.offered_lengths):
             return None
         missing = dict.fromkeys(self._iter_missing_streams(peer))
         peer.offered_lengths, peer.synced_versions = {}, None if missing else versions
-        being_pulled = {
-            stream for open_pull in self._open_pulls.values() for stream, _ in open_pull.pull.rows
-        }
+        being_pulled = {stream for open_pull in self._open_pulls.values() for stream, _ in open_pull.pull.rows}
         available = [stream for stream in missing if stream not in being_pulled]
         if not available:
             return None
@@ -147,7 +141,5 @@ class PullTracker:
             peer_lengths = peer.lengths.topics.get(topic, own_lengths)
             if peer_lengths != own_lengths:
                 yield from (
-                    (topic, origin)
-                    for origin in peer_lengths
-                    if peer_lengths[origin] > own_lengths.get(origin, 0)
+                    (topic, origin) for origin in peer_lengths if peer_lengths[origin] > own_lengths.get(origin, 0)
                 )

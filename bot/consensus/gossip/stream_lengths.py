@@ -48,15 +48,11 @@ class LengthChangeLog:
         self._change_count += 1  # a new topic without streams is a change too
         for topic in {**self._topics, **lengths}:
             if self._topics.get(topic) != lengths.get(topic):
-                self._record_topic_changes(
-                    topic, self._topics.pop(topic, {}), lengths.get(topic, {})
-                )
+                self._record_topic_changes(topic, self._topics.pop(topic, {}), lengths.get(topic, {}))
                 if topic in lengths:
                     self._topics[topic] = dict(lengths[topic])
 
-    def _record_topic_changes(
-        self, topic: str, old: Mapping[str, int], new: Mapping[str, int]
-    ) -> None:
+    def _record_topic_changes(self, topic: str, old: Mapping[str, int], new: Mapping[str, int]) -> None:
         for origin in {**old, **new}:
             if old.get(origin, 0) != new.get(origin, 0):
                 self._change_count += 1

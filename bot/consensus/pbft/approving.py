@@ -42,10 +42,7 @@ def has_new_information(member: PbftMember, message: Requests) -> bool:
     """Return whether ``message`` tells this member enough to be worth the check of its signature."""
     if message.refused or not member.is_voter:
         return bool(message.refused)
-    settled = (
-        digest in member.recently_executed or digest in member.pool.ready
-        for digest in message.approved
-    )
+    settled = (digest in member.recently_executed or digest in member.pool.ready for digest in message.approved)
     return bool(message.submitted) or not all(settled)
 
 
@@ -78,9 +75,7 @@ def record_check_result(member: PbftMember, digest: Digest, refusal: str | None)
     if refusal is None:
         _approve_request(member, digest)
     else:
-        reason = (
-            refusal[:MAX_REASON_LENGTH].encode(errors="replace").decode()
-        )  # without lone surrogates
+        reason = refusal[:MAX_REASON_LENGTH].encode(errors="replace").decode()  # without lone surrogates
         member.pool.outgoing_refusals[digest] = reason
         _record_refusal(member, digest, member.me, reason)
     _count_approvals(member, digest)
@@ -89,11 +84,7 @@ def record_check_result(member: PbftMember, digest: Digest, refusal: str | None)
 def start_delayed_checks(member: PbftMember) -> None:
     """Start the checks of the requests that have waited until their base batch was executed here."""
     ahead = member.pool.awaiting_base
-    for digest in [
-        request_digest
-        for request_digest, request in ahead.items()
-        if request.base <= member.last_executed
-    ]:
+    for digest in [request_digest for request_digest, request in ahead.items() if request.base <= member.last_executed]:
         member.output.checks.append((digest, ahead.pop(digest)))
 
 
@@ -105,17 +96,11 @@ def expire_and_resend_requests(member: PbftMember) -> None:
     pool, options, now = member.pool, member.options, member.ticks
     for digest, waiting in [*pool.waiting.items()]:
         is_own, approved = waiting.own, pool.is_approved_by(digest, member.me)
-        if _is_expired(member, waiting.request) or (
-            not is_own and now - waiting.heard > options.forget
-        ):
+        if _is_expired(member, waiting.request) or (not is_own and now - waiting.heard > options.forget):
             pool.drop(digest)
             if is_own:
                 member.output.expired.append(digest)
-        elif (
-            (is_own or approved)
-            and now >= waiting.again_at
-            and len(pool.outgoing_requests) < options.batch
-        ):
+        elif (is_own or approved) and now >= waiting.again_at and len(pool.outgoing_requests) < options.batch:
             waiting.repeats += 1
             longest_pause = MAX_RESEND_FACTOR * options.again
             waiting.again_at = now + compute_backoff(options.again, waiting.repeats, longest_pause)
@@ -130,14 +115,10 @@ def flush_requests(member: PbftMember) -> None:
     while pool.outgoing_requests or pool.outgoing_approvals or pool.outgoing_refusals:
         count = count_fitting_requests(pool.outgoing_requests, member)
         message = Requests(
-            tuple(pool.outgoing_requests[:count]),
-            tuple(pool.outgoing_approvals),
-            tuple(pool.outgoing_refusals.items()),
+            tuple(pool.outgoing_requests[:count]), tuple(pool.outgoing_approvals), tuple(pool.outgoing_refusals.items())
         )
         signed = member.committee.sign_statement(message)
-        member.output.early += (
-            [(None, signed)] if message.refused else member.address_to_replicas(signed)
-        )
+        member.output.early += [(None, signed)] if message.refused else member.address_to_replicas(signed)
         pool.outgoing_requests, pool.outgoing_approvals, pool.outgoing_refusals = (
             pool.outgoing_requests[count:],
             [],
@@ -171,9 +152,7 @@ def _handle_submitted_request(member: PbftMember, sender: NodeId, request: Reque
         member.dropped["a request with wrong attachments"] += 1
     elif digest in member.recently_executed or _is_expired(member, request):
         return
-    elif (is_from_origin and pool.has_room(request)) or pool.count_approvals(
-        digest
-    ) > member.committee.max_faulty:
+    elif (is_from_origin and pool.has_room(request)) or pool.count_approvals(digest) > member.committee.max_faulty:
         _add_to_pool(member, digest, request)
 
 
@@ -217,6 +196,4 @@ def _record_refusal(member: PbftMember, digest: Digest, replica: NodeId, reason:
         return
     waiting.refusals[replica] = reason[:MAX_REASON_LENGTH]
     if waiting.own and len(waiting.refusals) == member.committee.max_faulty + 1:
-        member.output.disputed.append(
-            (digest, waiting.refusals.get(member.me, waiting.refusals[replica]))
-        )
+        member.output.disputed.append((digest, waiting.refusals.get(member.me, waiting.refusals[replica])))

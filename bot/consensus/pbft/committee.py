@@ -62,44 +62,24 @@ class Committee:
 
     def sign_vote(self, phase: Phase, view: int, seq: int, digest: Digest) -> Vote:
         unsigned = Vote(phase, view, seq, digest, self.me, b"")
-        return Vote(
-            phase, view, seq, digest, self.me, self._keys.sign(self.encode_for_signing(unsigned))
-        )
+        return Vote(phase, view, seq, digest, self.me, self._keys.sign(self.encode_for_signing(unsigned)))
 
     def sign_statement(self, statement: Statement) -> Signed:
         body = encode(statement)
-        return Signed(
-            self.me, body, self._keys.sign(self.encode_for_signing(Signed(self.me, body, b"")))
-        )
+        return Signed(self.me, body, self._keys.sign(self.encode_for_signing(Signed(self.me, body, b""))))
 
     def encode_for_signing(self, message: Vote | Signed) -> bytes:
         """Return the bytes that the signature of ``message`` covers."""
         if isinstance(message, Signed):
-            return encode(
-                (
-                    _SIGNATURE_DOMAIN,
-                    self.group,
-                    "statement",
-                    message.signer,
-                    hash_bytes(message.body),
-                )
-            )
-        parts = (
-            message.phase.name.lower(),
-            message.signer,
-            message.view,
-            message.seq,
-            message.digest,
-        )
+            return encode((_SIGNATURE_DOMAIN, self.group, "statement", message.signer, hash_bytes(message.body)))
+        parts = (message.phase.name.lower(), message.signer, message.view, message.seq, message.digest)
         return encode((_SIGNATURE_DOMAIN, self.group, *parts))
 
     def is_authentic(self, message: Vote | Signed) -> bool:
         """Return whether the signature of ``message`` is valid. A vote must also come from a replica."""
         if isinstance(message, Vote) and message.signer not in self.replicas:
             return False
-        return self._keys.verify(
-            message.signer, self.encode_for_signing(message), message.signature
-        )
+        return self._keys.verify(message.signer, self.encode_for_signing(message), message.signature)
 
     def build_certificate(self, votes: Sequence[Vote]) -> Certificate | None:
         """Combine equal votes of different replicas into a certificate, or return None if they are not a quorum."""
@@ -121,17 +101,10 @@ class Committee:
     def is_valid_proof(self, proof: Proof) -> bool:
         """Return whether ``proof`` holds two authentic votes that contradict each other."""
         first, second = proof.first, proof.second
-        return (
-            are_conflicting_votes(first, second)
-            and self.is_authentic(first)
-            and self.is_authentic(second)
-        )
+        return are_conflicting_votes(first, second) and self.is_authentic(first) and self.is_authentic(second)
 
 
 def are_conflicting_votes(first: Vote, second: Vote) -> bool:
     """Return whether one signer voted for two different digests in the same phase, view and sequence number."""
     place = (first.signer, first.phase, first.view, first.seq)
-    return (
-        place == (second.signer, second.phase, second.view, second.seq)
-        and first.digest != second.digest
-    )
+    return place == (second.signer, second.phase, second.view, second.seq) and first.digest != second.digest

@@ -20,9 +20,7 @@ class Ed25519Keys:
 
     def __init__(self, private_key: bytes, public_keys: Mapping[NodeId, bytes]) -> None:
         self._private_key = Ed25519PrivateKey.from_private_bytes(private_key)
-        self._public_keys = {
-            node: Ed25519PublicKey.from_public_bytes(key) for node, key in public_keys.items()
-        }
+        self._public_keys = {node: Ed25519PublicKey.from_public_bytes(key) for node, key in public_keys.items()}
 
     def sign(self, data: bytes) -> bytes:
         return self._private_key.sign(data)

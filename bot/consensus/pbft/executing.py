@@ -2,15 +2,7 @@
 
 from bot.consensus.pbft import approving
 from bot.consensus.pbft.member import PbftMember, SequenceSlot
-from bot.consensus.pbft.messages import (
-    Batch,
-    Certificate,
-    Digest,
-    Hashed,
-    Phase,
-    hash_batch,
-    hash_bytes,
-)
+from bot.consensus.pbft.messages import Batch, Certificate, Digest, Hashed, Phase, hash_batch, hash_bytes
 from bot.consensus.pbft.storage import Done, ExecutedBatch, RecordKind
 from bot.errors import BrokenInvariant
 
@@ -37,33 +29,23 @@ def adopt_stable_checkpoint(member: PbftMember, checkpoint: Certificate) -> None
     member.stable_checkpoint = checkpoint
     member.store_hard_state(sync=False)  # a vote in the new window is synced, and this with it
     last_obsolete_seq = min(checkpoint.seq, member.last_executed)
-    member.slots = {
-        seq: later_slot for seq, later_slot in member.slots.items() if seq > last_obsolete_seq
-    }
+    member.slots = {seq: later_slot for seq, later_slot in member.slots.items() if seq > last_obsolete_seq}
 
 
-def _execute_batch(
-    member: PbftMember, slot: SequenceSlot, certificate: Certificate, hashed_batch: Hashed
-) -> None:
+def _execute_batch(member: PbftMember, slot: SequenceSlot, certificate: Certificate, hashed_batch: Hashed) -> None:
     seq, lifetime = slot.seq, member.options.lifetime
     effective_requests = {
         digest: request
         for digest, request in zip(hashed_batch.requests, hashed_batch.batch.requests, strict=True)
         if digest not in member.recently_executed and request.base < seq <= request.base + lifetime
     }
-    member.last_executed, member.chain_digest = (
-        seq,
-        hash_bytes(member.chain_digest + hashed_batch.digest),
-    )
+    member.last_executed, member.chain_digest = (seq, hash_bytes(member.chain_digest + hashed_batch.digest))
     member.remember_executed_requests(tuple(effective_requests))
     for digest in effective_requests:
         member.pool.drop(digest)
     member.output.executed.append(ExecutedBatch(hashed_batch.batch, effective_requests))
     member.store_record(
-        RecordKind.DONE,
-        seq,
-        Done(certificate, member.chain_digest, tuple(effective_requests)),
-        sync=False,
+        RecordKind.DONE, seq, Done(certificate, member.chain_digest, tuple(effective_requests)), sync=False
     )
     member.store_hard_state(sync=False)
     if slot.accepted is not None:
@@ -76,11 +58,7 @@ def _execute_batch(
         del member.slots[seq]
     if seq == member.stable_checkpoint.seq:
         _require_matching_checkpoint(member.stable_checkpoint, member.chain_digest)
-    elif (
-        seq > member.stable_checkpoint.seq
-        and seq % member.options.checkpoint == 0
-        and member.is_voter
-    ):
+    elif seq > member.stable_checkpoint.seq and seq % member.options.checkpoint == 0 and member.is_voter:
         _vote_for_checkpoint(member, slot)
     approving.start_delayed_checks(member)
 

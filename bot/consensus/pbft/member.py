@@ -21,15 +21,7 @@ from bot.consensus.pbft.messages import (
 )
 from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.pool import RequestPool
-from bot.consensus.pbft.storage import (
-    Done,
-    Hard,
-    OutgoingMessage,
-    PbftReady,
-    PbftStorage,
-    Promise,
-    RecordKind,
-)
+from bot.consensus.pbft.storage import Done, Hard, OutgoingMessage, PbftReady, PbftStorage, Promise, RecordKind
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
 
@@ -54,11 +46,7 @@ class SequenceSlot:
     def list_matching_votes(self, vote: Vote) -> list[Vote]:
         """Return the votes with the same phase, view and digest as ``vote``."""
         subject = (vote.phase, vote.view, vote.digest)
-        return [
-            other
-            for other in self.votes.values()
-            if (other.phase, other.view, other.digest) == subject
-        ]
+        return [other for other in self.votes.values() if (other.phase, other.view, other.digest) == subject]
 
 
 class PbftMember:
@@ -70,9 +58,7 @@ class PbftMember:
     def __init__(self, committee: Committee, storage: PbftStorage, options: Options) -> None:
         self.committee, self.storage, self.options = committee, storage, options
         self.me = committee.me
-        hard_state = next(
-            (decode(data, Hard) for _, data in self._read_records(RecordKind.HARD)), Hard()
-        )
+        hard_state = next((decode(data, Hard) for _, data in self._read_records(RecordKind.HARD)), Hard())
         self.view: int = hard_state.view
         self.in_view_change: bool = hard_state.changing
         """Whether the member has left the view before ``view``, and waits for the new primary."""
@@ -133,11 +119,7 @@ class PbftMember:
 
     def should_keep_votes(self, seq: int) -> bool:
         """Return whether votes on ``seq`` are kept. This bounds the memory that a liar can fill."""
-        return (
-            min(self.stable_checkpoint.seq, self.last_executed)
-            < seq
-            <= self.last_executed + 2 * self.options.window
-        )
+        return min(self.stable_checkpoint.seq, self.last_executed) < seq <= self.last_executed + 2 * self.options.window
 
     def get_or_create_slot(self, seq: int) -> SequenceSlot:
         return self.slots.get(seq) or self.slots.setdefault(seq, SequenceSlot(seq))
@@ -157,9 +139,7 @@ class PbftMember:
 
     def cast_vote(self, phase: Phase, view: int, seq: int, digest: Digest) -> Vote:
         """Sign a vote, record it in its slot, and return it. The vote is not sent."""
-        vote = self.get_or_create_slot(seq).votes[phase, self.me] = self.committee.sign_vote(
-            phase, view, seq, digest
-        )
+        vote = self.get_or_create_slot(seq).votes[phase, self.me] = self.committee.sign_vote(phase, view, seq, digest)
         return vote
 
     def send(self, message: Message, to: NodeId | None = None) -> None:
@@ -173,21 +153,13 @@ class PbftMember:
         """Return ``message`` addressed to each other replica, but not to the executor."""
         return [(replica, message) for replica in self.committee.replicas if replica != self.me]
 
-    def store_record(
-        self, kind: RecordKind, number: int, value: object, *, sync: bool = True
-    ) -> None:
+    def store_record(self, kind: RecordKind, number: int, value: object, *, sync: bool = True) -> None:
         """Queue a record for the next write. A ``value`` of None deletes the record."""
         self.output.records[kind.value, number] = None if value is None else encode(value)
         self.output.sync |= sync
 
     def store_hard_state(self, *, sync: bool) -> None:
-        hard_state = Hard(
-            self.view,
-            self.in_view_change,
-            self.stable_checkpoint,
-            self.last_executed,
-            self.chain_digest,
-        )
+        hard_state = Hard(self.view, self.in_view_change, self.stable_checkpoint, self.last_executed, self.chain_digest)
         self.store_record(RecordKind.HARD, 0, hard_state, sync=sync)
 
     def store_promise(self, slot: SequenceSlot) -> None:
@@ -199,9 +171,7 @@ class PbftMember:
         self.store_record(RecordKind.PROMISE, slot.seq, Promise(slot.accepted, slot.prepared))
         if slot.accepted.digest in slot.batches and slot.accepted.digest not in slot.held:
             slot.held.append(slot.accepted.digest)
-            self.store_record(
-                RecordKind.HELD, slot.seq, [slot.batches[digest].batch for digest in slot.held]
-            )
+            self.store_record(RecordKind.HELD, slot.seq, [slot.batches[digest].batch for digest in slot.held])
 
     def _restore_from_storage(self) -> None:
         """Rebuild the slots and the recently executed requests from the stored records.
@@ -225,9 +195,7 @@ class PbftMember:
                 self.cast_vote(Phase.COMMIT, slot.prepared.view, seq, slot.prepared.digest)
         for seq, data in self._read_records(RecordKind.HELD):
             slot = self.get_or_create_slot(seq)
-            slot.batches = {
-                batch.digest: batch for batch in map(hash_batch, decode(data, list[Batch]))
-            }
+            slot.batches = {batch.digest: batch for batch in map(hash_batch, decode(data, list[Batch]))}
             slot.held = [*slot.batches]
 
     def _read_records(self, kind: RecordKind, after: int = -1) -> Iterator[tuple[int, bytes]]:

@@ -43,18 +43,12 @@ class Request(Sent):
     def size(self) -> int:
         if not (self.hashes or self.attachments):
             return len(self.body) + _FIELD_OVERHEAD_BYTES
-        return (
-            len(self.body)
-            + _FIELD_OVERHEAD_BYTES * (1 + len(self.hashes))
-            + sum(map(len, self.attachments))
-        )
+        return len(self.body) + _FIELD_OVERHEAD_BYTES * (1 + len(self.hashes)) + sum(map(len, self.attachments))
 
     @property
     def is_complete(self) -> bool:
         """Whether the attachments are exactly those that ``hashes`` names."""
-        return not (self.hashes or self.attachments) or self.hashes == tuple(
-            map(hash_bytes, self.attachments)
-        )
+        return not (self.hashes or self.attachments) or self.hashes == tuple(map(hash_bytes, self.attachments))
 
 
 @dataclass(frozen=True, slots=True)
@@ -239,17 +233,9 @@ def hash_bytes(data: bytes) -> Digest:
 
 
 def hash_request(request: Request) -> Digest:
-    return hash_bytes(
-        encode(
-            ("request", request.origin, request.nonce, request.base, request.body, request.hashes)
-        )
-    )
+    return hash_bytes(encode(("request", request.origin, request.nonce, request.base, request.body, request.hashes)))
 
 
 def hash_batch(batch: Batch) -> Hashed:
     request_digests = tuple(map(hash_request, batch.requests))
-    return Hashed(
-        batch,
-        hash_bytes(encode(("batch", batch.seq, batch.stamp, request_digests))),
-        request_digests,
-    )
+    return Hashed(batch, hash_bytes(encode(("batch", batch.seq, batch.stamp, request_digests))), request_digests)

@@ -96,14 +96,8 @@ class PbftNode:
             approving.expire_and_resend_requests(member)
         reported_view, reported_seq = self._last_reported
         if self._wants_next_transfer or member.ticks % options.heartbeat == 0:
-            is_behind = (
-                member.last_executed < member.stable_checkpoint.seq
-            )  # a liar may send it one batch at a time
-            self._send_heartbeat(
-                stalled=self._wants_next_transfer
-                or is_behind
-                or reported_seq == member.last_executed
-            )
+            is_behind = member.last_executed < member.stable_checkpoint.seq  # a liar may send it one batch at a time
+            self._send_heartbeat(stalled=self._wants_next_transfer or is_behind or reported_seq == member.last_executed)
         elif reported_view < member.requested_views.get(member.me, 0):
             self._send_heartbeat(stalled=False)
 
@@ -167,15 +161,8 @@ class PbftNode:
 
         By then most approved requests are executed, and the signature need not be checked.
         """
-        has_room = (
-            len(signed.body) <= MAX_DEFERRED_MESSAGE_BYTES
-            and len(self._deferred) < MAX_DEFERRED_MESSAGES
-        )
-        return (
-            has_room
-            and isinstance(statement, Requests)
-            and approving.can_defer(self.member, statement)
-        )
+        has_room = len(signed.body) <= MAX_DEFERRED_MESSAGE_BYTES and len(self._deferred) < MAX_DEFERRED_MESSAGES
+        return has_room and isinstance(statement, Requests) and approving.can_defer(self.member, statement)
 
     def _handle_statement(self, signed: Signed, statement: Statement) -> None:
         member, sender = self.member, signed.signer
@@ -203,6 +190,4 @@ class PbftNode:
             case Transfer():
                 executed_before = member.last_executed
                 repair.handle_transfer(member, sender, statement)
-                self._wants_next_transfer |= (
-                    member.last_executed > executed_before
-                )  # ask for the next page at once
+                self._wants_next_transfer |= member.last_executed > executed_before  # ask for the next page at once

@@ -5,17 +5,7 @@ from itertools import islice
 from bot.consensus.pbft import approving, executing
 from bot.consensus.pbft.committee import are_conflicting_votes
 from bot.consensus.pbft.member import PbftMember, SequenceSlot
-from bot.consensus.pbft.messages import (
-    Batch,
-    Digest,
-    Hashed,
-    Phase,
-    Prepare,
-    PrePrepare,
-    Proof,
-    Vote,
-    hash_batch,
-)
+from bot.consensus.pbft.messages import Batch, Digest, Hashed, Phase, Prepare, PrePrepare, Proof, Vote, hash_batch
 from bot.consensus.pbft.storage import RecordKind
 
 
@@ -28,30 +18,21 @@ def propose_batches(member: PbftMember) -> None:
             if is_accepted_in_current_view(member, pending_slot)
         ]
         seq = 1 + max(
-            member.last_executed,
-            member.stable_checkpoint.seq,
-            *(pending_slot.seq for pending_slot in in_flight),
+            member.last_executed, member.stable_checkpoint.seq, *(pending_slot.seq for pending_slot in in_flight)
         )
         if seq > member.last_executed + member.options.pipeline or not member.is_in_window(seq):
             return
         proposed_digests = {
-            digest
-            for pending_slot in in_flight
-            for digest in _get_accepted_request_digests(pending_slot)
+            digest for pending_slot in in_flight for digest in _get_accepted_request_digests(pending_slot)
         }
         oldest_base, ready = seq - member.options.lifetime, member.pool.ready.items()
         unproposed = (
-            request
-            for digest, request in ready
-            if digest not in proposed_digests and request.base >= oldest_base
+            request for digest, request in ready if digest not in proposed_digests and request.base >= oldest_base
         )
         if not (requests := [*islice(unproposed, member.options.batch)]):
             return
         count = approving.count_fitting_requests(requests, member)
-        batch, slot = (
-            hash_batch(Batch(seq, member.clock, tuple(requests[:count]))),
-            member.get_or_create_slot(seq),
-        )
+        batch, slot = (hash_batch(Batch(seq, member.clock, tuple(requests[:count]))), member.get_or_create_slot(seq))
         slot.batches[batch.digest] = batch
         slot.accepted = member.cast_vote(Phase.PREPARE, member.view, seq, batch.digest)
         member.store_promise(slot)
@@ -66,9 +47,7 @@ def handle_vote(member: PbftMember, vote: Vote) -> None:
     previous_vote = slot.votes.get((vote.phase, vote.signer))
     if previous_vote is not None and are_conflicting_votes(previous_vote, vote):
         handle_proof(member, Proof(previous_vote, vote))
-    elif (previous_vote is None or previous_vote.view < vote.view) and _is_vote_needed(
-        member, slot, vote
-    ):
+    elif (previous_vote is None or previous_vote.view < vote.view) and _is_vote_needed(member, slot, vote):
         if not member.committee.is_authentic(vote):
             member.dropped["a wrong signature"] += 1
             return
@@ -89,11 +68,7 @@ def handle_batch(member: PbftMember, batch: Batch) -> None:
     if is_too_large or not all(request.is_complete for request in batch.requests):
         member.dropped["a batch that is too large, or has wrong attachments"] += 1
         return
-    slot.batches = {
-        digest: known_batch
-        for digest, known_batch in slot.batches.items()
-        if digest in expected_digests
-    }
+    slot.batches = {digest: known_batch for digest, known_batch in slot.batches.items() if digest in expected_digests}
     slot.batches[hashed_batch.digest] = hashed_batch
 
 
@@ -137,20 +112,13 @@ def is_accepted_in_current_view(member: PbftMember, slot: SequenceSlot) -> bool:
 def _try_to_prepare(member: PbftMember, slot: SequenceSlot) -> None:
     """Accept the primary's proposal for ``slot`` once its batch is known, timely and approved."""
     proposal = slot.votes.get((Phase.PREPARE, member.primary))
-    if (
-        proposal is None
-        or proposal.view != member.view
-        or is_accepted_in_current_view(member, slot)
-    ):
+    if proposal is None or proposal.view != member.view or is_accepted_in_current_view(member, slot):
         return
     batch = slot.batches.get(proposal.digest)
     if batch is None or not _has_plausible_stamp(member, batch.batch):
         return
     # one of f + 1 prepare votes is honest, and stands for approvals that a restart has lost
-    if (
-        _is_batch_approved(member, batch)
-        or len(slot.list_matching_votes(proposal)) > member.committee.max_faulty
-    ):
+    if _is_batch_approved(member, batch) or len(slot.list_matching_votes(proposal)) > member.committee.max_faulty:
         accept_proposal(member, slot, proposal)
 
 
@@ -165,10 +133,7 @@ def _is_batch_approved(member: PbftMember, batch: Hashed) -> bool:
     A request that is executed already needs no approval, since it will not take effect again.
     """
     pool, me = member.pool, member.me
-    return all(
-        pool.is_approved_by(digest, me) or digest in member.recently_executed
-        for digest in batch.requests
-    )
+    return all(pool.is_approved_by(digest, me) or digest in member.recently_executed for digest in batch.requests)
 
 
 def _try_to_commit(member: PbftMember, slot: SequenceSlot) -> None:
@@ -191,9 +156,7 @@ def _tally_votes(member: PbftMember, slot: SequenceSlot, vote: Vote) -> None:
     A commit certificate counts whatever its view, and whether or not this member has voted.
     """
     if vote.phase is Phase.COMMIT:
-        slot.committed = slot.committed or member.committee.build_certificate(
-            slot.list_matching_votes(vote)
-        )
+        slot.committed = slot.committed or member.committee.build_certificate(slot.list_matching_votes(vote))
     elif vote.phase is Phase.CHECKPOINT and (
         stable := member.committee.build_certificate(slot.list_matching_votes(vote))
     ):
@@ -216,10 +179,7 @@ def _collect_expected_digests(member: PbftMember, slot: SequenceSlot) -> set[Dig
     """Return the digests of the batches for ``slot`` that are on disk, or that a primary or a certificate has named."""
     get_primary = member.committee.get_primary
     votes = (vote for vote in slot.votes.values() if vote.signer == get_primary(vote.view))
-    return {
-        *slot.held,
-        *(source.digest for source in (*votes, slot.accepted, slot.committed) if source),
-    }
+    return {*slot.held, *(source.digest for source in (*votes, slot.accepted, slot.committed) if source)}
 
 
 def _get_accepted_request_digests(slot: SequenceSlot) -> tuple[Digest, ...]:

@@ -76,8 +76,7 @@ def send_missing_messages(member: PbftMember, to: NodeId, status: Status) -> Non
 def handle_transfer(member: PbftMember, sender: NodeId, transfer: Transfer) -> None:
     """Keep the batches of a state transfer, and execute as many as possible."""
     member.transfer_offers[sender] = {
-        certificate.seq: (certificate, batch)
-        for certificate, batch in transfer.batches[:MAX_TRANSFER_BATCHES]
+        certificate.seq: (certificate, batch) for certificate, batch in transfer.batches[:MAX_TRANSFER_BATCHES]
     }
     executing.execute_committed_batches(member)
     while _adopt_transferred_batch(member, member.last_executed + 1):
@@ -92,9 +91,7 @@ def handle_transfer(member: PbftMember, sender: NodeId, transfer: Transfer) -> N
 def _send_transfer(member: PbftMember, to: NodeId, after: int) -> None:
     """Send the member ``to`` one page of the executed batches that follow the sequence number ``after``."""
     page, size = list[tuple[Certificate, Batch]](), 0
-    for seq, data in member.storage.read_records(
-        RecordKind.DONE.value, after, MAX_TRANSFER_BATCHES
-    ):
+    for seq, data in member.storage.read_records(RecordKind.DONE.value, after, MAX_TRANSFER_BATCHES):
         batch = member.storage.read_batch(seq)
         page.append((decode(data, Done).certificate, batch))
         size += sum(request.size for request in batch.requests)
@@ -133,16 +130,10 @@ def _adopt_transferred_batch(member: PbftMember, seq: int) -> bool:
             del member.transfer_offers[replica]
             continue
         copies.append(hashed_batch)
-        requests = tuple(
-            map(_merge_attachments, zip(*(copy.batch.requests for copy in copies), strict=True))
-        )
-        if len(copies) > member.committee.max_faulty or all(
-            request.is_complete for request in requests
-        ):
+        requests = tuple(map(_merge_attachments, zip(*(copy.batch.requests for copy in copies), strict=True)))
+        if len(copies) > member.committee.max_faulty or all(request.is_complete for request in requests):
             batch = Batch(seq, hashed_batch.batch.stamp, requests)
-            member.get_or_create_slot(seq).batches[hashed_batch.digest] = replace(
-                hashed_batch, batch=batch
-            )
+            member.get_or_create_slot(seq).batches[hashed_batch.digest] = replace(hashed_batch, batch=batch)
             return True
     return False
 
@@ -157,12 +148,8 @@ def _verify_transferred_batch(member: PbftMember, certificate: Certificate, batc
 
 def _merge_attachments(copies: Sequence[Request]) -> Request:
     """Return the request with every attachment that any of its ``copies`` has."""
-    attachments_by_hash = {
-        hash_bytes(attachment): attachment for copy in copies for attachment in copy.attachments
-    }
+    attachments_by_hash = {hash_bytes(attachment): attachment for copy in copies for attachment in copy.attachments}
     return replace(
         copies[0],
-        attachments=tuple(
-            attachments_by_hash.get(attachment_hash, b"") for attachment_hash in copies[0].hashes
-        ),
+        attachments=tuple(attachments_by_hash.get(attachment_hash, b"") for attachment_hash in copies[0].hashes),
     )

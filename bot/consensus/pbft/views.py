@@ -82,9 +82,7 @@ def send_view_change(member: PbftMember) -> None:
 def handle_view_change(member: PbftMember, signed: Signed, change: ViewChange) -> None:
     """Count a replica's view change as a request for that view. The new primary also verifies and keeps it."""
     previous = member.view_changes.get(signed.signer)
-    if member.committee.get_primary(change.view) == member.me and _is_upcoming_view(
-        member, change.view
-    ):
+    if member.committee.get_primary(change.view) == member.me and _is_upcoming_view(member, change.view):
         if previous is not None and previous[1].view >= change.view:
             return
         if not _is_valid_view_change(member, signed, change):
@@ -101,39 +99,29 @@ def handle_new_view(member: PbftMember, signed: Signed, new_view: NewView) -> No
     The backup computes by itself what the new primary must propose.
     """
     committee = member.committee
-    if signed.signer != committee.get_primary(new_view.view) or not _is_upcoming_view(
-        member, new_view.view
-    ):
+    if signed.signer != committee.get_primary(new_view.view) or not _is_upcoming_view(member, new_view.view):
         return
     changes = _extract_view_changes(member, new_view)
     if changes is None:
         member.dropped["a new view without the view changes of a quorum"] += 1
         return
     stable, digests = compute_carried_over_batches(changes)
-    expected = [
-        (Phase.PREPARE, new_view.view, signed.signer, *seq_and_digest)
-        for seq_and_digest in digests.items()
-    ]
-    votes = [
-        (vote.phase, vote.view, vote.signer, vote.seq, vote.digest) for vote in new_view.proposals
-    ]
+    expected = [(Phase.PREPARE, new_view.view, signed.signer, *seq_and_digest) for seq_and_digest in digests.items()]
+    votes = [(vote.phase, vote.view, vote.signer, vote.seq, vote.digest) for vote in new_view.proposals]
     if votes != expected or not all(map(committee.is_authentic, new_view.proposals)):
         member.dropped["a new view that does not follow from its view changes"] += 1
         return
     _enter_view(member, signed, new_view, stable)
 
 
-def compute_carried_over_batches(
-    changes: Sequence[ViewChange],
-) -> tuple[Certificate, dict[int, Digest]]:
+def compute_carried_over_batches(changes: Sequence[ViewChange]) -> tuple[Certificate, dict[int, Digest]]:
     """Return the newest checkpoint in ``changes``, and the digest that the new view must propose for each later batch.
 
     For each sequence number, that is the digest with the newest certificate, or else that of the null batch.
     """
     stable = max((change.stable for change in changes), key=lambda checkpoint: checkpoint.seq)
     certificates = sorted(
-        (certificate for change in changes for certificate in change.prepared),
-        key=lambda certificate: certificate.view,
+        (certificate for change in changes for certificate in change.prepared), key=lambda certificate: certificate.view
     )
     newest = {certificate.seq: certificate.digest for certificate in certificates}
     seqs = range(stable.seq + 1, max(newest, default=0) + 1)
@@ -150,9 +138,7 @@ def _get_timer_subject(member: PbftMember) -> object:
         return member.view if joined >= member.committee.quorum_size else None
     if member.pool.ready:
         return member.view, next(iter(member.pool.ready))
-    if any(
-        ordering.is_accepted_in_current_view(member, slot) for slot in member.list_pending_slots()
-    ):
+    if any(ordering.is_accepted_in_current_view(member, slot) for slot in member.list_pending_slots()):
         return member.view, member.last_executed
     return None
 
@@ -184,19 +170,14 @@ def _is_valid_view_change(member: PbftMember, signed: Signed, change: ViewChange
         len(seqs) == len(change.prepared)
         and len(signed.body) <= MAX_CERTIFICATE_BYTES * (1 + member.options.window)
         and is_valid_certificate(change.stable, Phase.CHECKPOINT)
-        and all(
-            is_valid_certificate(certificate, Phase.PREPARE, Phase.COMMIT)
-            for certificate in change.prepared
-        )
+        and all(is_valid_certificate(certificate, Phase.PREPARE, Phase.COMMIT) for certificate in change.prepared)
     )
 
 
 def _extract_view_changes(member: PbftMember, new_view: NewView) -> list[ViewChange] | None:
     """Return the view changes in ``new_view``, or None unless they are valid and come from exactly a quorum."""
     committee, changes = member.committee, []
-    signers = {signed_change.signer for signed_change in new_view.changes}.intersection(
-        committee.replicas
-    )
+    signers = {signed_change.signer for signed_change in new_view.changes}.intersection(committee.replicas)
     if not len(signers) == len(new_view.changes) == committee.quorum_size:
         return None
     for signed in new_view.changes:
@@ -212,20 +193,11 @@ def _extract_view_changes(member: PbftMember, new_view: NewView) -> list[ViewCha
 def _try_to_start_view(member: PbftMember) -> None:
     """If this member is the new primary and has the view changes of a quorum, send the new view and enter it."""
     committee, view = member.committee, member.view
-    quorum_changes = [entry for entry in member.view_changes.values() if entry[1].view == view][
-        : committee.quorum_size
-    ]
-    if (
-        not member.in_view_change
-        or member.primary != member.me
-        or len(quorum_changes) < committee.quorum_size
-    ):
+    quorum_changes = [entry for entry in member.view_changes.values() if entry[1].view == view][: committee.quorum_size]
+    if not member.in_view_change or member.primary != member.me or len(quorum_changes) < committee.quorum_size:
         return
     stable, digests = compute_carried_over_batches([change for _, change in quorum_changes])
-    proposals = tuple(
-        committee.sign_vote(Phase.PREPARE, view, *seq_and_digest)
-        for seq_and_digest in digests.items()
-    )
+    proposals = tuple(committee.sign_vote(Phase.PREPARE, view, *seq_and_digest) for seq_and_digest in digests.items())
     new_view = NewView(view, tuple(signed for signed, _ in quorum_changes), proposals)
     signed = committee.sign_statement(new_view)
     member.send(signed)
@@ -245,9 +217,5 @@ def _enter_view(member: PbftMember, signed: Signed, new_view: NewView, stable: C
     if member.is_voter:
         member.requested_views[member.me] = max(member.requested_views[member.me], new_view.view)
     for proposal in new_view.proposals:
-        if (
-            proposal.seq > member.last_executed
-            and member.is_in_window(proposal.seq)
-            and member.is_voter
-        ):
+        if proposal.seq > member.last_executed and member.is_in_window(proposal.seq) and member.is_voter:
             ordering.accept_proposal(member, member.get_or_create_slot(proposal.seq), proposal)

@@ -41,11 +41,7 @@ def handle_vote_request(member: RaftMember, message: RequestVote) -> None:
     (§3.6.1).
     """
     is_uncommitted = member.vote is None and member.leader is None
-    may_vote = (
-        member.vote == message.source
-        or is_uncommitted
-        or (message.pre and message.term > member.term)
-    )
+    may_vote = member.vote == message.source or is_uncommitted or (message.pre and message.term > member.term)
     granted = may_vote and message.last.is_up_to_date_with(member.log.last_position)
     if granted and not message.pre:
         member.election_elapsed = 0
@@ -53,16 +49,12 @@ def handle_vote_request(member: RaftMember, message: RequestVote) -> None:
     send_vote_response(member, message, message.term if granted else member.term, granted=granted)
 
 
-def send_vote_response(
-    member: RaftMember, message: RequestVote, term: Term, *, granted: bool
-) -> None:
+def send_vote_response(member: RaftMember, message: RequestVote, term: Term, *, granted: bool) -> None:
     commit = member.get_position(member.log.committed)
     member.send(RequestVoteResponse(member.me, message.source, term, granted, message.pre, commit))
 
 
-def adopt_sender_commit_index(
-    member: RaftMember, message: RequestVote | RequestVoteResponse
-) -> None:
+def adopt_sender_commit_index(member: RaftMember, message: RequestVote | RequestVoteResponse) -> None:
     """Commit what the sender of a vote message says is committed, whatever the message's term (log matching, §3.5).
 
     A leader that was removed may be the only member that knows of a commit. It does not ask for votes, and if
@@ -70,11 +62,7 @@ def adopt_sender_commit_index(
     change (§4.1).
     """
     log, commit = member.log, message.commit
-    if (
-        member.role is RaftRole.LEADER
-        or commit.index <= log.committed
-        or not log.has_position(commit)
-    ):
+    if member.role is RaftRole.LEADER or commit.index <= log.committed or not log.has_position(commit):
         return
     log.commit_to(commit.index)
     if member.role is not RaftRole.FOLLOWER and _has_unapplied_membership_change(member):
@@ -116,9 +104,7 @@ def _start_campaign(member: RaftMember, *, transfer: bool = False) -> None:
     _request_votes(member, member.term, transfer=transfer)
 
 
-def _request_votes(
-    member: RaftMember, term: Term, *, pre: bool = False, transfer: bool = False
-) -> None:
+def _request_votes(member: RaftMember, term: Term, *, pre: bool = False, transfer: bool = False) -> None:
     """Ask every voter for its vote or pre-vote in ``term``.
 
     The member's own vote counts once it is on disk, like any other.

@@ -73,9 +73,7 @@ class Entry(Sent):
 
     @property
     def size(self) -> int:
-        return ENTRY_OVERHEAD_BYTES + (
-            len(self.content.data) if isinstance(self.content, Command) else 0
-        )
+        return ENTRY_OVERHEAD_BYTES + (len(self.content.data) if isinstance(self.content, Command) else 0)
 
 
 @dataclass(frozen=True, slots=True)

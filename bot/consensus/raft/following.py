@@ -16,9 +16,7 @@ from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index
 
 
-def record_leader_contact(
-    member: RaftMember, message: AppendEntries | Heartbeat | InstallSnapshot
-) -> None:
+def record_leader_contact(member: RaftMember, message: AppendEntries | Heartbeat | InstallSnapshot) -> None:
     """Reset the election timer, and record the sender of ``message`` as the leader."""
     member.election_elapsed = 0
     member.leader = message.source

@@ -19,25 +19,16 @@ INVARIANTS: dict[str, Callable[[RaftMember], bool]] = {
     "leads ⇔ knows itself as the leader": lambda member: (
         (member.role is RaftRole.LEADER) == (member.leader == member.me)
     ),
-    "a leader voted for itself": lambda member: (
-        member.role is not RaftRole.LEADER or member.vote == member.me
-    ),
+    "a leader voted for itself": lambda member: member.role is not RaftRole.LEADER or member.vote == member.me,
     "who asks for votes knows no leader": lambda member: (
         member.leader is None or member.role in (RaftRole.FOLLOWER, RaftRole.LEADER)
     ),
-    "progress is kept of exactly the members": lambda member: (
-        member.progress.keys() == member.configuration.members
-    ),
+    "progress is kept of exactly the members": lambda member: member.progress.keys() == member.configuration.members,
     "match < next ≤ last + 1 of each follower": lambda member: (
         member.role is not RaftRole.LEADER
-        or all(
-            progress.match < progress.next <= member.log.last_index + 1
-            for progress in member.progress.values()
-        )
+        or all(progress.match < progress.next <= member.log.last_index + 1 for progress in member.progress.values())
     ),
-    "only a leader has a successor": lambda member: (
-        member.successor is None or member.role is RaftRole.LEADER
-    ),
+    "only a leader has a successor": lambda member: member.successor is None or member.role is RaftRole.LEADER,
     "the randomized election timeout lies between one and two timeouts": lambda member: (
         member.options.election_ticks <= member.election_timeout < 2 * member.options.election_ticks
     ),

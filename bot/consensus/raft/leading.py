@@ -27,16 +27,10 @@ def handle_proposals(member: RaftMember, message: Forward) -> None:
     """Append new proposals and send them to all members. Those that are in the log already are skipped (§6.3)."""
     if member.successor is not None:
         return member.drop_proposals(message.contents, "leadership is being transferred")
-    new_proposals = tuple(
-        proposal for proposal in message.contents if _is_new_proposal(member, proposal)
-    )
+    new_proposals = tuple(proposal for proposal in message.contents if _is_new_proposal(member, proposal))
     size = sum(len(proposal.data) for proposal in new_proposals if isinstance(proposal, Command))
     # always accept what has no size: an entry that leaves a joint configuration must get through
-    if (
-        size
-        and member.uncommitted_bytes
-        and member.uncommitted_bytes + size > member.options.uncommitted_size
-    ):
+    if size and member.uncommitted_bytes and member.uncommitted_bytes + size > member.options.uncommitted_size:
         return member.drop_proposals(new_proposals, "too much is uncommitted")
     for offset, proposal in enumerate(new_proposals, 1):
         if isinstance(proposal, MembershipChange):
@@ -60,8 +54,7 @@ def append_contents(member: RaftMember, contents: tuple[EntryContent, ...]) -> N
     """
     start = member.log.last_index
     entries = tuple(
-        Entry(Index(start + offset), member.term, content, member.clock)
-        for offset, content in enumerate(contents, 1)
+        Entry(Index(start + offset), member.term, content, member.clock) for offset, content in enumerate(contents, 1)
     )
     member.append_entries(entries)
     member.send(AppendEntriesResponse(member.me, member.me, member.term, member.log.last_index))
@@ -88,9 +81,7 @@ def send_heartbeats(member: RaftMember) -> None:
 
 def check_quorum(member: RaftMember) -> None:
     """Make the leader step down if it has not heard from a majority for an election timeout (§6.2)."""
-    is_active = {
-        node: node == member.me or follower.active for node, follower in member.progress.items()
-    }
+    is_active = {node: node == member.me or follower.active for node, follower in member.progress.items()}
     for node, progress in member.progress.items():
         progress.active = node == member.me
     if member.configuration.voters.tally_votes(is_active) is not VoteResult.WON:
@@ -106,11 +97,7 @@ def send_append(member: RaftMember, to: NodeId, *, even_empty: bool = True) -> b
     if member.log.is_compacted(previous_index):
         return _send_snapshot(member, to, progress)
     is_window_full = progress.state is ReplicationState.REPLICATE and progress.inflights.is_full
-    entries = (
-        ()
-        if is_window_full
-        else member.log.read_entries(previous_index, member.options.message_size)
-    )
+    entries = () if is_window_full else member.log.read_entries(previous_index, member.options.message_size)
     if not entries and not even_empty:
         return False
     commit, previous = member.log.committed, member.get_position(previous_index)

@@ -65,9 +65,7 @@ class RaftLog:
         """Return the term of the entry at ``index``. Raises ``BrokenInvariant`` if the log does not have it."""
         term = self.find_term(index)
         if term is None:
-            raise BrokenInvariant(
-                f"no entry {index} between {self.first_index} and {self.last_index}"
-            )
+            raise BrokenInvariant(f"no entry {index} between {self.first_index} and {self.last_index}")
         return term
 
     def has_position(self, position: Position) -> bool:
@@ -77,9 +75,7 @@ class RaftLog:
         """
         return self.find_term(position.index) == position.term
 
-    def read_entries(
-        self, after: Index, max_bytes: int, upto: Index | None = None
-    ) -> tuple[Entry, ...]:
+    def read_entries(self, after: Index, max_bytes: int, upto: Index | None = None) -> tuple[Entry, ...]:
         """Return the entries after ``after`` and up to ``upto``: as many as fit into ``max_bytes``, but at
         least one.
         """
@@ -104,9 +100,7 @@ class RaftLog:
             return NO_ENTRIES
         start = entries[0].index
         if start <= self.committed:
-            raise BrokenInvariant(
-                f"entry {start} would cut what is committed up to {self.committed}"
-            )
+            raise BrokenInvariant(f"entry {start} would cut what is committed up to {self.committed}")
         if start > self.last_index + 1:
             raise BrokenInvariant(f"entry {start} would leave a gap after {self.last_index}")
         removed = self.read_entries(Index(start - 1), 2**62)
@@ -140,9 +134,7 @@ class RaftLog:
     def commit_to(self, index: Index) -> None:
         """Raise the commit index to ``index``, unless it is higher already."""
         if index > self.last_index:
-            raise BrokenInvariant(
-                f"{index} is said to be committed, the log ends at {self.last_index}"
-            )
+            raise BrokenInvariant(f"{index} is said to be committed, the log ends at {self.last_index}")
         self.committed = max(self.committed, index)
 
     def restore(self, snapshot: RaftSnapshot) -> None:
@@ -182,11 +174,7 @@ class RaftLog:
             self._first_unwritten = max(self._first_unwritten, self._tail_start)
 
     def get_entries_to_apply(self, max_bytes: int) -> tuple[Entry, ...]:
-        return (
-            self.read_entries(self.applying, max_bytes, self.committed)
-            if self.has_entries_to_apply
-            else NO_ENTRIES
-        )
+        return self.read_entries(self.applying, max_bytes, self.committed) if self.has_entries_to_apply else NO_ENTRIES
 
     def mark_applying(self, index: Index) -> None:
         """Record that the entries up to ``index`` were handed out to be applied."""

@@ -34,25 +34,17 @@ class RaftMember:
         self.progress: dict[NodeId, FollowerProgress] = {}  # of exactly the configuration's members
         self.votes: dict[NodeId, bool] = {}  # the first answer of each voter in this election
         self.successor: NodeId | None = None  # set ⇒ leader, and no proposal is accepted
-        self.last_membership_change = Index(
-            0
-        )  # at most one membership change is beyond log.applied
+        self.last_membership_change = Index(0)  # at most one membership change is beyond log.applied
         self.uncommitted_bytes = 0  # bytes appended by this leader and not yet applied
         self.reads = PendingReads()
-        self.sessions = SessionTable(
-            snapshot.sessions, self.log.read_entries(self.log.applied, 2**62)
-        )
-        self.election_elapsed = (
-            0  # ticks since the last message of the leader, or the last election
-        )
+        self.sessions = SessionTable(snapshot.sessions, self.log.read_entries(self.log.applied, 2**62))
+        self.election_elapsed = 0  # ticks since the last message of the leader, or the last election
         self.heartbeat_elapsed = 0  # ticks since this leader's last heartbeat
         # The ticks of silence that start an election: election_ticks ≤ it < 2 · election_ticks.
         self.election_timeout = 0
         self.clock = 0  # the driver's clock, stored with entries; the protocol never reads it
         self.early_messages: list[RaftMessage] = []
-        self.late_messages: list[
-            RaftMessage
-        ] = []  # sent once the disk is done; includes messages to itself
+        self.late_messages: list[RaftMessage] = []  # sent once the disk is done; includes messages to itself
         self.responses: list[ReadReady | ProposalsDropped] = []
         self._random_state = seed
         self.adopt_configuration(self.configuration)
@@ -70,25 +62,17 @@ class RaftMember:
         snapshot.
         """
         own_progress = self.progress.get(self.me)
-        return (
-            own_progress is not None
-            and not own_progress.learner
-            and self.log.pending_snapshot is None
-        )
+        return own_progress is not None and not own_progress.learner and self.log.pending_snapshot is None
 
     @property
     def is_in_leader_lease(self) -> bool:
         """Whether a majority may still follow the current leader, so that candidates are ignored (§4.2.3, §6.4.1)."""
-        heard_recently = (
-            self.leader is not None and self.election_elapsed < self.options.election_ticks
-        )
+        heard_recently = self.leader is not None and self.election_elapsed < self.options.election_ticks
         return self.options.check_quorum and heard_recently
 
     def send(self, message: RaftMessage) -> None:
         """Queue ``message``. If it promises something, it is sent only after the next write is on disk."""
-        (
-            self.late_messages if isinstance(message, DurableResponse) else self.early_messages
-        ).append(message)
+        (self.late_messages if isinstance(message, DurableResponse) else self.early_messages).append(message)
 
     def drop_proposals(self, contents: tuple[EntryContent, ...], reason: str) -> None:
         """Tell the caller that ``contents`` did not reach the log."""
@@ -109,16 +93,12 @@ class RaftMember:
             self.term, self.vote = term, None
         self.leader = self.successor = None
         self.election_elapsed = self.heartbeat_elapsed = 0
-        self.election_timeout = self.options.election_ticks + self._draw_random_below(
-            self.options.election_ticks
-        )
+        self.election_timeout = self.options.election_ticks + self._draw_random_below(self.options.election_ticks)
         self.votes, self.last_membership_change, self.uncommitted_bytes = {}, Index(0), 0
         self.reads = PendingReads()
         next_index = Index(self.log.last_index + 1)
         for node, old_progress in self.progress.items():
-            new_progress = FollowerProgress(
-                next_index, self.options.window, learner=old_progress.learner
-            )
+            new_progress = FollowerProgress(next_index, self.options.window, learner=old_progress.learner)
             new_progress.active = False
             self.progress[node] = new_progress
         if self.me in self.progress:
@@ -126,9 +106,7 @@ class RaftMember:
 
     def adopt_configuration(self, configuration: Configuration) -> None:
         self.configuration = configuration
-        self.progress = reconcile_progress(
-            self.progress, configuration, self.log.last_index, self.options.window
-        )
+        self.progress = reconcile_progress(self.progress, configuration, self.log.last_index, self.options.window)
 
     def append_entries(self, entries: tuple[Entry, ...]) -> None:
         """Append ``entries`` to the log, and update the record of known proposals."""

@@ -94,9 +94,7 @@ class Configuration:
             return self.enter_joint(change.changes, auto_leave=change.transition is not EXPLICIT)
         return self.apply_simple_change(change.changes)
 
-    def enter_joint(
-        self, changes: Iterable[Change], *, auto_leave: bool = False
-    ) -> "Configuration":
+    def enter_joint(self, changes: Iterable[Change], *, auto_leave: bool = False) -> "Configuration":
         """Return the joint configuration with ``changes``, in which both majorities must agree until it is
         left (§4.3).
         """
@@ -129,9 +127,7 @@ class Configuration:
     def __str__(self) -> str:
         parts = [f"voters={self.voters}"]
         parts += [f"learners={format_node_ids(self.learners)}"] if self.learners else []
-        parts += (
-            [f"learners_next={format_node_ids(self.learners_next)}"] if self.learners_next else []
-        )
+        parts += [f"learners_next={format_node_ids(self.learners_next)}"] if self.learners_next else []
         return " ".join([*parts, "autoleave"] if self.auto_leave else parts)
 
 

@@ -16,27 +16,18 @@ MAX_LAG_ENTRIES = 1_024
 """How many committed entries a member may lack and still count as caught up. Under load it never has them all."""
 
 
-def plan_next_step(
-    member: RaftMember, wanted: NodeSet, connected: NodeSet
-) -> MembershipChange | NodeId | None:
+def plan_next_step(member: RaftMember, wanted: NodeSet, connected: NodeSet) -> MembershipChange | NodeId | None:
     """Return a membership change to propose, a member to hand the leadership to, or None if there is nothing
     to do now.
     """
     configuration = member.configuration
-    busy = (
-        member.successor is not None
-        or member.last_membership_change > member.log.applied
-        or configuration.is_joint
-    )
+    busy = member.successor is not None or member.last_membership_change > member.log.applied or configuration.is_joint
     if member.role is not RaftRole.LEADER or busy or not wanted:
         return None
     healthy = _find_healthy_nodes(member, connected)
     if not _has_quorum(configuration, healthy):
         return None
-    if (
-        member.me not in wanted
-        and (new_leader := choose_successor(member, healthy & wanted)) is not None
-    ):
+    if member.me not in wanted and (new_leader := choose_successor(member, healthy & wanted)) is not None:
         return new_leader
     for kind, nodes in _iter_candidate_changes(configuration, wanted, healthy):
         for node in sorted(nodes - {member.me}):

@@ -9,14 +9,7 @@ from bot.consensus.raft.entry import Command, Position, RaftSnapshot
 from bot.consensus.raft.invariants import check_invariants
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
-from bot.consensus.raft.messages import (
-    NO_TERM,
-    Forward,
-    RaftMessage,
-    ReadId,
-    ReadIndex,
-    TransferLeadership,
-)
+from bot.consensus.raft.messages import NO_TERM, Forward, RaftMessage, ReadId, ReadIndex, TransferLeadership
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest, RaftReady, SoftState
 from bot.consensus.raft.roles import RaftRole
@@ -28,9 +21,7 @@ from bot.errors import BrokenInvariant
 class RaftNode:
     """The Raft state machine of one member. ``member`` is its state, which callers may only read."""
 
-    def __init__(
-        self, me: NodeId, storage: RaftStorage, options: Options = Options(), seed: int = 0
-    ) -> None:
+    def __init__(self, me: NodeId, storage: RaftStorage, options: Options = Options(), seed: int = 0) -> None:
         """Continue from what ``storage`` contains. ``seed`` determines the random election timeouts."""
         self.member = RaftMember(me, storage, options, seed)
         self._last_hard_state = self.member.hard_state
@@ -135,22 +126,14 @@ class RaftNode:
         if self._ready_in_progress is not None:
             raise BrokenInvariant("the last ready is not done yet")
         member, log = self.member, self.member.log
-        entries, soft_state, hard_state = (
-            log.get_entries_to_write(),
-            self._get_soft_state(),
-            member.hard_state,
-        )
+        entries, soft_state, hard_state = (log.get_entries_to_write(), self._get_soft_state(), member.hard_state)
         persist = PersistRequest(
             hard=hard_state if hard_state != self._last_hard_state else None,
             snapshot=log.pending_snapshot,
             entries=entries,
-            sync=bool(
-                entries or log.pending_snapshot or hard_state.needs_sync(self._last_hard_state)
-            ),
+            sync=bool(entries or log.pending_snapshot or hard_state.needs_sync(self._last_hard_state)),
         )
-        self._messages_to_self = [
-            message for message in member.late_messages if message.target == member.me
-        ]
+        self._messages_to_self = [message for message in member.late_messages if message.target == member.me]
         ready = RaftReady(
             outlook=soft_state if soft_state != self._last_soft_state else None,
             early=tuple(member.early_messages),
@@ -163,11 +146,7 @@ class RaftNode:
         log.mark_writing()
         if ready.apply:
             log.mark_applying(ready.apply[-1].index)
-        self._last_hard_state, self._last_soft_state, self._ready_in_progress = (
-            hard_state,
-            soft_state,
-            ready,
-        )
+        self._last_hard_state, self._last_soft_state, self._ready_in_progress = (hard_state, soft_state, ready)
         return ready
 
     def advance(self) -> None:

@@ -31,9 +31,7 @@ class PendingReads:
     """
 
     def __init__(self) -> None:
-        self.postponed: list[
-            tuple[NodeId, ReadId]
-        ] = []  # asked before this term committed anything
+        self.postponed: list[tuple[NodeId, ReadId]] = []  # asked before this term committed anything
         self._pending: dict[int, PendingRead] = {}
         self._last_number = 0
 

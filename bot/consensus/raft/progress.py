@@ -42,9 +42,7 @@ class Inflights:
 
     @property
     def is_full(self) -> bool:
-        return (
-            len(self._messages) >= self._window.messages or self._total_bytes >= self._window.size
-        )
+        return len(self._messages) >= self._window.messages or self._total_bytes >= self._window.size
 
     def add(self, last: Index, size: int) -> None:
         self._messages.append((last, size))
@@ -141,10 +139,7 @@ class FollowerProgress:
 
 
 def reconcile_progress(
-    old_progress: Mapping[NodeId, FollowerProgress],
-    configuration: Configuration,
-    last: Index,
-    window: InflightLimit,
+    old_progress: Mapping[NodeId, FollowerProgress], configuration: Configuration, last: Index, window: InflightLimit
 ) -> dict[NodeId, FollowerProgress]:
     """Return the progress of exactly the members of ``configuration``.
 

@@ -1,12 +1,7 @@
 """Handles applied entries: it records their proposals as known, and changes the membership (§4, §6.3)."""
 
 from bot.consensus.raft.entry import Command, Entry
-from bot.consensus.raft.leading import (
-    advance_commit_index,
-    broadcast_append,
-    handle_proposals,
-    send_append,
-)
+from bot.consensus.raft.leading import advance_commit_index, broadcast_append, handle_proposals, send_append
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import NO_TERM, Forward

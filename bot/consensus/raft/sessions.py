@@ -58,9 +58,7 @@ class SessionTable:
         """Start from the ``applied`` sessions of a snapshot, and the ``tail`` of all entries after it that
         are not applied.
         """
-        self._applied = {
-            origin: _MutableSession.from_session(session) for origin, session in applied.items()
-        }
+        self._applied = {origin: _MutableSession.from_session(session) for origin, session in applied.items()}
         self._tail: dict[CommandId, Index] = {}
         self.record_appended(tail)
 
@@ -82,9 +80,7 @@ class SessionTable:
             return None
         if command_id.incarnation < session.incarnation:
             return StaleCommand()
-        return session.placed.get(
-            command_id.number, StaleCommand() if command_id.number < session.settled else None
-        )
+        return session.placed.get(command_id.number, StaleCommand() if command_id.number < session.settled else None)
 
     def record_appended(self, entries: Iterable[Entry]) -> None:
         for entry in entries:
@@ -111,9 +107,7 @@ class SessionTable:
         if isinstance(earlier_index, StaleCommand):
             return
         if earlier_index is not None:
-            raise BrokenInvariant(
-                f"{command.id} stands at {earlier_index} and again at {entry.index}"
-            )
+            raise BrokenInvariant(f"{command.id} stands at {earlier_index} and again at {entry.index}")
         session = self._applied.get(command.id.origin)
         if session is None:
             session = self._applied[command.id.origin] = _MutableSession()

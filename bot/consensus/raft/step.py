@@ -47,10 +47,7 @@ def handle_message(member: RaftMember, message: RaftMessage) -> None:
             if pre == (member.role is RaftRole.PRE_CANDIDATE):
                 election.handle_vote_response(member, message)
         # "If AppendEntries RPC received from new leader: convert to follower" (Fig. 3.1, Candidates)
-        case (
-            (RaftRole.PRE_CANDIDATE | RaftRole.CANDIDATE),
-            (AppendEntries() | Heartbeat() | InstallSnapshot()),
-        ):
+        case ((RaftRole.PRE_CANDIDATE | RaftRole.CANDIDATE), (AppendEntries() | Heartbeat() | InstallSnapshot())):
             member.become_follower(RoleChangeReason.LEADER_SEEN, message.term, message.source)
             _handle_leader_message(member, message)
         # "Respond to RPCs from candidates and leaders" (Fig. 3.1, Followers)

@@ -31,9 +31,7 @@ def strip_reasoning(text: str) -> str:
     end = _REASONING_END.search(text)
     if _REASONING_START.match(text):
         return text[end.end() :].strip() if end else ""
-    if end is None or any(
-        start < end.start() < stop for _, start, stop in _find_json_objects(text)
-    ):
+    if end is None or any(start < end.start() < stop for _, start, stop in _find_json_objects(text)):
         return text.strip()
     return text[end.end() :].strip()
 
@@ -58,11 +56,7 @@ def parse_model_answer(kind: type[AnswerT], text: str) -> AnswerT:
 def _find_json_objects(text: str) -> Iterator[tuple[dict[str, Any], int, int]]:
     """Yield each outermost JSON object in ``text``, with its start and end offsets."""
     end = 0
-    starts = (
-        start_match.start()
-        for start_match in _OBJECT_START.finditer(text)
-        if start_match.start() >= end
-    )
+    starts = (start_match.start() for start_match in _OBJECT_START.finditer(text) if start_match.start() >= end)
     for start in islice(starts, _MAX_PARSE_ATTEMPTS):
         try:
             value, end = _LENIENT_DECODER.raw_decode(text, start)

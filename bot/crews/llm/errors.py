@@ -42,8 +42,7 @@ _REFUSAL_PATTERNS = {
 _UNREADABLE_RESPONSE_ERRORS = {"AttributeError", "JSONDecodeError"}
 """The names of the exceptions that the providers' clients raise for a web page, or for invalid JSON."""
 _CONTEXT_SIZE_PATTERN = re.compile(
-    r"(?:context (?:length|size|window)(?: is| of only| of)?|n_ctx['\"]?:|tokens >) \(?([0-9]{3,9})\b",
-    re.IGNORECASE,
+    r"(?:context (?:length|size|window)(?: is| of only| of)?|n_ctx['\"]?:|tokens >) \(?([0-9]{3,9})\b", re.IGNORECASE
 )
 
 
@@ -60,14 +59,7 @@ def detect_refused_part(error: BaseException) -> RefusedPart | None:
     """
     if find_http_status(error) == 413:
         return RefusedPart.LENGTH
-    return next(
-        (
-            kind
-            for kind, pattern in _REFUSAL_PATTERNS.items()
-            if _is_refusal_matching(pattern, error)
-        ),
-        None,
-    )
+    return next((kind for kind, pattern in _REFUSAL_PATTERNS.items() if _is_refusal_matching(pattern, error)), None)
 
 
 def is_streaming_refused(error: BaseException) -> bool:
@@ -95,9 +87,7 @@ def is_retryable(error: BaseException) -> bool:
     if status := find_http_status(error):
         return status in (408, 429) or status >= 500
     names = {type(cause).__name__ for cause in _walk_cause_chain(error)}
-    return isinstance(error, ConnectionError | TimeoutError) or bool(
-        names & {"APIConnectionError", "APITimeoutError"}
-    )
+    return isinstance(error, ConnectionError | TimeoutError) or bool(names & {"APIConnectionError", "APITimeoutError"})
 
 
 def classify_model_error(error: BaseException) -> CrewFault:
@@ -114,12 +104,9 @@ def classify_model_error(error: BaseException) -> CrewFault:
         CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},
         CrewFault.BUSY: isinstance(error, ProviderBusy) or (status and is_retryable(error)),
         CrewFault.UNREACHABLE: is_retryable(error),
-        CrewFault.NO_API: not isinstance(error, ModelCallFailed)
-        and names & _UNREADABLE_RESPONSE_ERRORS,
+        CrewFault.NO_API: not isinstance(error, ModelCallFailed) and names & _UNREADABLE_RESPONSE_ERRORS,
     }
-    return next(
-        (fault for fault, applies in applies_by_fault.items() if applies), CrewFault.UNANSWERED
-    )
+    return next((fault for fault, applies in applies_by_fault.items() if applies), CrewFault.UNANSWERED)
 
 
 def parse_retry_after(error: BaseException) -> float:
@@ -127,10 +114,7 @@ def parse_retry_after(error: BaseException) -> float:
 
     A date in that header is compared with the server's own ``Date``.
     """
-    header_sets = (
-        getattr(getattr(cause, "response", None), "headers", None)
-        for cause in _walk_cause_chain(error)
-    )
+    header_sets = (getattr(getattr(cause, "response", None), "headers", None) for cause in _walk_cause_chain(error))
     headers: dict[str, str] = next(filter(None, header_sets), {})
     text = headers.get("retry-after", "")
     try:

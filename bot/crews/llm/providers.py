@@ -9,12 +9,7 @@ from urllib.parse import urlsplit
 from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
 
-_PROVIDER_ALIASES = {
-    "azure_openai": "azure",
-    "google": "gemini",
-    "claude": "anthropic",
-    "aws": "bedrock",
-}
+_PROVIDER_ALIASES = {"azure_openai": "azure", "google": "gemini", "claude": "anthropic", "aws": "bedrock"}
 _OPENAI_API_URL_BY_PROVIDER = {
     "gemini": "https://generativelanguage.googleapis.com/v1beta/openai",
     "groq": "https://api.groq.com/openai/v1",

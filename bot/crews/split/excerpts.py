@@ -31,9 +31,7 @@ def generate_shorter_briefs(brief: Brief, max_lines: int) -> Iterator[Brief]:
     kept_sections = []
     for section in sections:
         row_word_sets = [{*_WORD.findall(row)} for row in section.splitlines()]
-        if any(
-            line_words <= row_words for line_words in line_word_sets for row_words in row_word_sets
-        ):
+        if any(line_words <= row_words for line_words in line_word_sets for row_words in row_word_sets):
             kept_sections.append(section)
         else:  # The other lines keep their numbers, by which passages name them.
             kept_sections.append("\n" * section.count("\n"))

@@ -68,10 +68,7 @@ _TOOL_ARGUMENTS = {
     LookupKind.README: {"repository": "Its name."},
     LookupKind.SEARCH: {"words": "A few words."},
     LookupKind.ITEM: {"item": "Such as repository#12."},
-    LookupKind.FILES: {
-        "repository": "Its name.",
-        "path": "A folder; empty for the whole repository.",
-    },
+    LookupKind.FILES: {"repository": "Its name.", "path": "A folder; empty for the whole repository."},
     LookupKind.CODE: {
         "repository": "Its name.",
         "words": "A name or a few words, or several such with | between them.",
@@ -154,10 +151,7 @@ class _SplitRun:
         """Have the planner make its first proposal, or revise the last one after a review, and record the step."""
         if self.done:
             review = parse_dataclass(Review, self.done[-1].answer)
-            task_data = {
-                "proposal": get_answer_fields(self._find_last_proposal()),
-                "review": review,
-            }
+            task_data = {"proposal": get_answer_fields(self._find_last_proposal()), "review": review}
             proposal = self._propose_without_tools(PROMPTS["revision"], task_data)
         else:
             proposal = self._propose_with_tools()
@@ -169,9 +163,7 @@ class _SplitRun:
 
         If the bot cannot check the proposal now, it does so after the run.
         """
-        answer = self.ask(
-            LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_proposal(self.done)))
-        )
+        answer = self.ask(LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_proposal(self.done))))
         try:
             review = parse_dataclass(Review, answer)
         except MalformedJson:
@@ -181,9 +173,7 @@ class _SplitRun:
     def run_critic(self) -> None:
         """Have the critic review the last proposal, and record the step."""
         task_data = {"proposal": get_answer_fields(self._find_last_proposal())}
-        review = self._ask_for_valid_answer(
-            SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data
-        )
+        review = self._ask_for_valid_answer(SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data)
         self._record_step(SplitRole.CRITIC, review)
 
     def answer_tool_call(self, question: LookupQuestion) -> str:
@@ -207,9 +197,7 @@ class _SplitRun:
         It must fit the context. The budget must cover the next round and the answer, and then a review and a
         revision without lookups.
         """
-        prompt = self._render_task_description(
-            SplitRole.PLANNER, _RESEARCH, {}, [*self.exchanges, *additions]
-        )
+        prompt = self._render_task_description(SplitRole.PLANNER, _RESEARCH, {}, [*self.exchanges, *additions])
         bare_prompt = self._render_task_description(SplitRole.PLANNER, "", {}, ())
         prompts = (prompt, prompt, bare_prompt, bare_prompt)
         return self.client.fits_in_context(prompt, TOOL_RESERVE_TOKENS) and self.client.can_afford(
@@ -219,9 +207,7 @@ class _SplitRun:
     def _must_stop_tool_calls(self) -> bool:
         return bool(self.exchanges) and not self._has_room()
 
-    def _render_task_with_lookups(
-        self, role: SplitRole, instruction: str, task_data: dict[str, Any]
-    ) -> str:
+    def _render_task_with_lookups(self, role: SplitRole, instruction: str, task_data: dict[str, Any]) -> str:
         """Return the description of a task that includes the results of the planner's lookups.
 
         The longest results are dropped until the description fits the context and leaves budget for another
@@ -231,17 +217,13 @@ class _SplitRun:
         while True:
             description = self._render_task_description(role, instruction, task_data, results)
             is_affordable = self.client.can_afford((description, description))
-            if not results or (
-                is_affordable and self.client.fits_in_context(description, TOOL_RESERVE_TOKENS // 3)
-            ):
+            if not results or (is_affordable and self.client.fits_in_context(description, TOOL_RESERVE_TOKENS // 3)):
                 return description
             results.remove(max(results, key=len))
 
     def _fit_brief_to_context(self) -> None:
         """Set ``shown`` to the longest excerpt of the brief that fits the context, or to the shortest if none fits."""
-        max_lines = max(
-            1, min(self._compute_max_issues(), self.client.context // 4 // TOKENS_PER_ISSUE)
-        )
+        max_lines = max(1, min(self._compute_max_issues(), self.client.context // 4 // TOKENS_PER_ISSUE))
         for excerpt in generate_shorter_briefs(self.brief, max_lines):
             self.shown = excerpt
             if self.client.fits_in_context(
@@ -267,26 +249,20 @@ class _SplitRun:
         return parse_planner_answer(text, self._find_last_proposal())
 
     def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> Proposal:
-        return self._ask_for_valid_answer(
-            SplitRole.PLANNER, self._parse_planner_answer, instruction, task_data
-        )
+        return self._ask_for_valid_answer(SplitRole.PLANNER, self._parse_planner_answer, instruction, task_data)
 
     def _propose_with_tools(self) -> Proposal:
         """Have the planner research with its tools, and return its first proposal.
 
         If the prompt proves too long, the research starts again with a shorter excerpt of the plan.
         """
-        offered = (
-            name for name in _TOOL_ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS
-        )
+        offered = (name for name in _TOOL_ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS)
         tools = [_build_lookup_tool(lookup, self.answer_tool_call) for lookup in offered]
         instruction = _RESEARCH
         tried_excerpt = self.shown
         try:
             text = self._run_agent(
-                SplitRole.PLANNER,
-                self._render_task_description(SplitRole.PLANNER, instruction, {}, ()),
-                tools,
+                SplitRole.PLANNER, self._render_task_description(SplitRole.PLANNER, instruction, {}, ()), tools
             )
         except Exception:
             self._fit_brief_to_context()  # the server may have said that its context is smaller
@@ -304,11 +280,7 @@ class _SplitRun:
         return self._propose_without_tools(PROMPTS["repair"], task_data)
 
     def _ask_for_valid_answer(
-        self,
-        role: SplitRole,
-        parse_answer: Callable[[str], AnswerT],
-        instruction: str,
-        task_data: dict[str, Any],
+        self, role: SplitRole, parse_answer: Callable[[str], AnswerT], instruction: str, task_data: dict[str, Any]
     ) -> AnswerT:
         """Run the agent of ``role`` without tools, with a JSON schema and a guardrail, and return its parsed answer."""
 
@@ -320,19 +292,13 @@ class _SplitRun:
 
         description = self._render_task_with_lookups(role, instruction, task_data)
         kind = self._choose_answer_type(role)
-        hints: dict[str, Any] = {
-            name: (hint, ...) for name, hint in list_answer_fields(kind).items()
-        }
+        hints: dict[str, Any] = {name: (hint, ...) for name, hint in list_answer_fields(kind).items()}
         # CrewAI's output_pydantic is not used, since with it one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
-        text = self._run_agent(
-            role, description, (), response_model=schema, guardrail=validate_output
-        )
+        text = self._run_agent(role, description, (), response_model=schema, guardrail=validate_output)
         return parse_answer(text)
 
-    def _run_agent(
-        self, role: SplitRole, description: str, tools: Sequence[BaseTool], **options: Any
-    ) -> str:
+    def _run_agent(self, role: SplitRole, description: str, tools: Sequence[BaseTool], **options: Any) -> str:
         llm = build_metered_llm(self.client)
         agent = Agent(
             **PROMPTS["agents"][role],
@@ -354,11 +320,7 @@ class _SplitRun:
         return str(task.execute_sync().raw)
 
     def _render_task_description(
-        self,
-        role: SplitRole,
-        instruction: str,
-        task_data: dict[str, Any],
-        lookup_results: Sequence[str],
+        self, role: SplitRole, instruction: str, task_data: dict[str, Any], lookup_results: Sequence[str]
     ) -> str:
         brief = self.shown
         data = describe_plan(brief, number_lines(brief.text))
@@ -369,14 +331,8 @@ class _SplitRun:
             blocks += ["The maintainers' comments:", wrap_in_data_block(self.comments)]
         blocks += self._describe_wish(role)
         if lookup_results:
-            blocks += [
-                "What the planner looked up:",
-                wrap_in_data_block("\n".join(lookup_results)),
-            ]
-        blocks += [
-            instruction,
-            wrap_in_data_block(dump_prompt_json(task_data)) if task_data else "",
-        ]
+            blocks += ["What the planner looked up:", wrap_in_data_block("\n".join(lookup_results))]
+        blocks += [instruction, wrap_in_data_block(dump_prompt_json(task_data)) if task_data else ""]
         return "\n\n".join(filter(None, blocks))
 
     def _describe_wish(self, role: SplitRole) -> list[str]:
@@ -393,13 +349,7 @@ class _SplitRun:
         return [PROMPTS[role]["wish"], wrap_in_data_block(dump_prompt_json(data))]
 
     def _record_step(self, role: SplitRole, answer: object) -> None:
-        self.done.append(
-            Step(
-                build_step_name(role, self.done),
-                dump_prompt_json(answer),
-                self.client.take_step_cost(),
-            )
-        )
+        self.done.append(Step(build_step_name(role, self.done), dump_prompt_json(answer), self.client.take_step_cost()))
         self.stepped(self.done[-1])
 
 
@@ -410,9 +360,7 @@ class _Tool(BaseTool):  # type: ignore[misc]
         texts = {name: text.encode(errors="replace").decode() for name, text in arguments.items()}
         lookup = LookupKind(self.name)
         if lookup in CODE_LOOKUPS:
-            file_question = FileQuestion(
-                texts["repository"], texts.get("path", ""), texts.get("words", "")
-            )
+            file_question = FileQuestion(texts["repository"], texts.get("path", ""), texts.get("words", ""))
             return self._look_up(LookupQuestion(lookup, dump_prompt_json(file_question)))
         return self._look_up(LookupQuestion(lookup, next(iter(texts.values()), "")))
 

@@ -25,10 +25,7 @@ PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf
 def render_instructions(role: SplitRole, max_issues: int) -> str:
     template: str = PROMPTS[role]["description"]
     return template.format(
-        issues=max_issues,
-        title=MAX_PROPOSED_TITLE_LENGTH,
-        body=MAX_PROPOSED_BODY_LENGTH,
-        reason=MAX_QUOTE_LENGTH,
+        issues=max_issues, title=MAX_PROPOSED_TITLE_LENGTH, body=MAX_PROPOSED_BODY_LENGTH, reason=MAX_QUOTE_LENGTH
     )
 
 
@@ -46,10 +43,7 @@ def describe_plan(brief: Brief, text: str) -> dict[str, object]:
     return {
         "plan": plan,
         "open_lines": {line.id: line.words for line in brief.theory},
-        "linked": [
-            {"item": work.ref, "title": work.title or None, "state": work.state}
-            for work in brief.work
-        ],
+        "linked": [{"item": work.ref, "title": work.title or None, "state": work.state} for work in brief.work],
     }
 
 

@@ -81,7 +81,5 @@ def find_last_proposal(done: Sequence[Step]) -> Proposal | None:
 
 def dump_prompt_json(value: object, indent: int | None = None) -> str:
     """Return ``value`` as JSON with ``<`` and ``>`` escaped, so that no text in it can end its block in a prompt."""
-    text = json.dumps(
-        value, ensure_ascii=False, separators=(",", ":"), indent=indent, default=asdict
-    )
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), indent=indent, default=asdict)
     return text.replace("<", "\\u003c").replace(">", "\\u003e")

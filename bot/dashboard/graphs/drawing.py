@@ -58,17 +58,11 @@ def draw_graph(
     ``describe_node`` returns a node's ``url``, ``label`` and ``lines``.
     """
     node_numbers = {node: index for index, node in enumerate(collect_nodes(edges))}
-    layout = lay_out_graph(
-        [(node_numbers[source], node_numbers[target]) for source, target in edges], size
-    )
+    layout = lay_out_graph([(node_numbers[source], node_numbers[target]) for source, target in edges], size)
     places = {node: layout.places[index] for node, index in node_numbers.items()}
     order = {node: index for index, node in enumerate(sorted(node_numbers, key=places.__getitem__))}
     lines = [
-        {
-            "from": order[source],
-            "to": order[target],
-            "path": layout.paths[node_numbers[source], node_numbers[target]],
-        }
+        {"from": order[source], "to": order[target], "path": layout.paths[node_numbers[source], node_numbers[target]]}
         | {"critical": False, "count": 1}
         | fields
         for (source, target), fields in edges.items()
@@ -86,9 +80,7 @@ def build_item_node_texts(item: PageData) -> PageData:
     name = item["name"]
     title = item["title"]
     number = f"#{item['number']}"
-    short = (
-        _truncate_to_width(name.removesuffix(number), MAX_ITEM_NAME_WIDTH - len(number)) + number
-    )
+    short = _truncate_to_width(name.removesuffix(number), MAX_ITEM_NAME_WIDTH - len(number)) + number
     return {
         "label": _INVALID_XML_CHARACTERS.sub(" ", f"{name} {title}"),
         "lines": [short, _truncate_to_width(title, MAX_TITLE_WIDTH)],
@@ -96,18 +88,12 @@ def build_item_node_texts(item: PageData) -> PageData:
 
 
 def build_repository_node_texts(repository: PageData) -> PageData:
-    return {
-        "label": repository["name"],
-        "lines": [_truncate_to_width(repository["short"], MAX_REPOSITORY_NAME_WIDTH)],
-    }
+    return {"label": repository["name"], "lines": [_truncate_to_width(repository["short"], MAX_REPOSITORY_NAME_WIDTH)]}
 
 
 def _truncate_to_width(text: str, max_width: int) -> str:
     """Shorten ``text`` with an ellipsis to the width of ``max_width`` narrow characters, and make it valid in XML."""
-    widths = accumulate(
-        2 if east_asian_width(character) in "WF" else 1 + character.isupper() / 4
-        for character in text
-    )
+    widths = accumulate(2 if east_asian_width(character) in "WF" else 1 + character.isupper() / 4 for character in text)
     fitting_count = sum(width <= max_width for width in widths)
     return _INVALID_XML_CHARACTERS.sub(
         " ", text if fitting_count == len(text) else f"{text[: fitting_count - 1].rstrip()}…"

@@ -61,15 +61,9 @@ class DependencyMap:
         """Build the map of the plans that have open work in ``repo``, and of the repositories that it blocks
         or waits for.
         """
-        plans = [
-            plan
-            for plan in self._plans
-            if repo in {item.repo for item in self._collect_open_work(plan)}
-        ]
+        plans = [plan for plan in self._plans if repo in {item.repo for item in self._collect_open_work(plan)}]
         waits = [
-            (blocker, blocked)
-            for blocker, blocked in self._blocking_pairs
-            if repo in (blocker.repo, blocked.repo)
+            (blocker, blocked) for blocker, blocked in self._blocking_pairs if repo in (blocker.repo, blocked.repo)
         ]
         return {
             "repository": self._describe_repository(repo),
@@ -101,9 +95,7 @@ class DependencyMap:
         ancestors = find_reachable(
             item,
             lambda current: (
-                work.list_open_containing_items(current)
-                if current == item or current not in work.masters
-                else ()
+                work.list_open_containing_items(current) if current == item or current not in work.masters else ()
             ),
         )
         return {ancestor for ancestor in ancestors if ancestor in work.masters}
@@ -126,15 +118,11 @@ class DependencyMap:
                 edges.setdefault((part, whole), {"kind": "part"})
         return edges
 
-    def _draw_plan_graph(
-        self, plans: Collection[IssueId], chosen: IssueId | None = None
-    ) -> PageData:
+    def _draw_plan_graph(self, plans: Collection[IssueId], chosen: IssueId | None = None) -> PageData:
         """Draw the graph of ``plans`` and their neighbours, and list the plans that are not drawn."""
         selected = {*plans}
         all_edges = self._build_edges_between_plans().items()
-        relevant_edges = {
-            edge: fields for edge, fields in all_edges if not selected.isdisjoint(edge)
-        }
+        relevant_edges = {edge: fields for edge, fields in all_edges if not selected.isdisjoint(edge)}
         edges = limit_edges(relevant_edges, MAX_MAP_NODES)
         drawn = collect_nodes(edges)
         others = [plan for plan in plans if plan not in drawn and plan != chosen]
@@ -144,10 +132,7 @@ class DependencyMap:
             is_faint = chosen is None and item not in selected
             link_override = {"url": row["path"]} if item == chosen else {}
             return (
-                row
-                | build_item_node_texts(row["item"])
-                | link_override
-                | {"chosen": item == chosen, "faint": is_faint}
+                row | build_item_node_texts(row["item"]) | link_override | {"chosen": item == chosen, "faint": is_faint}
             )
 
         return draw_graph(edges, describe_node) | {
@@ -166,20 +151,13 @@ class DependencyMap:
         The repositories of ``waits`` and ``repos`` that are not drawn are listed, each with its number of
         dependencies.
         """
-        pairs = [
-            (blocker.repo, blocked.repo)
-            for blocker, blocked in waits
-            if blocker.repo != blocked.repo
-        ]
+        pairs = [(blocker.repo, blocked.repo) for blocker, blocked in waits if blocker.repo != blocked.repo]
         all_edges = _rank_edges_by_count(Counter(pairs))
         counts = Counter(repo for pair in pairs for repo in pair)
         edges = limit_edges(all_edges, MAX_MAP_NODES)
 
         def build_row(repo: RepoId) -> PageData:
-            return self._describe_repository(repo) | {
-                "dependencies": counts[repo],
-                "chosen": repo == chosen,
-            }
+            return self._describe_repository(repo) | {"dependencies": counts[repo], "chosen": repo == chosen}
 
         def describe_node(repo: RepoId) -> PageData:
             return build_row(repo) | build_repository_node_texts(build_row(repo))
@@ -187,9 +165,7 @@ class DependencyMap:
         others = map(build_row, {*repos, *counts} - collect_nodes(edges).keys())
         return draw_graph(edges, describe_node, REPOSITORY_NODE_SIZE) | {
             "left_out": len(all_edges) - len(edges),
-            "others": sorted(
-                others, key=lambda other: (-other["dependencies"], other["name"].casefold())
-            ),
+            "others": sorted(others, key=lambda other: (-other["dependencies"], other["name"].casefold())),
         }
 
     def _list_crossing_dependencies(self, is_inside: Callable[[IssueId], bool]) -> PageData:
@@ -198,10 +174,7 @@ class DependencyMap:
         """
 
         def describe_end(item: IssueId) -> PageData:
-            return {
-                "item": self._viewer.describe_item(item),
-                "status": self._work.get_status(item).value,
-            }
+            return {"item": self._viewer.describe_item(item), "status": self._work.get_status(item).value}
 
         def build_rows(waits: list[BlockingPair]) -> PageData:
             rows = [

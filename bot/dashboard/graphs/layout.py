@@ -93,16 +93,12 @@ def lay_out_components(edges: Collection[Edge], spacing: int = 100) -> list[Comp
         joined = set(edge).union(*(group for group in groups if not group.isdisjoint(edge)))
         groups = [joined, *(group for group in groups if group.isdisjoint(edge))]
     return [
-        _lay_out_component(
-            sorted(nodes), sorted(edge for edge in edges if edge[0] in nodes), spacing
-        )
+        _lay_out_component(sorted(nodes), sorted(edge for edge in edges if edge[0] in nodes), spacing)
         for nodes in sorted(groups, key=min)
     ]
 
 
-def _lay_out_component(
-    nodes: Sequence[int], edges: Sequence[Edge], spacing: int
-) -> ComponentLayout:
+def _lay_out_component(nodes: Sequence[int], edges: Sequence[Edge], spacing: int) -> ComponentLayout:
     """Lay out one connected component with fast-sugiyama.
 
     The library numbers bends after the nodes, draws from the top down, and may reverse an edge of a cycle.
@@ -114,10 +110,7 @@ def _lay_out_component(
     )
     min_x = min(x for _, (x, _) in coordinates)
     start = max(y for _, (_, y) in coordinates)
-    points = {
-        int(vertex): (round((start - y) / spacing), round(x - min_x))
-        for vertex, (x, y) in coordinates
-    }
+    points = {int(vertex): (round((start - y) / spacing), round(x - min_x)) for vertex, (x, y) in coordinates}
     pairs = [(int(source), int(target)) for source, target in steps or ()]
     successors = dict(pairs)
     routes = dict[Edge, list[Point]]()
@@ -129,9 +122,7 @@ def _lay_out_component(
         route = [points[vertex] for vertex in chain]
         routes[source, target] = route
         routes[target, source] = route[::-1]
-    return ComponentLayout(
-        {node: points[number[node]] for node in nodes}, {edge: routes[edge] for edge in edges}
-    )
+    return ComponentLayout({node: points[number[node]] for node in nodes}, {edge: routes[edge] for edge in edges})
 
 
 def _build_svg_path(points: Sequence[Point], size: NodeSize) -> Iterator[str]:

@@ -51,19 +51,13 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PageData:
     others.sort(key=lambda item: _STATUS_ORDER[work.get_status(item)])
 
     def describe_node(item: IssueId) -> PageData:
-        return _build_item_node(plan.build_row(item, drawn)) | {
-            "critical": item in path,
-            "faint": not passes(item),
-        }
+        return _build_item_node(plan.build_row(item, drawn)) | {"critical": item in path, "faint": not passes(item)}
 
     link_query = {name: value for name, value in query.items() if value and name != "view"}
     return draw_graph(edges, describe_node) | {
         "critical_path": len(path),
         "left_out": len(waits.keys() - edges.keys()),
-        "others": {
-            "rows": [*map(plan.build_row, others[:MAX_LISTED_ROWS])],
-            "more": len(others[MAX_LISTED_ROWS:]),
-        },
+        "others": {"rows": [*map(plan.build_row, others[:MAX_LISTED_ROWS])], "more": len(others[MAX_LISTED_ROWS:])},
         "file": f"{plan.path}.svg?{urlencode(link_query)}".removesuffix("?"),
         "board": f"{plan.path}?{urlencode({'view': 'board', **link_query})}",
     }
@@ -88,9 +82,7 @@ def extend_graph_for_json(
     room = max(0, MAX_NODES - len(shown))
     time_query = {"at": query["at"]} if "at" in query else {}
     nodes = [_build_item_node(plan.build_row(item)) for item in undrawn[:room]] + [
-        _build_overflow_node(
-            status, count, f"{plan.path}/work?{urlencode({'status': status, **time_query})}"
-        )
+        _build_overflow_node(status, count, f"{plan.path}/work?{urlencode({'status': status, **time_query})}")
         for status, count in Counter(map(plan.item_statuses.__getitem__, undrawn[room:])).items()
     ]
     (width, height) = drawn["size"]
@@ -98,9 +90,7 @@ def extend_graph_for_json(
     return drawn | {
         "size": [max(width, ITEM_NODE_SIZE.width + 2 * GRAPH_MARGIN), height + step * len(nodes)],
         "nodes": drawn["nodes"]
-        + [
-            node | {"at": [GRAPH_MARGIN, height + step * index]} for index, node in enumerate(nodes)
-        ],
+        + [node | {"at": [GRAPH_MARGIN, height + step * index]} for index, node in enumerate(nodes)],
         "edges": [edge for edge in drawn["edges"] if edge["kind"] != "met"],
         "met": [edge for edge in drawn["edges"] if edge["kind"] == "met"],
     }
@@ -118,9 +108,7 @@ def _build_overflow_node(status: str, count: int, url: str) -> PageData:
     return texts | {"item": None, "status": status, "critical": False, "count": count, "url": url}
 
 
-def _collect_dependency_edges(
-    plan: PlanPresenter, path: Sequence[IssueId]
-) -> tuple[Edges[IssueId], Edges[IssueId]]:
+def _collect_dependency_edges(plan: PlanPresenter, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:
     """Return the edges of the dependencies that hold work up, the critical path first, and those of the ones
     that are done.
     """
@@ -130,17 +118,11 @@ def _collect_dependency_edges(
     met: Edges[IssueId] = {}
     for item in dict.fromkeys(chain(path, plan.item_statuses)):
         for dependency in work.find_blockers(item):
-            waits[dependency.item, item] = waits.get((dependency.item, item), {}) | {
-                "kind": "waits"
-            }
+            waits[dependency.item, item] = waits.get((dependency.item, item), {}) | {"kind": "waits"}
         for dependency in work.find_direct_dependencies(item):
             if work.is_dependency_met(item, dependency):
                 met[dependency.item, item] = {"kind": "met"}
     return (
-        {
-            (source, target): fields
-            for (source, target), fields in waits.items()
-            if source != target
-        },
+        {(source, target): fields for (source, target), fields in waits.items() if source != target},
         {edge: fields for edge, fields in met.items() if edge not in waits},
     )

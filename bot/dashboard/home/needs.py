@@ -4,31 +4,14 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from bot.dashboard.home.rows import (
-    FoundNeeds,
-    Group,
-    MergeRow,
-    Needs,
-    PlanToReview,
-    ReviewRow,
-    Reviews,
-    Row,
-)
+from bot.dashboard.home.rows import FoundNeeds, Group, MergeRow, Needs, PlanToReview, ReviewRow, Reviews, Row
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
-from bot.dashboard.signals import (
-    build_draft_row,
-    build_entry_row,
-)
+from bot.dashboard.signals import build_draft_row, build_entry_row
 from bot.dashboard.submitting import format_item_path
-from bot.features.awareness.needs import (
-    Entry,
-    Wait,
-    collect_needs,
-    is_stopped,
-)
+from bot.features.awareness.needs import Entry, Wait, collect_needs, is_stopped
 from bot.features.awareness.ranking import list_need_signals
 from bot.features.awareness.reviews import count_doubtful_issues
 from bot.features.awareness.signal import AwarenessRuleId
@@ -37,12 +20,7 @@ from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
-from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
-    get_repair_state,
-    is_agent_pull,
-    name_pull_maker,
-)
+from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
 from bot.vocabulary import DraftId, IssueId
 
 MAX_ROWS_PER_GROUP = 50
@@ -80,9 +58,7 @@ def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> FoundNeeds:
         obstacles=build_group("obstacles", lambda entry: build_entry_row(entry, viewer)),
         profiles=[entry.name for entry in groups["profiles"]],
         stopped=build_group("stopped", lambda entry: entry.item),
-        drafts=build_group(
-            "drafts", lambda entry: replace(build_draft_row(DraftId(entry.name), viewer), text=None)
-        ),
+        drafts=build_group("drafts", lambda entry: replace(build_draft_row(DraftId(entry.name), viewer), text=None)),
         dropped=build_group("dropped", lambda entry: build_entry_row(entry, viewer)),
         reviews=_describe_reviews(groups["reviews"], viewer),
     )
@@ -94,8 +70,7 @@ def group_plan_needs(plan: PlanPresenter) -> FoundNeeds:
     planned = {plan.master, *plan.rollup.open}
     plan_signals = list_need_signals(planned, audience)
     return group_needs(
-        plan.viewer,
-        collect_needs(plan_signals, audience, plan.viewer.live, planned | find_open_pulls(plan)),
+        plan.viewer, collect_needs(plan_signals, audience, plan.viewer.live, planned | find_open_pulls(plan))
     )
 
 
@@ -103,21 +78,13 @@ def find_open_pulls(plan: PlanPresenter) -> set[IssueId]:
     """Find the open pull requests among the plan's work, and those that solve it."""
     audience = plan.audience
     planned = {plan.master, *plan.rollup.open}
-    solving = {
-        pull
-        for item in planned
-        for pull in audience.work.get_neighbours(item).closing_or_implementing_items
-    }
-    return {
-        item for item in planned | solving if audience.is_open(item) and is_pull(item, audience)
-    }
+    solving = {pull for item in planned for pull in audience.work.get_neighbours(item).closing_or_implementing_items}
+    return {item for item in planned | solving if audience.is_open(item) and is_pull(item, audience)}
 
 
 async def add_viewer_actions(found: FoundNeeds, viewer: Viewer, parts: BotParts) -> Needs:
     """Complete ``found`` with the rows of questions, stopped runs and paused profiles."""
-    questions = [
-        row for item in found.questions.rows if (row := await describe_open_question(viewer, item))
-    ]
+    questions = [row for item in found.questions.rows if (row := await describe_open_question(viewer, item))]
     still_stopped = (item for item in found.stopped.rows if is_stopped(item, viewer.audience.state))
     runs = await build_run_rows(viewer, parts, still_stopped)
     paused = await list_paused_profiles(viewer, parts) if found.profiles else []
@@ -139,10 +106,7 @@ def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:
     shown_pulls = pulls[:MAX_ROWS_PER_GROUP]
     order = compute_merge_order(shown_pulls, viewer.audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
-    rows = [
-        _build_review_row(steps[pull], viewer, in_plan=pull in pulls_in_plans)
-        for pull in shown_pulls
-    ]
+    rows = [_build_review_row(steps[pull], viewer, in_plan=pull in pulls_in_plans) for pull in shown_pulls]
     plans = [
         PlanToReview(
             item=name_item(entry.item, viewer.audience),
@@ -166,9 +130,7 @@ def _build_review_row(step: MergeStep, viewer: Viewer, *, in_plan: bool) -> Revi
     issue = find_issue_for_repair(pull, state) if is_agent_pull(pull, state) else None
     return ReviewRow(
         item=name_item(pull, viewer.audience),
-        issue=name_item(issue, viewer.audience)
-        if issue and viewer.audience.can_see_item(issue)
-        else None,
+        issue=name_item(issue, viewer.audience) if issue and viewer.audience.can_see_item(issue) else None,
         by=name_pull_maker(pull, state),
         since=format_iso_time(state.items[pull].created_at),
         waits_for=[name_item(prerequisite, viewer.audience) for prerequisite in step.first[:2]],

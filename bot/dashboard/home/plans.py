@@ -8,12 +8,8 @@ from bot.dashboard.home.needs import find_open_pulls, list_pulls_to_review
 from bot.dashboard.home.rows import PlanRisk, PlanRow, PlanToReview
 from bot.dashboard.page import PageData, Viewer
 from bot.dashboard.plan import PlanPresenter
-from bot.dashboard.signals import (
-    build_draft_rows,
-)
-from bot.features.awareness.needs import (
-    Entry,
-)
+from bot.dashboard.signals import build_draft_rows
+from bot.features.awareness.needs import Entry
 from bot.features.awareness.reviews import count_doubtful_issues
 from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.features.awareness.stage.description import describe_plan_stage
@@ -49,9 +45,7 @@ def summarize_plans(viewer: Viewer, *, as_json: bool) -> Iterator[SummarizedPlan
         yield SummarizedPlan(plan, activities[master], plan.build_summary(prediction))
 
 
-def build_plan_row(
-    summarized: SummarizedPlan, all_signals: Sequence[AwarenessSignal], stages: StageFinder
-) -> PlanRow:
+def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSignal], stages: StageFinder) -> PlanRow:
     plan = summarized.plan
     progressed_at = summarized.activity.progressed_at
     drafts = OPEN_DRAFTS.of(plan.audience.state).values()
@@ -65,9 +59,7 @@ def build_plan_row(
     )
 
 
-def list_plans_to_review(
-    plans: Iterable[PlanPresenter], entries: Sequence[Entry]
-) -> list[PlanToReview]:
+def list_plans_to_review(plans: Iterable[PlanPresenter], entries: Sequence[Entry]) -> list[PlanToReview]:
     """List the plans with pull requests whose review is among the needs."""
     waiting = {*list_pulls_to_review(entries)}
     pulls_by_plan = {plan: waiting & find_open_pulls(plan) for plan in plans if waiting}
@@ -97,28 +89,14 @@ def _assess_plan_risk(
         return None
     rollup = plan.rollup
     earlier_week = summary["trend"][-1 - QUIET_WEEKS]
-    moving = (
-        item
-        for item in rollup.in_progress
-        if not plan.audience.work.find_open_child_work_items(item)
-    )
+    moving = (item for item in rollup.in_progress if not plan.audience.work.find_open_child_work_items(item))
     if (rollup.waits or rollup.on_hold) and not rollup.ready and not any(moving):
         return PlanRisk.STUCK
     if any(
-        signal.rule is AwarenessRuleId.CRITICAL_PATH and signal.evidence[0] == plan.master
-        for signal in all_signals
+        signal.rule is AwarenessRuleId.CRITICAL_PATH and signal.evidence[0] == plan.master for signal in all_signals
     ):
         return PlanRisk.STALLED
-    if any(
-        signal.rule is AwarenessRuleId.SCOPE and signal.item == plan.master
-        for signal in all_signals
-    ):
+    if any(signal.rule is AwarenessRuleId.SCOPE and signal.item == plan.master for signal in all_signals):
         return PlanRisk.GROWING
-    open_then = (
-        earlier_week["total"] - earlier_week["done"] - summary["tasks"]
-    )  # a checkbox has no date
-    return (
-        PlanRisk.QUIET
-        if rollup.open and open_then > 0 and earlier_week["done"] == summary["done"]
-        else None
-    )
+    open_then = earlier_week["total"] - earlier_week["done"] - summary["tasks"]  # a checkbox has no date
+    return PlanRisk.QUIET if rollup.open and open_then > 0 and earlier_week["done"] == summary["done"] else None

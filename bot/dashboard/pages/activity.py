@@ -24,26 +24,16 @@ async def _show_activity(viewer: Viewer, request: Request) -> PageData:
     chosen = {key: request.query.get(key, "").strip() for key in ("repository", "type")}
     wanted_name = chosen["repository"].casefold()
     repos = [
-        repo
-        for repo, name in names.items()
-        if wanted_name in ("", name.casefold(), name.casefold().partition("/")[2])
+        repo for repo, name in names.items() if wanted_name in ("", name.casefold(), name.casefold().partition("/")[2])
     ]
     if wanted_name and not repos:
-        raise UserMistake(
-            message("`repository` is no repository that you can see: leave it out to get all")
-        )
+        raise UserMistake(message("`repository` is no repository that you can see: leave it out to get all"))
     types = parse_event_types(filter(None, chosen["type"].split(","))) or list_event_types()
     store = request.parts.feed.store
     before = request.query.get("before", "")
-    events = await _read_older_events(
-        viewer, store, _find_start_position(viewer, store, before), repos, types
-    )
+    events = await _read_older_events(viewer, store, _find_start_position(viewer, store, before), repos, types)
     link_query = {key: value for key, value in chosen.items() if value}
-    older_query = (
-        link_query | {"before": events[EVENTS_PER_PAGE - 1].id}
-        if events[EVENTS_PER_PAGE:]
-        else None
-    )
+    older_query = link_query | {"before": events[EVENTS_PER_PAGE - 1].id} if events[EVENTS_PER_PAGE:] else None
     return {
         "chosen": chosen,
         "repositories": sorted(names.values(), key=str.casefold),
@@ -62,23 +52,13 @@ def _find_start_position(viewer: Viewer, store: EventStore, before: str) -> Even
     if not before:
         return Index(maxsize), 0
     position = store.find_position(before) if before.isascii() else None
-    if (
-        not position
-        or not store.read_after((position[0], position[1] - 1))[0].change.required_repos
-        <= viewer.sees
-    ):
-        raise UserMistake(
-            message("`before` is no event that you can see: leave it out to get the newest")
-        )
+    if not position or not store.read_after((position[0], position[1] - 1))[0].change.required_repos <= viewer.sees:
+        raise UserMistake(message("`before` is no event that you can see: leave it out to get the newest"))
     return position
 
 
 async def _read_older_events(
-    viewer: Viewer,
-    store: EventStore,
-    before: EventPosition,
-    repos: list[RepoId],
-    types: Collection[str],
+    viewer: Viewer, store: EventStore, before: EventPosition, repos: list[RepoId], types: Collection[str]
 ) -> list[FeedEvent]:
     """Read the visible events before the position ``before``, until there is more than a page of them or none is left.
 
@@ -88,9 +68,7 @@ async def _read_older_events(
     while len(events) <= EVENTS_PER_PAGE and (
         records := store.read_matching_before(before, repos, types, 2 * EVENTS_PER_PAGE)
     ):
-        events += filter(
-            None, (record.build_event(viewer.sees, viewer.audience.state) for record in records)
-        )
+        events += filter(None, (record.build_event(viewer.sees, viewer.audience.state) for record in records))
         before = records[-1].position
         await asyncio.sleep(0)
     return events

@@ -26,9 +26,7 @@ async def _show_agents(viewer: Viewer, request: Request) -> PageData:
     now = request.parts.now()
     claims = sorted(CLAIMS.of(state).items(), key=lambda pair: pair[0])
     offers = sorted(pair for pair in OFFERS.of(state).items() if pair[1].until > now)
-    sessions = sorted(
-        SESSIONS.of(state).items(), key=lambda pair: (pair[1].closed is not None, -pair[1].index)
-    )
+    sessions = sorted(SESSIONS.of(state).items(), key=lambda pair: (pair[1].closed is not None, -pair[1].index))
     claim_counts = Counter(str(claim.holder) for _, claim in claims)
     offer_counts = Counter(offer.worker for _, offer in offers)
     idle = [agent.name for agent in list_all_agents(state)] if viewer.operator else []
@@ -41,9 +39,7 @@ async def _show_agents(viewer: Viewer, request: Request) -> PageData:
         ),
         "claims": paginate(request, "claims", claims, lambda pair: build_claim_row(viewer, *pair)),
         "offers": paginate(request, "offers", offers, lambda pair: _build_offer_row(viewer, *pair)),
-        "sessions": paginate(
-            request, "sessions", sessions, lambda pair: _build_session_row(viewer, *pair)
-        ),
+        "sessions": paginate(request, "sessions", sessions, lambda pair: _build_session_row(viewer, *pair)),
     }
 
 
@@ -61,11 +57,7 @@ def build_claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> PageData:
 
 
 def _build_offer_row(viewer: Viewer, item: IssueId, offer: Offer) -> PageData:
-    return {
-        "item": viewer.describe_item(item),
-        "worker": offer.worker,
-        "until": format_iso_time(offer.until),
-    }
+    return {"item": viewer.describe_item(item), "worker": offer.worker, "until": format_iso_time(offer.until)}
 
 
 def _build_session_row(viewer: Viewer, name: SessionId, session: SessionRecord) -> PageData:
@@ -91,9 +83,7 @@ async def _show_session(viewer: Viewer, request: Request) -> PageData:
         f"{kind}s": [note for note in reversed(contents.notes) if note.kind is kind]
         for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
     }
-    lists["tasks"] = sorted(
-        build_task_board(contents.notes), key=lambda note: note.kind is NoteKind.DONE
-    )
+    lists["tasks"] = sorted(build_task_board(contents.notes), key=lambda note: note.kind is NoteKind.DONE)
     return {
         **_build_session_row(viewer, name, session),
         **{key: paginate(request, key, notes, _build_note_row) for key, notes in lists.items()},

@@ -80,15 +80,9 @@ def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
     while index > end and len(deliveries) < ROWS_PER_PAGE:
         index -= 1
         committed = parts.ledger.get_entry(Index(index))
-        if (
-            committed is not None
-            and committed.first
-            and committed.entry.kind == codec.get_kind_name(Received)
-        ):
+        if committed is not None and committed.first and committed.entry.kind == codec.get_kind_name(Received):
             deliveries.append(committed)
-    causes_being_written = {
-        action.cause for action in state.outbox.values() if action.settle_at is None
-    }
+    causes_being_written = {action.cause for action in state.outbox.values() if action.settle_at is None}
 
     def build_row(entry: Entry) -> PageData:
         description = entry.kind
@@ -114,9 +108,7 @@ def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
         "detailed": detailed,
         "guid": guid,
         "deliveries": [
-            build_row(committed.entry)
-            for committed in deliveries
-            if may_open_cause(committed.entry.key, viewer, parts)
+            build_row(committed.entry) for committed in deliveries if may_open_cause(committed.entry.key, viewer, parts)
         ],
         "older": f"/deliveries?before={index}" if index > 1 else None,
     }
@@ -157,9 +149,7 @@ def _build_delivery_trace(viewer: Viewer, request: Request) -> PageData:
         "at": format_iso_time(entries[0].entry.recorded_at),
         "detailed": detailed,
         "outlook": [*story.describe_pending_state(cause)],
-        "steps": paginate(
-            request, "steps", [*story.describe_entries(entries)], lambda pair: describe_step(*pair)
-        ),
+        "steps": paginate(request, "steps", [*story.describe_entries(entries)], lambda pair: describe_step(*pair)),
     }
 
 
@@ -181,11 +171,5 @@ PAGES = (
         on_laptop=False,
         operators=True,
     ),
-    Page(
-        "/deliveries/{cause:path}",
-        message("Delivery"),
-        "delivery.html",
-        _show_delivery,
-        operators=True,
-    ),
+    Page("/deliveries/{cause:path}", message("Delivery"), "delivery.html", _show_delivery, operators=True),
 )

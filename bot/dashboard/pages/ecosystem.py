@@ -14,9 +14,7 @@ from bot.state.repo_settings import find_master_issues
 async def show_map(viewer: Viewer, request: Request) -> PageData:
     cache = request.parts.get_shared(PageCache)
     state = viewer.audience.state
-    repository_name, plan_reference = (
-        request.query.get(parameter, "").strip() for parameter in ("repository", "plan")
-    )
+    repository_name, plan_reference = (request.query.get(parameter, "").strip() for parameter in ("repository", "plan"))
     if repository_name and plan_reference:
         raise UserMistake(message("Choose a plan or a repository, not both."))
     if repository_name:
@@ -27,12 +25,8 @@ async def show_map(viewer: Viewer, request: Request) -> PageData:
             repo, viewer, lambda reader: DependencyMap(reader).build_repository_map(repo), "map"
         )
     if plan_reference:
-        named = parse_item_reference(
-            "#".join(plan_reference.replace("#", "/").rsplit("/", 1)), state
-        )
-        plans = [
-            item for item in named if item in find_master_issues(state) and item in state.items
-        ]
+        named = parse_item_reference("#".join(plan_reference.replace("#", "/").rsplit("/", 1)), state)
+        plans = [item for item in named if item in find_master_issues(state) and item in state.items]
         if len(plans) > 1 or not re.search("[#/][0-9]+$", plan_reference):
             raise UserMistake(message("Name the plan as OWNER/REPOSITORY/NUMBER."))
         if not plans:
@@ -41,9 +35,7 @@ async def show_map(viewer: Viewer, request: Request) -> PageData:
         return await cache.get_or_compute(
             plan, viewer, lambda reader: DependencyMap(reader).build_plan_map(plan), "map"
         )
-    return await cache.get_or_compute(
-        "map", viewer, lambda reader: DependencyMap(reader).build_whole_map()
-    )
+    return await cache.get_or_compute("map", viewer, lambda reader: DependencyMap(reader).build_whole_map())
 
 
 PAGES = (Page("/map", message("Map"), "map.html", show_map, menu=5),)

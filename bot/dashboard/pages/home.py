@@ -5,34 +5,19 @@ from functools import partial
 
 from bot.dashboard.cache import PageCache
 from bot.dashboard.home.failures import count_failures
-from bot.dashboard.home.needs import (
-    MAX_ROWS_PER_GROUP,
-    NEED_GROUPS,
-    add_viewer_actions,
-    group_needs,
-)
+from bot.dashboard.home.needs import MAX_ROWS_PER_GROUP, NEED_GROUPS, add_viewer_actions, group_needs
 from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, summarize_plans
 from bot.dashboard.home.rows import ClaimRow, Group, HomeActions, Overview
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages.agents import build_claim_row
 from bot.dashboard.runs.pages import list_paused_profiles, list_running_agents
-from bot.dashboard.signals import (
-    build_entry_row,
-    build_signal_row,
-)
+from bot.dashboard.signals import build_entry_row, build_signal_row
 from bot.dashboard.starting.adoption import find_plan_to_adopt
 from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.translation import message
-from bot.features.awareness.needs import (
-    Entry,
-    Wait,
-    collect_needs,
-    describe_entry,
-    list_advice,
-    select_brief_entries,
-)
+from bot.features.awareness.needs import Entry, Wait, collect_needs, describe_entry, list_advice, select_brief_entries
 from bot.features.awareness.ranking import list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS
 from bot.features.awareness.stage.finder import StageFinder
@@ -47,9 +32,7 @@ from bot.vocabulary import HOUR, IssueId
 async def show_home(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
     compute = partial(_build_home_data, as_json=request.twin)
-    cached = await parts.get_shared(PageCache).get_or_compute(
-        ("overview", request.twin), viewer, compute
-    )
+    cached = await parts.get_shared(PageCache).get_or_compute(("overview", request.twin), viewer, compute)
     needs = await add_viewer_actions(cached["needs"], viewer, parts)
     actions = HomeActions(
         first_steps=await add_buttons(cached["candidates"], viewer),
@@ -74,16 +57,10 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
     audience = viewer.audience
     plans = [*summarize_plans(viewer, as_json=as_json)]
     all_signals = list_signals(audience, viewer.habits)
-    advice = select_brief_lines(
-        [signal for signal in all_signals if signal.rule not in BLOCKING_CONCERNS]
-    )
-    others = select_brief_lines(
-        [signal for signal in all_signals if signal.rule not in NEED_GROUPS]
-    )
+    advice = select_brief_lines([signal for signal in all_signals if signal.rule not in BLOCKING_CONCERNS])
+    others = select_brief_lines([signal for signal in all_signals if signal.rule not in NEED_GROUPS])
     entries = collect_needs(all_signals, audience, viewer.live)
-    lines = select_brief_entries(
-        [entry for entry in entries if entry.item] + list_advice(all_signals)
-    )
+    lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(all_signals))
     overview = Overview(
         attention=[build_entry_row(entry, viewer, more) for entry, more in lines],
         stands_back=_describe_wait(Wait.STANDS_BACK, entries, viewer),

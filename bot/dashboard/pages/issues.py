@@ -3,12 +3,7 @@
 from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import describe_run
-from bot.dashboard.starting.offers import (
-    act_as_operator,
-    list_issues_to_request,
-    may_start_agents,
-    offer_buttons,
-)
+from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents, offer_buttons
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.errors import Outage
@@ -25,11 +20,7 @@ from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
-from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
-    is_agent_pull,
-    list_open_repair_requests,
-)
+from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull, list_open_repair_requests
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
@@ -50,9 +41,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
     reasons = (
         render_reason(reason, audience.render_short_name, language, audience.words)
         for reason in standing.reasons
-        if not (
-            reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW
-        )  # The status says that.
+        if not (reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW)  # The status says that.
     )
     has_work = bool(list_issues_to_request(item, work))
     buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
@@ -129,9 +118,7 @@ def _name_author(author: Actor) -> str | None:
 
 async def _needs_approval(viewer: Viewer, item: IssueId, parts: BotParts) -> bool:
     """Tell whether the text of ``item`` needs an approval that the viewer can give. During an outage they cannot."""
-    if not is_open_issue_in_served_repo(item, parts.state) or not await may_start_agents(
-        viewer, item.repo
-    ):
+    if not is_open_issue_in_served_repo(item, parts.state) or not await may_start_agents(viewer, item.repo):
         return False
     try:
         return not await is_text_trusted(await act_as_operator(parts), item)
@@ -172,11 +159,5 @@ def _list_own_change_requests(viewer: Viewer, pull: IssueId) -> list[str]:
 _ISSUE_ROUTE = "/issues/{owner}/{repo}/{number:int}"
 PAGES = (
     Page(_ISSUE_ROUTE, message("Issue"), "issue/page.html", _show_issue),
-    Page(
-        f"{_ISSUE_ROUTE}/approve",
-        message("Issue"),
-        "issue/approve.html",
-        _show_text_to_approve,
-        live=False,
-    ),
+    Page(f"{_ISSUE_ROUTE}/approve", message("Issue"), "issue/approve.html", _show_text_to_approve, live=False),
 )

@@ -9,12 +9,7 @@ from functools import partial
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
-from bot.dashboard.home.needs import (
-    NEED_GROUPS,
-    add_viewer_actions,
-    find_open_pulls,
-    group_plan_needs,
-)
+from bot.dashboard.home.needs import NEED_GROUPS, add_viewer_actions, find_open_pulls, group_plan_needs
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
@@ -67,9 +62,7 @@ class _ViewOptions:
 async def show_plan(viewer: Viewer, request: Request) -> PageData:
     item, as_of = _parse_master_and_time(viewer, request)
     options = _parse_view_options(viewer, request)
-    data = await _compute_cached_plan_page(
-        options, viewer, request, partial(_build_plan_data, options)
-    )
+    data = await _compute_cached_plan_page(options, viewer, request, partial(_build_plan_data, options))
     if "needs" in data:
         needs = await add_viewer_actions(data["needs"], viewer, request.parts)
         data = data | {"needs": to_plain(needs)}
@@ -80,27 +73,12 @@ async def show_plan(viewer: Viewer, request: Request) -> PageData:
         data = data | {"buttons": buttons}
     base_tests = list_base_test_notices(viewer, request.parts) if card.stage else []
     data = {**data, **to_plain(card), "base_tests": to_plain(base_tests)}
-    start = (
-        max(
-            viewer.audience.state.items[item].created_at,
-            request.parts.get_shared(_read_log_start_time),
-        )
-        // 1000
-    )
+    start = max(viewer.audience.state.items[item].created_at, request.parts.get_shared(_read_log_start_time)) // 1000
     now = request.parts.now() // 1000
-    step = next(
-        (seconds for seconds in SLIDER_STEP_SECONDS if now - start > 7 * seconds),
-        SLIDER_STEP_SECONDS[-1],
-    )
+    step = next((seconds for seconds in SLIDER_STEP_SECONDS if now - start > 7 * seconds), SLIDER_STEP_SECONDS[-1])
     low, high = ((seconds // step + 1) * step for seconds in (min(start, now), now))
     value = high if as_of is None else as_of // 1000
-    slider = {
-        "min": low,
-        "max": high,
-        "step": step,
-        "value": value,
-        "from": format_iso_time(low * 1000),
-    }
+    slider = {"min": low, "max": high, "step": step, "value": value, "from": format_iso_time(low * 1000)}
     return data | {
         "history_from": format_iso_time(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
         "earlier": [
@@ -127,11 +105,7 @@ def _parse_view_options(viewer: Viewer, request: Request) -> _ViewOptions:
     owner, _, repo = repository.partition("/")
     root = viewer.find_item(owner, repo, item_number) if under else None
     return _ViewOptions(
-        view,
-        ItemFilters.from_query(request.query),
-        root,
-        parse_page_number(request, "page", 1),
-        request.twin,
+        view, ItemFilters.from_query(request.query), root, parse_page_number(request, "page", 1), request.twin
     )
 
 
@@ -161,31 +135,22 @@ def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | No
     plan_signals = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
     return data | {
         "needs": group_plan_needs(plan),
-        "advice": _list_signals(
-            [signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS], plan
-        ),
-        "others": _list_signals(
-            [signal for signal in plan_signals if signal.rule not in NEED_GROUPS], plan
-        ),
+        "advice": _list_signals([signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS], plan),
+        "others": _list_signals([signal for signal in plan_signals if signal.rule not in NEED_GROUPS], plan),
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
         "open_pull_requests": len(find_open_pulls(plan)),
         "checks": plan.build_check_rows(),
         "silences": plan.build_silence_rows(),
         "drafts": build_draft_rows(plan.master, plan.viewer),
         "signals": {
-            "rows": [
-                to_plain(build_signal_row(signal, plan.viewer))
-                for signal in plan_signals[:MAX_PLAN_ROWS]
-            ],
+            "rows": [to_plain(build_signal_row(signal, plan.viewer)) for signal in plan_signals[:MAX_PLAN_ROWS]],
             "more": dict(Counter(signal.rule.value for signal in plan_signals[MAX_PLAN_ROWS:])),
         },
     }
 
 
 def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> PageData:
-    rows = [
-        to_plain(build_signal_row(signal, plan.viewer)) for signal in plan_signals[:MAX_PLAN_ROWS]
-    ]
+    rows = [to_plain(build_signal_row(signal, plan.viewer)) for signal in plan_signals[:MAX_PLAN_ROWS]]
     return {"rows": rows, "more": len(plan_signals) - len(rows)}
 
 
@@ -197,11 +162,7 @@ def _build_view_data(options: _ViewOptions, contents: PlanContents, as_of: str |
     if options.view == "graph" or options.twin:
         query = filters.query | ({"at": as_of} if as_of else {})
         drawn = build_plan_graph(contents, query)
-        data["graph"] = (
-            extend_graph_for_json(drawn, plan, query, contents.passes_filters)
-            if options.twin
-            else drawn
-        )
+        data["graph"] = extend_graph_for_json(drawn, plan, query, contents.passes_filters) if options.twin else drawn
     if options.view == "tree":
         data["tree"] = build_tree(contents, options.under, options.page)
     if options.view == "board":
@@ -224,11 +185,7 @@ async def show_work_list(viewer: Viewer, request: Request) -> PageData:
     status = request.query.get("status", LIST_STATUSES[0])
     page = parse_page_number(request, "page", 1)
     if status not in WORK_LISTS:
-        raise UserMistake(
-            message(
-                "The list must be waiting, in progress, on hold, ready, done, dropped or indirect."
-            )
-        )
+        raise UserMistake(message("The list must be waiting, in progress, on hold, ready, done, dropped or indirect."))
 
     def build_list_data(plan: PlanPresenter, _: str | None) -> PageData:
         items = plan.list_items_with_status(status)[(page - 1) * WORK_ROWS_PER_PAGE :]
@@ -236,12 +193,9 @@ async def show_work_list(viewer: Viewer, request: Request) -> PageData:
         return {
             "status": status,
             "page": page,
-            "counts": {
-                list_name: len(plan.list_items_with_status(list_name)) for list_name in WORK_LISTS
-            },
+            "counts": {list_name: len(plan.list_items_with_status(list_name)) for list_name in WORK_LISTS},
             "rows": [
-                plan.build_row(item) | {"line": contents.describe_part(item)}
-                for item in items[:WORK_ROWS_PER_PAGE]
+                plan.build_row(item) | {"line": contents.describe_part(item)} for item in items[:WORK_ROWS_PER_PAGE]
             ],
             "more": len(items[WORK_ROWS_PER_PAGE:]),
         }
@@ -250,26 +204,17 @@ async def show_work_list(viewer: Viewer, request: Request) -> PageData:
 
 
 async def _compute_cached_plan_page(
-    cache_key: Hashable,
-    viewer: Viewer,
-    request: Request,
-    build_data: Callable[[PlanPresenter, str | None], PageData],
+    cache_key: Hashable, viewer: Viewer, request: Request, build_data: Callable[[PlanPresenter, str | None], PageData]
 ) -> PageData:
     """Return what ``build_data`` makes of the requested master issue, now or at the requested time, through
     the page cache.
     """
     item, as_of = _parse_master_and_time(viewer, request)
-    past_state = (
-        None
-        if as_of is None
-        else await request.parts.get_shared(PastStates).load_state_at(item, as_of)
-    )
+    past_state = None if as_of is None else await request.parts.get_shared(PastStates).load_state_at(item, as_of)
 
     def compute(current_viewer: Viewer) -> PageData:
         effective_viewer = (
-            build_past_viewer(current_viewer, past_state, as_of)
-            if past_state and as_of
-            else current_viewer
+            build_past_viewer(current_viewer, past_state, as_of) if past_state and as_of else current_viewer
         )
         plan = PlanPresenter(item, effective_viewer, current_viewer.audience.state.policy.language)
         is_known = item in plan.audience.state.items
@@ -286,9 +231,7 @@ async def _compute_cached_plan_page(
         cache_key.filters or cache_key.under or cache_key.page > 1 or as_of
     )
     kind = "master" if is_default_view else "lists and history"
-    return await request.parts.get_shared(PageCache).get_or_compute(
-        (cache_key, item, as_of), viewer, compute, kind
-    )
+    return await request.parts.get_shared(PageCache).get_or_compute((cache_key, item, as_of), viewer, compute, kind)
 
 
 def _is_all_under_way(plan: IssueId, card: StageCard, viewer: Viewer) -> bool:

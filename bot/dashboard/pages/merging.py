@@ -13,12 +13,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import MergeStepState, RequestMerge, ShownPull
 from bot.features.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.merging.policy_key import turn_on_merging
-from bot.features.merging.tools.service import (
-    ListOutdated,
-    cancel_merge,
-    describe_merge,
-    request_merge,
-)
+from bot.features.merging.tools.service import ListOutdated, cancel_merge, describe_merge, request_merge
 from bot.record.plain import to_plain
 from bot.vocabulary import IssueId, Permission
 
@@ -54,21 +49,13 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
     if may_write and not described.is_running:
         listing = await fetch_merge_listing(item, audience, send)
         described = describe_merge(item, listing, audience, language)
-        may_write = all(
-            [await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls]
-        )
+        may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
-    unreviewed = [
-        row
-        for row in described.pulls
-        if reviewed is not None and row.head not in reviewed.split(",")
-    ]
+    unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]
     unsent = count_unsent_remarks(viewer, request.parts, (item, *listing.pulls))
     summary = described.summary
     can_close = summary is not None and summary.can_close
-    has_running_step = any(
-        step.state is MergeStepState.RUNNING for row in described.request for step in row.steps
-    )
+    has_running_step = any(step.state is MergeStepState.RUNNING for row in described.request for step in row.steps)
     return {
         **to_plain(await build_stage_card(viewer, request.parts, item)),
         "summary": to_plain(summary),
@@ -83,9 +70,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
         "warnings": [asdict(row) for row in described.warnings],
         "is_merged": described.is_merged,
         "progress": [asdict(row) for row in described.request],
-        "shown": json.dumps(
-            [[row.item, row.head, row.base, row.tester] for row in described.pulls]
-        ),
+        "shown": json.dumps([[row.item, row.head, row.base, row.tester] for row in described.pulls]),
         "is_on": described.is_on,
         "is_running": described.is_running,
         "may_write": may_write,

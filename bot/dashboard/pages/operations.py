@@ -9,19 +9,8 @@ from dataclasses import asdict
 from typing import Any
 
 from bot import __version__
-from bot.dashboard.page import (
-    BotParts,
-    Page,
-    PageData,
-    Request,
-    Viewer,
-    can_read_all_repositories,
-    format_iso_time,
-)
-from bot.dashboard.pages.deliveries import (
-    build_delivery_url,
-    may_open_cause,
-)
+from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, can_read_all_repositories, format_iso_time
+from bot.dashboard.pages.deliveries import build_delivery_url, may_open_cause
 from bot.dashboard.paging import ROWS_PER_PAGE, paginate
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
@@ -52,20 +41,12 @@ async def _show_queues(viewer: Viewer, request: Request) -> PageData:
         "jobs_known": jobs is not None,
         "jobs": paginate(request, "jobs", jobs or [], lambda job: asdict(job) | redacted_fields),
         "faults": [
-            f"{component}: {fault}"
-            if detailed
-            else message("Something does not work: run ecos doctor.")
+            f"{component}: {fault}" if detailed else message("Something does not work: run ecos doctor.")
             for component, fault in sorted((faults | report["missing"]).items())[:ROWS_PER_PAGE]
         ],
-        "failed_calls": [
-            {"call": call, "reason": reason, "count": count}
-            for call, reason, count in report["refused"]
-        ],
+        "failed_calls": [{"call": call, "reason": reason, "count": count} for call, reason, count in report["refused"]],
         "limits": paginate(
-            request,
-            "limits",
-            report["allowances"],
-            lambda allowance: _build_rate_limit_row(viewer, allowance),
+            request, "limits", report["allowances"], lambda allowance: _build_rate_limit_row(viewer, allowance)
         ),
     }
 
@@ -88,40 +69,22 @@ def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any
 
     def build_wait_row(entry: Wait) -> PageData:
         reason = entry.why if detailed else ""
-        return {
-            "what": entry.what.value,
-            "count": entry.number,
-            "since": format_iso_time(entry.since),
-            "why": reason,
-        }
+        return {"what": entry.what.value, "count": entry.number, "since": format_iso_time(entry.since), "why": reason}
 
     def build_parked_row(row: WaitingRow) -> PageData:
-        return {
-            "cause": row.cause,
-            "url": build_delivery_url(row.cause),
-            "why": row.parked if detailed else "",
-        }
+        return {"cause": row.cause, "url": build_delivery_url(row.cause), "why": row.parked if detailed else ""}
 
     def build_refusal_row(item: IssueId, refused_write: ActionRefusal) -> PageData:
         description = refused_write.what if detailed else refused_write.what.partition(" ")[0]
-        return {
-            "item": viewer.describe_item(item),
-            "what": description,
-            "status": refused_write.refused.status,
-        }
+        return {"item": viewer.describe_item(item), "what": description, "status": refused_write.refused.status}
 
-    causes = [
-        row for row in list_parked_causes(state) if may_open_cause(row.cause, viewer, request.parts)
-    ]
+    causes = [row for row in list_parked_causes(state) if may_open_cause(row.cause, viewer, request.parts)]
     refused = viewer.audience.state.refused
     items = sorted(filter(viewer.audience.can_see_item, refused))
     refusals = [(item, refused_write) for item in items for refused_write in refused[item]]
     return {
         "waiting": paginate(
-            request,
-            "waiting",
-            [*list_pending_work(state, request.parts.ledger, report)],
-            build_wait_row,
+            request, "waiting", [*list_pending_work(state, request.parts.ledger, report)], build_wait_row
         ),
         "missed": len(state.missed),
         "parked": paginate(request, "parked", causes, build_parked_row),
@@ -132,11 +95,7 @@ def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any
 def _build_rate_limit_row(viewer: Viewer, allowance: PageData) -> PageData:
     installation = allowance["installation"]
     repositories = viewer.audience.state.repositories.values()
-    owners = (
-        repository.snapshot.name.owner
-        for repository in repositories
-        if repository.installation == installation
-    )
+    owners = (repository.snapshot.name.owner for repository in repositories if repository.installation == installation)
     account = next(owners, f"installation {installation}")
     return allowance | {"account": account, "reset": format_iso_time(allowance["reset"])}
 
@@ -169,22 +128,6 @@ async def _show_replicas(_: Viewer, request: Request) -> PageData:
 
 
 PAGES = (
-    Page(
-        "/queues",
-        message("Queues"),
-        "queues.html",
-        _show_queues,
-        menu=70,
-        on_laptop=False,
-        operators=True,
-    ),
-    Page(
-        "/replicas",
-        message("Replicas"),
-        "replicas.html",
-        _show_replicas,
-        menu=80,
-        on_laptop=False,
-        operators=True,
-    ),
+    Page("/queues", message("Queues"), "queues.html", _show_queues, menu=70, on_laptop=False, operators=True),
+    Page("/replicas", message("Replicas"), "replicas.html", _show_replicas, menu=80, on_laptop=False, operators=True),
 )

@@ -2,12 +2,7 @@
 
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.paging import paginate
-from bot.dashboard.starting.plan_files import (
-    PLAN_FILES_ROUTE,
-    build_file_rows,
-    find_file,
-    list_visible_files,
-)
+from bot.dashboard.starting.plan_files import PLAN_FILES_ROUTE, build_file_rows, find_file, list_visible_files
 from bot.dashboard.translation import message
 from bot.features.plan_finder.report import list_incomplete_repositories
 

@@ -20,11 +20,7 @@ from bot.text.words import extract_keywords
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 MAX_LISTED_ISSUES = 20
-_RELATION_BY_VERDICT = {
-    "related": Relation.RELATES,
-    "duplicate": Relation.DUPLICATES,
-    "reject": Relation.RELATES,
-}
+_RELATION_BY_VERDICT = {"related": Relation.RELATES, "duplicate": Relation.DUPLICATES, "reject": Relation.RELATES}
 _NO_RIGHT_TEXT = message(
     "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
 )
@@ -67,9 +63,7 @@ def _build_issue_row(item: IssueId, search: SuggestionSearch, viewer: Viewer) ->
         "item": viewer.describe_item(item),
         "master": viewer.describe_item(result.master) if result.master else None,
         "reason": result.reason.value if result.reason else None,
-        "similar": [
-            _build_similar_row(item, other, score, viewer) for other, score in result.similar
-        ],
+        "similar": [_build_similar_row(item, other, score, viewer) for other, score in result.similar],
     }
 
 
@@ -80,21 +74,15 @@ def _build_similar_row(item: IssueId, other: IssueId, score: float, viewer: View
     """
     state = viewer.audience.state
     ends = (viewer.describe_item(item), viewer.describe_item(other))
-    is_linked = any(
-        get_other_end(link, item) == other for link in viewer.audience.list_visible_links(item)
-    )
-    can_link = not is_linked and (
-        may_link_items(state, item, other) or may_link_items(state, other, item)
-    )
+    is_linked = any(get_other_end(link, item) == other for link in viewer.audience.list_visible_links(item))
+    can_link = not is_linked and (may_link_items(state, item, other) or may_link_items(state, other, item))
     pair = " ".join(f"{end['repository']}/{end['number']}" for end in ends) if can_link else None
     return {"other": ends[1], "score": round(score, 3), "linked": is_linked, "pair": pair}
 
 
 def _list_linkable_pairs(data: PageData) -> Iterator[PageData]:
     for issue in data["issues"]:
-        yield from (
-            {"item": issue["item"], **similar} for similar in issue["similar"] if similar["pair"]
-        )
+        yield from ({"item": issue["item"], **similar} for similar in issue["similar"] if similar["pair"])
 
 
 async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> PageData:
@@ -103,33 +91,19 @@ async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> PageData
     """
     data = await _show_related(viewer, request)
     verdicts = VERDICTS.of(viewer.audience.state).values()
-    accepted = [
-        verdict.accepted
-        for verdict in verdicts
-        if all(map(viewer.audience.can_see_item, verdict.pair))
-    ]
+    accepted = [verdict.accepted for verdict in verdicts if all(map(viewer.audience.can_see_item, verdict.pair))]
     return {
         **data,
         "status": "shown",
-        "record": {
-            **_LEGACY_RECORD_FIELDS,
-            "accepted": accepted.count(True),
-            "rejected": accepted.count(False),
-        },
-        "suggestions": [
-            {**pair, "words": _list_shared_title_words(pair)} for pair in _list_linkable_pairs(data)
-        ],
+        "record": {**_LEGACY_RECORD_FIELDS, "accepted": accepted.count(True), "rejected": accepted.count(False)},
+        "suggestions": [{**pair, "words": _list_shared_title_words(pair)} for pair in _list_linkable_pairs(data)],
     }
 
 
 def _list_shared_title_words(pair: PageData) -> list[str]:
     """Return the words of the first item's title that the other item's title has too."""
     other_keys = {*extract_keywords(pair["other"]["title"])}
-    return [
-        word
-        for word in pair["item"]["title"].split()
-        if other_keys.intersection(extract_keywords(word))
-    ]
+    return [word for word in pair["item"]["title"].split() if other_keys.intersection(extract_keywords(word))]
 
 
 async def _handle_verdict_form(viewer: Viewer, request: Request) -> None:
@@ -138,10 +112,7 @@ async def _handle_verdict_form(viewer: Viewer, request: Request) -> None:
     verdict = request.form.get("verdict", "")
     if verdict not in _RELATION_BY_VERDICT:
         raise UserMistake(message("The verdict must be one of: related, duplicate, reject."))
-    if pair not in (
-        suggestion["pair"]
-        for suggestion in _list_linkable_pairs(await _show_related(viewer, request))
-    ):
+    if pair not in (suggestion["pair"] for suggestion in _list_linkable_pairs(await _show_related(viewer, request))):
         raise UserMistake(message("This pair is not suggested at present. Load the page again."))
     source, target = (viewer.find_item(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
@@ -174,11 +145,5 @@ PAGES = (
         on_laptop=False,
         action=_handle_verdict_form,
     ),
-    Page(
-        "/suggestions",
-        message("Related"),
-        "related.html",
-        _show_legacy_suggestions,
-        action=_handle_verdict_form,
-    ),
+    Page("/suggestions", message("Related"), "related.html", _show_legacy_suggestions, action=_handle_verdict_form),
 )

@@ -26,20 +26,13 @@ async def show_search(viewer: Viewer, request: Request) -> PageData:
     filters = ItemFilters.from_query(request.query)
     page = parse_page_number(request, "page", 1)
     compute = partial(_build_search_results, filters, page, request.parts.get_shared(TitleCache))
-    return await request.parts.get_shared(PageCache).get_or_compute(
-        (filters, page), viewer, compute, "search"
-    )
+    return await request.parts.get_shared(PageCache).get_or_compute((filters, page), viewer, compute, "search")
 
 
-def _build_search_results(
-    filters: ItemFilters, page: int, titles: TitleCache, viewer: Viewer
-) -> PageData:
+def _build_search_results(filters: ItemFilters, page: int, titles: TitleCache, viewer: Viewer) -> PageData:
     """Build one page of search results. There is no total, since that could need the status of every item."""
     audience = viewer.audience
-    matches = filter(
-        replace(filters, q="").build_predicate(audience),
-        _iter_ranked_candidates(filters, titles, viewer),
-    )
+    matches = filter(replace(filters, q="").build_predicate(audience), _iter_ranked_candidates(filters, titles, viewer))
     items = [*islice(matches, (page - 1) * ROWS_PER_PAGE, page * ROWS_PER_PAGE + 1)]
 
     def build_page_link(target_page: int) -> str:
@@ -48,17 +41,14 @@ def _build_search_results(
     return {
         "filters": filters.build_form_data(audience, audience.state.repositories),
         "rows": [
-            _build_result_row(item, viewer)
-            for item in filter(filters.build_predicate(audience), items[:ROWS_PER_PAGE])
+            _build_result_row(item, viewer) for item in filter(filters.build_predicate(audience), items[:ROWS_PER_PAGE])
         ],
         "previous": build_page_link(page - 1) if page > 1 else None,
         "next": build_page_link(page + 1) if len(items) > ROWS_PER_PAGE else None,
     }
 
 
-def _iter_ranked_candidates(
-    filters: ItemFilters, titles: TitleCache, viewer: Viewer
-) -> Iterator[IssueId]:
+def _iter_ranked_candidates(filters: ItemFilters, titles: TitleCache, viewer: Viewer) -> Iterator[IssueId]:
     """Yield the items that match all words of the search, in the order of the results.
 
     Most items that fail another filter are left out, but not all.
@@ -82,9 +72,7 @@ def _iter_ranked_candidates(
             ]
             heapq.heapify(heap)  # sorting would hold the event loop, even in a thread
             ordered = (heapq.heappop(heap)[-1] for _ in range(len(heap)))
-            yield from (
-                item_id for item_id in ordered if group is named_items or item_id not in named
-            )
+            yield from (item_id for item_id in ordered if group is named_items or item_id not in named)
 
 
 def _build_result_row(item: IssueId, viewer: Viewer) -> PageData:

@@ -34,11 +34,7 @@ def build_board(contents: PlanContents, page: int) -> PageData:
 
     def build_column(status: Status | None, column_parts: list[PlanPart]) -> PageData:
         start = 0
-        size = (
-            MAX_CARDS_PER_ENDED_COLUMN
-            if status in (Status.DONE, Status.DROPPED)
-            else MAX_CARDS_PER_COLUMN
-        )
+        size = MAX_CARDS_PER_ENDED_COLUMN if status in (Status.DONE, Status.DROPPED) else MAX_CARDS_PER_COLUMN
         if contents.filters.status:
             start = (page - 1) * CARDS_PER_FILTERED_PAGE
             size = CARDS_PER_FILTERED_PAGE

@@ -23,20 +23,11 @@ def build_burn_up_chart(plan: PlanPresenter) -> PageData | None:
         return None
     last_day = (audience.now or state.recorded_at) // DAY
     if not audience.is_open(plan.master) and not plan.rollup.open:
-        last_day = min(
-            last_day,
-            max(map(audience.get_state_change_time, (plan.master, *items))) // DAY or last_day,
-        )
-    began = max(
-        state.items[plan.master].created_at, min(state.items[item].created_at for item in items)
-    )
+        last_day = min(last_day, max(map(audience.get_state_change_time, (plan.master, *items))) // DAY or last_day)
+    began = max(state.items[plan.master].created_at, min(state.items[item].created_at for item in items))
     span = max(MIN_CHART_DAYS, last_day - began // DAY + 1)
-    days = sorted(
-        {last_day - span * index // CHART_SAMPLE_COUNT for index in range(CHART_SAMPLE_COUNT + 1)}
-    )
-    counts = count_progress_on_days(
-        (Instant(day_number * DAY) for day_number in days), plan.master, audience
-    )
+    days = sorted({last_day - span * index // CHART_SAMPLE_COUNT for index in range(CHART_SAMPLE_COUNT + 1)})
+    counts = count_progress_on_days((Instant(day_number * DAY) for day_number in days), plan.master, audience)
     latest = counts[-1]
     top = max(1, *(sample.total for sample in counts))
     start = counts[0].end
@@ -55,10 +46,7 @@ def build_burn_up_chart(plan: PlanPresenter) -> PageData | None:
         "top": top,
         "done": " ".join(format_point(sample.end, sample.done) for sample in counts),
         "total": " ".join(
-            [
-                *(format_point(sample.end, sample.total) for sample in counts),
-                format_point(end, latest.total),
-            ]
+            [*(format_point(sample.end, sample.total) for sample in counts), format_point(end, latest.total)]
         ),
         "band": None,
         "undated": any(task.ticked for task in plan.rollup.progress.counted_tasks),

@@ -16,19 +16,11 @@ from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
-from bot.work.plan import (
-    PlanProgress,
-    compute_progress,
-    has_own_work_items,
-    is_finished_plan,
-    is_pull_request,
-)
+from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_finished_plan, is_pull_request
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.texts import render_reason
 
-_ITEM_URL_PATTERN = re.compile(
-    r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*"
-)
+_ITEM_URL_PATTERN = re.compile(r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*")
 
 
 class PlanTask(NamedTuple):
@@ -45,9 +37,7 @@ PlanPart = IssueId | PlanTask
 class PlanContents:
     """The items and tasks that a plan contains at any depth, with the filters that the visitor has chosen."""
 
-    def __init__(
-        self, plan: PlanPresenter, filters: ItemFilters, *, with_texts: bool = True
-    ) -> None:
+    def __init__(self, plan: PlanPresenter, filters: ItemFilters, *, with_texts: bool = True) -> None:
         """Collect the contents of ``plan``. Unless ``with_texts`` is true, tasks have no words."""
         self.plan = plan
         self.filters = filters
@@ -62,8 +52,7 @@ class PlanContents:
         wholes = (plan.master, *(item for item in self.parent if has_own_work_items(item, work)))
         self.progress = {whole: compute_progress(whole, work) for whole in wholes}
         self.parts = {
-            whole: self._list_direct_parts(whole, whole_progress)
-            for whole, whole_progress in self.progress.items()
+            whole: self._list_direct_parts(whole, whole_progress) for whole, whole_progress in self.progress.items()
         }
         """The parts of the plan and of each item that has work, in the order of its text. Parents come first."""
         self._task_texts: dict[PlanTask, str] = {}
@@ -82,12 +71,8 @@ class PlanContents:
         """
         parts = list[PlanPart]()
         for piece in whole_progress.pieces:
-            parts += (
-                [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
-            )
-        parts += (
-            item for item in self.work.find_child_work_items(whole) if item in self._open_items
-        )
+            parts += [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
+        parts += (item for item in self.work.find_child_work_items(whole) if item in self._open_items)
         parts += (PlanTask(whole, task) for task in whole_progress.uncounted_tasks)
         return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
 
@@ -110,9 +95,7 @@ class PlanContents:
         if self._with_texts and task not in self._task_texts:
             entries = self.progress[task.of].tasks_without_issue
             tasks = (PlanTask(task.of, entry) for entry in entries)
-            self._task_texts.update(
-                zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True)
-            )
+            self._task_texts.update(zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True))
         return _ITEM_URL_PATTERN.sub(r"\1#\2", self._task_texts.get(task, ""))
 
     def describe_part(self, part: PlanPart) -> PageData:
@@ -136,22 +119,15 @@ class PlanContents:
             "item": viewer.describe_item(part),
             "status": self.work.get_status(part).value,
             "can_be_closed": is_finished_plan(part, self.work),
-            "by": f"@{state.items[part].author.login}"
-            if is_open_pull
-            else taken_by.by
-            if taken_by
-            else "",
+            "by": f"@{state.items[part].author.login}" if is_open_pull else taken_by.by if taken_by else "",
             "pull": viewer.describe_item(pull) if pull else None,
-            "failing": self.work.is_open(part)
-            and bool(list_latest_failed_runs(state, pull or part)),
+            "failing": self.work.is_open(part) and bool(list_latest_failed_runs(state, pull or part)),
             "waits_for": describe_first_items(
                 [item for item in blockers if not is_dropped(item, state)], viewer, limit=2
             ),
             "blocks": self.plan.rollup.awaited[part] if status is Status.READY else 0,
             "note": self._explain_status(part),
-            "progress": {"done": part_progress.done, "total": part_progress.total}
-            if part_progress
-            else None,
+            "progress": {"done": part_progress.done, "total": part_progress.total} if part_progress else None,
         }
 
     def _explain_status(self, item: IssueId) -> str:
@@ -173,9 +149,5 @@ class PlanContents:
                 or (reason.taken and reason.taken.stage in (ClaimStage.STUCK, ClaimStage.MERGED))
             ):
                 audience = self.plan.audience
-                return str(
-                    render_reason(
-                        reason, audience.render_short_name, self.plan.language, audience.words
-                    )
-                )
+                return str(render_reason(reason, audience.render_short_name, self.plan.language, audience.words))
         return ""

@@ -18,25 +18,19 @@ def count_plan_contents(contents: PlanContents) -> PageData:
     all_levels = Counter(map(contents.get_status, contents.listed_parts))
     first_level = Counter(map(contents.get_status, contents.parts[contents.plan.master]))
     open_count, first_level_open_count = (
-        sum(level[status] for status in (None, *OPEN_STATUSES))
-        for level in (all_levels, first_level)
+        sum(level[status] for status in (None, *OPEN_STATUSES)) for level in (all_levels, first_level)
     )
     progress = contents.plan.rollup.progress
     return {
         "statuses": {status.value: all_levels[status] for status in OPEN_STATUSES},
         "open": _break_down_count(
-            open_count,
-            first_level_open_count,
-            progress.total - progress.done,
-            len(contents.outside_items),
+            open_count, first_level_open_count, progress.total - progress.done, len(contents.outside_items)
         ),
         "done": _break_down_count(all_levels[Status.DONE], first_level[Status.DONE], progress.done),
     }
 
 
-def _break_down_count(
-    count: int, first_level_count: int, progress_count: int, outside: int = 0
-) -> PageData:
+def _break_down_count(count: int, first_level_count: int, progress_count: int, outside: int = 0) -> PageData:
     """Break ``count`` down into the keys of the sum ``own`` + ``shared`` - ``repeated`` + ``below`` + ``outside``.
 
     ``first_level_count`` differs from ``progress_count`` if an entry names several items, or several entries

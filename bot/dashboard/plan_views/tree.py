@@ -27,9 +27,7 @@ def build_tree(contents: PlanContents, under: IssueId | None, page: int) -> Page
     root = under or master
     start = (page - 1) * TOP_LINES_PER_PAGE
     parts = filtered_tree.parts.get(root, [])
-    rows = [
-        contents.describe_part(top_part) for top_part in parts[start : start + TOP_LINES_PER_PAGE]
-    ]
+    rows = [contents.describe_part(top_part) for top_part in parts[start : start + TOP_LINES_PER_PAGE]]
     lines_left = MAX_TOTAL_LINES - len(rows)
     queue = [(root, part, row, 1) for part, row in zip(parts[start:], rows, strict=False)]
     for whole, part, row, level in queue:
@@ -43,14 +41,8 @@ def build_tree(contents: PlanContents, under: IssueId | None, page: int) -> Page
         row["matches"] = contents.matches_filters(part)
         row["finished"] = finished
         if not isinstance(part, PlanTask):
-            queue += (
-                (part, *pair, level + 1) for pair in zip(shown_children, row["parts"], strict=True)
-            )
-    outside = (
-        [*filter(contents.passes_filters, contents.outside_items)]
-        if (root, page) == (master, 1)
-        else []
-    )
+            queue += ((part, *pair, level + 1) for pair in zip(shown_children, row["parts"], strict=True))
+    outside = [*filter(contents.passes_filters, contents.outside_items)] if (root, page) == (master, 1) else []
     return {
         "under": contents.plan.viewer.describe_item(under) if under else None,
         "rows": rows,
@@ -71,11 +63,7 @@ class _FilteredTree:
         """The remaining parts of each item, sorted by their rank."""
         self._unfinished = set[IssueId]()
         for whole, parts in reversed(contents.parts.items()):
-            kept_parts = (
-                part
-                for part in parts
-                if contents.matches_filters(part) or self.list_children(whole, part)
-            )
+            kept_parts = (part for part in parts if contents.matches_filters(part) or self.list_children(whole, part))
             ranks = {part: self.rank_part(whole, part) for part in kept_parts}
             self.parts[whole] = sorted(ranks, key=ranks.__getitem__)
             if not all(rank for part, rank in ranks.items() if not isinstance(part, PlanTask)):

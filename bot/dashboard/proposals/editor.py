@@ -88,29 +88,19 @@ class Editor:
 
 
 def build_editor(
-    text: str,
-    plan: IssueId,
-    readers: Audience,
-    typed: TypedInput,
-    *,
-    has_planner: bool,
-    is_from_outline: bool,
+    text: str, plan: IssueId, readers: Audience, typed: TypedInput, *, has_planner: bool, is_from_outline: bool
 ) -> Editor:
     """Return the form for the proposal ``text``. ``readers`` sees what both the viewer and the plan's readers see."""
     saved = read_fields(text)
     fields = {**saved, **typed.changes}
     questions, ending = separate_questions(text)
     all_typed = {**typed.changes, **typed.answers}
-    destinations = {
-        _get_full_name(repo, readers): repo for repo in list_destination_repos(plan, readers)
-    }
+    destinations = {_get_full_name(repo, readers): repo for repo in list_destination_repos(plan, readers)}
     plan_lines = read_whole_plan(plan, readers).lines
     return Editor(
         plan_lines=plan_lines,
         without_passages=sorted(
-            name
-            for name, repo in destinations.items()
-            if not may_show_code(readers.state, plan.repo, repo)
+            name for name, repo in destinations.items() if not may_show_code(readers.state, plan.repo, repo)
         ),
         repositories=sorted(destinations, key=str.casefold),
         cards=[*_build_cards(text, plan_lines, readers, typed)],
@@ -126,17 +116,11 @@ def build_editor(
         ending_html=render_markdown(ending, readers.pages),
         has_planner=has_planner,
         is_from_outline=is_from_outline,
-        unplaced=[
-            (name, value)
-            for name, value in all_typed.items()
-            if name not in saved and name not in questions
-        ],
+        unplaced=[(name, value) for name, value in all_typed.items() if name not in saved and name not in questions],
     )
 
 
-def _build_cards(
-    text: str, plan_lines: Sequence[str], readers: Audience, typed: TypedInput
-) -> Iterator[IssueCard]:
+def _build_cards(text: str, plan_lines: Sequence[str], readers: Audience, typed: TypedInput) -> Iterator[IssueCard]:
     saved = read_fields(text)
     fields = {**saved, **typed.changes}
     changed_meanwhile = [
@@ -176,16 +160,12 @@ def _get_full_name(repo: RepoId, readers: Audience) -> str:
 def describe_mistakes(mistakes: Sequence[SplitMistake], readers: Audience) -> Iterator[Problem]:
     """Yield each mistake in the words of the reply that would refuse an approval."""
     for mistake in mistakes:
-        sentence = render_split_problem(
-            mistake.key, mistake.what, mistake.item, readers, mistake.words
-        )
+        sentence = render_split_problem(mistake.key, mistake.what, mistake.item, readers, mistake.words)
         words = " ".join(strip_markdown(sentence).split())
         yield Problem(words.removeprefix(mistake.key).lstrip(",: "), mistake.key)
 
 
-def _read_passages(
-    passages: Sequence[Passage], plan_lines: Sequence[str]
-) -> Iterator[ShownPassage]:
+def _read_passages(passages: Sequence[Passage], plan_lines: Sequence[str]) -> Iterator[ShownPassage]:
     room = MAX_PASSAGE_CHARS
     for passage in passages:
         text = "\n".join(plan_lines[max(passage.first - 1, 0) : passage.last])

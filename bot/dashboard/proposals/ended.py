@@ -9,13 +9,7 @@ from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.inbounds import (
-    BRIEF_STEP,
-    CrewReported,
-    CrewStepped,
-    make_report_cause,
-    make_step_cause,
-)
+from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_report_cause, make_step_cause
 from bot.features.drafts.table import list_open_drafts
 from bot.features.drafts.texts import TEXTS
 from bot.orchestrator.why.cause_history import read_cause_events

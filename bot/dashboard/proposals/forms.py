@@ -10,12 +10,7 @@ import structlog
 from bot.dashboard.page import Forbidden, FormPage, NotFound, Request, Viewer
 from bot.dashboard.proposals.editor import Problem, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
-from bot.dashboard.proposals.page import (
-    DRAFT_PAGE,
-    describe_draft,
-    narrow_to_readers,
-    read_draft_text,
-)
+from bot.dashboard.proposals.page import DRAFT_PAGE, describe_draft, narrow_to_readers, read_draft_text
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
 from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.offers import get_together_choice, record_together_choice
@@ -57,16 +52,12 @@ _OUTAGE_MESSAGE = message(
     "GitHub or a part of ecos does not answer, so this is not confirmed. "
     "What you typed is kept below. Try again in a minute."
 )
-_HIDDEN_TEXT_MESSAGE = message(
-    "Remove what GitHub could hide: `<!`, `<?`, link definitions and invisible characters."
-)
+_HIDDEN_TEXT_MESSAGE = message("Remove what GitHub could hide: `<!`, `<?`, link definitions and invisible characters.")
 SAVED_MESSAGE = message("Your changes are saved, also in the comment on GitHub.")
 _WORDS_NOT_SAVED_MESSAGE = message(
     "Your edits are saved. Answers and wishes are not: they count only if you ask for a revision now."
 )
-_PLAN_ANEW_WISH = (
-    "The last proposal only follows the outline. Read the code, and plan the work properly."
-)
+_PLAN_ANEW_WISH = "The last proposal only follows the outline. Read the code, and plan the work properly."
 
 
 class _Refused(UserMistake):
@@ -108,13 +99,7 @@ async def _handle_form(press: _Button, viewer: Viewer, request: Request) -> str 
         if draft is not None and draft.item == item:
             return await press(
                 _Submission(
-                    viewer=viewer,
-                    user=viewer.user,
-                    request=request,
-                    name=name,
-                    draft=draft,
-                    shown=shown,
-                    typed=typed,
+                    viewer=viewer, user=viewer.user, request=request, name=name, draft=draft, shown=shown, typed=typed
                 )
             )
         problems = [Problem(_ENDED_MESSAGE)]
@@ -154,9 +139,7 @@ async def _save_draft(form: _Submission) -> str | FormPage:
     if not typed.words_for_planner and typed.together in (None, preselected):
         return f"/drafts/{form.name}"
     page = await _show_form_again(form.name, form.viewer, form.request, typed, ())
-    return replace(
-        page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else SAVED_MESSAGE
-    )
+    return replace(page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else SAVED_MESSAGE)
 
 
 async def _accept_tests(form: _Submission) -> str | FormPage:
@@ -192,9 +175,7 @@ async def _approve_draft(form: _Submission) -> str:
     for answer in answers:
         if isinstance(answer, SplitRefused):
             mistakes = describe_mistakes(answer.mistakes, narrow_to_readers(form.viewer, plan))
-            raise _Refused(
-                [Problem(message("It is not approved, and nothing was filed.")), *mistakes]
-            )
+            raise _Refused([Problem(message("It is not approved, and nothing was filed.")), *mistakes])
     raise_if_refused(answers, plan, form.viewer)
     section = "masters" if plan in form.viewer.audience.work.masters else "issues"
     return f"/{section}/{format_item_path(form.viewer, plan)}"
@@ -203,12 +184,8 @@ async def _approve_draft(form: _Submission) -> str:
 async def _reject_draft(form: _Submission) -> str:
     if form.draft.body != form.shown:
         raise PageOutdated
-    command = DashboardCommandSubmitted(
-        form.draft.item, form.user, ("reject", form.name), form.shown
-    )
-    raise_if_refused(
-        await submit_for_decision(form.request.parts, command), command.item, form.viewer
-    )
+    command = DashboardCommandSubmitted(form.draft.item, form.user, ("reject", form.name), form.shown)
+    raise_if_refused(await submit_for_decision(form.request.parts, command), command.item, form.viewer)
     return "/"
 
 
@@ -225,21 +202,15 @@ async def _revise_draft(form: _Submission) -> str:
         raise UserMistake(message("Answer a question, or say what the planner should change."))
     if len(words) > MAX_WISH_LENGTH:
         raise UserMistake(
-            message(
-                "Shorten your answers and wishes: with their questions, they may have 6,000 characters."
-            )
+            message("Shorten your answers and wishes: with their questions, they may have 6,000 characters.")
         )
     if "<!--" in words:  # The planner would not get what follows.
         raise UserMistake(_HIDDEN_TEXT_MESSAGE)
     version = await _store_edits(form)
     plan = form.draft.item
     text = calls.build_text(words, plan)
-    command = DashboardCommandSubmitted(
-        plan, form.user, ("split",), version, Span(text.id, 0, len(text.content))
-    )
-    cause, answers = await wait_for(
-        calls.submit_and_await_decision(command, text), DECISION_TIMEOUT_SECONDS
-    )
+    command = DashboardCommandSubmitted(plan, form.user, ("split",), version, Span(text.id, 0, len(text.content)))
+    cause, answers = await wait_for(calls.submit_and_await_decision(command, text), DECISION_TIMEOUT_SECONDS)
     raise_if_refused(answers, plan, form.viewer)
     return f"/drafts/{make_draft_id(cause, plan)}"
 
@@ -251,9 +222,7 @@ async def _require_editable(form: _Submission) -> str:
         raise UserMistake(NOT_OPEN_MESSAGE)
     if find_revision(form.name, form.request.parts.state):
         raise UserMistake(
-            message(
-                "A revision is being written, and would not have these changes. Make them in the new proposal."
-            )
+            message("A revision is being written, and would not have these changes. Make them in the new proposal.")
         )
     return text
 
@@ -279,9 +248,7 @@ async def _store_edits(form: _Submission) -> TextId:
     if form.draft.body != form.shown:
         raise PageOutdated
     if find_placement_flaw(text, COMMENT_PADDING):
-        raise UserMistake(
-            message("The proposal would not fit into one comment on GitHub. Shorten some texts.")
-        )
+        raise UserMistake(message("The proposal would not fit into one comment on GitHub. Shorten some texts."))
     if find_text_flaw(text):
         raise UserMistake(_HIDDEN_TEXT_MESSAGE)
     return await wait_for(_write_on_github(form, text), DECISION_TIMEOUT_SECONDS)

@@ -9,15 +9,7 @@ from dataclasses import asdict, dataclass, replace
 from functools import partial
 
 from bot.dashboard.markdown import render_markdown
-from bot.dashboard.page import (
-    BotParts,
-    NotFoundWithPage,
-    Page,
-    PageData,
-    Request,
-    Viewer,
-    format_iso_time,
-)
+from bot.dashboard.page import BotParts, NotFoundWithPage, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.proposals.editor import Editor, Problem, build_editor, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput
@@ -90,9 +82,7 @@ async def _show_draft(viewer: Viewer, request: Request) -> PageData:
     name = DraftId(request.path["draft"])
     page = await describe_draft(name, viewer, request.parts, TypedInput())
     if page is None:
-        raise NotFoundWithPage(
-            NOT_OPEN_MESSAGE, await build_ended_page(name, viewer, request.parts, TypedInput())
-        )
+        raise NotFoundWithPage(NOT_OPEN_MESSAGE, await build_ended_page(name, viewer, request.parts, TypedInput()))
     return asdict(page)
 
 
@@ -114,11 +104,7 @@ def narrow_to_readers(viewer: Viewer, item: IssueId) -> Audience:
 
 
 async def describe_draft(
-    name: DraftId,
-    viewer: Viewer,
-    parts: BotParts,
-    typed: TypedInput,
-    problems: Sequence[Problem] = (),
+    name: DraftId, viewer: Viewer, parts: BotParts, typed: TypedInput, problems: Sequence[Problem] = ()
 ) -> DraftPage | None:
     """Return the page of a draft with ``typed`` in its form, or None if there is no such page."""
     # The viewer's state is from before a form's edit.
@@ -145,9 +131,7 @@ async def describe_draft(
     if draft.body is None:
         return replace(page, writing=_describe_writing(draft, viewer, parts))
     together = await get_together_choice(viewer, draft.item)
-    page = replace(
-        page, together=together if None in (together, typed.together) else typed.together
-    )
+    page = replace(page, together=together if None in (together, typed.together) else typed.together)
     if not text:
         return page
     readers = narrow_to_readers(viewer, draft.item)
@@ -196,9 +180,7 @@ def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
     introduction = re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
     for language in Language:  # The page has a field for wishes.
         introduction = introduction.replace(TEXTS[language].how_to_wish(), "")
-    needs = inherit_needs(
-        {issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs
-    )
+    needs = inherit_needs({issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs)
     return replace(
         page,
         html=render_markdown(re.sub(r"\A#.*", "", introduction), github_url),
@@ -210,10 +192,6 @@ def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
 
 
 DRAFT_PAGE = Page(
-    "/drafts/{draft}",
-    message("Draft"),
-    "draft.html",
-    _show_draft,
-    live_while=lambda data: data["writing"] is not None,
+    "/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live_while=lambda data: data["writing"] is not None
 )
 PAGES = (DRAFT_PAGE,)

@@ -32,10 +32,7 @@ class TypedInput:
 def read_typed_input(form: Mapping[str, str], shown_text: str) -> TypedInput:
     shown = read_fields(shown_text)
     questions, _ = separate_questions(shown_text)
-    answers = {
-        question: form.get(f"answer-{number}", "").strip()
-        for number, question in enumerate(questions, start=1)
-    }
+    answers = {question: form.get(f"answer-{number}", "").strip() for number, question in enumerate(questions, start=1)}
     return TypedInput(
         shown=shown,
         changes=find_changed_fields(shown, form),
@@ -54,9 +51,7 @@ def format_for_copying(form: Mapping[str, str]) -> str:
 def separate_questions(proposal: str) -> tuple[list[str], str]:
     """Return the planner's questions, and the rest of the proposal's closing sections, all in Markdown."""
     ending = comment.extract_closing_sections(proposal)
-    titles = "|".join(
-        re.escape(TEXTS[language].verdict_title(verdict="question")) for language in Language
-    )
+    titles = "|".join(re.escape(TEXTS[language].verdict_title(verdict="question")) for language in Language)
     section = re.search(rf"(?m)^### (?:{titles})\n+((?:- .*\n?)+)", ending)
     if section is None:
         return [], ending

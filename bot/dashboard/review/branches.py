@@ -69,9 +69,7 @@ def _add_links(row: PullRow, pull: IssueId, builder: DiffBuilder) -> None:
         delivery.diff = replace(link, loads_itself=False)
 
 
-async def _fetch_pull(
-    row: PullRow, pull: IssueId, builder: DiffBuilder, viewer: Viewer
-) -> _FetchedPull | None:
+async def _fetch_pull(row: PullRow, pull: IssueId, builder: DiffBuilder, viewer: Viewer) -> _FetchedPull | None:
     """Add the files of ``pull`` to its row, and attach each commit to an agent's delivery or list it among
     the others. All diffs are still deferred.
     """
@@ -84,9 +82,7 @@ async def _fetch_pull(
     deliveries = {delivery.commit: delivery for delivery in row.list_deliveries()}
     is_by_agents = any(commit.sha in deliveries for commit in branch.commits)
     # These get no diff. Their messages prove nothing, but the page then opens the whole diff.
-    cancelling = find_cancelling_commits(
-        [BranchCommit(commit.sha, commit.commit.message) for commit in branch.commits]
-    )
+    cancelling = find_cancelling_commits([BranchCommit(commit.sha, commit.commit.message) for commit in branch.commits])
     commits = []
     for commit in branch.commits:
         commit_row: CommitRow | None = deliveries.get(commit.sha)
@@ -104,9 +100,7 @@ async def _fetch_pull(
 
 def _is_small(pulls: list[_FetchedPull]) -> bool:
     files = [file for pull in pulls if pull.row.diff for file in pull.row.diff.files]
-    changed_lines = sum(
-        file.additions + file.deletions for file in files if file.has_more_lines and not file.folded
-    )
+    changed_lines = sum(file.additions + file.deletions for file in files if file.has_more_lines and not file.folded)
     commits = sum(len(pull.commits) for pull in pulls)
     return changed_lines <= MAX_INLINE_CHANGED_LINES and commits <= MAX_INLINE_COMMITS
 

@@ -114,9 +114,7 @@ class DiffFetcher:
         fetch = partial(self._fetch_comparison, repo, base, head)
         return await self._get_or_fetch((repo, base, head), fetch)
 
-    async def fetch_checks(
-        self, pull: IssueId, head: str, audience: Audience
-    ) -> CheckSummary | None:
+    async def fetch_checks(self, pull: IssueId, head: str, audience: Audience) -> CheckSummary | None:
         """Fetch how the checks of ``pull`` stand, whose newest commit is thought to be ``head``."""
         parts = self._parts
         version = pull, head, CI_RUNS.of(parts.state).get(pull), parts.now() // CHECKS_CACHE_MS
@@ -145,9 +143,7 @@ class DiffFetcher:
         """Tell whether the file says on the default branch that it is generated."""
         return await self._read_default_branch(repo, path, has_generated_header)
 
-    async def _read_default_branch(
-        self, repo: RepoId, path: str, parse: Callable[[bytes], Result]
-    ) -> Result:
+    async def _read_default_branch(self, repo: RepoId, path: str, parse: Callable[[bytes], Result]) -> Result:
         """Parse a file of the default branch. One that GitHub does not give counts as empty."""
 
         async def fetch() -> Result:
@@ -204,9 +200,7 @@ def _limit_patches(files: tuple[ChangedFile, ...]) -> tuple[ChangedFile, ...]:
     total_bytes = 0
     for file in sorted(files, key=lambda file: len(file.patch or "")):
         total_bytes += sys.getsizeof(file.patch)
-        kept[file.filename] = (
-            file if total_bytes <= MAX_PATCH_BYTES else replace_fields(file, patch="")
-        )
+        kept[file.filename] = file if total_bytes <= MAX_PATCH_BYTES else replace_fields(file, patch="")
     return tuple(kept[file.filename] for file in files)
 
 

@@ -38,9 +38,7 @@ class DiffBuilder:
         self._plan_path = format_item_path(viewer, plan)
         self._marks = self.progress.load_marks()
 
-    def build_link(
-        self, pull: IssueId, head: str, scope: DiffScope, commit: str = "", *, since: str = ""
-    ) -> Diff:
+    def build_link(self, pull: IssueId, head: str, scope: DiffScope, commit: str = "", *, since: str = "") -> Diff:
         """Return a deferred diff. Its address names ``head`` and ``since``, so that nothing later changes it."""
         pull_path = format_item_path(self._viewer, pull)
         query = {"pull": pull_path, "head": head}
@@ -83,29 +81,21 @@ class DiffBuilder:
             deferred=False,
         )
 
-    async def _fetch_folds(
-        self, repo: RepoId, files: tuple[ChangedFile, ...]
-    ) -> dict[str, FoldReason | None]:
+    async def _fetch_folds(self, repo: RepoId, files: tuple[ChangedFile, ...]) -> dict[str, FoldReason | None]:
         rules = await self.fetcher.fetch_attribute_rules(repo)
         folds = {file.filename: choose_fold_reason(file, rules) for file in files}
         long_files = [
             file
             for file in sorted(files, key=count_patch_lines, reverse=True)
-            if file.status == "modified"
-            and count_patch_lines(file) > MAX_FOLDED_LINES
-            and not folds[file.filename]
+            if file.status == "modified" and count_patch_lines(file) > MAX_FOLDED_LINES and not folds[file.filename]
         ]
         asked = long_files[:MAX_HEADERS_PER_DIFF] if self.lines_left else []
-        answers = await asyncio.gather(
-            *(self.fetcher.has_generated_header(repo, file.filename) for file in asked)
-        )
+        answers = await asyncio.gather(*(self.fetcher.has_generated_header(repo, file.filename) for file in asked))
         for file, has_header in zip(asked, answers, strict=True):
             folds[file.filename] = choose_fold_reason(file, rules, has_header=has_header)
         return folds
 
-    def _share_room(
-        self, files: tuple[ChangedFile, ...], folds: Mapping[str, FoldReason | None]
-    ) -> dict[str, int]:
+    def _share_room(self, files: tuple[ChangedFile, ...], folds: Mapping[str, FoldReason | None]) -> dict[str, int]:
         """Return how many lines each file may show. Folded files get what the others leave."""
         room = {}
         left_in_diff = MAX_LINES_PER_DIFF
@@ -132,13 +122,7 @@ class DiffBuilder:
         files = []
         for file in changes.files:
             version = versions.get(file.filename, unlisted_version)
-            mark = sha256(f"{link.pull} {identify_change(file)} {version}".encode()).hexdigest()[
-                :32
-            ]
+            mark = sha256(f"{link.pull} {identify_change(file)} {version}".encode()).hexdigest()[:32]
             described = describe_file(file, room.get(file.filename, 0))
-            files.append(
-                replace(
-                    described, folded=folds[file.filename], mark=mark, viewed=mark in self._marks
-                )
-            )
+            files.append(replace(described, folded=folds[file.filename], mark=mark, viewed=mark in self._marks))
         return tuple(files)

@@ -21,9 +21,7 @@ from bot.record.plain import from_plain, to_plain
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
 
-_FOREIGN_COMMIT_TEXT = message(
-    "This commit is not in the pull request, or no longer. Load the review again."
-)
+_FOREIGN_COMMIT_TEXT = message("This commit is not in the pull request, or no longer. Load the review again.")
 
 
 @dataclass(kw_only=True)
@@ -79,18 +77,14 @@ async def _show_diff(viewer: Viewer, request: Request) -> PageData:
         changes = branch.changes
     is_one_file = "file" in query
     if is_one_file:
-        changes = FileChanges(
-            tuple(file for file in changes.files if file.filename == query["file"])
-        )
+        changes = FileChanges(tuple(file for file in changes.files if file.filename == query["file"]))
         if not changes.files:
             raise NotFound
     diff = await builder.add_lines(link, branch, changes, is_one_file=is_one_file)
     remarking = await describe_remarks(viewer, request, plan, [pull])
     shown = _PullDiff(item=row.item, diff=diff)
     data: PageData = to_plain(
-        _DiffPage(
-            item=review.item, pull_requests=[shown], remarking=remarking, is_one_file=is_one_file
-        )
+        _DiffPage(item=review.item, pull_requests=[shown], remarking=remarking, is_one_file=is_one_file)
     )
     return data
 
@@ -166,11 +160,7 @@ def _index_pulls(review: Review, viewer: Viewer) -> dict[IssueId, PullReview]:
 
 PAGES = (
     Page(
-        "/review/{owner}/{repo}/{number:int}/diff",
-        message("Changes"),
-        "review/diff_page.html",
-        _show_diff,
-        live=False,
+        "/review/{owner}/{repo}/{number:int}/diff", message("Changes"), "review/diff_page.html", _show_diff, live=False
     ),
     Page(
         "/review/{owner}/{repo}/{number:int}/new",

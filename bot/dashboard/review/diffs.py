@@ -107,27 +107,18 @@ def _parse_patch_lines(path: str, patch: str) -> Iterator[DiffLine]:
                 text = line.value.removesuffix("\n").removesuffix("\r")
                 if line.line_type in _LINE_KINDS:
                     kind = _LINE_KINDS[line.line_type]
-                    yield _describe_line(
-                        kind, text, lexer, old=line.source_line_no, new=line.target_line_no
-                    )
+                    yield _describe_line(kind, text, lexer, old=line.source_line_no, new=line.target_line_no)
                 elif text.strip():
                     yield _describe_line("note", text.strip(), None)
 
 
 def _describe_line(
-    kind: LineKind,
-    text: str,
-    lexer: "Lexer | None",
-    *,
-    old: int | None = None,
-    new: int | None = None,
+    kind: LineKind, text: str, lexer: "Lexer | None", *, old: int | None = None, new: int | None = None
 ) -> DiffLine:
     styled = _highlight_line(text[:MAX_LINE_LENGTH], lexer)
     parts = [part for style, piece in styled for part in mark_hidden_characters(style, piece)]
     is_cut = len(text) > MAX_LINE_LENGTH or len(parts) > MAX_PARTS_PER_LINE
-    return DiffLine(
-        kind=kind, old=old, new=new, parts=tuple(parts[:MAX_PARTS_PER_LINE]), cut=is_cut
-    )
+    return DiffLine(kind=kind, old=old, new=new, parts=tuple(parts[:MAX_PARTS_PER_LINE]), cut=is_cut)
 
 
 def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:

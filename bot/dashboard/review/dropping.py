@@ -4,12 +4,7 @@ from dataclasses import asdict, dataclass, replace
 from hashlib import sha256
 
 from bot.dashboard.page import Forbidden, FormNotice, Page, PageData, Request, Viewer
-from bot.dashboard.submitting import (
-    PageOutdated,
-    find_item_by_path,
-    format_item_path,
-    submit_for_decision,
-)
+from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
 from bot.features.checks.review_data import NamedItem
 from bot.features.runs.drops.effects import fetch_drop_effects
@@ -34,9 +29,7 @@ class DropQuestion:
 
 async def _fetch_effects(issue: IssueId, request: Request) -> DropEffects:
     # Work that the viewer cannot see must be tested again too.
-    return await fetch_drop_effects(
-        issue, request.parts.state, request.parts.calls.ports.github.send
-    )
+    return await fetch_drop_effects(issue, request.parts.state, request.parts.calls.ports.github.send)
 
 
 def _describe_effects(effects: DropEffects, viewer: Viewer) -> list[str]:
@@ -85,20 +78,10 @@ async def handle_drop(viewer: Viewer, request: Request) -> FormNotice:
     version = _compute_version(_describe_effects(effects, viewer))
     if not effects.refusal and version == request.form.get("version"):
         await submit_for_decision(request.parts, DropCalled(issue, viewer.user, effects))
-    elif issue not in DROPS.of(
-        request.parts.state
-    ):  # Else this is the second half of a double click.
+    elif issue not in DROPS.of(request.parts.state):  # Else this is the second half of a double click.
         raise PageOutdated
     notice = message("The issue is dropped. Its pull request is not merged while it has that work.")
     return FormNotice(notice, f"/review/{format_item_path(viewer, review)}")
 
 
-PAGES = (
-    Page(
-        "/drop/{owner}/{repo}/{number:int}",
-        message("Drop"),
-        "review/drop.html",
-        _show_drop,
-        live=False,
-    ),
-)
+PAGES = (Page("/drop/{owner}/{repo}/{number:int}", message("Drop"), "review/drop.html", _show_drop, live=False),)

@@ -35,9 +35,7 @@ async def fetch_new_changes(fetcher: DiffFetcher, branch: BranchChanges, since: 
     return _select_new_files(earlier.changes, now, step or FileChanges(()), of_base)
 
 
-def _select_new_files(
-    earlier: FileChanges, now: FileChanges, step: FileChanges, of_base: FileChanges
-) -> FileChanges:
+def _select_new_files(earlier: FileChanges, now: FileChanges, step: FileChanges, of_base: FileChanges) -> FileChanges:
     """Return the files that the pull request changes in another way than it did.
 
     Each has its lines from ``step`` if the base has no share in these, and else its whole change.
@@ -45,9 +43,7 @@ def _select_new_files(
     old_files = {file.filename: file for file in earlier.files}
     new_files = {file.filename: file for file in now.files}
     step_files = {file.filename: file for file in step.files}
-    base_paths = {
-        path for file in of_base.files for path in (file.filename, file.previous_filename)
-    }
+    base_paths = {path for file in of_base.files for path in (file.filename, file.previous_filename)}
     files = []
     repeats_old_lines = False
     for path in sorted(old_files.keys() | new_files.keys()):

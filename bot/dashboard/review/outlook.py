@@ -41,8 +41,7 @@ from bot.vocabulary import FOREVER, IssueId, ItemState, Permission, PinStage
 LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""
 _NO_DIFF_TEXT = message(
-    "is shown without its diff, which GitHub did not give. "
-    "Load this page again, or read it there and run `ecos merge`."
+    "is shown without its diff, which GitHub did not give. Load this page again, or read it there and run `ecos merge`."
 )
 
 
@@ -132,14 +131,8 @@ def judge_outlook(
     ]
     stops = stops or _list_held_back(taken, left_out, rows, audience)
     requests = [merge for pull in taken if (merge := rows[pull].merge)]
-    running_count = sum(
-        merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for merge in requests
-    )
-    warnings = [
-        _describe_caveat(caveat, audience)
-        for caveat in caveats
-        if audience.can_see_item(caveat.item)
-    ]
+    running_count = sum(merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for merge in requests)
+    warnings = [_describe_caveat(caveat, audience) for caveat in caveats if audience.can_see_item(caveat.item)]
     warnings += _list_reruns_by_hand(taken, rows, state)
     warnings[:0] = [
         MergeNotice(rows[pull].item, _NO_DIFF_TEXT)
@@ -149,8 +142,7 @@ def judge_outlook(
     remote_pulls = listing.pulls if listing else {}
     is_blocked = any(remote.mergeable_state == "blocked" for remote in remote_pulls.values())
     has_unshown_head = any(
-        pull not in rows or rows[pull].head != remote.head_commit
-        for pull, remote in remote_pulls.items()
+        pull not in rows or rows[pull].head != remote.head_commit for pull, remote in remote_pulls.items()
     )
     if has_unread_pull or has_unshown_head:
         answer = MergeAnswer.INCOMPLETE
@@ -196,9 +188,7 @@ def _select_stored_pulls(
     return list(selection.taken), selection.left_out
 
 
-def _explain_stop(
-    pull: IssueId, row: PullRow, listing: MergeListing | None, audience: Audience
-) -> str | None:
+def _explain_stop(pull: IssueId, row: PullRow, listing: MergeListing | None, audience: Audience) -> str | None:
     """Say why the merge would stop at ``pull``, as far as that is known before it begins."""
     remote_pull = listing.pulls[pull] if listing else None
     mergeable = remote_pull.mergeable if remote_pull else None
@@ -219,10 +209,7 @@ def _explain_stop(
 
 
 def _list_held_back(
-    taken: Sequence[IssueId],
-    left_out: Sequence[LeftOut],
-    rows: Mapping[IssueId, PullRow],
-    audience: Audience,
+    taken: Sequence[IssueId], left_out: Sequence[LeftOut], rows: Mapping[IssueId, PullRow], audience: Audience
 ) -> list[MergeNotice]:
     """List those of ``taken`` that would stop since a dependent, which is left out, could not follow them."""
     state = audience.state
@@ -242,14 +229,11 @@ def _list_held_back(
     return [MergeNotice(rows[pull].item, words) for pull in taken if dependents[pull] & broken]
 
 
-def _has_stopped_at_same_heads(
-    taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State
-) -> bool:
+def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State) -> bool:
     requests = (find_merge_request(pull, state) for pull in taken)
     stopped = [pinned for _, pinned in filter(None, requests) if pinned.has_stopped]
     return bool(stopped) and all(
-        pinned.head == rows[pinned.pull].head and pinned.stage is not MergeStage.CANCELLED
-        for pinned in stopped
+        pinned.head == rows[pinned.pull].head and pinned.stage is not MergeStage.CANCELLED for pinned in stopped
     )
 
 
@@ -261,9 +245,7 @@ def _will_checks_run_again(pull: IssueId, row: PullRow, state: State) -> bool:
     return causes == {CheckFailureCause.DEPENDENCY_MERGED}
 
 
-def _list_reruns_by_hand(
-    taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State
-) -> list[MergeNotice]:
+def _list_reruns_by_hand(taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State) -> list[MergeNotice]:
     """List those of ``taken`` whose merge would wait for a run of CI that only a person can start."""
     words = message(
         "has a check that failed without its dependency, and ecos may not run it again. "
@@ -275,9 +257,7 @@ def _list_reruns_by_hand(
         if rows[pull].checks.failed and _will_checks_run_again(pull, rows[pull], state)
         # The commit that moves a pin starts CI by itself.
         if find_pin_stage(pull, rows[pull].head or "", state) is None
-        if any(
-            needs_person_to_rerun(pull, run, state) for run in list_failed_head_runs(pull, state)
-        )
+        if any(needs_person_to_rerun(pull, run, state) for run in list_failed_head_runs(pull, state))
     ]
 
 
@@ -292,9 +272,7 @@ def _describe_caveat(caveat: MergeCaveat, audience: Audience) -> MergeNotice:
     return MergeNotice(name_item(caveat.item, audience), words)
 
 
-def _describe_omission(
-    omission: LeftOut, rows: Mapping[IssueId, PullRow], audience: Audience
-) -> MergeNotice:
+def _describe_omission(omission: LeftOut, rows: Mapping[IssueId, PullRow], audience: Audience) -> MergeNotice:
     item = name_item(omission.pull, audience)
     if (row := rows.get(omission.pull)) and row.left_out:
         return MergeNotice(item, row.left_out)

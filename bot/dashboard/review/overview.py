@@ -36,11 +36,7 @@ class Overview:
 
 
 async def build_overview(
-    plan: IssueId,
-    review: Review,
-    rows: Mapping[IssueId, PullRow],
-    listing: MergeListing | None,
-    viewer: Viewer,
+    plan: IssueId, review: Review, rows: Mapping[IssueId, PullRow], listing: MergeListing | None, viewer: Viewer
 ) -> Overview:
     audience = viewer.audience
     state = audience.state

@@ -17,10 +17,7 @@ from bot.dashboard.review.story import StoryTeller
 from bot.dashboard.translation import message
 from bot.features.checks.issue_review import list_verdicts
 from bot.features.checks.review import describe_review
-from bot.features.checks.review_data import (
-    Review,
-    UnchangedIssue,
-)
+from bot.features.checks.review_data import Review, UnchangedIssue
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.merges import MergeStage

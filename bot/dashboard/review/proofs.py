@@ -23,10 +23,7 @@ async def may_read_code(repo: RepoId, viewer: Viewer) -> bool:
 def fit_proofs(row: PullRow) -> None:
     """Take what the viewer may not see out of ``row``, and reveal the hidden characters in the rest."""
     for issue in row.issues:
-        reasons = (
-            replace(reason, details=_fit_remarks(reason.details, row))
-            for reason in issue.verdict.reasons
-        )
+        reasons = (replace(reason, details=_fit_remarks(reason.details, row)) for reason in issue.verdict.reasons)
         issue.verdict = replace(issue.verdict, reasons=tuple(reasons))
     for delivery in row.list_deliveries():
         delivery.remarks = [*_fit_remarks(delivery.remarks, row)]
@@ -36,13 +33,9 @@ def fit_proofs(row: PullRow) -> None:
         delivery.proof = clean_proof(proof, reveal_hidden_characters) if proof else None
 
 
-async def fit_plan_review(
-    review: PlanReviewReport, plan: IssueId, viewer: Viewer
-) -> PlanReviewReport:
+async def fit_plan_review(review: PlanReviewReport, plan: IssueId, viewer: Viewer) -> PlanReviewReport:
     stored = PLAN_REVIEWS.of(viewer.audience.state).get(plan)
-    may_read = stored is not None and all(
-        [await may_read_code(repo, viewer) for repo in stored.repos]
-    )
+    may_read = stored is not None and all([await may_read_code(repo, viewer) for repo in stored.repos])
     may_see_cost = viewer.operator or await viewer.has_permission(Permission.WRITE, plan.repo)
     return replace(
         review,

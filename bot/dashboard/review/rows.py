@@ -6,13 +6,7 @@ from dataclasses import dataclass, field
 from bot.dashboard.page import PageData, Viewer
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.story_data import RequestRow, Story
-from bot.features.checks.review_data import (
-    DeliveryReview,
-    IssueReview,
-    NamedItem,
-    PullReview,
-    UnchangedIssue,
-)
+from bot.features.checks.review_data import DeliveryReview, IssueReview, NamedItem, PullReview, UnchangedIssue
 from bot.vocabulary import IssueId
 
 

@@ -84,9 +84,7 @@ class NoteStore:
             if not path.exists():
                 make_private_folder(self._folder)
                 make_private_folder(path.parent)
-                self._make_room(
-                    kind, [*path.parent.glob(f"{viewer.user.id}_*")], MAX_NOTES_PER_VIEWER
-                )
+                self._make_room(kind, [*path.parent.glob(f"{viewer.user.id}_*")], MAX_NOTES_PER_VIEWER)
                 self._make_room(kind, [*path.parent.iterdir()], MAX_NOTES)
             write_private_file(path.with_suffix(".new"), encoded.decode())
             replace_file(path.with_suffix(".new"), path)

@@ -22,11 +22,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.repair_triggers import RepairTrigger
-from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
-    list_open_repair_requests,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repairs import find_issue_for_repair, list_open_repair_requests, list_repair_causes
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.section import strip_sections
@@ -53,9 +49,7 @@ class StoryTeller:
         for issue_row in row.issues:
             issue = find_named_item(issue_row.item, self._viewer)
             may_read_output = await may_read_all_code(self._viewer, self._parts, issue)
-            issue_row.story = await self._tell_story(
-                issue_row, issue, row, pull, may_read_output=may_read_output
-            )
+            issue_row.story = await self._tell_story(issue_row, issue, row, pull, may_read_output=may_read_output)
             deliveries = RUNNER_DELIVERIES.of(self._viewer.audience.state).get(issue, ())
             of_pull = (delivery for delivery in deliveries if delivery.pull == pull)
             for delivery_row, delivery in zip(issue_row.deliveries, of_pull, strict=False):
@@ -64,13 +58,7 @@ class StoryTeller:
                 _withhold_test_output(issue_row)
 
     async def _tell_story(
-        self,
-        issue_row: IssueRow,
-        issue: IssueId,
-        pull_row: PullRow,
-        pull: IssueId,
-        *,
-        may_read_output: bool,
+        self, issue_row: IssueRow, issue: IssueId, pull_row: PullRow, pull: IssueId, *, may_read_output: bool
     ) -> Story:
         state = self._viewer.audience.state
         body = read_text(state.items[issue].body, self._viewer.audience)
@@ -79,18 +67,10 @@ class StoryTeller:
         files_url = f"{self._parts.pages}/{pull_row.item.repository}/blob/{commit}"
         run = AGENT_RUNS.of(state).get(issue)
         attempts = run.attempts[-1].number if run and run.attempts else 0
-        in_repair = (
-            [*run.attempts[-1].triggers] if run and run.is_running and run.pull == pull else []
-        )
-        waiting = [
-            trigger
-            for trigger in _list_open_triggers(issue, pull, state)
-            if trigger not in in_repair
-        ]
+        in_repair = [*run.attempts[-1].triggers] if run and run.is_running and run.pull == pull else []
+        waiting = [trigger for trigger in _list_open_triggers(issue, pull, state) if trigger not in in_repair]
         has_transcript = (
-            attempts
-            and may_read_output
-            and await self._viewer.has_permission(TRANSCRIPT_PERMISSION, issue.repo)
+            attempts and may_read_output and await self._viewer.has_permission(TRANSCRIPT_PERMISSION, issue.repo)
         )
         is_asked_cut = len(asked) > self._max_chars
         return Story(
@@ -106,20 +86,14 @@ class StoryTeller:
                 reason.cause in (VerdictCause.REVIEW_OUTDATED, VerdictCause.UNTESTED_COMMITS)
                 for reason in issue_row.verdict.reasons
             ),
-            questions=[
-                self._describe_question(question) for question in QUESTIONS.of(state).get(issue, ())
-            ],
+            questions=[self._describe_question(question) for question in QUESTIONS.of(state).get(issue, ())],
             requests_in_repair=await self._describe_requests(in_repair, pull),
             waiting_requests=await self._describe_requests(waiting, pull),
             attempts=attempts,
-            transcript_url=f"/runs/{format_item_path(self._viewer, issue)}/transcript"
-            if has_transcript
-            else None,
+            transcript_url=f"/runs/{format_item_path(self._viewer, issue)}/transcript" if has_transcript else None,
         )
 
-    def _describe_criterion(
-        self, criterion: str, answer: CriterionAnswer | None, files_url: str
-    ) -> CriterionRow:
+    def _describe_criterion(self, criterion: str, answer: CriterionAnswer | None, files_url: str) -> CriterionRow:
         if answer is None:
             return CriterionRow(criterion=self._fit_text(criterion))
         path, _, line = answer.place.rpartition(":")
@@ -141,9 +115,7 @@ class StoryTeller:
             answer=self._read_words(answer.text if answer else None),
         )
 
-    async def _describe_requests(
-        self, triggers: list[RepairTrigger], pull: IssueId
-    ) -> list[RequestRow]:
+    async def _describe_requests(self, triggers: list[RepairTrigger], pull: IssueId) -> list[RequestRow]:
         rows = []
         for trigger in triggers:
             # A wish may come from the terminal, or from a repository that the pull request's readers cannot see.

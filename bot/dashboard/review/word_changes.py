@@ -41,9 +41,7 @@ def _split_words(line: DiffLine) -> list[str]:
     return _WORD.findall("".join(piece for _, piece in line.parts))
 
 
-def _pair_lines(
-    removed: list[int], added: list[int], words: dict[int, list[str]]
-) -> Iterator[tuple[int, int]]:
+def _pair_lines(removed: list[int], added: list[int], words: dict[int, list[str]]) -> Iterator[tuple[int, int]]:
     """Pair each removed line with the most similar of the next added lines, keeping their order."""
     start = 0
     for position, old in enumerate(removed):
@@ -74,9 +72,7 @@ def _compare_words(old: list[str], new: list[str]) -> tuple[list[range], list[ra
     new_middle = range(start, len(new) - end)
     if len(old_middle) * len(new_middle) > MAX_COMPARED_WORD_PAIRS:
         return [old_middle], [new_middle]
-    matcher = SequenceMatcher(
-        str.isspace, old[start : old_middle.stop], new[start : new_middle.stop], autojunk=False
-    )
+    matcher = SequenceMatcher(str.isspace, old[start : old_middle.stop], new[start : new_middle.stop], autojunk=False)
     old_changes = []
     new_changes = []
     for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():

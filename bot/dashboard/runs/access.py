@@ -47,9 +47,7 @@ def _find_sources(issue: IssueId, parts: BotParts) -> set[RepoId]:
     tokens = {transcript.token for transcript in transcripts}
     if run is None or any(attempt.token not in tokens for attempt in run.attempts):
         # Nothing says what that attempt was given, so all that it could have got counts.
-        sources.update(
-            repo for repo in state.repositories if may_show_code(state, repo, issue.repo)
-        )
+        sources.update(repo for repo in state.repositories if may_show_code(state, repo, issue.repo))
     return sources
 
 
@@ -57,9 +55,7 @@ def list_profile_repositories(agent: Agent, parts: BotParts) -> list[RepoId]:
     """Return the repositories in which the profile ``agent`` may work, and in which ecos is installed."""
     repositories = parts.state.repositories
     return sorted(
-        repo
-        for repo in find_agent_repositories(agent, parts.state)
-        if repositories[repo].installation is not None
+        repo for repo in find_agent_repositories(agent, parts.state) if repositories[repo].installation is not None
     )
 
 

@@ -9,28 +9,10 @@ from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.paging import paginate
 from bot.dashboard.questions import describe_open_question
-from bot.dashboard.runs.access import (
-    can_see_profile,
-    is_profile_owner,
-    list_profile_repositories,
-    may_read_transcript,
-)
-from bot.dashboard.runs.rows import (
-    AttemptRow,
-    DailyUsageRow,
-    ProfileRow,
-    RunDetails,
-    RunRow,
-    RunState,
-)
+from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories, may_read_transcript
+from bot.dashboard.runs.rows import AttemptRow, DailyUsageRow, ProfileRow, RunDetails, RunRow, RunState
 from bot.dashboard.runs.transcript import TRANSCRIPT_PAGE
-from bot.dashboard.runs.usage import (
-    add_live_usage,
-    apply_latest_report,
-    describe_reviews,
-    may_see_cost,
-    sum_usage,
-)
+from bot.dashboard.runs.usage import add_live_usage, apply_latest_report, describe_reviews, may_see_cost, sum_usage
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.checks.issue_review import name_item
@@ -61,9 +43,7 @@ MAX_RUNNING_ROWS = 100
 
 async def list_running_agents(viewer: Viewer, parts: BotParts) -> list[RunRow]:
     """Return the rows of the agents that are at work, the oldest first, for the template macro ``runs``."""
-    return await build_run_rows(
-        viewer, parts, _list_running_items(viewer, parts)[:MAX_RUNNING_ROWS]
-    )
+    return await build_run_rows(viewer, parts, _list_running_items(viewer, parts)[:MAX_RUNNING_ROWS])
 
 
 async def list_paused_profiles(viewer: Viewer, parts: BotParts) -> list[ProfileRow]:
@@ -78,11 +58,7 @@ def _list_running_items(viewer: Viewer, parts: BotParts) -> list[IssueId]:
     """Return the visible issues on which an agent is running, the oldest first."""
     state = viewer.audience.state
     booked = sorted(list_running_bookings(parts.state), key=lambda booking: booking.token)
-    return [
-        booking.item
-        for booking in booked
-        if booking.item in AGENT_RUNS.of(state) and booking.item in state.items
-    ]
+    return [booking.item for booking in booked if booking.item in AGENT_RUNS.of(state) and booking.item in state.items]
 
 
 async def build_run_rows(viewer: Viewer, parts: BotParts, items: Iterable[IssueId]) -> list[RunRow]:
@@ -123,9 +99,7 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> RunR
         pull_request=_describe_run_pull(viewer, run),
         question=await describe_open_question(viewer, item),
         may_stop=may_triage and workable and run_state == "running",
-        may_release=may_triage
-        and run_state == "stopped"
-        and identify_wait_for_person(item, state) is not None,
+        may_release=may_triage and run_state == "stopped" and identify_wait_for_person(item, state) is not None,
     )
 
 
@@ -148,11 +122,7 @@ def _describe_attempt_result(viewer: Viewer, attempt: AgentAttempt) -> str:
 
 
 def _describe_run_pull(viewer: Viewer, run: Run) -> NamedItem | None:
-    return (
-        name_item(run.pull, viewer.audience)
-        if run.pull and viewer.audience.can_see_item(run.pull)
-        else None
-    )
+    return name_item(run.pull, viewer.audience) if run.pull and viewer.audience.can_see_item(run.pull) else None
 
 
 async def _show_runs(viewer: Viewer, request: Request) -> PageData:
@@ -165,10 +135,7 @@ async def _show_runs(viewer: Viewer, request: Request) -> PageData:
         run = runs[item]
         return -(run.attempts[-1].began if run.attempts else run.began), item
 
-    others = sorted(
-        (item for item in runs.keys() - {*running_items} if item in state.items),
-        key=rank_newest_first,
-    )
+    others = sorted((item for item in runs.keys() - {*running_items} if item in state.items), key=rank_newest_first)
     waiting = {
         item
         for item in others
@@ -198,30 +165,21 @@ async def _list_profile_rows(viewer: Viewer, parts: BotParts) -> list[ProfileRow
     """
     rows = []
     for name in sorted(PROFILE_ACCOUNTS.of(parts.state)):
-        if (agent := find_agent_by_name(name, parts.state)) and can_see_profile(
-            viewer, agent, parts
-        ):
+        if (agent := find_agent_by_name(name, parts.state)) and can_see_profile(viewer, agent, parts):
             is_owner = is_profile_owner(viewer, agent, parts)
             may_pause = is_owner or await viewer.has_permission(
                 Permission.WRITE, list_profile_repositories(agent, parts)[0]
             )
             if may_pause or viewer.operator:
-                rows.append(
-                    _build_profile_row(viewer, parts, agent, is_owner=is_owner, may_pause=may_pause)
-                )
+                rows.append(_build_profile_row(viewer, parts, agent, is_owner=is_owner, may_pause=may_pause))
     return rows
 
 
-def _build_profile_row(
-    viewer: Viewer, parts: BotParts, agent: Agent, *, is_owner: bool, may_pause: bool
-) -> ProfileRow:
+def _build_profile_row(viewer: Viewer, parts: BotParts, agent: Agent, *, is_owner: bool, may_pause: bool) -> ProfileRow:
     budget = build_budget(agent.name, parts.state, parts.now())
     account = budget.account
     pause = budget.pause
-    use = sum(
-        (apply_latest_report(booking, parts).usage for booking in account.running),
-        budget.used_today,
-    )
+    use = sum((apply_latest_report(booking, parts).usage for booking in account.running), budget.used_today)
     daily_limit = budget.limits.get("daily_dollars")
     today = DailyUsageRow(
         seconds=use.time // 1000,
@@ -270,13 +228,9 @@ def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool
         profile=attempt.profile,
         began=format_iso_time(attempt.began),
         seconds=attempt.time // 1000,
-        dollars=attempt.cost / MICROS_PER_DOLLAR
-        if with_cost and attempt.cost is not None
-        else None,
+        dollars=attempt.cost / MICROS_PER_DOLLAR if with_cost and attempt.cost is not None else None,
         estimated=with_cost and attempt.estimated,
-        reviews=describe_reviews(
-            sum((review.usage for review in attempt.reviews), Usage()), with_cost=with_cost
-        ),
+        reviews=describe_reviews(sum((review.usage for review in attempt.reviews), Usage()), with_cost=with_cost),
         ending=attempt.ending.value if attempt.ending else None,
         result=_describe_attempt_result(viewer, attempt),
     )

@@ -57,11 +57,7 @@ async def _show_transcript(viewer: Viewer, request: Request) -> PageData:
     # Listed first, since what arrives while GitHub is asked may quote further repositories.
     transcripts = store.list_transcripts(issue) if store else []
     if not await may_read_transcript(viewer, request.parts, issue):
-        raise Forbidden(
-            message(
-                "An agent's output is only for those who may write here and read all of its code."
-            )
-        )
+        raise Forbidden(message("An agent's output is only for those who may write here and read all of its code."))
     pages = max(1, -(-sum(row.size_bytes for row in transcripts) // PAGE_BYTES))
     page = min(parse_page_number(request, "page", 1), pages)
     ended_count = run.attempts[-1].number - run.is_running
@@ -72,9 +68,7 @@ async def _show_transcript(viewer: Viewer, request: Request) -> PageData:
             page=page,
             pages=pages,
             sections=_read_sections(store, transcripts, run, page) if store else [],
-            missing_attempts=sorted(
-                {*range(1, ended_count + 1)} - {row.attempt for row in transcripts}
-            ),
+            missing_attempts=sorted({*range(1, ended_count + 1)} - {row.attempt for row in transcripts}),
             keeps_transcripts=store is not None,
         )
     )

@@ -3,14 +3,7 @@
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
 from bot.frozen import replace
-from bot.state.feature_tables.attempts import (
-    MICROS_PER_DOLLAR,
-    AgentAttempt,
-    AttemptBooking,
-    Run,
-    Usage,
-    find_booking,
-)
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, AgentAttempt, AttemptBooking, Run, Usage, find_booking
 from bot.vocabulary import IssueId, Permission
 
 

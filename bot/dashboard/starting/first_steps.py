@@ -72,21 +72,13 @@ def find_first_steps(viewer: Viewer) -> Candidates:
     work = viewer.audience.work
     state = work.state
     plans = _list_open_issues_newest_first(work.masters, work)
-    has_begun = (
-        AGENT_RUNS.of(state)
-        or CLAIMS.of(state)
-        or any(map(work.find_child_work_items, work.masters))
-    )
+    has_begun = AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.find_child_work_items, work.masters))
     checklists = [*islice(_find_checklists(work), MAX_OFFERS_PER_LIST)]
     if has_begun:
         return Candidates(is_new=False, checklists=checklists)
     unsplit = (plan for plan in plans if compute_progress(plan, work).open_count)
     others = (issue.id for issue in work.open_items_including_hidden if issue.id not in checklists)
-    ready = (
-        item
-        for item in _list_open_issues_newest_first(others, work)
-        if work.get_status(item) is Status.READY
-    )
+    ready = (item for item in _list_open_issues_newest_first(others, work) if work.get_status(item) is Status.READY)
     return Candidates(
         is_new=True,
         checklists=checklists,

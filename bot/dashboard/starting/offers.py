@@ -35,8 +35,7 @@ def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
     return [
         issue
         for issue in list_issues_to_run(item, work)
-        if work.get_status(issue) in (Status.READY, Status.BLOCKED)
-        and not is_run_requested(issue, "", work.state)
+        if work.get_status(issue) in (Status.READY, Status.BLOCKED) and not is_run_requested(issue, "", work.state)
     ]
 
 
@@ -73,14 +72,10 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
     ``proposal`` is the URL of a proposal that waits. For ``together``, see :func:`get_together_choice`.
     """
     state = viewer.audience.state
-    may_act = is_open_issue_in_served_repo(item, state) and await viewer.has_permission(
-        Permission.TRIAGE, item.repo
-    )
+    may_act = is_open_issue_in_served_repo(item, state) and await viewer.has_permission(Permission.TRIAGE, item.repo)
     splits = [*list_open_drafts(item, state, DraftPurpose.SPLIT)]
     proposed = [row["draft"] for row in build_draft_rows(item, viewer) if row["draft"] in splits]
-    unwritten = [
-        OPEN_DRAFTS.of(state)[name] for name in splits if OPEN_DRAFTS.of(state)[name].body is None
-    ]
+    unwritten = [OPEN_DRAFTS.of(state)[name] for name in splits if OPEN_DRAFTS.of(state)[name].body is None]
     is_splitting = bool(unwritten)
     is_finished = is_finished_plan(item, viewer.audience.work)
     has_parts = is_plan(item, viewer.audience.work)
@@ -95,9 +90,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
     }
 
 
-async def record_together_choice(
-    plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool
-) -> None:
+async def record_together_choice(plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool) -> None:
     """Record whether the issues of ``plan`` run together, if that choice has changed. Raises Outage.
 
     Call it before any of the issues is requested.
@@ -109,10 +102,7 @@ async def record_together_choice(
         raise Forbidden(message("Only the operator may start agents."))
     operator = await act_as_operator(parts)
     try:
-        await wait_for(
-            set_run_together(parts.calls, operator, plan, viewer.user, together),
-            DECISION_TIMEOUT_SECONDS,
-        )
+        await wait_for(set_run_together(parts.calls, operator, plan, viewer.user, together), DECISION_TIMEOUT_SECONDS)
     except RunsWithOtherPlan:
         # The refusal names that plan, which the viewer may not see.
         raise UserMistake(

@@ -14,18 +14,10 @@ from bot.vocabulary import IssueId, RepoId
 
 PLAN_FILES_ROUTE = "/plan-files"
 SPLIT_REFUSAL_TEXTS = {
-    FileRefusalReason.NO_RIGHT: message(
-        "To split a file, you need write rights in its repository."
-    ),
-    FileRefusalReason.NOT_FOUND: message(
-        "ecos cannot find this file any more. Go back and reload the list."
-    ),
-    FileRefusalReason.TOO_LARGE: message(
-        "This file is larger than 1 MB. Divide it into several plans."
-    ),
-    FileRefusalReason.NO_TEXT: message(
-        "This file is no text that ecos can read. Save it as UTF-8, and push it again."
-    ),
+    FileRefusalReason.NO_RIGHT: message("To split a file, you need write rights in its repository."),
+    FileRefusalReason.NOT_FOUND: message("ecos cannot find this file any more. Go back and reload the list."),
+    FileRefusalReason.TOO_LARGE: message("This file is larger than 1 MB. Divide it into several plans."),
+    FileRefusalReason.NO_TEXT: message("This file is no text that ecos can read. Save it as UTF-8, and push it again."),
     FileRefusalReason.NO_PLAN: message(
         "This file does not look like a plan. A plan describes work, in prose or in a list. "
         "Templates and records of decisions are not plans."
@@ -49,9 +41,7 @@ SPLIT_REFUSAL_TEXTS = {
     FileRefusalReason.ISSUE_TOO_LONG: message(
         "The master issue of this file would get too long. Shorten what was added there."
     ),
-    FileRefusalReason.CHANGED: message(
-        "The master issue of this file has just changed. Try again in a minute."
-    ),
+    FileRefusalReason.CHANGED: message("The master issue of this file has just changed. Try again in a minute."),
     FileRefusalReason.NOT_WRITTEN: message(
         "The master issue could not be written. `ecos split` with this file says why."
     ),
@@ -73,19 +63,12 @@ def find_file(viewer: Viewer, fields: Mapping[str, str]) -> tuple[RepoId, str]:
     raise NotFound
 
 
-async def build_file_rows(
-    viewer: Viewer, parts: BotParts, files: Sequence[tuple[RepoId, str]]
-) -> list[PageData]:
+async def build_file_rows(viewer: Viewer, parts: BotParts, files: Sequence[tuple[RepoId, str]]) -> list[PageData]:
     """Describe each file, with its master issue and the button that the viewer may press."""
     if not files:
         return []
-    issues = await parts.get_shared(PageCache).get_or_compute(
-        "issues of files", viewer, _index_master_issues
-    )
-    return [
-        await _build_row(viewer, repo, path, _find_master(repo, path, issues))
-        for repo, path in files
-    ]
+    issues = await parts.get_shared(PageCache).get_or_compute("issues of files", viewer, _index_master_issues)
+    return [await _build_row(viewer, repo, path, _find_master(repo, path, issues)) for repo, path in files]
 
 
 def _index_master_issues(viewer: Viewer) -> PageData:

@@ -8,21 +8,14 @@ from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.preflight.report import CommandOffer, Preflight, PreflightRequest, Problem
-from bot.features.preflight.texts import (
-    describe_base_test,
-    describe_command_offer,
-    describe_finding,
-    describe_settings,
-)
+from bot.features.preflight.texts import describe_base_test, describe_command_offer, describe_finding, describe_settings
 from bot.features.preflight.tools.time_limit import QUICK_CHECK_SECONDS
 from bot.record.plain import to_plain
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
 
 
-async def describe_preflight(
-    viewer: Viewer, plan: IssueId | None, parts: BotParts
-) -> PageData | None:
+async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotParts) -> PageData | None:
     """Check ``plan`` or all work, and return the data for ``preflight/card.html``. Only an operator gets any."""
     if not viewer.operates or parts.preflight is None:
         return None
@@ -38,8 +31,7 @@ async def describe_preflight(
         "settings": describe_settings(preflight, language),
         "warnings": [
             *(
-                describe_command_offer(finding, offer, language)
-                or describe_finding(finding, language)
+                describe_command_offer(finding, offer, language) or describe_finding(finding, language)
                 for finding in preflight.findings
             ),
             *(describe_base_test(test, language) for test in tests if test.has_problem),
@@ -51,15 +43,11 @@ async def describe_preflight(
 
 
 async def _offer_test_commands(preflight: Preflight, parts: BotParts) -> CommandOffer | None:
-    untested = [
-        finding.subject for finding in preflight.findings if finding.problem is Problem.NO_TESTS
-    ]
+    untested = [finding.subject for finding in preflight.findings if finding.problem is Problem.NO_TESTS]
     if untested and parts.preflight and parts.preflight.machine:
         # Without an offer, the warning names the command that makes one.
         with suppress(Outage, Misconfigured, TimeoutError):
-            return await wait_for(
-                parts.preflight.machine.offer_tests(untested), QUICK_CHECK_SECONDS
-            )
+            return await wait_for(parts.preflight.machine.offer_tests(untested), QUICK_CHECK_SECONDS)
     return None
 
 

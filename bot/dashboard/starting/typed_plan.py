@@ -30,16 +30,12 @@ _NOT_WRITTEN_TEXT = message(
     "The master issue could not be written. Check that the repository has issues turned on, and try again."
 )
 _REFUSAL_TEXTS = {
-    FileRefusalReason.NO_RIGHT: message(
-        "You need write rights in the repository of the master issue:"
-    ),
+    FileRefusalReason.NO_RIGHT: message("You need write rights in the repository of the master issue:"),
     FileRefusalReason.NO_TEXT: message("Say what you want in a few words, or paste a plan."),
     FileRefusalReason.TOO_LARGE: message(
         "A sentence can have 4,000 characters, and a plan of several lines 100,000. Shorten this text."
     ),
-    FileRefusalReason.NO_PLAN: message(
-        "This does not look like a plan. Describe the work, in prose or in a list."
-    ),
+    FileRefusalReason.NO_PLAN: message("This does not look like a plan. Describe the work, in prose or in a list."),
     FileRefusalReason.NO_REPOSITORY: message("Which repositories are meant? Name them below."),
     FileRefusalReason.UNKNOWN_REPOSITORY: message(
         "ecos can file issues in no repository of this name, or in several. Write it as OWNER/NAME:"
@@ -99,9 +95,7 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
         return _show_box(viewer, typed, preview=preview)
     item = await write_master_issue(calls, viewer.user, file)
     if not (preview.draft or preview.is_filed):
-        await calls.submit_and_await_decision(
-            DashboardCommandSubmitted(item, viewer.user, ("split",))
-        )
+        await calls.submit_and_await_decision(DashboardCommandSubmitted(item, viewer.user, ("split",)))
     splits = [*list_open_drafts(item, request.parts.state, DraftPurpose.SPLIT)]
     return f"/drafts/{splits[-1]}" if splits else f"/issues/{home}/{item.number}"
 

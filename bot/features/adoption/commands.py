@@ -9,12 +9,7 @@ from bot.features.adoption.facts import ADOPTION_THREADS, AdoptionStopped, Insta
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import is_adopted_by_owner, is_adopted_in_policy
-from bot.orchestrator.inputs.command_answer import (
-    CommandAnswer,
-    CommandHandler,
-    CommandSubject,
-    Speaker,
-)
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, CommandSubject, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.inbound import RepositorySnapshot
@@ -60,15 +55,12 @@ def _handle_adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Com
         if not _is_adopted(installation, state)
     )
     facts = tuple(
-        InstallationAdopted(installation, speaker.provenance, speaker.at, thread)
-        for installation in unadopted
+        InstallationAdopted(installation, speaker.provenance, speaker.at, thread) for installation in unadopted
     )
     return CommandAnswer(AdoptionConfirmed(news=bool(facts)), facts)
 
 
-def _stop_adoption(
-    repository: RepositorySnapshot | None, speaker: Speaker, state: State
-) -> CommandAnswer:
+def _stop_adoption(repository: RepositorySnapshot | None, speaker: Speaker, state: State) -> CommandAnswer:
     """End the adoption in the installation of ``repository``, or in all installations if that is ``None``.
 
     Only the operator can override a policy that lists the owner as adopted. The operator's stop is always
@@ -76,28 +68,17 @@ def _stop_adoption(
     """
     installations = _list_target_installations(state, repository)
     if speaker.repository is not None:
-        installations = tuple(
-            installation for installation in installations if _is_adopted(installation, state)
-        )
-        if any(
-            is_adopted_in_policy(_get_owner_login(installation, state), state)
-            for installation in installations
-        ):
+        installations = tuple(installation for installation in installations if _is_adopted(installation, state))
+        if any(is_adopted_in_policy(_get_owner_login(installation, state), state) for installation in installations):
             return CommandAnswer(StopRefused())
-    facts = tuple(
-        AdoptionStopped(installation, speaker.provenance) for installation in installations
-    )
+    facts = tuple(AdoptionStopped(installation, speaker.provenance) for installation in installations)
     return CommandAnswer(AdoptionEnded(bool(facts), everywhere=repository is None), facts)
 
 
-def _list_target_installations(
-    state: State, repository: RepositorySnapshot | None
-) -> tuple[InstallationId, ...]:
+def _list_target_installations(state: State, repository: RepositorySnapshot | None) -> tuple[InstallationId, ...]:
     """Return the installation of ``repository``, or all installations if no known repository is given."""
     stored_repository = state.repositories.get(repository.id) if repository else None
-    installations = (
-        (stored_repository.installation,) if stored_repository else sorted(state.installations)
-    )
+    installations = (stored_repository.installation,) if stored_repository else sorted(state.installations)
     return tuple(installation for installation in installations if installation is not None)
 
 
@@ -127,15 +108,8 @@ def _undo_adoption(act: UndoableAct, speaker: Speaker, situation: Situation) -> 
 
 COMMAND_HANDLERS = (
     CommandHandler(
-        Adopt,
-        _handle_adopt,
-        subject=lambda command: CommandSubject(matter="adoption", undoes=command.stop),
+        Adopt, _handle_adopt, subject=lambda command: CommandSubject(matter="adoption", undoes=command.stop)
     ),
 )
-ADOPTION_REVERSAL = UndoHandler(
-    _list_undoable_adoptions,
-    _undo_adoption,
-    needed=Permission.MAINTAIN,
-    enables=True,
-)
+ADOPTION_REVERSAL = UndoHandler(_list_undoable_adoptions, _undo_adoption, needed=Permission.MAINTAIN, enables=True)
 """Tells ``/ecos undo`` how to find an adoption and how to take it back."""

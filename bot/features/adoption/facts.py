@@ -40,17 +40,10 @@ def _fold_adopted(branch: State, fact: InstallationAdopted, index: Index, now: I
         ADOPTION_THREADS.put(branch, fact.installation, (fact.item, fact.at), index)
 
 
-def _fold_adoption_stopped(
-    branch: State, fact: AdoptionStopped, index: Index, now: Instant
-) -> None:
-    ADOPTION_STOPS.put(
-        branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index
-    )
+def _fold_adoption_stopped(branch: State, fact: AdoptionStopped, index: Index, now: Instant) -> None:
+    ADOPTION_STOPS.put(branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index)
     ADOPTED.discard(branch, fact.installation)
     ADOPTION_THREADS.discard(branch, fact.installation)
 
 
-FOLDS = (
-    FactFold(InstallationAdopted, _fold_adopted),
-    FactFold(AdoptionStopped, _fold_adoption_stopped),
-)
+FOLDS = (FactFold(InstallationAdopted, _fold_adopted), FactFold(AdoptionStopped, _fold_adoption_stopped))

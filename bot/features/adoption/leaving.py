@@ -2,26 +2,9 @@
 
 from bot.github.writes.classify import postpone_or_give_up
 from bot.github.writes.marker import build_reply_marker, find_marker, hash_text, strip_marker
-from bot.github.writes.own_comments import (
-    DeletedComments,
-    FetchedComment,
-    Found,
-    delete_comments,
-    find_own_comments,
-)
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.github.writes.own_comments import DeletedComments, FetchedComment, Found, delete_comments, find_own_comments
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Unreact
@@ -55,19 +38,13 @@ async def delete_replies(task: WriteTask) -> WriteResult:
     if not isinstance(search, Found):
         return postpone_or_give_up(task, search)
     edited = [
-        comment
-        for comment in search.comments
-        if _is_edited(comment, digests_by_marker[find_marker(comment.body)])
+        comment for comment in search.comments if _is_edited(comment, digests_by_marker[find_marker(comment.body)])
     ]
-    removed = await delete_comments(
-        task, [comment for comment in search.comments if comment not in edited]
-    )
+    removed = await delete_comments(task, [comment for comment in search.comments if comment not in edited])
     if not isinstance(removed, DeletedComments):
         return postpone_or_give_up(task, removed)
     edited_markers = {find_marker(comment.body) for comment in edited}
-    kept_replies = tuple(
-        name for name, _ in task.action.replies if build_reply_marker(name) in edited_markers
-    )
+    kept_replies = tuple(name for name, _ in task.action.replies if build_reply_marker(name) in edited_markers)
     is_any_missing = len(search.comments) < len(digests_by_marker)
     return WritePerformed(
         200,
@@ -82,11 +59,7 @@ def _is_edited(comment: FetchedComment, written_digest: str) -> bool:
 
     The receipts of a few notices have no digest. For them, GitHub's ``edited`` flag decides.
     """
-    return (
-        hash_text(strip_marker(comment.body)) != written_digest
-        if written_digest
-        else comment.edited
-    )
+    return hash_text(strip_marker(comment.body)) != written_digest if written_digest else comment.edited
 
 
 async def settle_reply_deletion(task: WriteTask) -> SettleResult:

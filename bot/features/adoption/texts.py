@@ -61,8 +61,7 @@ def _describe_adopted(fact: InstallationAdopted, log: LogFormatter) -> str:
 
 def _describe_adoption_stopped(fact: AdoptionStopped, log: LogFormatter) -> str:
     return (
-        f"{format_provenance(fact.provenance)} stopped ecos from "
-        f"writing by itself in installation {fact.installation}"
+        f"{format_provenance(fact.provenance)} stopped ecos from writing by itself in installation {fact.installation}"
     )
 
 
@@ -70,11 +69,7 @@ LOG_DESCRIPTIONS = (
     LogDescription(InstallationAdopted, _describe_adopted),
     LogDescription(AdoptionStopped, _describe_adoption_stopped),
     LogDescription(
-        LeaveThreadRequested,
-        lambda inbound, log: f"the operator had ecos leave {log.format_item(inbound.item)}",
+        LeaveThreadRequested, lambda inbound, log: f"the operator had ecos leave {log.format_item(inbound.item)}"
     ),
-    LogDescription(
-        EditedRepliesKept,
-        lambda detail, _: f"replies that a person edited stay: {len(detail.replies)}",
-    ),
+    LogDescription(EditedRepliesKept, lambda detail, _: f"replies that a person edited stay: {len(detail.replies)}"),
 )

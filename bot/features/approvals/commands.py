@@ -18,12 +18,7 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import (
-    EDITS,
-    MIN_TIME_FROM_EDIT_TO_APPROVAL,
-    AgentWorkApproval,
-    TextApproved,
-)
+from bot.state.feature_tables.approvals import EDITS, MIN_TIME_FROM_EDIT_TO_APPROVAL, AgentWorkApproval, TextApproved
 from bot.state.model import State
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission
@@ -50,28 +45,21 @@ class ApprovalRefused(Message):
     by_agent: bool = False
 
 
-def decide_approval(
-    item: IssueId, approval: AgentWorkApproval, state: State
-) -> TextApproved | ApprovalRefused:
+def decide_approval(item: IssueId, approval: AgentWorkApproval, state: State) -> TextApproved | ApprovalRefused:
     """Return the fact that approves the text of ``item``, or a refusal if an edit around that time voids it."""
     is_voided_by_edit = any(
-        edit.invalidates_approval(approval.by.id, approval.at)
-        for edit in EDITS.of(state).get(item, ())
+        edit.invalidates_approval(approval.by.id, approval.at) for edit in EDITS.of(state).get(item, ())
     )
     return ApprovalRefused() if is_voided_by_edit else TextApproved(item, approval)
 
 
-def _handle_approve_text(
-    command: ApproveText, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_approve_text(command: ApproveText, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="approve-text"))
     if build_claim_holder(speaker, situation.known).agent:
         return CommandAnswer(ApprovalRefused(by_agent=True))
     approver = Actor(speaker.provenance.by, speaker.provenance.login)
-    outcome = decide_approval(
-        speaker.origin.item, AgentWorkApproval(approver, speaker.at), situation.known
-    )
+    outcome = decide_approval(speaker.origin.item, AgentWorkApproval(approver, speaker.at), situation.known)
     if isinstance(outcome, ApprovalRefused):
         return CommandAnswer(outcome)
     return CommandAnswer(ApprovalConfirmed(), (outcome,))
@@ -82,9 +70,7 @@ def _render_approval_confirmed(message: ApprovalConfirmed, audience: Audience) -
 
 
 def _render_approval_refused(message: ApprovalRefused, audience: Audience) -> str:
-    return TEXTS[audience.language].refused(
-        by_agent=message.by_agent, minutes=MIN_TIME_FROM_EDIT_TO_APPROVAL // 60_000
-    )
+    return TEXTS[audience.language].refused(by_agent=message.by_agent, minutes=MIN_TIME_FROM_EDIT_TO_APPROVAL // 60_000)
 
 
 COMMAND_SPEC = CommandSpec(
@@ -100,9 +86,7 @@ COMMAND_SPEC = CommandSpec(
     natural=("/ecos approve text",),
 )
 COMMAND_HANDLER = CommandHandler(
-    ApproveText,
-    _handle_approve_text,
-    subject=lambda _: CommandSubject((None,), (LateCommandSkipReason.EDITED,)),
+    ApproveText, _handle_approve_text, subject=lambda _: CommandSubject((None,), (LateCommandSkipReason.EDITED,))
 )
 MESSAGE_RENDERERS = (
     MessageRenderer(ApprovalConfirmed, _render_approval_confirmed),

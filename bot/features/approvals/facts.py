@@ -49,11 +49,7 @@ def _describe_text_approved(fact: TextApproved, log: LogFormatter) -> str:
 
 
 def _describe_text_edited(fact: TextEdited, log: LogFormatter) -> str:
-    edited_part = (
-        "the text of"
-        if fact.comment == DESCRIPTION_PLACEHOLDER_TIME
-        else "somebody else's comment at"
-    )
+    edited_part = "the text of" if fact.comment == DESCRIPTION_PLACEHOLDER_TIME else "somebody else's comment at"
     return f"{fact.by.login} edited {edited_part} {log.format_item(fact.item)}"
 
 

@@ -64,19 +64,11 @@ def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
     approver = inbound.source.sender
 
     def has_triage_rights(person: Actor) -> bool:
-        return not person.bot and situation.get_permission(person.id, item.id.repo).is_at_least(
-            Permission.TRIAGE
-        )
+        return not person.bot and situation.get_permission(person.id, item.id.repo).is_at_least(Permission.TRIAGE)
 
-    if (
-        item.id not in state.items
-        or not has_triage_rights(approver)
-        or find_current_approval(item.id, state)
-    ):
+    if item.id not in state.items or not has_triage_rights(approver) or find_current_approval(item.id, state):
         return EMPTY_DECISION
-    outcome = decide_approval(
-        item.id, AgentWorkApproval(approver, item.updated_at, hash_label_as_skill(label)), state
-    )
+    outcome = decide_approval(item.id, AgentWorkApproval(approver, item.updated_at, hash_label_as_skill(label)), state)
     if isinstance(outcome, TextApproved):
         return Decision((outcome,))
     needs_approval = not has_triage_rights(item.author) or list_bot_editors(

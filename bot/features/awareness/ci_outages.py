@@ -15,11 +15,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
-from bot.state.feature_tables.ci_runs import (
-    CheckFailureCause,
-    blame_failure,
-    list_failed_head_runs,
-)
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.repairs import is_agent_pull
@@ -28,11 +24,7 @@ from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
 
-CI_OUTAGE_RULES = (
-    AwarenessRuleId.CI_NOT_STARTED,
-    AwarenessRuleId.BASE_FAILS,
-    AwarenessRuleId.RERUN,
-)
+CI_OUTAGE_RULES = (AwarenessRuleId.CI_NOT_STARTED, AwarenessRuleId.BASE_FAILS, AwarenessRuleId.RERUN)
 MAX_CHECK_NAME_LENGTH = 60
 
 
@@ -40,14 +32,9 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
     """Yield a signal for each CI failure that holds up agents' pull requests which close ``items``."""
     state = work.state
     pulls = {
-        pull
-        for item in items
-        for pull in find_closing_items(item, state)
-        if pull.repo in work.watched_repositories
+        pull for item in items for pull in find_closing_items(item, state) if pull.repo in work.watched_repositories
     }
-    runs_by_cause = defaultdict[
-        tuple[AwarenessRuleId, Hashable], list[tuple[IssueId, RunSnapshot]]
-    ](list)
+    runs_by_cause = defaultdict[tuple[AwarenessRuleId, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
     # The line about the runner says already that these bases fail.
     sightings = work.runner_faults.values()
     named_by_runners = {seen.item.repo for seen in sightings if seen.attempt.ending in BASE_FAULTS}
@@ -58,26 +45,17 @@ def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator
             rule = _classify_failed_run(pull, run, state)
             if rule and not (rule is AwarenessRuleId.BASE_FAILS and pull.repo in named_by_runners):
                 base = pull.repo, BRANCHES.of(state)[pull].base
-                runs_by_cause[
-                    rule, None if rule is AwarenessRuleId.CI_NOT_STARTED else base
-                ].append((pull, run))
+                runs_by_cause[rule, None if rule is AwarenessRuleId.CI_NOT_STARTED else base].append((pull, run))
     for (rule, _), held_runs in runs_by_cause.items():
         # The line links the first one, which should be one that ecos cannot run again.
-        held_runs.sort(
-            key=lambda pair: (not needs_person_to_rerun(pair[0], pair[1], state), pair[1].id)
-        )
+        held_runs.sort(key=lambda pair: (not needs_person_to_rerun(pair[0], pair[1], state), pair[1].id))
         waiting = tuple(dict.fromkeys(pull for pull, _ in held_runs))
         since = min(work.now, *(run.at for _, run in held_runs))
         figures: tuple[int, ...] = (len(waiting),)
         if rule is AwarenessRuleId.CI_NOT_STARTED:
             figures += (sum(needs_person_to_rerun(pull, run, state) for pull, run in held_runs),)
         yield AwarenessSignal(
-            rule=rule,
-            item=waiting[0],
-            since=since,
-            evidence=waiting,
-            figures=figures,
-            weight=len(waiting),
+            rule=rule, item=waiting[0], since=since, evidence=waiting, figures=figures, weight=len(waiting)
         )
 
 
@@ -90,9 +68,9 @@ def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> Aware
             is_agent_pull(base, state) for base in list_base_pulls(pull, state)
         ):
             return AwarenessRuleId.BASE_FAILS
-        case CheckFailureCause.BASE_PASSED | CheckFailureCause.DEPENDENCY_MERGED if (
-            needs_person_to_rerun(pull, run, state) and not is_held_by_library_branch(pull, state)
-        ):
+        case CheckFailureCause.BASE_PASSED | CheckFailureCause.DEPENDENCY_MERGED if needs_person_to_rerun(
+            pull, run, state
+        ) and not is_held_by_library_branch(pull, state):
             return AwarenessRuleId.RERUN
         case _:
             return None
@@ -104,11 +82,7 @@ def build_check_template_values(signal: AwarenessSignal, audience: Audience) -> 
     """
     pull = signal.item
     state = audience.state
-    runs = (
-        run
-        for run in list_failed_head_runs(pull, state)
-        if _classify_failed_run(pull, run, state) is signal.rule
-    )
+    runs = (run for run in list_failed_head_runs(pull, state) if _classify_failed_run(pull, run, state) is signal.rule)
     run = next(runs, None)
     if run is None:  # The cause ended before the digest was written.
         page = f"pull/{pull.number}/checks"

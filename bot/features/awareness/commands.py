@@ -75,16 +75,12 @@ def _parse_arguments_with_rule(filling: ArgumentParser) -> ParsedArguments:
     if arguments.what in rules:
         return arguments
     if arguments.what and (suggestion := suggest_similar_word(arguments.what, rules)):
-        word = next(
-            candidate for candidate in filling.words if candidate.text.lower() == arguments.what
-        )
+        word = next(candidate for candidate in filling.words if candidate.text.lower() == arguments.what)
         raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, suggestion)
     start = filling.line.start
     end = filling.line.end
     end = min(end, start + MAX_QUOTE_CHARS)
-    raise CommandSyntaxError(
-        CommandMistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules))
-    )
+    raise CommandSyntaxError(CommandMistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules)))
 
 
 def _build_silence(arguments: ParsedArguments) -> Silence:
@@ -140,10 +136,7 @@ COMMAND_SPECS = (
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.STOP),
         build=lambda arguments: Digest(arguments.target, bool(arguments.stop)),
-        words=lambda command: (
-            *format_item_argument(command.target),
-            "--stop" if command.stop else None,
-        ),
+        words=lambda command: (*format_item_argument(command.target), "--stop" if command.stop else None),
         usage="/ecos digest [<item>] [--stop]",
         examples=("/ecos digest #29", "/ecos digest #29 --stop"),
     ),
@@ -152,9 +145,7 @@ TargetedCommand = Silence | Unsilence | Digest
 """The commands of this feature that change something for a target item."""
 
 
-def _resolve_target(
-    command: TargetedCommand, speaker: Speaker, situation: Situation
-) -> IssueId | MistakeNoted:
+def _resolve_target(command: TargetedCommand, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
     """Return the item that ``command`` is about, if the speaker has the command's right in that item's repository.
 
     Otherwise, return the mistake to reply with.
@@ -181,9 +172,7 @@ def _handle_unsilence(command: Unsilence, speaker: Speaker, situation: Situation
     if isinstance(target := _resolve_target(command, speaker, situation), MistakeNoted):
         return CommandAnswer(target)
     silences = SILENCED_RULES.of(situation.known).get(target, ())
-    was_silenced = any(
-        silence.rule is command.rule and silence.until > situation.now for silence in silences
-    )
+    was_silenced = any(silence.rule is command.rule and silence.until > situation.now for silence in silences)
     facts = (RuleSilenced(target, command.rule, None, speaker.provenance),) if was_silenced else ()
     return CommandAnswer(SilenceConfirmed(target, command.rule, None, was_silenced), facts)
 
@@ -207,9 +196,7 @@ def _describe_subject(command: Silence | Unsilence | Digest) -> CommandSubject:
     items = (command.target,)
     match command:
         case Silence():
-            return CommandSubject(
-                items, matter=f"silence {command.rule.value}", lasts=command.duration
-            )
+            return CommandSubject(items, matter=f"silence {command.rule.value}", lasts=command.duration)
         case Unsilence():
             return CommandSubject(items, matter=f"silence {command.rule.value}", undoes=True)
         case Digest():
@@ -218,21 +205,11 @@ def _describe_subject(command: Silence | Unsilence | Digest) -> CommandSubject:
 
 COMMAND_HANDLERS = (
     CommandHandler(
-        Silence,
-        _handle_silence,
-        elsewhere=_find_other_repository,
-        in_order=True,
-        subject=_describe_subject,
+        Silence, _handle_silence, elsewhere=_find_other_repository, in_order=True, subject=_describe_subject
     ),
     CommandHandler(
-        Unsilence,
-        _handle_unsilence,
-        elsewhere=_find_other_repository,
-        in_order=True,
-        subject=_describe_subject,
+        Unsilence, _handle_unsilence, elsewhere=_find_other_repository, in_order=True, subject=_describe_subject
     ),
     CommandHandler(Silenced, lambda command, speaker, situation: CommandAnswer(SilencesShown())),
-    CommandHandler(
-        Digest, _handle_digest, elsewhere=_find_other_repository, subject=_describe_subject
-    ),
+    CommandHandler(Digest, _handle_digest, elsewhere=_find_other_repository, subject=_describe_subject),
 )

@@ -85,9 +85,7 @@ def find_runner_fault_signal(item: IssueId, work: OpenWork) -> AwarenessSignal |
         return None
     evidence = () if sighting.item == item else (sighting.item,)
     weight = 1 + len(work.get_neighbors(item).dependents)
-    return AwarenessSignal(
-        AwarenessRuleId.RUNNER, item, sighting.attempt.ended, evidence, weight=weight
-    )
+    return AwarenessSignal(AwarenessRuleId.RUNNER, item, sighting.attempt.ended, evidence, weight=weight)
 
 
 def find_unrepaired_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
@@ -95,9 +93,7 @@ def find_unrepaired_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | N
     for pull in sorted(find_closing_items(item, work.state)):
         if pull.repo in work.visible_repositories and is_repair_given_up(pull, work.state):
             since = min(
-                cause.at
-                for cause in list_repair_causes(pull, work.state)
-                + list_repairable_failures(pull, work.state)
+                cause.at for cause in list_repair_causes(pull, work.state) + list_repairable_failures(pull, work.state)
             )
             weight = 1 + len(work.get_neighbors(item).dependents)
             attempt_count = get_repair_state(pull, work.state).attempts
@@ -119,23 +115,15 @@ def find_cycle_signals(items: Collection[IssueId], work: OpenWork) -> Iterator[A
         if len(group) == 1 or not any(member in items for member in group):
             continue
         members = {*group}
-        first = min(
-            group, key=lambda member: (member.repo not in work.watched_repositories, member)
-        )
-        awaited_in_group = {
-            item: [awaited for awaited in list_awaited(item) if awaited in members]
-            for item in group
-        }
+        first = min(group, key=lambda member: (member.repo not in work.watched_repositories, member))
+        awaited_in_group = {item: [awaited for awaited in list_awaited(item) if awaited in members] for item in group}
         path = find_cycle_through_link(
-            Link(first, Relation.DEPENDS_ON, awaited_in_group[first][0]),
-            awaited_in_group.__getitem__,
+            Link(first, Relation.DEPENDS_ON, awaited_in_group[first][0]), awaited_in_group.__getitem__
         )
         assert path is not None, "all members reach one another"
         links = [work.find_waiting_link(waiting, awaited) for waiting, awaited in pairwise(path)]
         since = max(work.state.links[link].began_at for link in links)
-        is_cycle_of_parts = all(
-            awaited in work.model.find_parts(waiting) for waiting, awaited in pairwise(path)
-        )
+        is_cycle_of_parts = all(awaited in work.model.find_parts(waiting) for waiting, awaited in pairwise(path))
         others = (path[::-1] if is_cycle_of_parts else path)[1:-1]
         yield AwarenessSignal(
             rule=AwarenessRuleId.CIRCLE,
@@ -171,18 +159,11 @@ def find_dropped_dependency_signal(item: IssueId, work: OpenWork) -> AwarenessSi
 
     Only the item that states the dependency gets a signal, not the parts that inherit it.
     """
-    direct_blockers = (
-        blocker.item for blocker in work.model.find_blockers(item) if blocker.of == item
-    )
-    if not (
-        dropped_blockers := tuple(
-            blocker for blocker in direct_blockers if is_dropped(blocker, work.state)
-        )
-    ):
+    direct_blockers = (blocker.item for blocker in work.model.find_blockers(item) if blocker.of == item)
+    if not (dropped_blockers := tuple(blocker for blocker in direct_blockers if is_dropped(blocker, work.state))):
         return None
     since = min(
-        max(work.get_state_since(blocker), work.get_linked_since(item, blocker))
-        for blocker in dropped_blockers
+        max(work.get_state_since(blocker), work.get_linked_since(item, blocker)) for blocker in dropped_blockers
     )
     weight = 1 + len(work.get_neighbors(item).dependents)
     return AwarenessSignal(
@@ -200,9 +181,7 @@ def find_closable_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | N
     if not can_be_closed(master, work.model):
         return None
     since = max(map(work.get_state_since, (master, *work.get_plan_items(master))))
-    return AwarenessSignal(
-        AwarenessRuleId.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,)
-    )
+    return AwarenessSignal(AwarenessRuleId.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,))
 
 
 def _is_on_hold(item: IssueId, work: OpenWork) -> bool:
@@ -219,9 +198,7 @@ def find_stalled_path_signal(master: IssueId, work: OpenWork) -> AwarenessSignal
         return None
     # A manual step is among the needs already, so its person counts as its worker.
     if has_worker := work.has_worker(first_item) or work.model.is_manual_step_due(first_item):
-        since = Instant(
-            max(work.get_last_activity(first_item), work.get_ready_since(first_item)) + WEEK
-        )
+        since = Instant(max(work.get_last_activity(first_item), work.get_ready_since(first_item)) + WEEK)
     else:
         since = max(work.get_ready_since(first_item), work.get_linked_since(path[1], first_item))
     figures = len(path) - 1, int(has_worker)
@@ -265,10 +242,7 @@ def find_unapproved_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | N
     if work.has_worker(item) or _is_on_hold(item, work):
         return None
     return AwarenessSignal(
-        AwarenessRuleId.UNAPPROVED,
-        item,
-        work.get_free_since(item),
-        weight=1 + len(work.get_neighbors(item).dependents),
+        AwarenessRuleId.UNAPPROVED, item, work.get_free_since(item), weight=1 + len(work.get_neighbors(item).dependents)
     )
 
 
@@ -278,18 +252,14 @@ def find_unowned_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None
     """
     neighbors = work.get_neighbors(item)
     reasons = work.model.explain_status(item).reasons
-    if any(
-        reason.taken is None or reason.taken.stage is not ClaimStage.STUCK for reason in reasons
-    ):
+    if any(reason.taken is None or reason.taken.stage is not ClaimStage.STUCK for reason in reasons):
         return None
     dependents = neighbors.dependents
     lapses = EXPIRED_CLAIM_COUNTS.of(work.state).get(item, 0)
     is_urgent = get_stored_marks(item, work.state).marks.priority < DEFAULT_PRIORITY
     if not dependents and not is_urgent and lapses < MAX_EXPIRED_CLAIMS:
         return None
-    first_awaited_at = min(
-        (work.get_linked_since(dependent, item) for dependent in dependents), default=0
-    )
+    first_awaited_at = min((work.get_linked_since(dependent, item) for dependent in dependents), default=0)
     ready_since = work.get_ready_since(item)
     # No agent takes a stuck issue, so its last claim does not start another grace period.
     grace_start = work.get_state_since(item) if lapses >= MAX_EXPIRED_CLAIMS else ready_since
@@ -395,9 +365,7 @@ def find_orphan_signals(
     for snapshot in items:
         if snapshot.kind is issue_kind:
             issues_by_repository[snapshot.id.repo].add(snapshot.id)
-    for ordinary_issues in (
-        repository_issues - work.masters for repository_issues in issues_by_repository.values()
-    ):
+    for ordinary_issues in (repository_issues - work.masters for repository_issues in issues_by_repository.values()):
         figures = len(ordinary_issues & planned), len(ordinary_issues)
         if 4 * figures[0] < 3 * figures[1]:
             continue
@@ -406,10 +374,5 @@ def find_orphan_signals(
                 since = Instant(work.get_state_since(item) + WEEK)
                 weight = 1 + len(work.get_neighbors(item).parts)
                 yield AwarenessSignal(
-                    rule=AwarenessRuleId.ORPHAN,
-                    item=item,
-                    since=since,
-                    evidence=(),
-                    figures=figures,
-                    weight=weight,
+                    rule=AwarenessRuleId.ORPHAN, item=item, since=since, evidence=(), figures=figures, weight=weight
                 )

@@ -64,9 +64,7 @@ def decide_digest(inbound: Inbound, situation: Situation) -> Decision:
 def _build_digest_lines(audience: Audience) -> tuple[BriefLine, ...]:
     """Build the lines of the digest, with only as much evidence as their sentences name."""
     return tuple(
-        BriefLine(
-            replace(line.signal, evidence=line.signal.evidence[: MAX_NAMED_ITEMS + 1]), line.more
-        )
+        BriefLine(replace(line.signal, evidence=line.signal.evidence[: MAX_NAMED_ITEMS + 1]), line.more)
         for line in select_brief_lines(list_signals(audience))
     )
 
@@ -78,24 +76,14 @@ class DigestWriter(FeatureWorker):
         context = self._context
         change_signal = context.watch_state(DIGEST_DUE_TIMES.of)
         while True:
-            already_proposed = {
-                inbound.item
-                for inbound in context.inbounds.values()
-                if isinstance(inbound, DigestDue)
-            }
+            already_proposed = {inbound.item for inbound in context.inbounds.values() if isinstance(inbound, DigestDue)}
             digests = DIGEST_DUE_TIMES.of(context.state).items()
             planned = [(due, item) for item, due in digests if item not in already_proposed]
-            wake_at = (
-                Instant(max(min(planned)[0], context.active_since + STARTUP_DELAY_MS))
-                if planned
-                else None
-            )
+            wake_at = Instant(max(min(planned)[0], context.active_since + STARTUP_DELAY_MS)) if planned else None
             if wake_at is None or wake_at > context.now:
                 await change_signal.wait(wake_at)
             elif ready_digests := [
-                (due, item)
-                for due, item in planned
-                if due <= context.now and context.has_polled_until(due, item.repo)
+                (due, item) for due, item in planned if due <= context.now and context.has_polled_until(due, item.repo)
             ]:
                 await self._propose_digest(*min(ready_digests))
             else:

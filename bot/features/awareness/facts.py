@@ -43,11 +43,7 @@ class DigestDue(FeatureInbound):
 
 
 def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:
-    silences = [
-        silence
-        for silence in SILENCED_RULES.of(branch).get(fact.item, ())
-        if silence.rule is not fact.rule
-    ]
+    silences = [silence for silence in SILENCED_RULES.of(branch).get(fact.item, ()) if silence.rule is not fact.rule]
     if fact.until is not None:
         silences.append(RuleSilence(fact.rule, fact.until, fact.provenance.login))
     if silences:
@@ -63,9 +59,7 @@ def _fold_digest_planned(branch: State, fact: DigestPlanned, index: Index, now: 
         DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
 
 
-def _fold_idle_observed(
-    branch: State, fact: BotOnlyActivityObserved, index: Index, now: Instant
-) -> None:
+def _fold_idle_observed(branch: State, fact: BotOnlyActivityObserved, index: Index, now: Instant) -> None:
     IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)
 
 

@@ -9,10 +9,7 @@ from bot.features.merging.texts import describe_stage
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import LANDINGS, Landing
-from bot.state.feature_tables.merges import (
-    find_merge_request,
-    list_pulls_awaiting_merge,
-)
+from bot.state.feature_tables.merges import find_merge_request, list_pulls_awaiting_merge
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, Language
 
@@ -39,9 +36,7 @@ def find_half_merges(audience: Audience, within: Collection[IssueId] | None) -> 
     for plan, landings in landings_by_plan.items():
         others = dict.fromkeys(other for landing in landings.values() for other in landing.others)
         stopped = tuple(
-            pull
-            for pull in others
-            if is_visible(pull, audience) and audience.is_open(pull) and pull not in going_on
+            pull for pull in others if is_visible(pull, audience) and audience.is_open(pull) and pull not in going_on
         )
         if stopped:
             since = min(landing.at for landing in landings.values())
@@ -53,9 +48,7 @@ def describe_half_merge(half: HalfMerge, audience: Audience, language: Language)
     texts = TEXTS[language]
     landings = LANDINGS.of(audience.state)
     merged = (
-        texts.merged_as(
-            item=audience.render_item_link(pull), commit=landings[pull].findings.commit[:7]
-        )
+        texts.merged_as(item=audience.render_item_link(pull), commit=landings[pull].findings.commit[:7])
         for pull in half.merged
     )
     stopped = []

@@ -6,19 +6,9 @@ A need is something at which work stops until a person acts. The other signals a
 from collections.abc import Collection, Iterator, Sequence
 from enum import StrEnum
 
-from bot.features.awareness.merges import (
-    HalfMerge,
-    describe_half_merge,
-    find_half_merges,
-)
+from bot.features.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
 from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.ranking import (
-    MAX_NAMED_ITEMS,
-    TEXTS,
-    choose_line_positions,
-    list_signals,
-    render_signal,
-)
+from bot.features.awareness.ranking import MAX_NAMED_ITEMS, TEXTS, choose_line_positions, list_signals, render_signal
 from bot.features.awareness.reviews import (
     count_doubtful_issues,
     count_unfinished_issues,
@@ -43,10 +33,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.record.draft import PROPOSAL_EXPIRY
 from bot.state.feature_tables.agents import find_agent_by_name
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILE_ACCOUNTS,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
@@ -131,9 +118,7 @@ def collect_needs(
     state = audience.state
     need_signals = [signal for signal in ranked_signals if signal.rule in BLOCKING_CONCERNS]
     entries = [*_list_merge_needs(audience, within)]
-    left_behind = {
-        pull for entry in entries if entry.half_merge for pull in entry.half_merge.stopped
-    }
+    left_behind = {pull for entry in entries if entry.half_merge for pull in entry.half_merge.stopped}
     # Dropped work must first leave its pull request, which has an entry of its own.
     to_take_out = {
         issue
@@ -172,18 +157,12 @@ def collect_needs(
     pin_entries = [*_find_held_up_pins(pulls, state)]
     entries += pin_entries
     # The entry for a request to merge would say the same again.
-    pulls -= {
-        entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)
-    }
-    entries += _list_reviews(
-        find_pulls_awaiting_review(pulls - left_behind, work, finder), finder, live
-    )
+    pulls -= {entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)}
+    entries += _list_reviews(find_pulls_awaiting_review(pulls - left_behind, work, finder), finder, live)
     for name, draft in find_proposals(audience, within):
         key = _build_entry_key(Wait.PROPOSAL, name)
         page_url = _build_page_url(f"/drafts/{name}", live)
-        entries.append(
-            Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name, page_url=page_url)
-        )
+        entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name, page_url=page_url))
     return entries
 
 
@@ -239,21 +218,13 @@ def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Ent
     """Yield an entry for each of ``pulls`` whose pins wait for a release, or cannot be moved."""
     for pull in sorted(pull for pull in pulls if pull in state.heads):
         if obstacle := find_pin_obstacle(pull, state.heads[pull], state):
-            yield Entry(
-                _build_entry_key(Wait.PIN, pull, obstacle.stage), Wait.PIN, pull, obstacle.at
-            )
+            yield Entry(_build_entry_key(Wait.PIN, pull, obstacle.stage), Wait.PIN, pull, obstacle.at)
 
 
 def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
     """List as entries the signals that are only worth a look, since no work stops at them."""
     return [
-        Entry(
-            _build_entry_key(signal.rule, signal.item),
-            signal.rule,
-            signal.item,
-            signal.since,
-            signal=signal,
-        )
+        Entry(_build_entry_key(signal.rule, signal.item), signal.rule, signal.item, signal.since, signal=signal)
         for signal in ranked_signals
         if signal.rule not in BLOCKING_CONCERNS
     ]
@@ -261,15 +232,11 @@ def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
 
 def select_brief_entries(entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
     """Choose the entries that the brief shows, each with the number of omitted entries of its rule to mention."""
-    chosen = choose_line_positions(
-        [entry.rule for entry in entries], unlimited={*BLOCKING_CONCERNS, *Wait}
-    )
+    chosen = choose_line_positions([entry.rule for entry in entries], unlimited={*BLOCKING_CONCERNS, *Wait})
     return [(entries[position], omitted_count) for position, omitted_count in chosen]
 
 
-def describe_entry(
-    entry: Entry, audience: Audience, more: int = 0, language: Language | None = None
-) -> str:
+def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: Language | None = None) -> str:
     """Render ``entry`` as one line that says what waits and what to do.
 
     ``more`` is the number of omitted entries to mention. ``language`` replaces the audience's language.
@@ -308,9 +275,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     if entry.half_merge:
         text = describe_half_merge(entry.half_merge, audience, language)
     elif entry.rule in (Wait.BRANCH_RED, Wait.BRANCH_UNTESTED):
-        text = Markdown(" ").join(
-            [item, describe_harm(entry.item, audience, language) or Markdown("")]
-        )
+        text = Markdown(" ").join([item, describe_harm(entry.item, audience, language) or Markdown("")])
     elif entry.pulls:
         text = texts.plan_review(
             item=item,
@@ -359,9 +324,7 @@ def _find_run_target(issue: IssueId, audience: Audience) -> IssueId:
     return member.plan if member and audience.can_see_item(member.plan) else issue
 
 
-def _describe_review(
-    pull: IssueId, address: Markdown, audience: Audience, language: Language
-) -> Markdown:
+def _describe_review(pull: IssueId, address: Markdown, audience: Audience, language: Language) -> Markdown:
     """Render the line which says that ``pull`` waits for a review, or what has become of the request to merge it."""
     texts = TEXTS[language]
     item = audience.render_item_link(pull) + audience.render_title(pull)
@@ -372,13 +335,7 @@ def _describe_review(
         return texts.review(item=item, approved=approved, doubtful=doubtful, address=address)
     request, pinned = merge
     stage_text = describe_stage(pinned, audience, language)
-    return texts.merge(
-        item=item,
-        by=request.by.login,
-        stopped=pinned.has_stopped,
-        words=stage_text,
-        address=address,
-    )
+    return texts.merge(item=item, by=request.by.login, stopped=pinned.has_stopped, words=stage_text, address=address)
 
 
 def _build_review_key(pull: IssueId, state: State) -> str:
@@ -393,14 +350,10 @@ def _build_review_key(pull: IssueId, state: State) -> str:
             return _build_entry_key(Wait.REVIEW, pull)
 
 
-def find_proposals(
-    audience: Audience, within: Collection[IssueId] | None = None
-) -> Iterator[tuple[DraftId, Draft]]:
+def find_proposals(audience: Audience, within: Collection[IssueId] | None = None) -> Iterator[tuple[DraftId, Draft]]:
     """Find the drafts that are proposed in a thread and cite nothing that is hidden, the oldest first."""
     state = audience.state
-    for name, draft in sorted(
-        OPEN_DRAFTS.of(state).items(), key=lambda pair: (pair[1].at, pair[0])
-    ):
+    for name, draft in sorted(OPEN_DRAFTS.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
         if draft.item not in state.items or (within is not None and draft.item not in within):
             continue
         if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
@@ -445,16 +398,12 @@ def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
     A profile is left out if a ``runner`` signal already reports the fault that paused it.
     """
     attempts = [sighting.attempt for sighting in work.runner_faults.values()]
-    reported_profiles = {
-        attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS
-    }
+    reported_profiles = {attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS}
     for name in sorted(PROFILE_ACCOUNTS.of(work.state)):
         budget = build_budget(name, work.state, work.now)
         pause = budget.pause
         is_paused = pause and not pause.only and not (pause.cause and name in reported_profiles)
-        if (is_paused or (budget.exhausted_daily_limit and not pause)) and find_agent_by_name(
-            name, work.state
-        ):
+        if (is_paused or (budget.exhausted_daily_limit and not pause)) and find_agent_by_name(name, work.state):
             yield Entry(_build_entry_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
 
 

@@ -48,16 +48,12 @@ class RelatedItems:
 class OpenWork:
     """A view of the open work that one audience can see, with cached queries for the awareness rules."""
 
-    def __init__(
-        self, audience: Audience, usual_closing_days: UsualClosingDays | None = None
-    ) -> None:
+    def __init__(self, audience: Audience, usual_closing_days: UsualClosingDays | None = None) -> None:
         self.audience = audience
         self.state = audience.state
         self.model = audience.work
         self.now = audience.now or self.state.recorded_at
-        self.visible_repositories = {
-            repo for repo in self.state.repositories if audience.can_name_repo(repo)
-        }
+        self.visible_repositories = {repo for repo in self.state.repositories if audience.can_name_repo(repo)}
         """The repositories that may be named to the audience."""
         self.watched_repositories = {
             repo
@@ -78,32 +74,19 @@ class OpenWork:
     @cached_property
     def runner_faults(self) -> dict[IssueId, FaultOccurrence]:
         """The runners' current faults, by the item at which each is reported."""
-        return find_runner_faults(
-            self.model, self.visible_repositories & self.watched_repositories, self.now
-        )
+        return find_runner_faults(self.model, self.visible_repositories & self.watched_repositories, self.now)
 
     def get_neighbors(self, item: IssueId) -> RelatedItems:
         if (neighbors := self._neighbors_cache.get(item)) is None:
             model = self.model
             known_items = self.state.items
-            closers = [
-                *filter(
-                    known_items.__contains__,
-                    model.get_neighbours(item).closing_or_implementing_items,
-                )
-            ]
-            all_parts = (
-                part
-                for part in (*model.find_child_work_items(item), *closers)
-                if part in known_items
-            )
+            closers = [*filter(known_items.__contains__, model.get_neighbours(item).closing_or_implementing_items)]
+            all_parts = (part for part in (*model.find_child_work_items(item), *closers) if part in known_items)
             dependencies = (dependency.item for dependency in model.find_direct_dependencies(item))
             neighbors = self._neighbors_cache[item] = RelatedItems(
                 blockers=tuple(blocker.item for blocker in model.find_blockers(item)),
                 dependents=tuple(model.list_items_blocked_by(item)),
-                ended=tuple(
-                    dependency for dependency in dependencies if is_done(dependency, self.state)
-                ),
+                ended=tuple(dependency for dependency in dependencies if is_done(dependency, self.state)),
                 parts=(*model.find_open_child_work_items(item), *filter(model.is_open, closers)),
                 closed_parts=tuple(part for part in all_parts if not model.is_open(part)),
                 parents=tuple(filter(known_items.__contains__, model.find_parents(item))),
@@ -140,9 +123,7 @@ class OpenWork:
         """
         chains = self._longest_chains
         top_items = self.list_awaited(master)
-        for group in find_strongly_connected_components(
-            top_items, self.list_awaited, self._component_search_numbers
-        ):
+        for group in find_strongly_connected_components(top_items, self.list_awaited, self._component_search_numbers):
             chains.update({item: self._measure_longest_chain(item) for item in group})
         path = sorted(top_items, key=lambda top_item: (chains[top_item][:2], top_item))[:1]
         if not path or not chains[path[0]][0]:
@@ -175,15 +156,8 @@ class OpenWork:
         model = self.model
         dependencies = (*model.find_blockers(item), *model.find_direct_dependencies(item))
         links = {dependency.item: dependency.link for dependency in reversed(dependencies)}
-        part_links = {
-            **model.get_neighbours(item).closing_or_implementing_items,
-            **model.find_child_work_items(item),
-        }
-        matching_links = (
-            part_links[part]
-            for part in model.list_item_and_duplicates(awaited)
-            if part in part_links
-        )
+        part_links = {**model.get_neighbours(item).closing_or_implementing_items, **model.find_child_work_items(item)}
+        matching_links = (part_links[part] for part in model.list_item_and_duplicates(awaited) if part in part_links)
         return links.get(awaited) or next(matching_links)
 
     def get_linked_since(self, item: IssueId, awaited: IssueId) -> Instant:
@@ -193,9 +167,7 @@ class OpenWork:
     def get_ready_since(self, item: IssueId) -> Instant:
         """Return the time since which ``item``, which must have no blockers, has been ready to start."""
         dependencies = self.model.find_own_and_inherited_dependencies(item)
-        ended = [
-            dependency.item for dependency in dependencies if is_done(dependency.item, self.state)
-        ]
+        ended = [dependency.item for dependency in dependencies if is_done(dependency.item, self.state)]
         ended += self.get_neighbors(item).closed_parts
         return max([self.get_free_since(item), *map(self.get_state_since, ended)])
 
@@ -212,26 +184,15 @@ class OpenWork:
         """
         neighbors = self.get_neighbors(item)
         claim = CLAIMS.of(self.state).get(item)
-        parts = (
-            self.get_plan_items(item)
-            if item in self.masters
-            else neighbors.parts + neighbors.closed_parts
-        )
-        last_update = max(
-            get_last_activity_time(self.state.items[member], self.state)
-            for member in (item, *parts)
-        )
+        parts = self.get_plan_items(item) if item in self.masters else neighbors.parts + neighbors.closed_parts
+        last_update = max(get_last_activity_time(self.state.items[member], self.state) for member in (item, *parts))
         return max(last_update, claim.seen) if claim else last_update
 
     def has_worker(self, item: IssueId) -> bool:
         """Return whether ``item`` is claimed or assigned. The author of an open pull request counts as its worker."""
         state = self.state
         is_pull = state.items[item].is_open_pull
-        return (
-            is_pull
-            or item in CLAIMS.of(state)
-            or bool(get_stored_marks(item, state).marks.assignees)
-        )
+        return is_pull or item in CLAIMS.of(state) or bool(get_stored_marks(item, state).marks.assignees)
 
     def get_usual_closing_days(self, item: IssueId) -> int | None:
         """Return the days within which the repository of ``item`` closes most items of its kind.
@@ -252,10 +213,7 @@ def compute_usual_closing_days(state: State, now: Instant) -> UsualClosingDays:
     since = state.since
     window_start = now - CLOSING_HISTORY_DAYS * DAY
     for item in state.items.values():
-        if (
-            item.state is not ItemState.OPEN
-            and (closed_at := since.get(item.id, window_start)) > window_start
-        ):
+        if item.state is not ItemState.OPEN and (closed_at := since.get(item.id, window_start)) > window_start:
             days_to_close[item.id.repo, item.kind].append((closed_at - item.created_at) // DAY + 1)
     return {
         key: sorted(days)[len(days) * CLOSING_TIME_PERCENTILE // 100]

@@ -56,9 +56,7 @@ _NO_PROGRESS_RULES = {
 """The rules which all say that an item makes no progress. An item gets only the first of them that applies."""
 
 
-def list_signals(
-    audience: Audience, usual_closing_days: UsualClosingDays | None = None
-) -> list[AwarenessSignal]:
+def list_signals(audience: Audience, usual_closing_days: UsualClosingDays | None = None) -> list[AwarenessSignal]:
     """List all signals that are not silenced, the most urgent first.
 
     This reads every item, so call it outside the event loop.
@@ -77,12 +75,8 @@ def list_signals(
     held_items = {item for table in tables for item in table if item in items}
     held_items.update(work.runner_faults)
     candidates = _run_rules(linked_items | held_items, planned, parents, work)
-    unapproved = (
-        concerns.find_unapproved_signal(item, work) for item in items - linked_items - held_items
-    )
-    return _rank_signals(
-        (*candidates, *unapproved, *concerns.find_orphan_signals(open_items, planned, work)), work
-    )
+    unapproved = (concerns.find_unapproved_signal(item, work) for item in items - linked_items - held_items)
+    return _rank_signals((*candidates, *unapproved, *concerns.find_orphan_signals(open_items, planned, work)), work)
 
 
 def list_plan_signals(
@@ -93,9 +87,7 @@ def list_plan_signals(
         return []
     work = OpenWork(audience, usual_closing_days)
     items = work.collect_with_awaited([master]) if audience.is_open(master) else set()
-    return _rank_signals(
-        _run_rules(items, items, {master, *_list_closed_parts(items, work)}, work), work
-    )
+    return _rank_signals(_run_rules(items, items, {master, *_list_closed_parts(items, work)}, work), work)
 
 
 def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[AwarenessSignal]:
@@ -111,25 +103,15 @@ def _run_need_rules(items: set[IssueId], work: OpenWork) -> Iterator[AwarenessSi
     """Apply the rules whose signals stop work to ``items``. A rule that does not apply yields ``None``."""
     yield from ci_outages.find_ci_outage_signals(items, work)
     for item in items:
-        yield from (
-            concerns.find_hold_signal(item, work),
-            concerns.find_runner_fault_signal(item, work),
-        )
-        yield from (
-            concerns.find_unapproved_signal(item, work),
-            concerns.find_unrepaired_signal(item, work),
-        )
+        yield from (concerns.find_hold_signal(item, work), concerns.find_runner_fault_signal(item, work))
+        yield from (concerns.find_unapproved_signal(item, work), concerns.find_unrepaired_signal(item, work))
         yield concerns.find_dropped_dependency_signal(item, work)
 
 
 def _list_closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[IssueId]:
     """Yield the closed parts of ``items``. For a master issue, yield all items of its plan, open or not."""
     for item in items:
-        yield from (
-            work.get_plan_items(item)
-            if item in work.masters
-            else work.get_neighbors(item).closed_parts
-        )
+        yield from (work.get_plan_items(item) if item in work.masters else work.get_neighbors(item).closed_parts)
 
 
 def _run_rules(
@@ -145,21 +127,13 @@ def _run_rules(
     yield from (concerns.find_unblocked_signal(item, work) for item in items)
     for item in planned:
         if item in work.masters:
-            yield from (
-                concerns.find_stalled_path_signal(item, work),
-                concerns.find_scope_growth_signal(item, work),
-            )
+            yield from (concerns.find_stalled_path_signal(item, work), concerns.find_scope_growth_signal(item, work))
             yield concerns.find_closable_signal(item, work)
         else:
-            yield from (
-                concerns.find_unowned_signal(item, work),
-                concerns.find_stale_signal(item, work),
-            )
+            yield from (concerns.find_unowned_signal(item, work), concerns.find_stale_signal(item, work))
 
 
-def _rank_signals(
-    candidates: Iterable[AwarenessSignal | None], work: OpenWork
-) -> list[AwarenessSignal]:
+def _rank_signals(candidates: Iterable[AwarenessSignal | None], work: OpenWork) -> list[AwarenessSignal]:
     """Return the signals that apply now, the most urgent first, without duplicates and without silenced ones.
 
     Silenced signals are dropped last, so that no other rule repeats them.
@@ -170,30 +144,18 @@ def _rank_signals(
         if signal and signal.since <= work.now and signal.item.repo in work.watched_repositories
     ]
     due_signals.sort(
-        key=lambda signal: (
-            _RANK_BY_RULE[signal.rule],
-            -signal.weight,
-            -signal.since,
-            signal.item,
-            signal.evidence,
-        )
+        key=lambda signal: (_RANK_BY_RULE[signal.rule], -signal.weight, -signal.since, signal.item, signal.evidence)
     )
     first_signals: dict[tuple[IssueId, AwarenessRuleId | None], AwarenessSignal] = {}
     for signal in due_signals:
-        first_signals.setdefault(
-            (signal.item, None if signal.rule in _NO_PROGRESS_RULES else signal.rule), signal
-        )
+        first_signals.setdefault((signal.item, None if signal.rule in _NO_PROGRESS_RULES else signal.rule), signal)
     silenced_items: dict[AwarenessRuleId, set[IssueId]] = {rule: set() for rule in AwarenessRuleId}
     for item, silence in list_silences(work.audience):
         silenced_items[silence.rule].add(item)
     for items in silenced_items.values():
         covered_items = work.collect_with_awaited(items & work.masters)
         items.update(covered_items, {*_list_closed_parts(covered_items, work)} - work.masters)
-    return [
-        signal
-        for signal in first_signals.values()
-        if signal.item not in silenced_items[signal.rule]
-    ]
+    return [signal for signal in first_signals.values() if signal.item not in silenced_items[signal.rule]]
 
 
 def list_silences(audience: Audience) -> list[tuple[IssueId, RuleSilence]]:
@@ -215,23 +177,17 @@ def list_plan_silences(master: IssueId, audience: Audience) -> list[tuple[IssueI
         return {item, *below} | ({*_list_closed_parts(below, work)} - work.masters)
 
     plan_items = collect_covered_items(master)
-    return [
-        (item, silence) for item, silence in silences if plan_items & collect_covered_items(item)
-    ]
+    return [(item, silence) for item, silence in silences if plan_items & collect_covered_items(item)]
 
 
-def select_brief_lines(
-    ranked_signals: Sequence[AwarenessSignal], since: Instant = Instant(0)
-) -> list[BriefLine]:
+def select_brief_lines(ranked_signals: Sequence[AwarenessSignal], since: Instant = Instant(0)) -> list[BriefLine]:
     """Choose at most seven lines for the brief from those of ``ranked_signals`` that began at ``since`` or later."""
     recent = [signal for signal in ranked_signals if signal.since >= since]
     chosen = choose_line_positions([signal.rule for signal in recent])
     return [BriefLine(recent[position], omitted_count) for position, omitted_count in chosen]
 
 
-def choose_line_positions(
-    rules: Sequence[str], unlimited: Collection[str] = ()
-) -> list[tuple[int, int]]:
+def choose_line_positions(rules: Sequence[str], unlimited: Collection[str] = ()) -> list[tuple[int, int]]:
     """Choose at most seven positions in ``rules``, which has the rule of each ranked entry.
 
     Each rule gets one position before any rule gets a second, and only the rules in ``unlimited`` get more
@@ -248,10 +204,7 @@ def choose_line_positions(
     count_by_rule.subtract(rules[position] for position in chosen)
     last_position_by_rule = {rules[position]: position for position in chosen}
     return [
-        (
-            position,
-            count_by_rule[rules[position]] if position in last_position_by_rule.values() else 0,
-        )
+        (position, count_by_rule[rules[position]] if position in last_position_by_rule.values() else 0)
         for position in chosen
     ]
 
@@ -261,9 +214,7 @@ def find_critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ..
     return OpenWork(audience).find_critical_path(master) if audience.can_see_item(master) else ()
 
 
-def render_signal(
-    signal: AwarenessSignal, audience: Audience, more: int = 0, language: Language | None = None
-) -> str:
+def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, language: Language | None = None) -> str:
     """Render ``signal`` as one sentence, in plain text or, for a thread, in Markdown.
 
     ``more`` is the number of further signals of the same rule that have no line. ``language`` replaces the
@@ -286,15 +237,10 @@ def render_signal(
         run = AGENT_RUNS.of(audience.state).get(shown_by)
         attempts = run.attempts if run else ()
         attempt = next((past for past in attempts if past.ended == signal.since), None)
-        values |= {
-            "profile": attempt.profile if attempt else "",
-            "ending": attempt.ending if attempt else "",
-        }
+        values |= {"profile": attempt.profile if attempt else "", "ending": attempt.ending if attempt else ""}
         fault = attempt.set_up_fault if attempt else None
         values["command"] = (fault and audience.words(fault.command)) or ""
-        values["unreadable"] = (
-            fault and fault.unreadable and audience.words(fault.unreadable)
-        ) or ""
+        values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
         values["name"] = str(audience.render_short_name(shown_by))
     if signal.rule in ci_outages.CI_OUTAGE_RULES:
         values |= ci_outages.build_check_template_values(signal, audience)
@@ -308,9 +254,7 @@ def render_signal(
             values["needs_no_change"] = bool(question and question.unchanged_in)
     elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
         names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))
-        unnamed_count = (
-            signal.figures[0] - MAX_NAMED_ITEMS if len(evidence) >= MAX_NAMED_ITEMS else 0
-        )
+        unnamed_count = signal.figures[0] - MAX_NAMED_ITEMS if len(evidence) >= MAX_NAMED_ITEMS else 0
         values["names"] = texts.some(names=names, rest=unnamed_count)
     item = audience.render_item_link(signal.item) + audience.render_title(signal.item)
     text = getattr(texts, signal.rule.name.lower())(item=item, **values)

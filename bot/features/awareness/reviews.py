@@ -16,15 +16,9 @@ from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    find_joined_pull,
-    list_pull_members,
-)
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.repairs import (
-    is_agent_pull,
-)
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
@@ -37,9 +31,7 @@ The remaining ones follow in the order of their rank.
 """
 
 
-def find_pulls_awaiting_review(
-    items: Iterable[IssueId], work: OpenWork, finder: TurnFinder
-) -> list[IssueId]:
+def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork, finder: TurnFinder) -> list[IssueId]:
     """Return the pull requests among ``items`` that wait for a review, in merge order.
 
     Where the merge order leaves a choice, those of agents come first, then those for a plan, then those of
@@ -56,13 +48,7 @@ def find_pulls_awaiting_review(
         snapshot = state.items[pull]
         closed_issues = work.model.get_neighbours(pull).closes
         is_unplanned = planned.isdisjoint((pull, *closed_issues))
-        return (
-            not is_agent_pull(pull, state),
-            is_unplanned,
-            snapshot.author.bot,
-            -snapshot.created_at,
-            pull,
-        )
+        return (not is_agent_pull(pull, state), is_unplanned, snapshot.author.bot, -snapshot.created_at, pull)
 
     ranked = sorted(pulls, key=rank_pull)
     order = compute_merge_order(ranked[:MAX_PULLS_IN_MERGE_ORDER], work.audience, rank_pull)
@@ -108,9 +94,7 @@ def _find_joint_plan(pull: IssueId, work: WorkModel) -> IssueId | None:
     return next((members[issue].plan for issue in issues if issue in members), None)
 
 
-def group_by_reviewed_item(
-    pulls: Iterable[IssueId], finder: TurnFinder
-) -> dict[IssueId, list[IssueId]]:
+def group_by_reviewed_item(pulls: Iterable[IssueId], finder: TurnFinder) -> dict[IssueId, list[IssueId]]:
     """Map each plan that is reviewed as a whole to its ``pulls``, and each other pull request to itself.
 
     Such a plan runs together, or has nothing left but the review of agents' pull requests.
@@ -124,12 +108,7 @@ def group_by_reviewed_item(
             issues = work.get_neighbours(pull).closes
             masters = work.masters.intersection(chain(*map(work.find_containing_items, issues)))
             plan = min((master for master in masters if not count_unfinished(master)), default=None)
-        if (
-            plan is None
-            or not work.sees(plan.repo)
-            or not work.is_open(plan)
-            or find_merge_request(pull, work.state)
-        ):
+        if plan is None or not work.sees(plan.repo) or not work.is_open(plan) or find_merge_request(pull, work.state):
             plan = pull
         groups[plan].append(pull)
     return groups
@@ -139,11 +118,7 @@ def count_unfinished_issues(plan: IssueId, work: WorkModel) -> int:
     """Count the open issues of ``plan`` that have neither a pull request nor an agent's word that they need none."""
     state = work.state
     return sum(
-        not (
-            find_closing_pull(item, state)
-            or find_joined_pull(item, state)
-            or find_unconfirmed_no_change(item, state)
-        )
+        not (find_closing_pull(item, state) or find_joined_pull(item, state) or find_unconfirmed_no_change(item, state))
         for item in find_contained_work(plan, work)
         if is_open_issue_in_served_repo(item, state) and not compute_progress(item, work).items
     )

@@ -115,7 +115,5 @@ class RuleSilence:
     """The login of the person who silenced the rule."""
 
 
-SILENCED_RULES = FeatureTable(
-    "quiet", IssueId, tuple[RuleSilence, ...], carried=prefer_new_item_row
-)
+SILENCED_RULES = FeatureTable("quiet", IssueId, tuple[RuleSilence, ...], carried=prefer_new_item_row)
 """The table of the rules that are silenced at each item. Expired entries are not removed."""

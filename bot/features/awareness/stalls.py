@@ -44,10 +44,7 @@ _CAUSES_OF_RUNNERS = frozenset(
 
 
 def group_stalls(
-    finder: TurnFinder,
-    work: OpenWork,
-    paused_profiles: Collection[str],
-    within: Collection[IssueId] | None,
+    finder: TurnFinder, work: OpenWork, paused_profiles: Collection[str], within: Collection[IssueId] | None
 ) -> dict[tuple[Hashable, ...], list[Turn]]:
     """Return the turns of a person that need an entry, grouped by what they have in common.
 
@@ -69,11 +66,7 @@ def _is_kept_from_agents(turn: Turn, work: OpenWork) -> bool:
         turn.cause is TurnCause.ASSIGNED
         and lacks_required_label(turn.item, work.state)
         and turn.item not in RUN_REQUESTS.of(work.state)
-        and not any(
-            map(
-                work.model.list_items_blocked_by, (turn.item, *work.model.find_ancestors(turn.item))
-            )
-        )
+        and not any(map(work.model.list_items_blocked_by, (turn.item, *work.model.find_ancestors(turn.item))))
     )
 
 

@@ -5,12 +5,7 @@ from bot.features.awareness.ranking import format_silence_command, list_silences
 from bot.features.awareness.signal import AwarenessRuleId, BriefLine
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import (
-    LogDescription,
-    LogFormatter,
-    format_provenance,
-    format_timestamp,
-)
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance, format_timestamp
 from bot.orchestrator.say.wording import format_day, format_end_time, format_minute, truncate_list
 from bot.record.fact import BotOnlyActivityObserved
 from bot.record.kind import kind
@@ -73,10 +68,7 @@ def _render_silence_list(message: SilencesShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = [
         say.silence_row(
-            rule=silence.rule,
-            name=audience.render_item_link(item),
-            until=format_end_time(silence.until),
-            by=silence.by,
+            rule=silence.rule, name=audience.render_item_link(item), until=format_end_time(silence.until), by=silence.by
         )
         for item, silence in list_silences(audience)
     ]
@@ -124,22 +116,15 @@ def _describe_rule_silenced(fact: RuleSilenced, log: LogFormatter) -> str:
 
 
 def _describe_digest_planned(fact: DigestPlanned, log: LogFormatter) -> str:
-    schedule = (
-        "no more digests"
-        if fact.due is None
-        else f"its next digest at {format_timestamp(fact.due)}"
-    )
+    schedule = "no more digests" if fact.due is None else f"its next digest at {format_timestamp(fact.due)}"
     return f"{log.format_item(fact.item)} gets {schedule}"
 
 
 LOG_DESCRIPTIONS = (
     LogDescription(
-        BotOnlyActivityObserved,
-        lambda fact, log: f"a bot's update of {log.format_item(fact.item)} is no progress",
+        BotOnlyActivityObserved, lambda fact, log: f"a bot's update of {log.format_item(fact.item)} is no progress"
     ),
     LogDescription(RuleSilenced, _describe_rule_silenced),
     LogDescription(DigestPlanned, _describe_digest_planned),
-    LogDescription(
-        DigestDue, lambda due, log: f"the weekly digest in {log.format_item(due.item)} is due"
-    ),
+    LogDescription(DigestDue, lambda due, log: f"the weekly digest in {log.format_item(due.item)} is due"),
 )

@@ -12,12 +12,7 @@ from bot.github import reader
 from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
 from bot.orchestrator.inputs.changes import DecisionChanges
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
 from bot.orchestrator.say.audience import MessageRenderer
@@ -79,29 +74,21 @@ class ClosedByMerge(Message):
     """The merged pull request, or ``None`` if the issue's readers may not know of it."""
 
 
-def close_issues_after_merge(
-    inbound: Inbound, situation: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield the actions that close the issues which a merge has resolved, each with a comment where one is wanted."""
     if is_imported(inbound):
         return
     state = changes.after
-    pull_by_issue = dict(_list_closings_from_done(changes)) | dict(
-        _list_closings_from_joint_runs(changes)
-    )
+    pull_by_issue = dict(_list_closings_from_done(changes)) | dict(_list_closings_from_joint_runs(changes))
     pull_by_issue |= dict(_list_closings_from_description(inbound, situation, state))
     for issue, pull in pull_by_issue.items():
         if is_work_removed(issue, pull, state):
             continue
         merged_at = state.since.get(pull, situation.now)
-        if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(
-            issue.repo, state
-        ):
+        if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(issue.repo, state):
             continue
         yield CloseMerged(issue, merged_at)
-        should_comment = get_silence_end(issue, state) <= situation.now and not is_closed_by_github(
-            pull, issue, state
-        )
+        should_comment = get_silence_end(issue, state) <= situation.now and not is_closed_by_github(pull, issue, state)
         if should_comment and reply_limit.has_room_for_reply(issue, situation):
             visible_pull = pull if may_readers_know(state, pull.repo, issue.repo) else None
             yield Reply(issue, (ClosedByMerge(visible_pull),))
@@ -137,9 +124,7 @@ def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId
     after = changes.after
     links = {*table.find_changed_keys(before.links, after.links)}
     for pull in {*changes.faces, *BRANCHES.find_changed_keys(before, after)}:
-        links.update(
-            Link(pull, Relation.CLOSES, issue) for issue in list_issues_closed_by(pull, after)
-        )
+        links.update(Link(pull, Relation.CLOSES, issue) for issue in list_issues_closed_by(pull, after))
 
     def is_promise_fulfilled(link: Link, state: State) -> bool:
         pull = state.items.get(link.source)
@@ -158,10 +143,7 @@ def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[I
     """
     before = changes.before
     after = changes.after
-    members = (
-        JOINT_RUN_MEMBERS.of(after).get(issue)
-        for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after)
-    )
+    members = (JOINT_RUN_MEMBERS.of(after).get(issue) for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after))
     newly_joined = {member.pull for member in members if member and member.pull}
     pulls = {*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}
     for pull in sorted(pulls.union(BRANCH_READINGS.find_changed_keys(before, after))):
@@ -186,9 +168,7 @@ def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bo
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Yield the state keys of the issues of those pull requests whose changes this merge carries onward."""
     for pull in list_pulls_carried_by_merge(inbound, state):
-        yield from map(
-            make_item_key, (*list_issues_closed_by(pull, state), *list_pull_members(pull, state))
-        )
+        yield from map(make_item_key, (*list_issues_closed_by(pull, state), *list_pull_members(pull, state)))
 
 
 async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
@@ -207,27 +187,16 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
         for repo, repository in state.repositories.items()
         if repository.installation is not None and should_close_issues(state, repository.snapshot)
     }
-    named_issues = (
-        await _find_issues_github_leaves_open(merge, request, fetcher) if closing_repos else []
-    )
-    issues = [issue for issue in named_issues if issue.repo in closing_repos][
-        :MAX_ISSUES_CLOSED_PER_PULL
-    ]
+    named_issues = await _find_issues_github_leaves_open(merge, request, fetcher) if closing_repos else []
+    issues = [issue for issue in named_issues if issue.repo in closing_repos][:MAX_ISSUES_CLOSED_PER_PULL]
     merger = merge.merged_by or merge.source.sender
     repos = sorted({issue.repo for issue in issues})
-    calls = tuple(
-        reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos
-    )
+    calls = tuple(reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos)
     outcomes = await decision_needs.ask_github(fetcher, calls, request.own)
-    rights = {
-        repo: reader.read_permission(outcome, merger.id)
-        for repo, outcome in zip(repos, outcomes, strict=True)
-    }
+    rights = {repo: reader.read_permission(outcome, merger.id) for repo, outcome in zip(repos, outcomes, strict=True)}
     issues = [issue for issue in issues if rights[issue.repo].is_at_least(Permission.TRIAGE)]
     request.wanted.update(
-        make_item_key(input_item)
-        for issue in issues
-        for input_item in find_items_to_read_for_status(issue, state)
+        make_item_key(input_item) for issue in issues for input_item in find_items_to_read_for_status(issue, state)
     )
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
@@ -246,21 +215,13 @@ async def _find_issues_github_leaves_open(
         return []
     grammar = name_lookup.get_thread_grammar(state, request.app, repository)
     mute = (body,) if is_unregistered_bot(merge.item.author, merge.item.id.repo, state) else ()
-    text_request = TextRequest(
-        (body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,)
-    )
+    text_request = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
     reading = (await fetcher.read_texts(text_request)).readings.get(body, EMPTY_PARSED_TEXT)
     closed_by_other_words = set[IssueId]()
     closed_by_github = set[IssueId]()
     for claim in apply_github_closing_keywords(reading.claims):
-        if claim.closes_mentioned_item and (
-            resolved := name_lookup.look_up_mention(claim.mention, repository, state)
-        ):
-            (
-                closed_by_github
-                if claim.is_recognized_as_closing_by_github
-                else closed_by_other_words
-            ).add(resolved[1])
+        if claim.closes_mentioned_item and (resolved := name_lookup.look_up_mention(claim.mention, repository, state)):
+            (closed_by_github if claim.is_recognized_as_closing_by_github else closed_by_other_words).add(resolved[1])
     return sorted(closed_by_other_words - closed_by_github)
 
 

@@ -22,9 +22,7 @@ from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 
 def infer_links(inbound: Inbound, situation: Situation) -> Decision:
     """Record the inferred links of each pull request whose inferred links have changed."""
-    facts = tuple(
-        filter(None, (_infer_links_of_pull(clues, situation) for clues in situation.pulls))
-    )
+    facts = tuple(filter(None, (_infer_links_of_pull(clues, situation) for clues in situation.pulls)))
     return Decision(facts) if facts else EMPTY_DECISION
 
 
@@ -41,12 +39,8 @@ def _infer_links_of_pull(clues: PullClues, situation: Situation) -> LinksInferre
     inferences: tuple[InferredLink, ...] = ()
     if right.is_at_least(Permission.TRIAGE) or right is Permission.UNKNOWN:
         candidates = (*_infer_from_title(pull, clues, state), *_infer_from_branch(clues, state))
-        inferences = tuple(
-            inference for inference in candidates if _may_infer_link(inference.link, state)
-        )
-    earlier_inferences = {
-        (link, proof.words, proof.provenance.right) for link, proof in earlier_proofs
-    }
+        inferences = tuple(inference for inference in candidates if _may_infer_link(inference.link, state))
+    earlier_inferences = {(link, proof.words, proof.provenance.right) for link, proof in earlier_proofs}
     if earlier_inferences == {(inference.link, inference.words, right) for inference in inferences}:
         return None
     provenance = Provenance(pull.author.id, pull.author.login, right)
@@ -59,9 +53,7 @@ def _infer_from_title(pull: ItemSnapshot, clues: PullClues, state: State) -> Ite
     for mention in clues.titles[pull.title]:
         if resolved := name_lookup.look_up_mention(mention, repository, state):
             link = Link(pull.id, Relation.IMPLEMENTS, resolved[1])
-            yield InferredLink(
-                link, Span(pull.title, mention.start, mention.end), InferredLinkClue.TITLE
-            )
+            yield InferredLink(link, Span(pull.title, mention.start, mention.end), InferredLinkClue.TITLE)
 
 
 def _infer_from_branch(clues: PullClues, state: State) -> Iterator[InferredLink]:
@@ -76,9 +68,7 @@ def _infer_from_branch(clues: PullClues, state: State) -> Iterator[InferredLink]
         return
     for proof in mention.proofs:
         if proof.origin == Origin(pull):
-            yield InferredLink(
-                Link(pull, Relation.IMPLEMENTS, issue), proof.words, InferredLinkClue.BRANCH
-            )
+            yield InferredLink(Link(pull, Relation.IMPLEMENTS, issue), proof.words, InferredLinkClue.BRANCH)
 
 
 def _may_infer_link(link: Link, state: State) -> bool:
@@ -107,8 +97,5 @@ def _describe_links_inferred(fact: LinksInferred, log: LogFormatter) -> str:
     return f"the pull request of {format_provenance(fact.provenance)} implies {links}"
 
 
-FOLD = FactFold(
-    LinksInferred,
-    lambda branch, fact, index, now: graph.replace_inferred_links(branch, fact, index),
-)
+FOLD = FactFold(LinksInferred, lambda branch, fact, index, now: graph.replace_inferred_links(branch, fact, index))
 LOG_DESCRIPTION = LogDescription(LinksInferred, _describe_links_inferred)

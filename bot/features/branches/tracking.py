@@ -51,9 +51,7 @@ class BranchesSeen(FeatureDetail):
 def record_branches(inbound: Inbound, situation: Situation) -> Decision:
     """Record the branches of pull requests that a webhook, an import or a request shows, where they have changed."""
     state = situation.known
-    observed = {
-        detail.item: detail.branches for detail in situation.observed.details.get_all(BranchesSeen)
-    }
+    observed = {detail.item: detail.branches for detail in situation.observed.details.get_all(BranchesSeen)}
     if isinstance(inbound, ItemWritten) and inbound.item.kind is ItemKind.PULL_REQUEST:
         fetched = observed if _has_same_second_conflict(inbound, state) else {}
         observed = observed | dict(_list_branches_from_webhook(inbound, state)) | fetched
@@ -67,9 +65,7 @@ def record_branches(inbound: Inbound, situation: Situation) -> Decision:
     }
     stored = BRANCHES.of(state)
     facts = tuple(
-        BranchesObserved(item, branches)
-        for item, branches in to_store.items()
-        if branches != stored.get(item)
+        BranchesObserved(item, branches) for item, branches in to_store.items() if branches != stored.get(item)
     )
     return Decision(facts) if facts else EMPTY_DECISION
 
@@ -89,9 +85,7 @@ def _choose_branches_to_store(item: IssueId, branches: Branches, state: State) -
     return BRANCHES.of(state).get(item) if is_merged else None
 
 
-def _list_branches_from_webhook(
-    written: ItemWritten, state: State
-) -> Iterator[tuple[IssueId, Branches]]:
+def _list_branches_from_webhook(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branches]]:
     """Yield each pull request whose branches this webhook shows or changes, with its new branches."""
     item = written.item
     stored_item = state.items.get(written.item.id)
@@ -118,11 +112,7 @@ def _has_same_second_conflict(written: ItemWritten, state: State) -> bool:
         return False
     if state.headed.get(item) == updated_at and written.head not in (None, state.heads.get(item)):
         return True
-    return (
-        stored_item.updated_at == updated_at
-        and branches is not None
-        and written.branches not in (None, branches)
-    )
+    return stored_item.updated_at == updated_at and branches is not None and written.branches not in (None, branches)
 
 
 def _find_merged_branches(written: ItemWritten, state: State) -> Branches | None:
@@ -142,9 +132,7 @@ def _find_merged_branches(written: ItemWritten, state: State) -> Branches | None
     return written.branches or replace(stored, merged_at=written.since or item.updated_at)
 
 
-def _list_carried_branches(
-    pull: IssueId, merge: Branches, state: State
-) -> Iterator[tuple[IssueId, Branches]]:
+def _list_carried_branches(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[IssueId, Branches]]:
     """Yield the pull requests whose changes were on the branch of ``pull`` when ``pull`` was merged.
 
     Each comes with updated branches that say where its change is now.
@@ -152,11 +140,7 @@ def _list_carried_branches(
     if not merge.head:
         return  # The merged branch is in a fork.
     for other, branches in BRANCHES.of(state).items():
-        if (
-            other.repo == pull.repo
-            and other != pull
-            and (carried := branches.apply_later_merge(merge))
-        ):
+        if other.repo == pull.repo and other != pull and (carried := branches.apply_later_merge(merge)):
             yield other, carried
 
 
@@ -172,9 +156,7 @@ def request_lookup_of_unknown_base(item: IssueId, audience: Audience) -> ItemPol
     """Return a request to fetch an open pull request that closes issues, if its base branch is still unknown."""
     state = audience.state
     lacks_branches = state.items[item].is_open_pull and item not in BRANCHES.of(state)
-    needs_lookup = (
-        lacks_branches and item.repo not in state.imports and list_issues_closed_by(item, state)
-    )
+    needs_lookup = lacks_branches and item.repo not in state.imports and list_issues_closed_by(item, state)
     return ItemPollDue(item) if needs_lookup else None
 
 
@@ -191,8 +173,7 @@ async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> Gat
     pulls = [
         awaited
         for awaited in request.awaited
-        if awaited.item.state is ItemState.MERGED
-        or (awaited.item.id == looked_up_item and awaited.item.is_open_pull)
+        if awaited.item.state is ItemState.MERGED or (awaited.item.id == looked_up_item and awaited.item.is_open_pull)
     ]
     details: list[FeatureDetail] = []
     written = request.inbound
@@ -202,9 +183,7 @@ async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> Gat
         ref = IssueRef(awaited.repository, awaited.item.id.number)
         if (branches := await fetch_pull_branches(send, awaited.installation, ref)) is not None:
             details.append(BranchesSeen(awaited.item.id, branches))
-            request.wanted.update(
-                map(make_item_key, list_issues_closed_by(awaited.item.id, request.state))
-            )
+            request.wanted.update(map(make_item_key, list_issues_closed_by(awaited.item.id, request.state)))
     return tuple(details), ()
 
 
@@ -221,15 +200,10 @@ async def _fetch_current_head_and_branches(
     if pull is None or pull.merged_at:
         return []  # If it was merged, the webhook of the merge reports its branches.
     head = [PullHeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
-    return [
-        *head,
-        *([BranchesSeen(item, branches)] if (branches := pull.extract_branches()) else ()),
-    ]
+    return [*head, *([BranchesSeen(item, branches)] if (branches := pull.extract_branches()) else ())]
 
 
-def _fold_branches_observed(
-    state: State, fact: BranchesObserved, index: Index, now: Instant
-) -> None:
+def _fold_branches_observed(state: State, fact: BranchesObserved, index: Index, now: Instant) -> None:
     if fact.branches is None:
         BRANCHES.drop(state, fact.item, index)
     else:
@@ -248,6 +222,5 @@ def _describe_branches_observed(fact: BranchesObserved, log: LogFormatter) -> st
 FOLD = FactFold(BranchesObserved, _fold_branches_observed)
 LOG_DESCRIPTION = LogDescription(BranchesObserved, _describe_branches_observed)
 NEEDS = DecisionNeeds(
-    lambda inbound, state: map(make_item_key, list_pulls_carried_by_merge(inbound, state)),
-    ask=_fetch_branches,
+    lambda inbound, state: map(make_item_key, list_pulls_carried_by_merge(inbound, state)), ask=_fetch_branches
 )

@@ -3,13 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.features.checks.facts import (
-    HEAD_CHECK,
-    MERGE_QUEUE_ENTRIES,
-    QUEUE_CHECK,
-    CycleShown,
-    ResultShown,
-)
+from bot.features.checks.facts import HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK, CycleShown, ResultShown
 from bot.features.checks.rendering import TEXTS, render_check_run
 from bot.features.checks.reruns import (
     find_pulls_at_commit,
@@ -36,13 +30,7 @@ from bot.orchestrator.say.proposal import AdoptionScope
 from bot.orchestrator.sync.import_pages import BODIES
 from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept, Details
-from bot.record.inbound import (
-    Inbound,
-    InstallationChanged,
-    ItemRefreshSweepDue,
-    ItemTransferred,
-    RepositoryChanged,
-)
+from bot.record.inbound import Inbound, InstallationChanged, ItemRefreshSweepDue, ItemTransferred, RepositoryChanged
 from bot.record.link import Origin
 from bot.state import table as window
 from bot.state.feature_tables.branches import BRANCHES
@@ -85,29 +73,15 @@ def build_check_run(action: RefreshItemAspect, audience: Audience) -> CheckRun |
     stored_run = own_check.details.get(CheckKept) if own_check else None
     is_written = stored_run is not None and stored_run.commit == commit
     is_required = level is CheckLevel.GATE or action.aspect == QUEUE_CHECK
-    if not (is_required or is_written) and all(
-        pull_findings.is_empty for pull_findings in all_findings
-    ):
+    if not (is_required or is_written) and all(pull_findings.is_empty for pull_findings in all_findings):
         return None
     run = render_check_run(all_findings, commit, level, audience)
-    hidden = tuple(
-        repo for repo in (own_check.names if own_check else ()) if not audience.can_name_repo(repo)
-    )
+    hidden = tuple(repo for repo in (own_check.names if own_check else ()) if not audience.can_name_repo(repo))
     newly_hidden = {*hidden}.difference(stored_run.hidden if stored_run else ())
     cleared = str(TEXTS[audience.language].cleared()) if newly_hidden else ""
-    cycle = next(
-        (pull_findings.circle for pull_findings in all_findings if pull_findings.circle), ()
-    )
-    result = ResultShown(
-        run.conclusion, not all(pull_findings.can_merge for pull_findings in all_findings)
-    )
-    return replace(
-        run,
-        known=stored_run,
-        cleared=cleared,
-        hidden=hidden,
-        details=Details(CycleShown(cycle), result),
-    )
+    cycle = next((pull_findings.circle for pull_findings in all_findings if pull_findings.circle), ())
+    result = ResultShown(run.conclusion, not all(pull_findings.can_merge for pull_findings in all_findings))
+    return replace(run, known=stored_run, cleared=cleared, hidden=hidden, details=Details(CycleShown(cycle), result))
 
 
 def request_refresh_if_outdated(item: IssueId, audience: Audience) -> ItemRefreshSweepDue | None:
@@ -117,9 +91,7 @@ def request_refresh_if_outdated(item: IssueId, audience: Audience) -> ItemRefres
     if snapshot is None or not snapshot.is_open_pull or item.repo in audience.state.imports:
         return None
     work = audience.work
-    has_dependencies = any(
-        work.find_merge_dependencies(item)
-    ) or work.has_merge_blocker_in_unreachable_repo(item)
+    has_dependencies = any(work.find_merge_dependencies(item)) or work.has_merge_blocker_in_unreachable_repo(item)
     if own_check is None and not (
         has_dependencies
         or work.list_unresolved_merge_blocker_references(item)
@@ -128,9 +100,7 @@ def request_refresh_if_outdated(item: IssueId, audience: Audience) -> ItemRefres
         return None
     run = build_check_run(RefreshItemAspect(item, HEAD_CHECK), audience)
     return (
-        None
-        if run is None or (own_check and own_check.text == run.compute_digest())
-        else ItemRefreshSweepDue((item,))
+        None if run is None or (own_check and own_check.text == run.compute_digest()) else ItemRefreshSweepDue((item,))
     )
 
 
@@ -165,9 +135,7 @@ def _find_commit_to_check(action: RefreshItemAspect, state: State) -> str | None
     return state.heads.get(action.item) or (stored_run.commit if stored_run else "")
 
 
-def _list_pulls_merging_with_commit(
-    action: RefreshItemAspect, commit: str, state: State
-) -> list[IssueId]:
+def _list_pulls_merging_with_commit(action: RefreshItemAspect, commit: str, state: State) -> list[IssueId]:
     """Return the pull requests that would merge with ``commit``.
 
     In a merge queue, these include the pull requests that the commit is based on.
@@ -185,9 +153,7 @@ async def write_pull_check(task: WriteTask) -> WriteResult:
     run = task.plan
     if isinstance(run, CheckRun) and not run.commit:
         path = f"{build_repository_path(task)}/pulls/{task.action.item.number}"
-        response = await send_and_classify(
-            task, Call(task.installation, "GET", path), _parse_head_commit
-        )
+        response = await send_and_classify(task, Call(task.installation, "GET", path), _parse_head_commit)
         if not isinstance(response, CallSuccess):
             return postpone_or_give_up(task, response)
         task = replace(task, plan=replace(run, commit=response.body))
@@ -198,9 +164,7 @@ def _parse_head_commit(body: object) -> str:
     return parse_shape(body, OpenPull, "a pull request").head.sha
 
 
-def list_check_refreshes(
-    inbound: Inbound, situation: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_check_refreshes(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield a refresh for every pull request whose check may have a different content after this decision."""
     after = changes.after
     changed = {*_list_affected_items(inbound, changes)}
@@ -234,9 +198,7 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
     heads = {*window.find_changed_keys(before.heads, after.heads)}
     yield from heads
     for item in heads:
-        yield from _list_pulls_at_previous_head(
-            item, before
-        )  # They no longer share their commit with ``item``.
+        yield from _list_pulls_at_previous_head(item, before)  # They no longer share their commit with ``item``.
     for item in window.find_changed_keys(before.items, after.items):
         old_item = before.items.get(item)
         new_item = after.items.get(item)
@@ -261,9 +223,7 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
                     yield dependent
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         for (item, aspect), own_check in after.own.items():
-            names_hidden_repo = not all(
-                may_readers_know(after, repo, item.repo) for repo in own_check.names
-            )
+            names_hidden_repo = not all(may_readers_know(after, repo, item.repo) for repo in own_check.names)
             if aspect in (HEAD_CHECK, QUEUE_CHECK) and names_hidden_repo:
                 yield item
 
@@ -298,9 +258,7 @@ def render_adoption_preview(reach: AdoptionScope) -> Markdown | None:
     """Render how many pull requests would get a check if ecos were adopted, or return ``None`` if none would."""
     audience = reach.audience
     items = {
-        link.source
-        for link in reach.links
-        if link.relation is Relation.DEPENDS_ON and reach.shows(link.source, link)
+        link.source for link in reach.links if link.relation is Relation.DEPENDS_ON and reach.shows(link.source, link)
     }
     snapshots = (audience.state.items.get(item) for item in items)
     count = sum(snapshot is not None and snapshot.is_open_pull for snapshot in snapshots)
@@ -319,11 +277,6 @@ def skip_unneeded_write(task: WriteTask, state: State) -> WritePerformed | None:
         return WritePerformed(0, as_of=task.as_of, already=True)
     assert isinstance(run, CheckRun), "its plan is a check"
     own_check = state.own.get((action.item, action.aspect))
-    if (
-        task.tries.uncertain
-        or own_check is None
-        or run.cleared
-        or own_check.text != run.compute_digest()
-    ):
+    if task.tries.uncertain or own_check is None or run.cleared or own_check.text != run.compute_digest():
         return None
     return WritePerformed(0, text=own_check.text, as_of=task.as_of, already=True)

@@ -9,12 +9,7 @@ from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import (
-    CommandAnswer,
-    CommandHandler,
-    CommandSubject,
-    Speaker,
-)
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, CommandSubject, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import list_dependencies
@@ -82,9 +77,7 @@ def build_waiver_fact(
     body = pull.body if pull else None
     # a webhook may arrive later than the command, and GitHub's times are whole seconds
     at = max((at, *(dependency.since for dependency in dependencies)))
-    return DependenciesWaived(
-        item=item, targets=targets, provenance=by, at=at, reason=reason, body=body
-    )
+    return DependenciesWaived(item=item, targets=targets, provenance=by, at=at, reason=reason, body=body)
 
 
 def list_waiver_read_keys(item: IssueId, state: State) -> Iterator[str]:
@@ -92,9 +85,7 @@ def list_waiver_read_keys(item: IssueId, state: State) -> Iterator[str]:
     return map(keys.make_item_key, find_items_to_read_for_merge_dependencies(item, state))
 
 
-def build_withdrawal_facts(
-    item: IssueId, by: Provenance, state: State
-) -> tuple[WaiverWithdrawn, ...]:
+def build_withdrawal_facts(item: IssueId, by: Provenance, state: State) -> tuple[WaiverWithdrawn, ...]:
     """Return the fact that ``by`` withdraws the waiver of ``item``, or nothing if it has no waiver."""
     return (WaiverWithdrawn(item, by),) if item in WAIVERS.of(state) else ()
 
@@ -105,11 +96,7 @@ def _handle_waive(command: Waive, speaker: Speaker, situation: Situation) -> Com
         return item
     typed_reason = command.reason
     reason = (
-        Span(
-            speaker.text,
-            typed_reason.start,
-            min(typed_reason.end, typed_reason.start + MAX_QUOTE_CHARS),
-        )
+        Span(speaker.text, typed_reason.start, min(typed_reason.end, typed_reason.start + MAX_QUOTE_CHARS))
         if typed_reason
         else None
     )
@@ -137,9 +124,7 @@ def _find_thread_pull(speaker: Speaker, situation: Situation) -> IssueId | Comma
 
 
 _WAIVE_SUBJECT = CommandSubject(
-    (None,),
-    (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED, LateCommandSkipReason.PUSHED),
-    matter="waiver",
+    (None,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED, LateCommandSkipReason.PUSHED), matter="waiver"
 )
 _UNWAIVE_SUBJECT = CommandSubject((None,), matter="waiver", undoes=True)
 COMMAND_HANDLERS = (

@@ -28,11 +28,7 @@ def _build_event_data(state: State, item: IssueId) -> dict[str, Scalar]:
     result = own_check.details.get(ResultShown) if own_check else None
     if stored_run is None or result is None:
         return {}
-    return {
-        "commit": stored_run.commit,
-        "conclusion": result.conclusion.value,
-        "waits": result.waits,
-    }
+    return {"commit": stored_run.commit, "conclusion": result.conclusion.value, "waits": result.waits}
 
 
 EVENTS = (EventSource((CHECK_CHANGED_EVENT,), _list_check_events),)

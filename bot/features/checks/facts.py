@@ -95,16 +95,12 @@ class QueueChanged(Fact):
     """True if the queue tests it now, false if the queue has stopped doing so."""
 
 
-def _fold_dependencies_waived(
-    branch: State, fact: DependenciesWaived, index: Index, now: Instant
-) -> None:
+def _fold_dependencies_waived(branch: State, fact: DependenciesWaived, index: Index, now: Instant) -> None:
     waiver = Waiver(fact.targets, fact.provenance, fact.at, fact.reason, fact.body)
     WAIVERS.put(branch, fact.item, waiver, index)
 
 
-def _fold_waiver_withdrawn(
-    branch: State, fact: WaiverWithdrawn, index: Index, now: Instant
-) -> None:
+def _fold_waiver_withdrawn(branch: State, fact: WaiverWithdrawn, index: Index, now: Instant) -> None:
     WAIVERS.drop(branch, fact.item, index)
 
 

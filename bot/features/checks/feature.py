@@ -19,12 +19,7 @@ from bot.features.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER
 from bot.features.checks.reruns import NEEDS, handle_check_request
 from bot.github.writes.check_run import settle_check_run
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.rules.command_table import LinkGuard
 from bot.orchestrator.sync.follow_up import FollowUp
@@ -69,16 +64,12 @@ CHECKS = Feature(
         for aspect in (HEAD_CHECK, QUEUE_CHECK)
     ),
     maintained_aspects=tuple(
-        MaintainedAspect(aspect, lambda done: done.text is not None)
-        for aspect in (HEAD_CHECK, QUEUE_CHECK)
+        MaintainedAspect(aspect, lambda done: done.text is not None) for aspect in (HEAD_CHECK, QUEUE_CHECK)
     ),
     rules=(handle_check_request,),
     decision_inputs=(NEEDS,),
     workers=(FurtherChecks,),
-    follow_ups=(
-        FollowUp(request_refresh_if_outdated, HEAD_CHECK),
-        FollowUp(request_reread_of_missed_dependencies),
-    ),
+    follow_ups=(FollowUp(request_refresh_if_outdated, HEAD_CHECK), FollowUp(request_reread_of_missed_dependencies)),
     final_rules=(list_check_refreshes,),
     adoption_previews=(render_adoption_preview,),
     event_sources=EVENTS,

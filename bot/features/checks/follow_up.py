@@ -11,11 +11,7 @@ from bot.features.checks.facts import HEAD_CHECK, CheckWanted, CycleShown
 from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.unresolved import (
-    UnresolvedCause,
-    find_dependency_texts,
-    find_unresolved_dependencies,
-)
+from bot.orchestrator.say.unresolved import UnresolvedCause, find_dependency_texts, find_unresolved_dependencies
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import RefreshItemAspect
 from bot.record.inbound import Inbound, ItemPollDue, ItemRefreshSweepDue, TextRereadDue
@@ -56,9 +52,7 @@ def _list_follow_ups(decided: Decided, state: State) -> Iterator[Inbound]:
         for action in decided.actions
         if isinstance(action, RefreshItemAspect) and action.aspect == HEAD_CHECK
     }
-    repos_with_branch_changes = {
-        fact.item.repo for fact in decided.facts if isinstance(fact, BranchesObserved)
-    }
+    repos_with_branch_changes = {fact.item.repo for fact in decided.facts if isinstance(fact, BranchesObserved)}
     others = {
         *(_list_members_of_changed_cycles(refreshed, state) if refreshed else ()),
         *_list_stacked_pulls(repos_with_branch_changes, state),
@@ -86,9 +80,7 @@ def _list_rerun_lookups(item: IssueId, state: State) -> Iterator[Inbound]:
     )
 
 
-def request_reread_of_missed_dependencies(
-    item: IssueId, audience: Audience
-) -> TextRereadDue | None:
+def request_reread_of_missed_dependencies(item: IssueId, audience: Audience) -> TextRereadDue | None:
     """Return a request to re-read an open pull request's description, if it has dependencies that were missed.
 
     An earlier version of ecos may have missed them.
@@ -96,22 +88,12 @@ def request_reread_of_missed_dependencies(
     state = audience.state
     origin = Origin(item)
     statement = state.statements.get(origin)
-    if (
-        not state.items[item].is_open_pull
-        or item.repo in state.imports
-        or (statement and statement.waits)
-    ):
+    if not state.items[item].is_open_pull or item.repo in state.imports or (statement and statement.waits):
         return None
     causes = {
-        reference.cause
-        for reference in find_unresolved_dependencies(item, audience)
-        if reference.origin == origin
+        reference.cause for reference in find_unresolved_dependencies(item, audience) if reference.origin == origin
     }
-    return (
-        build_reread_at_origin(origin, state)
-        if causes & {UnresolvedCause.LATE, UnresolvedCause.FOREIGN}
-        else None
-    )
+    return build_reread_at_origin(origin, state) if causes & {UnresolvedCause.LATE, UnresolvedCause.FOREIGN} else None
 
 
 def _list_stacked_pulls(repos: set[RepoId], state: State) -> Iterator[IssueId]:
@@ -132,9 +114,7 @@ def _list_members_of_changed_cycles(items: set[IssueId], state: State) -> Iterat
     Such a cycle is either gone but still shown, or new and not shown yet.
     """
     cycle_by_member = {
-        member: path
-        for path in find_cycles(items, partial(_list_open_dependencies, state))
-        for member in path
+        member: path for path in find_cycles(items, partial(_list_open_dependencies, state)) for member in path
     }
     for item in items:
         own_check = state.own.get((item, HEAD_CHECK))

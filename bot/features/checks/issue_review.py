@@ -30,49 +30,29 @@ from bot.vocabulary import IssueId, Language, TextId
 
 
 def describe_issue(
-    issue: IssueId,
-    pull: IssueId,
-    audience: Audience,
-    language: Language,
-    *,
-    has_untested_commits: bool,
+    issue: IssueId, pull: IssueId, audience: Audience, language: Language, *, has_untested_commits: bool
 ) -> IssueReview:
     state = audience.state
     item = name_item(issue, audience)
     body = read_text(state.items[issue].body, audience)
     deliveries = [row for row in RUNNER_DELIVERIES.of(state).get(issue, ()) if row.pull == pull]
-    last_start = max(
-        (position for position, row in enumerate(deliveries) if not row.is_repair), default=0
-    )
+    last_start = max((position for position, row in enumerate(deliveries) if not row.is_repair), default=0)
     commits: list[JudgedCommit] = []
     rows = []
     for position, delivery in enumerate(deliveries):
         judged = read_judged_commit(issue, delivery, state, audience.words)
         commits = add_commit([] if delivery.starts_over else commits, judged)
-        rows.append(
-            _describe_delivery(
-                delivery, commits, audience, language, is_redone=position < last_start
-            )
-        )
+        rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
     return IssueReview(
         item=item,
-        verdict=describe_verdict(
-            issue, pull, audience, language, has_untested_commits=has_untested_commits
-        ),
-        criteria=[
-            *list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)
-        ],
+        verdict=describe_verdict(issue, pull, audience, language, has_untested_commits=has_untested_commits),
+        criteria=[*list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)],
         deliveries=rows,
     )
 
 
 def describe_verdict(
-    issue: IssueId,
-    pull: IssueId,
-    audience: Audience,
-    language: Language,
-    *,
-    has_untested_commits: bool,
+    issue: IssueId, pull: IssueId, audience: Audience, language: Language, *, has_untested_commits: bool
 ) -> WordedVerdict:
     commits = list_judged_commits(issue, pull, audience.state, audience.words)
     return word_verdict(judge_issue(commits, has_untested_commits=has_untested_commits), language)
@@ -80,19 +60,12 @@ def describe_verdict(
 
 def list_verdicts(pulls: Iterable[PullReview]) -> list[VerdictRow]:
     """List the verdict of each issue, the most doubtful first, and otherwise in merge order."""
-    rows = (
-        VerdictRow(issue.item, pull.item, issue.verdict) for pull in pulls for issue in pull.issues
-    )
+    rows = (VerdictRow(issue.item, pull.item, issue.verdict) for pull in pulls for issue in pull.issues)
     return sorted(rows, key=lambda row: row.verdict.result.rank)
 
 
 def _describe_delivery(
-    delivery: Delivery,
-    commits: list[JudgedCommit],
-    audience: Audience,
-    language: Language,
-    *,
-    is_redone: bool,
+    delivery: Delivery, commits: list[JudgedCommit], audience: Audience, language: Language, *, is_redone: bool
 ) -> DeliveryReview:
     """Describe ``delivery``, which is the last of ``commits``."""
     report = read_agent_report(read_text(delivery.summary, audience))
@@ -103,9 +76,7 @@ def _describe_delivery(
         agent_decisions=list(report.decisions),
         tests_passed=read_text(delivery.tests, audience).splitlines(),
         tests_caveat=word_test_caveat(list_test_reasons(commits), language),
-        tested=describe_test_result(
-            find_commit_result(delivery.pull, delivery.commit, audience.state), audience
-        ),
+        tested=describe_test_result(find_commit_result(delivery.pull, delivery.commit, audience.state), audience),
         repair=delivery.is_repair,
         broke_off=delivery.broke_off,
         redone=is_redone,

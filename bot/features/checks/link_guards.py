@@ -7,11 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import permutations
 from typing import ClassVar
 
-from bot.features.checks.regrouping import (
-    GateKept,
-    collect_merge_blockers,
-    find_items_affected_by_regrouping,
-)
+from bot.features.checks.regrouping import GateKept, collect_merge_blockers, find_items_affected_by_regrouping
 from bot.features.checks.rendering import TEXTS
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, get_speaker_right
 from bot.orchestrator.inputs.situation import Situation
@@ -51,23 +47,15 @@ def find_pulls_held_by_link(link: Link, thread_repo: RepoId, state: State) -> li
     return _select_gated_pulls(_list_all_waiting_items(link, state), thread_repo, state)
 
 
-def _find_pulls_regrouping_may_free(
-    regrouped: Sequence[IssueId], thread_repo: RepoId, state: State
-) -> list[IssueId]:
+def _find_pulls_regrouping_may_free(regrouped: Sequence[IssueId], thread_repo: RepoId, state: State) -> list[IssueId]:
     """Return the waiting gated pull requests that could be freed if the ``regrouped`` items got another role."""
-    if not regrouped or not any(
-        get_check_level(state, repo) is CheckLevel.GATE for repo in state.repositories
-    ):
+    if not regrouped or not any(get_check_level(state, repo) is CheckLevel.GATE for repo in state.repositories):
         return []
-    pulls = _select_gated_pulls(
-        find_items_affected_by_regrouping(regrouped, state), thread_repo, state
-    )
+    pulls = _select_gated_pulls(find_items_affected_by_regrouping(regrouped, state), thread_repo, state)
     return [pull for pull in pulls if collect_merge_blockers(pull, state)]
 
 
-def _select_gated_pulls(
-    items: Iterable[IssueId], thread_repo: RepoId, state: State
-) -> list[IssueId]:
+def _select_gated_pulls(items: Iterable[IssueId], thread_repo: RepoId, state: State) -> list[IssueId]:
     """Return the unmerged pull requests among ``items`` whose check is a gate, and that ``thread_repo`` may know of."""
     return [
         pull
@@ -84,9 +72,7 @@ def _select_gated_pulls(
 def _list_all_waiting_items(link: Link, state: State) -> Iterator[IssueId]:
     """Yield the items that wait because of ``link``, their parts, and the pull requests that close any of these."""
     record = state.links.get(link)
-    if record is None or not (
-        record.is_confirmed or list_proofs_written_in_source_item(link, state)
-    ):
+    if record is None or not (record.is_confirmed or list_proofs_written_in_source_item(link, state)):
         return
     work = build_work_for_readers(state, None)
     for start in _list_directly_waiting_items(link, work):
@@ -128,18 +114,12 @@ def list_guard_read_keys(
     """Yield the state keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
     if affected_pulls := _find_pulls_regrouping_may_free(regrouped, thread_repo, state):
         for start in (*regrouped, *affected_pulls):
-            yield from map(
-                keys.make_item_key, find_items_to_read_for_merge_dependencies(start, state)
-            )
+            yield from map(keys.make_item_key, find_items_to_read_for_merge_dependencies(start, state))
     for link in links:
         pulls = find_pulls_held_by_link(link, thread_repo, state)
         if not pulls:
             continue
-        inputs = (
-            item
-            for pull in pulls
-            for item in find_items_to_read_for_merge_dependencies(pull, state)
-        )
+        inputs = (item for pull in pulls for item in find_items_to_read_for_merge_dependencies(pull, state))
         for item in (link.source, link.target, *inputs):
             yield keys.make_item_key(item)
 
@@ -149,16 +129,10 @@ def list_repos_needing_permission(
 ) -> Iterator[RepoId]:
     """Yield the other repositories in which one needs a permission to remove ``links`` or to regroup ``regrouped``."""
     yield from (
-        pull.repo
-        for pull in _find_pulls_regrouping_may_free(regrouped, thread_repo, state)
-        if pull.repo != thread_repo
+        pull.repo for pull in _find_pulls_regrouping_may_free(regrouped, thread_repo, state) if pull.repo != thread_repo
     )
     for link in links:
-        yield from (
-            pull.repo
-            for pull in find_pulls_held_by_link(link, thread_repo, state)
-            if pull.repo != thread_repo
-        )
+        yield from (pull.repo for pull in find_pulls_held_by_link(link, thread_repo, state) if pull.repo != thread_repo)
 
 
 def guard_gate_dependencies(

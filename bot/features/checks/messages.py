@@ -37,14 +37,8 @@ class NotAPull(Message):
 
 
 MESSAGE_RENDERERS = (
-    MessageRenderer(
-        WaiveConfirmed,
-        lambda message, audience: TEXTS[audience.language].waived(count=message.count),
-    ),
-    MessageRenderer(
-        UnwaiveConfirmed,
-        lambda message, audience: TEXTS[audience.language].unwaived(news=message.news),
-    ),
+    MessageRenderer(WaiveConfirmed, lambda message, audience: TEXTS[audience.language].waived(count=message.count)),
+    MessageRenderer(UnwaiveConfirmed, lambda message, audience: TEXTS[audience.language].unwaived(news=message.news)),
     MessageRenderer(NotAPull, lambda _, audience: TEXTS[audience.language].no_pull()),
 )
 
@@ -64,19 +58,13 @@ LOG_DESCRIPTIONS = (
     LogDescription(DependenciesWaived, _describe_dependencies_waived),
     LogDescription(
         WaiverWithdrawn,
-        lambda fact, log: (
-            f"{format_provenance(fact.provenance)} lets {log.format_item(fact.item)} wait again"
-        ),
+        lambda fact, log: f"{format_provenance(fact.provenance)} lets {log.format_item(fact.item)} wait again",
     ),
-    LogDescription(
-        CheckWanted, lambda fact, log: f"the check of {log.format_item(fact.item)} is written again"
-    ),
+    LogDescription(CheckWanted, lambda fact, log: f"the check of {log.format_item(fact.item)} is written again"),
     LogDescription(QueueChanged, _describe_queue_changed),
     LogDescription(ResultShown, lambda ended, log: f"with the result {ended.conclusion}"),
     LogDescription(
         CycleShown,
-        lambda ended, log: (
-            f"with {len(ended.path) - 1} items in a cycle" if ended.path else "without a cycle"
-        ),
+        lambda ended, log: f"with {len(ended.path) - 1} items in a cycle" if ended.path else "without a cycle",
     ),
 )

@@ -4,21 +4,11 @@ from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.features.checks.rendering import (
-    MAX_NAMES_PER_SENTENCE,
-    TEXTS,
-    describe_dependency_state,
-    find_head_commit,
-)
+from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
 from bot.features.merging.selection import preview_merge
 from bot.features.merging.texts import explain_merging_alone
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import (
-    CommandAnswer,
-    CommandHandler,
-    Speaker,
-    resolve_command_item,
-)
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.merge_ordering import MergeStep, is_pull
@@ -78,17 +68,12 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     if not (order.free or order.stopped):
         return str(say.plan_empty(name=name))
     free_lines = [
-        f"{position}. {_render_merge_step(step, audience, free=True)}"
-        for position, step in enumerate(order.free, 1)
+        f"{position}. {_render_merge_step(step, audience, free=True)}" for position, step in enumerate(order.free, 1)
     ]
     stopped_lines = []
     for step in order.stopped:
         why = preview.alone.get(step.item)
-        remark = (
-            f" · {explain_merging_alone(step.item, why, audience, audience.language)}"
-            if why
-            else ""
-        )
+        remark = f" · {explain_merging_alone(step.item, why, audience, audience.language)}" if why else ""
         stopped_lines.append(f"- {_render_merge_step(step, audience)}{remark}")
     parts = (
         say.plan_head(name=name) if free_lines else "",
@@ -128,9 +113,7 @@ def _render_merge_step(step: MergeStep, audience: Audience, *, free: bool = Fals
 
 def _render_cycle_path(path: ItemPath, audience: Audience) -> Markdown:
     ellipsis_suffix = [Markdown("…")] if len(path) > MAX_NAMES_PER_SENTENCE else []
-    return Markdown(" → ").join(
-        [*map(audience.render_item_link, path[:MAX_NAMES_PER_SENTENCE]), *ellipsis_suffix]
-    )
+    return Markdown(" → ").join([*map(audience.render_item_link, path[:MAX_NAMES_PER_SENTENCE]), *ellipsis_suffix])
 
 
 def _render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
@@ -139,13 +122,9 @@ def _render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
     That is the reverse of ``path``, on which each item needs the next one.
     """
     open_members = [member for member in reversed(path) if audience.is_open(member)]
-    names = Markdown(", ").join(
-        map(audience.render_item_link, open_members[:MAX_NAMES_PER_SENTENCE])
-    )
+    names = Markdown(", ").join(map(audience.render_item_link, open_members[:MAX_NAMES_PER_SENTENCE]))
     return TEXTS[audience.language].plan_half(
-        names=_render_cycle_path(path, audience),
-        left=names,
-        more=max(0, len(open_members) - MAX_NAMES_PER_SENTENCE),
+        names=_render_cycle_path(path, audience), left=names, more=max(0, len(open_members) - MAX_NAMES_PER_SENTENCE)
     )
 
 

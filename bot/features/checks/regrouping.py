@@ -26,9 +26,7 @@ class GateKept(Message):
     pull: IssueId
 
 
-def find_items_affected_by_regrouping(
-    regrouped: Iterable[IssueId], state: State
-) -> Iterator[IssueId]:
+def find_items_affected_by_regrouping(regrouped: Iterable[IssueId], state: State) -> Iterator[IssueId]:
     """Yield the items whose blockers may depend on the role of ``regrouped``, and the pull requests that close them."""
     work = build_work_for_readers(state, None)
     starts = set[IssueId]()
@@ -40,17 +38,9 @@ def find_items_affected_by_regrouping(
         ):
             starts.add(member)
             starts.update(*map(work.find_stated_dependents, work.list_item_and_duplicates(member)))
-    for item in sorted(
-        starts.union(
-            *(find_reachable(start, work.list_parts_inheriting_blockers) for start in starts)
-        )
-    ):
+    for item in sorted(starts.union(*(find_reachable(start, work.list_parts_inheriting_blockers) for start in starts))):
         yield item
-        yield from (
-            link.source
-            for link in state.list_links_in_effect(item)
-            if link.relation is Relation.CLOSES
-        )
+        yield from (link.source for link in state.list_links_in_effect(item) if link.relation is Relation.CLOSES)
 
 
 def collect_merge_blockers(pull: IssueId, state: State) -> set[object]:
@@ -59,20 +49,14 @@ def collect_merge_blockers(pull: IssueId, state: State) -> set[object]:
     """
     work = build_work_for_readers(state, pull.repo)
     items = {
-        dependency.named
-        for dependency, _ in work.find_merge_dependencies(pull)
-        if work.is_blocked_by(pull, dependency)
+        dependency.named for dependency, _ in work.find_merge_dependencies(pull) if work.is_blocked_by(pull, dependency)
     }
-    return {
-        *items,
-        *(reference.words for reference in work.list_unresolved_merge_blocker_references(pull)),
-    }
+    return {*items, *(reference.words for reference in work.list_unresolved_merge_blocker_references(pull))}
 
 
 def _render_refusal(message: GateKept, audience: Audience) -> str:
     return TEXTS[audience.language].gate_kept(
-        pull=audience.render_item_link(message.pull),
-        repository=audience.render_repo_name(message.pull.repo),
+        pull=audience.render_item_link(message.pull), repository=audience.render_repo_name(message.pull.repo)
     )
 
 

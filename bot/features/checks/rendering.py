@@ -7,13 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
 from bot.features.checks.facts import HEAD_CHECK
-from bot.github.writes.check_run import (
-    DEPENDENCIES_CHECK_NAME,
-    Annotation,
-    Button,
-    CheckRun,
-    Conclusion,
-)
+from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding, DependencyFindings
@@ -79,11 +73,7 @@ def render_check_run(
         ),
         buttons=tuple(_list_buttons(all_findings, say)),
     )
-    return (
-        _convert_to_commit_status(check_run, all_findings, audience)
-        if audience.uses_commit_statuses
-        else check_run
-    )
+    return _convert_to_commit_status(check_run, all_findings, audience) if audience.uses_commit_statuses else check_run
 
 
 def _convert_to_commit_status(
@@ -99,9 +89,7 @@ def _convert_to_commit_status(
     if waiting.open:
         item = waiting.open[0].item
         if waiting.circle is not None:
-            reason = " → ".join(
-                map(audience.render_short_name, waiting.circle[:MAX_NAMES_PER_SENTENCE])
-            )
+            reason = " → ".join(map(audience.render_short_name, waiting.circle[:MAX_NAMES_PER_SENTENCE]))
     elif waiting.misread:
         item = waiting.misread[0].origin.item
         reason = _render_unresolved_reason(waiting.misread[0], audience).replace("`", '"')
@@ -112,9 +100,7 @@ def _convert_to_commit_status(
         why=Markdown(reason),
     )
     name = audience.state.repositories[item.repo].snapshot.name
-    return check_run.convert_to_commit_status(
-        str(description), f"{audience.pages}/{name}/issues/{item.number}"
-    )
+    return check_run.convert_to_commit_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
 
 
 def _render_level_note(
@@ -138,15 +124,9 @@ def _render_title(all_findings: Sequence[DependencyFindings], audience: Audience
     say = TEXTS[audience.language]
     open_items = [dependency.item for findings in all_findings for dependency in findings.open]
     if open_items:
-        are_alternatives = all(
-            dependency.either for findings in all_findings for dependency in findings.open
-        )
+        are_alternatives = all(dependency.either for findings in all_findings for dependency in findings.open)
         return str(
-            say.waits(
-                name=audience.render_short_name(open_items[0]),
-                more=len(open_items) - 1,
-                choice=are_alternatives,
-            )
+            say.waits(name=audience.render_short_name(open_items[0]), more=len(open_items) - 1, choice=are_alternatives)
         )
     misread_count = sum(len(findings.misread) for findings in all_findings)
     if misread_count:
@@ -157,9 +137,7 @@ def _render_title(all_findings: Sequence[DependencyFindings], audience: Audience
     ready_text = say.free(any=any(findings.done for findings in all_findings))
     left_open = [issue for findings in all_findings for issue, _ in findings.left_open]
     return str(
-        say.warns(
-            free=ready_text, name=audience.render_short_name(left_open[0]), more=len(left_open) - 1
-        )
+        say.warns(free=ready_text, name=audience.render_short_name(left_open[0]), more=len(left_open) - 1)
         if left_open
         else ready_text
     )
@@ -169,29 +147,15 @@ def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> st
     """Render the part of the check's summary that is about one pull request."""
     say = TEXTS[audience.language]
     parts = (
-        _render_list(
-            say.open_head(), findings.open, lambda row: _render_dependency(row, audience), say
-        ),
+        _render_list(say.open_head(), findings.open, lambda row: _render_dependency(row, audience), say),
         _render_cycle(findings, audience),
         _render_list(
-            say.unread_head(),
-            findings.unread,
-            lambda row: _render_unresolved_row(row, findings.item, audience),
-            say,
+            say.unread_head(), findings.unread, lambda row: _render_unresolved_row(row, findings.item, audience), say
         ),
-        _render_list(
-            say.waived_head(), findings.waived, lambda row: _render_dependency(row, audience), say
-        ),
+        _render_list(say.waived_head(), findings.waived, lambda row: _render_dependency(row, audience), say),
         _render_waiver(findings, audience),
-        _render_list(
-            say.done_head(), findings.done, lambda row: _render_dependency(row, audience), say
-        ),
-        _render_list(
-            say.guessed_head(),
-            findings.guessed,
-            lambda row: _render_guessed_dependency(*row, audience),
-            say,
-        ),
+        _render_list(say.done_head(), findings.done, lambda row: _render_dependency(row, audience), say),
+        _render_list(say.guessed_head(), findings.guessed, lambda row: _render_guessed_dependency(*row, audience), say),
         _render_base_pull_hint(findings, audience),
         _render_list(
             say.left_open_head(),
@@ -199,11 +163,7 @@ def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> st
             lambda row: _render_issue_left_open(*row, findings.item, audience),
             say,
         ),
-        say.closed(
-            names=Markdown(", ").join(
-                map(audience.render_item_link, findings.closed[:MAX_LIST_ROWS])
-            )
-        )
+        say.closed(names=Markdown(", ").join(map(audience.render_item_link, findings.closed[:MAX_LIST_ROWS])))
         if findings.closed
         else "",
         _render_dependents(findings, audience),
@@ -211,9 +171,7 @@ def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> st
     return "\n\n".join(part for part in parts if part) or str(say.free(any=False))
 
 
-def _render_list(
-    heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: TemplateMacros
-) -> str:
+def _render_list(heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: TemplateMacros) -> str:
     """Render ``rows`` as a Markdown list of limited length below ``heading``, or nothing if there are no rows."""
     lines = [f"- {render_row(row)}" for row in rows[:MAX_LIST_ROWS]]
     if len(rows) > MAX_LIST_ROWS:
@@ -223,15 +181,9 @@ def _render_list(
 
 def _render_dependency(dependency: DependencyFinding, audience: Audience) -> str:
     words = audience.words(dependency.proof.words.text) if dependency.proof else None
-    quote = (
-        words[dependency.proof.words.start : dependency.proof.words.end]
-        if words and dependency.proof
-        else ""
-    )
+    quote = words[dependency.proof.words.start : dependency.proof.words.end] if words and dependency.proof else ""
     closes = audience.render_item_link(dependency.closes) if dependency.closes else ""
-    title = truncate_line(
-        (audience.get_title_text(dependency.item) or "").strip(), MAX_TITLE_LENGTH
-    )
+    title = truncate_line((audience.get_title_text(dependency.item) or "").strip(), MAX_TITLE_LENGTH)
     return str(
         TEXTS[audience.language].dependency(
             name=audience.render_item_link(dependency.item),
@@ -272,9 +224,7 @@ def describe_dependency_state(dependency: DependencyFinding, audience: Audience)
 def _render_cycle(findings: DependencyFindings, audience: Audience) -> str:
     if findings.circle is None:
         return ""
-    names = Markdown(" → ").join(
-        audience.render_item_link(item) for item in findings.circle[:MAX_NAMES_PER_SENTENCE]
-    )
+    names = Markdown(" → ").join(audience.render_item_link(item) for item in findings.circle[:MAX_NAMES_PER_SENTENCE])
     return str(TEXTS[audience.language].circle(names=names))
 
 
@@ -298,9 +248,7 @@ def _render_waiver(findings: DependencyFindings, audience: Audience) -> str:
 def _render_dependents(findings: DependencyFindings, audience: Audience) -> str:
     if not findings.needed_by:
         return ""
-    names = Markdown(", ").join(
-        map(audience.render_item_link, findings.needed_by[:MAX_NAMES_PER_SENTENCE])
-    )
+    names = Markdown(", ").join(map(audience.render_item_link, findings.needed_by[:MAX_NAMES_PER_SENTENCE]))
     more = max(0, len(findings.needed_by) - MAX_NAMES_PER_SENTENCE)
     return str(TEXTS[audience.language].needed(names=names, more=more))
 
@@ -321,16 +269,10 @@ def _render_base_pull_hint(findings: DependencyFindings, audience: Audience) -> 
     if not findings.based_on:
         return ""
     command = f"/ecos link {audience.render_short_name(findings.based_on[0])} as depends-on"
-    return str(
-        TEXTS[audience.language].based_on(
-            name=audience.render_item_link(findings.based_on[0]), command=command
-        )
-    )
+    return str(TEXTS[audience.language].based_on(name=audience.render_item_link(findings.based_on[0]), command=command))
 
 
-def _render_issue_left_open(
-    issue: IssueId, closer: IssueClosingOutcome, pull: IssueId, audience: Audience
-) -> str:
+def _render_issue_left_open(issue: IssueId, closer: IssueClosingOutcome, pull: IssueId, audience: Audience) -> str:
     """Render the row that explains why merging ``pull`` will not close ``issue``."""
     repository = audience.state.repositories[issue.repo].snapshot
     return str(
@@ -342,18 +284,12 @@ def _render_issue_left_open(
     )
 
 
-def _render_unresolved_row(
-    reference: UnresolvedDependency, pull: IssueId, audience: Audience
-) -> str:
+def _render_unresolved_row(reference: UnresolvedDependency, pull: IssueId, audience: Audience) -> str:
     """Render the row for a stated dependency that could not be resolved: where it was written, and what is wrong."""
-    statement = (
-        audience.state.statements.get(reference.origin) if reference.origin.comment else None
-    )
+    statement = audience.state.statements.get(reference.origin) if reference.origin.comment else None
     return str(
         TEXTS[audience.language].unread_row(
-            name=audience.render_item_link(reference.origin.item)
-            if reference.origin.item != pull
-            else "",
+            name=audience.render_item_link(reference.origin.item) if reference.origin.item != pull else "",
             line=reference.line if reference.cause is not UnresolvedCause.LOST else 0,
             login=statement.provenance.login if statement else "",
             why=Markdown(_render_unresolved_reason(reference, audience)),
@@ -367,10 +303,7 @@ def _render_unresolved_reason(reference: UnresolvedDependency, audience: Audienc
     suggestion = reference.meant or suggest_reference(reference.words, audience) or ""
     return str(
         TEXTS[audience.language].unread(
-            said=Markdown(quote_as_code(plain)),
-            meant=suggestion,
-            cause=reference.cause.value,
-            code=suggestion == plain,
+            said=Markdown(quote_as_code(plain)), meant=suggestion, cause=reference.cause.value, code=suggestion == plain
         )
     )
 
@@ -379,16 +312,11 @@ def _build_annotation(reference: UnresolvedDependency, audience: Audience) -> An
     """Build the check annotation for an unresolved ``reference``. GitHub shows it as plain text."""
     title = TEXTS[audience.language].unread_title(line=reference.line)
     return Annotation(
-        ANNOTATION_PATH,
-        reference.line,
-        str(title),
-        _render_unresolved_reason(reference, audience).replace("`", '"'),
+        ANNOTATION_PATH, reference.line, str(title), _render_unresolved_reason(reference, audience).replace("`", '"')
     )
 
 
-def _list_buttons(
-    all_findings: Sequence[DependencyFindings], say: TemplateMacros
-) -> Iterator[Button]:
+def _list_buttons(all_findings: Sequence[DependencyFindings], say: TemplateMacros) -> Iterator[Button]:
     yield Button(RECHECK_BUTTON, str(say.button_again()), str(say.about_again()))
     if not all(findings.can_merge for findings in all_findings):
         yield Button(WAIVE_BUTTON, str(say.button_waive()), str(say.about_waive()))

@@ -19,13 +19,7 @@ from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact
-from bot.record.inbound import (
-    Actor,
-    CheckRerunOrActionRequested,
-    Inbound,
-    ItemWritten,
-    MergeGroupChanged,
-)
+from bot.record.inbound import Actor, CheckRerunOrActionRequested, Inbound, ItemWritten, MergeGroupChanged
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state import keys
@@ -36,9 +30,7 @@ from bot.vocabulary import IssueId, Relation, RepoId
 def find_pulls_at_commit(repo: RepoId, commit: str, state: State) -> list[IssueId]:
     """Return the open pull requests of ``repo`` whose head is ``commit``, or that a merge queue tests as ``commit``."""
     heads = (item for item, head in state.heads.items() if head == commit)
-    queued = (
-        item for item, group in MERGE_QUEUE_ENTRIES.of(state).items() if group.commit == commit
-    )
+    queued = (item for item, group in MERGE_QUEUE_ENTRIES.of(state).items() if group.commit == commit)
     return sorted({item for item in (*heads, *queued) if item.repo == repo})
 
 
@@ -63,13 +55,9 @@ def find_pulls_sharing_check(items: set[IssueId], state: State) -> set[IssueId]:
     They have the same head commit as that item, or are behind it in a merge queue.
     """
     commits = {state.heads[item] for item in items if item in state.heads}
-    same_head = (
-        {item for item, head in state.heads.items() if head in commits} if commits else set()
-    )
+    same_head = {item for item, head in state.heads.items() if head in commits} if commits else set()
     behind = {
-        item
-        for item in MERGE_QUEUE_ENTRIES.of(state)
-        if not items.isdisjoint(list_queued_pulls_up_to(item, state))
+        item for item in MERGE_QUEUE_ENTRIES.of(state) if not items.isdisjoint(list_queued_pulls_up_to(item, state))
     }
     return (same_head | behind) - items
 
@@ -103,9 +91,7 @@ def _handle_button_or_rerun(
     for item in pulls:
         right = situation.get_permission(sender.id, item.repo)
         provenance = Provenance(sender.id, sender.login, right)
-        if inbound.button in (WAIVE_BUTTON, UNWAIVE_BUTTON) and not right.is_at_least(
-            WAIVE_PERMISSION
-        ):
+        if inbound.button in (WAIVE_BUTTON, UNWAIVE_BUTTON) and not right.is_at_least(WAIVE_PERMISSION):
             refused.append(item)
         elif inbound.button == WAIVE_BUTTON:
             facts.append(build_waiver_fact(item, provenance, situation.now, situation.known))
@@ -117,9 +103,7 @@ def _handle_button_or_rerun(
     return Decision(tuple(facts), tuple(Reply(item, (refusal,)) for item in refused))
 
 
-def _find_requested_pulls(
-    inbound: CheckRerunOrActionRequested, repo: RepoId, state: State
-) -> list[IssueId]:
+def _find_requested_pulls(inbound: CheckRerunOrActionRequested, repo: RepoId, state: State) -> list[IssueId]:
     """Return the pull requests that a request for a check is about: those that it names, and those at its commit."""
     named = {IssueId(repo, number) for number in inbound.pulls}
     open_pulls = {item for item in named if item in state.heads}
@@ -142,9 +126,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         case _:
             pass
     lane = get_ordering_item(inbound)
-    if lane is None or not (
-        lane in state.links_of or lane in state.heads or lane in MERGE_QUEUE_ENTRIES.of(state)
-    ):
+    if lane is None or not (lane in state.links_of or lane in state.heads or lane in MERGE_QUEUE_ENTRIES.of(state)):
         return
     changed = {lane, *list_closing_pulls(lane, state)}
     for link in state.links_of.get(lane, ()):
@@ -155,21 +137,13 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
                 yield keys.make_item_key(link.source)
     for item in find_pulls_sharing_check(changed, state):
         commit = state.heads.get(item, "")
-        queued_ahead = (
-            list_queued_pulls_up_to(item, state) if item in MERGE_QUEUE_ENTRIES.of(state) else ()
-        )
-        yield from map(
-            keys.make_item_key,
-            (item, *find_pulls_at_commit(item.repo, commit, state), *queued_ahead),
-        )
+        queued_ahead = list_queued_pulls_up_to(item, state) if item in MERGE_QUEUE_ENTRIES.of(state) else ()
+        yield from map(keys.make_item_key, (item, *find_pulls_at_commit(item.repo, commit, state), *queued_ahead))
 
 
 def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
     """Yield the user who pressed the button to waive or unwaive, since their permission must be fetched."""
-    if isinstance(inbound, CheckRerunOrActionRequested) and inbound.button in (
-        WAIVE_BUTTON,
-        UNWAIVE_BUTTON,
-    ):
+    if isinstance(inbound, CheckRerunOrActionRequested) and inbound.button in (WAIVE_BUTTON, UNWAIVE_BUTTON):
         yield inbound.source.sender
 
 

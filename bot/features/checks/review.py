@@ -3,13 +3,7 @@
 The dashboard and ``ecos plan`` both show it. The functions are pure.
 """
 
-from bot.features.checks.issue_review import (
-    describe_issue,
-    describe_test_result,
-    list_verdicts,
-    name_item,
-    read_text,
-)
+from bot.features.checks.issue_review import describe_issue, describe_test_result, list_verdicts, name_item, read_text
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.checks.review_data import (
     AgentDecision,
@@ -50,12 +44,7 @@ from bot.state.feature_tables.pull_tests import (
     get_pull_tests,
     list_stand_ins,
 )
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    list_open_repair_requests,
-    name_pull_maker,
-    takes_remarks,
-)
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker, takes_remarks
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language
@@ -66,9 +55,7 @@ from bot.work.reasons import TAKEN_STATUSES, ReasonKind
 from bot.work.texts import render_reason
 
 
-def describe_review(
-    plan: IssueId, audience: Audience, language: Language, live: LiveFacts
-) -> Review:
+def describe_review(plan: IssueId, audience: Audience, language: Language, live: LiveFacts) -> Review:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers."""
     preview = preview_merge(plan, audience)
     steps = (*preview.order.free, *preview.order.stopped)
@@ -83,9 +70,7 @@ def describe_review(
     ]
     finder = TurnFinder(work, live)
     unchanged = {
-        issue: question
-        for issue in missing
-        if (question := find_unconfirmed_no_change(issue, audience.state))
+        issue: question for issue in missing if (question := find_unconfirmed_no_change(issue, audience.state))
     }
     progress = compute_progress(plan, work)
     return Review(
@@ -100,9 +85,7 @@ def describe_review(
         harmed_branches=describe_harmful_landings(plan, audience, language),
         decisions=_list_decisions(pulls),
         unchanged=[
-            UnchangedIssue(
-                item=name_item(issue, audience), agent_reason=read_text(question.text, audience)
-            )
+            UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))
             for issue, question in unchanged.items()
         ],
         missing=[
@@ -113,8 +96,7 @@ def describe_review(
         dropped=[
             name_item(issue, audience)
             for issue in find_contained_work(plan, work)
-            if get_end_reason(issue, audience.state) is ReasonKind.NOT_PLANNED
-            or issue in DROPS.of(audience.state)
+            if get_end_reason(issue, audience.state) is ReasonKind.NOT_PLANNED or issue in DROPS.of(audience.state)
         ],
         lines_without_issue=[
             words
@@ -137,9 +119,7 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
     return list(rows.values())
 
 
-def _explain_omission(
-    pull: IssueId, preview: MergePreview, audience: Audience, language: Language
-) -> str | None:
+def _explain_omission(pull: IssueId, preview: MergePreview, audience: Audience, language: Language) -> str | None:
     """Say why a merge leaves ``pull`` out, unless the list of its dependencies says it all."""
     if why := preview.alone.get(pull):
         return strip_markdown(explain_merging_alone(pull, why, audience, language))
@@ -148,9 +128,7 @@ def _explain_omission(
     return None
 
 
-def _describe_pull(
-    step: MergeStep, preview: MergePreview, audience: Audience, language: Language
-) -> PullReview:
+def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, language: Language) -> PullReview:
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
     state = audience.state
@@ -170,9 +148,7 @@ def _describe_pull(
         merge_test=strip_markdown(announce_test(preview_merge_test(pull, state), language)),
         pins=_describe_pins(pull, head, audience, language),
         pin_commits=[
-            _describe_pin_commit(result)
-            for result in get_pull_tests(pull, state).results
-            if result.moved_pins
+            _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins
         ],
         side_branch=bool(branches and branches.base),
         checks=summarize_stored_checks(pull, audience),
@@ -194,9 +170,7 @@ def _describe_pull(
 def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
     """Return whether runners pushed to ``pull``, and none of them has pushed or tested ``head``."""
     delivered = _list_delivered_commits(pull, state)
-    is_tested = any(head in commits for commits in delivered) or find_commit_result(
-        pull, head, state
-    )
+    is_tested = any(head in commits for commits in delivered) or find_commit_result(pull, head, state)
     return bool(head and delivered) and not is_tested
 
 
@@ -209,9 +183,7 @@ def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
     return [commits for commits in by_issue if commits]
 
 
-def _describe_merge_request(
-    pull: IssueId, audience: Audience, language: Language
-) -> MergeProgress | None:
+def _describe_merge_request(pull: IssueId, audience: Audience, language: Language) -> MergeProgress | None:
     """Return who asked to merge ``pull`` and how far that has got, or ``None`` if nobody asked."""
     merge = find_merge_request(pull, audience.state)
     if merge is None:
@@ -221,9 +193,7 @@ def _describe_merge_request(
     return MergeProgress(by=request.by.login, stage=pinned.stage, words=words)
 
 
-def _describe_pins(
-    pull: IssueId, head: str | None, audience: Audience, language: Language
-) -> PinProgress | None:
+def _describe_pins(pull: IssueId, head: str | None, audience: Audience, language: Language) -> PinProgress | None:
     """Return what must still happen to the pins of ``pull``, or ``None`` if it needs no stand-in."""
     stage = find_pin_stage(pull, head or "", audience.state)
     if stage is None:
@@ -270,9 +240,7 @@ def _describe_issue_without_pull(
     issue: IssueId, audience: Audience, language: Language, finder: TurnFinder
 ) -> MissingIssue:
     standing = audience.work.explain_status(issue)
-    reasons = (
-        render_reason(reason, audience.render_short_name, language) for reason in standing.reasons
-    )
+    reasons = (render_reason(reason, audience.render_short_name, language) for reason in standing.reasons)
     agent_run = AGENT_RUNS.of(audience.state).get(issue)
     is_unread = bool(agent_run and agent_run.pull and agent_run.pull not in audience.state.items)
     return MissingIssue(

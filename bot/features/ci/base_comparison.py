@@ -28,9 +28,7 @@ def list_base_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
     """
     table = CI_RUNS.of(state)
     if has_side_base(pull, state):
-        return [
-            run for base_pull in list_base_pulls(pull, state) for run in table.get(base_pull, ())
-        ]
+        return [run for base_pull in list_base_pulls(pull, state) for run in table.get(base_pull, ())]
     return [run for run in table.get(make_repository_item_id(pull.repo), ()) if run.on_default]
 
 

@@ -14,12 +14,7 @@ from bot.github import ci, reader
 from bot.github.changes import ListEndpoint, PushedRepository
 from bot.github.objects import to_instant
 from bot.github.port import Call
-from bot.orchestrator.inputs.decision_needs import (
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-    ask_github,
-)
+from bot.orchestrator.inputs.decision_needs import GatheredDetails, GatherRequest, GatherSources, ask_github
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CiRunEnded
 from bot.record.kind import kind
@@ -98,13 +93,7 @@ async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> 
         return (), ()
     repository = _RepositoryReader(fetcher, request.own, event.source.repository.name)
     run = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
-    if (
-        run
-        and run.failed
-        and run.started
-        and not run.on_default
-        and _are_agents_at_work(request.state)
-    ):
+    if run and run.failed and run.started and not run.on_default and _are_agents_at_work(request.state):
         # The log may lack the base's result: it came before ecos's first start, or its event is still on the way.
         run = compare_with_base(run, await _fetch_base_runs(run, repository))
     return () if run == event.run else (RunExamined(run),), ()
@@ -118,9 +107,7 @@ def _are_agents_at_work(state: State) -> bool:
     return bool(CLAIMS.of(state)) or any(repair.maker for repair in REPAIRS.of(state).values())
 
 
-async def _examine_jobs(
-    run: RunSnapshot, repository: _RepositoryReader, *, cancelled: bool
-) -> RunSnapshot | None:
+async def _examine_jobs(run: RunSnapshot, repository: _RepositoryReader, *, cancelled: bool) -> RunSnapshot | None:
     """Return the failed ``run`` completed with what its jobs show, or ``None`` if they show that it is no result."""
     if run.kind is not RunKind.WORKFLOW:
         return run
@@ -134,9 +121,7 @@ async def _examine_jobs(
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
     if cancelled:
         timed_out_jobs = [
-            job
-            for job in cancelled_jobs[:MAX_CANCELLED_JOBS_EXAMINED]
-            if await _has_timed_out(job, repository)
+            job for job in cancelled_jobs[:MAX_CANCELLED_JOBS_EXAMINED] if await _has_timed_out(job, repository)
         ]
         if not timed_out_jobs:
             return None
@@ -145,12 +130,8 @@ async def _examine_jobs(
     failed_jobs = failed_jobs or cancelled_jobs
     if is_failure_of_action:
         return replace(run, failed=False, name=None) if has_passed else None
-    failed_steps = {
-        ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps
-    }
-    return replace(
-        run, started=bool(failed_steps) or not failed_jobs, failed_steps=tuple(sorted(failed_steps))
-    )
+    failed_steps = {ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps}
+    return replace(run, started=bool(failed_steps) or not failed_jobs, failed_steps=tuple(sorted(failed_steps)))
 
 
 async def _has_timed_out(job: ci.WorkflowJob, repository: _RepositoryReader) -> bool:
@@ -196,9 +177,7 @@ async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> l
     return base_runs
 
 
-async def _fetch_base_checks(
-    run: RunSnapshot, branch: str, repository: _RepositoryReader
-) -> list[RunSnapshot]:
+async def _fetch_base_checks(run: RunSnapshot, branch: str, repository: _RepositoryReader) -> list[RunSnapshot]:
     """Fetch the check or status with the name of ``run`` on the newest commit of ``branch``."""
     ref = reader.quote_path_segment(branch)
     base_runs = []
@@ -208,25 +187,12 @@ async def _fetch_base_checks(
     ) -> None:
         failed = ci.IS_FAILURE_BY_CONCLUSION.get(conclusion or "")
         if failed is not None and finished_at and ci.hash_name(run.kind, name) == run.workflow:
-            base_runs.append(
-                replace(
-                    run,
-                    id=id_,
-                    number=id_,
-                    commit=commit,
-                    failed=failed,
-                    at=to_instant(finished_at),
-                )
-            )
+            base_runs.append(replace(run, id=id_, number=id_, commit=commit, failed=failed, at=to_instant(finished_at)))
 
     if run.kind is RunKind.CHECK:
         for check in await repository.fetch_list(ci.build_check_runs_endpoint(ref)):
-            add_if_same_check(
-                check.id, check.name, check.conclusion, check.head_sha, check.completed_at
-            )
+            add_if_same_check(check.id, check.name, check.conclusion, check.head_sha, check.completed_at)
     elif combined := await repository.fetch_statuses(ref):
         for status in combined.statuses:
-            add_if_same_check(
-                status.id, status.context, status.state, combined.sha, status.updated_at
-            )
+            add_if_same_check(status.id, status.context, status.state, combined.sha, status.updated_at)
     return base_runs

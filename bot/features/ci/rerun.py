@@ -12,19 +12,9 @@ from bot.github.limits import MINUTE
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.reader import build_repository_path
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.reruns import may_rerun_workflows
 from bot.orchestrator.inputs.situation import Situation
@@ -33,12 +23,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.record.snapshots import RunKind
-from bot.state.feature_tables.ci_runs import (
-    CI_RUNS,
-    CheckFailureCause,
-    blame_failure,
-    list_failed_head_runs,
-)
+from bot.state.feature_tables.ci_runs import CI_RUNS, CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
@@ -81,12 +66,8 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
         if run.kind is not RunKind.WORKFLOW:
             continue
         blame = blame_failure(run)
-        if blame is CheckFailureCause.DEPENDENCY_MERGED and not is_held_by_library_branch(
-            pull, state
-        ):
-            planned[RerunDue(pull, run.id, run.attempt)] = Instant(
-                run.basis + RERUN_DELAY_AFTER_MERGE_MS
-            )
+        if blame is CheckFailureCause.DEPENDENCY_MERGED and not is_held_by_library_branch(pull, state):
+            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + RERUN_DELAY_AFTER_MERGE_MS)
         elif blame in (CheckFailureCause.NOT_STARTED, CheckFailureCause.BASE_PASSED):
             # This backoff spreads the 50 attempts that GitHub allows over the 30 days in which it allows them.
             backoff = run.attempt**2 * MINUTE
@@ -117,9 +98,7 @@ async def _send_rerun(task: WriteTask) -> WriteResult:
     """Ask GitHub to re-run the failed jobs, unless a later attempt has already begun."""
     assert isinstance(task.action, RerunFailedJobs), "no other action is written here"
     path = f"{build_repository_path(task.repo)}/actions/runs/{task.action.run}"
-    response = await send_and_classify(
-        task, Call(task.installation, "GET", path), _parse_run_attempt
-    )
+    response = await send_and_classify(task, Call(task.installation, "GET", path), _parse_run_attempt)
     if isinstance(response, CallSuccess):
         if response.body > task.action.attempt:
             return WritePerformed(response.status, already=True)
@@ -127,9 +106,7 @@ async def _send_rerun(task: WriteTask) -> WriteResult:
         response = await send_and_classify(task, call)
     if isinstance(response, CallSuccess):
         return WritePerformed(response.status, request_id=response.request_id)
-    if isinstance(
-        response, PermanentRefusal
-    ):  # ecos asks for no right to do this, so a refusal is no fault.
+    if isinstance(response, PermanentRefusal):  # ecos asks for no right to do this, so a refusal is no fault.
         return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)
 
@@ -138,9 +115,7 @@ def _parse_run_attempt(body: object) -> int:
     return parse_shape(body, WorkflowRun, "a workflow run").run_attempt
 
 
-def _record_rerun_response(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_rerun_response(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Record in the stored workflow run whether GitHub refused to re-run it."""
     action = pending.action
     assert isinstance(action, RerunFailedJobs), "the receipt is for no other action"
@@ -162,7 +137,5 @@ WRITE_KIND = WriteKind(
     late_duplicate=LateWriteHarm.NONE,
     perform=_send_rerun,
     idle=_skip_outdated_rerun,
-    describe=lambda action, log: (
-        f"start the workflow run {action.run} of {log.format_item(action.item)} again"
-    ),
+    describe=lambda action, log: f"start the workflow run {action.run} of {log.format_item(action.item)} again",
 )

@@ -6,12 +6,7 @@ later.
 
 from collections.abc import Iterable, Iterator
 
-from bot.features.ci.base_comparison import (
-    compare_with_base,
-    has_side_base,
-    list_base_runs,
-    rank_run,
-)
+from bot.features.ci.base_comparison import compare_with_base, has_side_base, list_base_runs, rank_run
 from bot.features.ci.examination import RunExamined, examine_failed_run
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -19,29 +14,13 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, PullHeadObserved
-from bot.record.inbound import (
-    CiRunEnded,
-    CommentWritten,
-    FeatureInbound,
-    Inbound,
-    ItemWritten,
-    RunSnapshot,
-)
+from bot.record.inbound import CiRunEnded, CommentWritten, FeatureInbound, Inbound, ItemWritten, RunSnapshot
 from bot.record.kind import kind
 from bot.state import keys
 from bot.state.feature_tables.branches import list_base_pulls
-from bot.state.feature_tables.ci_runs import (
-    CI_RUNS,
-    RunObserved,
-    WorkflowStopped,
-    make_repository_item_id,
-)
+from bot.state.feature_tables.ci_runs import CI_RUNS, RunObserved, WorkflowStopped, make_repository_item_id
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    find_last_dependency_merge_time,
-    list_needed_pulls,
-)
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_last_dependency_merge_time, list_needed_pulls
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
@@ -89,18 +68,13 @@ def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Insta
     item = fact.item
     run = fact.run
     stored_runs = CI_RUNS.of(branch).get(item, ())
-    newest = [
-        run,
-        *(other for other in stored_runs if _build_workflow_key(other) != _build_workflow_key(run)),
-    ]
+    newest = [run, *(other for other in stored_runs if _build_workflow_key(other) != _build_workflow_key(run))]
     if item.number:
         newest = [other for other in newest if other.commit == run.commit]
     else:
         on_default = [other for other in newest if other.on_default]
         last_run_at = max((other.at for other in on_default), default=0)
-        unmatched = sorted(
-            (other for other in newest if not other.on_default), key=lambda run: run.at
-        )
+        unmatched = sorted((other for other in newest if not other.on_default), key=lambda run: run.at)
         newest = [
             *(other for other in on_default if other.at > last_run_at - UNUSED_WORKFLOW_AGE),
             *unmatched[-MAX_UNMATCHED_RUNS_PER_REPO:],
@@ -119,9 +93,7 @@ def _move_runs_to_repository(branch: State, fact: RunsOutdated, index: Index, no
     CI_RUNS.drop(branch, fact.item, index)
 
 
-def _forget_base_failure(
-    branch: State, fact: BaseFailureOutdated, index: Index, now: Instant
-) -> None:
+def _forget_base_failure(branch: State, fact: BaseFailureOutdated, index: Index, now: Instant) -> None:
     """Drop a failed run of the default branch, and blame no other run on it any longer."""
     kept_runs = []
     for run in CI_RUNS.of(branch).get(fact.item, ()):
@@ -150,11 +122,7 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, CiRunEnded):
         examined = situation.observed.details.get(RunExamined)
         run = examined.run if examined else inbound.run
-        return (
-            Decision(tuple(_build_run_facts(run, inbound, situation.known)))
-            if run
-            else EMPTY_DECISION
-        )
+        return Decision(tuple(_build_run_facts(run, inbound, situation.known))) if run else EMPTY_DECISION
     if isinstance(inbound, WorkflowStopped):
         return Decision((BaseFailureOutdated(inbound.item, inbound.run),))
     if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
@@ -170,9 +138,7 @@ def _build_run_facts(run: RunSnapshot, event: CiRunEnded, state: State) -> Itera
         if item in state.items and item not in state.heads:
             yield PullHeadObserved(item, run.commit)
         if _is_newest_of_workflow(run, CI_RUNS.of(state).get(item, ())):
-            yield RunObserved(
-                item, _compare_with_base_of_pull(run, item, state) if item.number else run
-            )
+            yield RunObserved(item, _compare_with_base_of_pull(run, item, state) if item.number else run)
 
 
 def build_result_update_facts(pull: IssueId, state: State) -> tuple[Fact, ...]:
@@ -187,18 +153,12 @@ def build_result_update_facts(pull: IssueId, state: State) -> tuple[Fact, ...]:
     if head is None:
         return tuple(facts)
     runs = {_build_workflow_key(run): run for run in stored}
-    for owner in (
-        make_repository_item_id(pull.repo),
-        *_find_pulls_with_head(pull.repo, head, state),
-    ):
+    for owner in (make_repository_item_id(pull.repo), *_find_pulls_with_head(pull.repo, head, state)):
         for run in table.get(owner, ()):
             if run.commit == head and _is_newest_of_workflow(run, runs.values()):
                 runs[_build_workflow_key(run)] = _compare_with_base_of_pull(run, pull, state)
     base_runs = list_base_runs(pull, state)
-    compared = (
-        compare_with_base(_add_dependency_merge_time(run, pull, state), base_runs)
-        for run in runs.values()
-    )
+    compared = (compare_with_base(_add_dependency_merge_time(run, pull, state), base_runs) for run in runs.values())
     return (*facts, *(RunObserved(pull, run) for run in compared if run not in stored))
 
 
@@ -209,9 +169,7 @@ def _compare_with_base_of_pull(run: RunSnapshot, pull: IssueId, state: State) ->
     """
     if has_side_base(pull, state):
         run = replace(run, base_failure=None, base_fix=None)
-    return compare_with_base(
-        _add_dependency_merge_time(run, pull, state), list_base_runs(pull, state)
-    )
+    return compare_with_base(_add_dependency_merge_time(run, pull, state), list_base_runs(pull, state))
 
 
 def _add_dependency_merge_time(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:

@@ -73,9 +73,7 @@ class StoppedWorkflowWatcher(FeatureWorker):
         if context.is_upgrading or context.state.is_inaccessible(repository):
             return
         try:
-            if not await self._has_stopped(
-                repository.installation, repository.snapshot.name, failure.run
-            ):
+            if not await self._has_stopped(repository.installation, repository.snapshot.name, failure.run):
                 return
         except Outage:
             return  # The failure counts until the next question is answered.

@@ -62,9 +62,7 @@ class ResultWatcher(FeatureWorker):
             pull: facts for pull, facts in self._last_proposed_updates.items() if updates.get(pull)
         }
         return {
-            pull: facts
-            for pull, facts in updates.items()
-            if facts not in ((), self._last_proposed_updates.get(pull))
+            pull: facts for pull, facts in updates.items() if facts not in ((), self._last_proposed_updates.get(pull))
         }
 
     async def _propose_result_updates(self) -> None:
@@ -86,10 +84,7 @@ class ResultWatcher(FeatureWorker):
             if due_at <= context.now and rerun not in self._proposed_reruns:
                 self._proposed_reruns.add(rerun)
                 await context.propose(Received(rerun), f"rerun:{rerun.run}@{context.state.applied}")
-        return min(
-            (due_at for rerun, due_at in planned.items() if rerun not in self._proposed_reruns),
-            default=None,
-        )
+        return min((due_at for rerun, due_at in planned.items() if rerun not in self._proposed_reruns), default=None)
 
 
 def _find_pulls_to_recheck(state: State) -> list[IssueId]:

@@ -34,9 +34,7 @@ def build_extension_facts(interrupted: ClaimInterrupted, state: State) -> tuple[
     return (ClaimExtended(interrupted.item, Duration(lost_ms), counted_until),) if lost_ms else ()
 
 
-def list_uncompensated_absences(
-    item: IssueId, state: State, absences: Iterable[Period]
-) -> tuple[Period, ...]:
+def list_uncompensated_absences(item: IssueId, state: State, absences: Iterable[Period]) -> tuple[Period, ...]:
     """Return the periods of absence by which the claim of ``item`` has yet to be extended.
 
     They are taken from ecos's ``absences``, and from the time in which the item's repository was out of
@@ -44,11 +42,7 @@ def list_uncompensated_absences(
     """
     claim = CLAIMS.of(state)[item]
     repository = state.repositories.get(item.repo)
-    if (
-        repository is not None
-        and repository.absence is not None
-        and repository.absence.ended is not None
-    ):
+    if repository is not None and repository.absence is not None and repository.absence.ended is not None:
         absences = (*absences, (repository.absence.began, repository.absence.ended))
     periods = tuple(period for period in absences if period[1] > _find_compensation_start(claim))
     if not periods or claim.expires_at is None:

@@ -17,12 +17,7 @@ from bot.features.claims.teams.offers import StaffingChanged
 from bot.frozen import replace
 from bot.github import reader
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatherRequest,
-    GatherSources,
-    ask_github,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CommentWritten, CommitsPushed, Inbound, ItemChange, ItemWritten
@@ -68,13 +63,9 @@ def _list_activity_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
         case CommentWritten():
             yield from _record_not_planned_from_comment(inbound, state)
             claims = CLAIMS.of(state)
-            items = [
-                issue for issue in _list_affected_issues(inbound.item, state) if issue in claims
-            ]
+            items = [issue for issue in _list_affected_issues(inbound.item, state) if issue in claims]
             if inbound.imported:  # The comment may be older than the last sign of life.
-                items = [
-                    issue for issue in items if claims[issue].seen < inbound.comment.updated_at
-                ]
+                items = [issue for issue in items if claims[issue].seen < inbound.comment.updated_at]
             if items and inbound.source.sender.id != situation.own_user:
                 yield from _renew_claims_of_actor(items, inbound.source.sender, state)
                 is_new = not (inbound.edited or inbound.imported)
@@ -83,9 +74,7 @@ def _list_activity_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
         case ItemWritten(item=ItemSnapshot(kind=ItemKind.ISSUE)) if inbound.item.id in state.items:
             yield from _list_issue_change_facts(inbound, situation)
         case ItemWritten(source, item, imported=False):
-            yield from _renew_claims_of_actor(
-                _list_affected_issues(item, state), source.sender, state
-            )
+            yield from _renew_claims_of_actor(_list_affected_issues(item, state), source.sender, state)
         case CommitsPushed(source):
             yield from _renew_claims_of_actor(_list_issues_of_push(inbound), source.sender, state)
         case _:
@@ -112,9 +101,7 @@ def _record_not_planned_from_comment(written: CommentWritten, state: State) -> I
     """
     item = written.item.id
     stored = get_stored_marks(written.item.id, state)
-    is_closed = (
-        get_item_state(state, item) is ItemState.CLOSED and written.item.updated_at >= stored.at
-    )
+    is_closed = get_item_state(state, item) is ItemState.CLOSED and written.item.updated_at >= stored.at
     if written.not_planned and is_closed and not stored.marks.not_planned:
         yield MarksObserved(item, replace(stored, marks=replace(stored.marks, not_planned=True)))
 
@@ -129,9 +116,7 @@ def _list_affected_issues(item: ItemSnapshot, state: State) -> list[IssueId]:
         return [item.id]
     links = (link for link in state.links_of.get(item.id, ()) if link.source == item.id)
     named = dict.fromkeys(link.target for link in links if link.relation is not Relation.DEPENDS_ON)
-    return [issue for issue in named if may_readers_know(state, item.id.repo, issue.repo)][
-        :MAX_LINKED_ISSUES_PER_PULL
-    ]
+    return [issue for issue in named if may_readers_know(state, item.id.repo, issue.repo)][:MAX_LINKED_ISSUES_PER_PULL]
 
 
 def _list_issues_of_push(pushed: CommitsPushed) -> list[IssueId]:
@@ -147,9 +132,7 @@ def _renew_claims_of_actor(items: list[IssueId], actor: Actor, state: State) -> 
             yield ClaimRenewed(item)
 
 
-def _notify_holders_of_comment(
-    items: list[IssueId], written: CommentWritten, state: State
-) -> Iterator[Fact]:
+def _notify_holders_of_comment(items: list[IssueId], written: CommentWritten, state: State) -> Iterator[Fact]:
     """Yield a fact for each holder of ``items`` who should see this comment.
 
     Holders are not told of their own comments, but an agent is told of those of the person for whom it acts.
@@ -159,9 +142,7 @@ def _notify_holders_of_comment(
     for item in items:
         claim = CLAIMS.of(state).get(item)
         if claim is not None and origin.item in (item, claim.pull):
-            is_own_comment = claim.holder.has_login(sender.login) and (
-                sender.bot or not claim.holder.agent
-            )
+            is_own_comment = claim.holder.has_login(sender.login) and (sender.bot or not claim.holder.agent)
             if not is_own_comment:
                 yield HolderAddressed(item, origin, sender.login)
 
@@ -176,9 +157,7 @@ def _list_issue_change_facts(written: ItemWritten, situation: Situation) -> Iter
     holder_login = claim.holder.login if claim and not claim.holder.agent else None
     new_marks = _update_marks(written, old_marks, holder_login, situation)
     if is_closed:
-        new_marks = replace(
-            new_marks, ours=()
-        )  # Whoever stays assigned holds the issue if it is reopened.
+        new_marks = replace(new_marks, ours=())  # Whoever stays assigned holds the issue if it is reopened.
     if new_marks != old_marks:
         yield MarksObserved(item, new_marks)
     if (is_closed or new_marks.manual_assignees) and has_lapses(item, state):
@@ -190,15 +169,11 @@ def _list_issue_change_facts(written: ItemWritten, situation: Situation) -> Iter
         yield ClaimEnded(item, End.MERGED if pull and not pull.is_open_pull else End.CLOSED)
     elif new_marks.manual_assignees:
         yield ClaimEnded(item, End.ASSIGNED)
-    elif (
-        holder_login is not None and holder_login not in new_marks.ours
-    ):  # somebody unassigned the holder
+    elif holder_login is not None and holder_login not in new_marks.ours:  # somebody unassigned the holder
         yield ClaimEnded(item, End.REMOVED)
 
 
-def _update_marks(
-    written: ItemWritten, stored: StoredMarks, holder: str | None, situation: Situation
-) -> StoredMarks:
+def _update_marks(written: ItemWritten, stored: StoredMarks, holder: str | None, situation: Situation) -> StoredMarks:
     """Return the issue's newest marks (assignees and labels) after this webhook.
 
     An assignment counts as ecos's own if ecos made it last, or is about to make it for the ``holder``.

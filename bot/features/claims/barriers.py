@@ -55,9 +55,7 @@ class BarrierChecker:
         profile = build_roster(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
         """The number of issues that the worker may hold at once, or ``None`` if there is no limit."""
-        self._worker_skills = (
-            {hash_skill(skill) for skill, _ in profile.skills} if profile else set()
-        )
+        self._worker_skills = {hash_skill(skill) for skill, _ in profile.skills} if profile else set()
         self._roster_skills = {*collect_roster_skills(state)} if rules.obey_roster else set()
 
     def find_barrier(self, item: IssueId) -> AgentBarrier | None:
@@ -80,11 +78,7 @@ class RunnerBarrierChecker(BarrierChecker):
     """Finds the barriers that keep a runner from issues."""
 
     def __init__(
-        self,
-        worker: ClaimHolder,
-        state: State,
-        skills: Collection[str],
-        requested_issue: IssueId | None,
+        self, worker: ClaimHolder, state: State, skills: Collection[str], requested_issue: IssueId | None
     ) -> None:
         super().__init__(worker, state)
         self._profile_skills = skills
@@ -130,9 +124,7 @@ def collect_roster_skills(state: State) -> dict[str, str]:
     return {hash_skill(skill): skill for profile in all_profiles for skill, _ in profile.skills}
 
 
-def collect_required_skills(
-    item: IssueId, known_skills: Collection[str], state: State
-) -> frozenset[str]:
+def collect_required_skills(item: IssueId, known_skills: Collection[str], state: State) -> frozenset[str]:
     """Return the digests of the skills that the labels of ``item`` require.
 
     A plain label counts as a skill if it is among ``known_skills``.
@@ -145,7 +137,5 @@ def list_agent_issues(state: State) -> list[IssueId]:
     """Return the open issues that the policy lets an agent take once they are ready."""
     issues = (item for item in state.items if is_open_issue_in_served_repo(item, state))
     return sorted(
-        item
-        for item in issues
-        if find_policy_barrier(item, state) is None and not is_manual_step(item, state)
+        item for item in issues if find_policy_barrier(item, state) is None and not is_manual_step(item, state)
     )

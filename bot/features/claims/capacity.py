@@ -11,9 +11,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 
 
-def find_capacity_barrier(
-    worker: ClaimHolder, out_of_reach: Collection[IssueId], state: State
-) -> AgentBarrier | None:
+def find_capacity_barrier(worker: ClaimHolder, out_of_reach: Collection[IssueId], state: State) -> AgentBarrier | None:
     """Return the barrier that applies if ``worker`` has no capacity for another claim, or None.
 
     Claims that are in review or ``out_of_reach`` use no capacity. All instances of an agent share its capacity,
@@ -24,17 +22,13 @@ def find_capacity_barrier(
         return None
     instance = None if worker.agent in get_configured_profiles(state) else worker.instance
     claims = list_agent_claims(worker.agent, state, instance)
-    load = sum(
-        bool(claim.expires_at) and item not in out_of_reach for item, claim in claims.items()
-    )
+    load = sum(bool(claim.expires_at) and item not in out_of_reach for item, claim in claims.items())
     if load < capacity:
         return None
     return AgentBarrier.NO_CAPACITY if capacity else AgentBarrier.PAUSED
 
 
-def list_claims_out_of_reach(
-    agent: str, repositories: Collection[RepoId], state: State
-) -> tuple[IssueId, ...]:
+def list_claims_out_of_reach(agent: str, repositories: Collection[RepoId], state: State) -> tuple[IssueId, ...]:
     """Return the issues that ``agent`` holds outside of the ``repositories`` in which it may work now."""
     return tuple(item for item in list_agent_claims(agent, state) if item.repo not in repositories)
 

@@ -47,11 +47,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor, RepositorySnapshot
-from bot.state.feature_tables.agents import (
-    AgentConsent,
-    find_agent_by_name,
-    find_agent_repositories,
-)
+from bot.state.feature_tables.agents import AgentConsent, find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -151,10 +147,7 @@ COMMAND_SPECS = (
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.DURATION),
         build=lambda filled: Claim(filled.target, filled.duration),
-        words=lambda command: (
-            *item_words(command.target),
-            *format_duration_argument(command.duration),
-        ),
+        words=lambda command: (*item_words(command.target), *format_duration_argument(command.duration)),
         usage="/ecos claim [<item>] [for <hours>h|<days>d]",
         examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
         aliases=("assign me", "assign @me", "assign me to", "assign to me"),
@@ -192,9 +185,7 @@ def _handle_ready(command: Ready, speaker: Speaker, situation: Situation) -> Com
     return CommandAnswer(ReadyShown(plan, worker, required_labels, excluded_labels))
 
 
-def _handle_issue_command(
-    command: IssueCommand, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_issue_command(command: IssueCommand, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Carry out ``/ecos claim``, ``/ecos release`` or ``/ecos done``, or answer with a refusal."""
     state = situation.known
     verb = WorkCallVerb(type(command).__name__.lower())
@@ -203,9 +194,7 @@ def _handle_issue_command(
         return CommandAnswer(item)
     right = get_speaker_right(item.repo, speaker, situation)
     if not right.is_at_least(Permission.TRIAGE):
-        return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage")
-        )
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
     if speaker.shown not in (None, identify_wait_for_person(item, state)):
         return CommandAnswer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
     caller = build_claim_holder(speaker, state)
@@ -217,38 +206,25 @@ def _handle_issue_command(
         and speaker.is_late_and_written_before(claim.began)
     ):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, verb.value))
-    if claim and claim.holder.is_same_agent_or_person(
-        caller
-    ):  # A comment does not name the agent's instance.
+    if claim and claim.holder.is_same_agent_or_person(caller):  # A comment does not name the agent's instance.
         caller = replace(caller, instance=claim.holder.instance)
     token = claim.token if claim and claim.holder.is_same(caller) else None
     duration = command.duration if isinstance(command, Claim) else None
     if duration and duration > MAX_CLAIM_DURATION:
         return CommandAnswer(WorkRefused(item, WorkRefusalReason.TOO_LONG))
     call = WorkCalled(
-        item,
-        WorkCallVerb.RENEW if verb is WorkCallVerb.CLAIM and token else verb,
-        caller,
-        token,
-        duration,
+        item, WorkCallVerb.RENEW if verb is WorkCallVerb.CLAIM and token else verb, caller, token, duration
     )
     is_holders_account = claim is not None and claim.holder.has_login(caller.login)
     outcome = evaluate_work_call(
-        call,
-        state,
-        situation.now,
-        is_maintainer=is_holders_account or right.is_at_least(Permission.MAINTAIN),
+        call, state, situation.now, is_maintainer=is_holders_account or right.is_at_least(Permission.MAINTAIN)
     )
     if isinstance(outcome, WorkRefused):
         return CommandAnswer(outcome)
     state = (
-        situation.with_facts_applied(outcome).known
-        if call.verb is WorkCallVerb.CLAIM and not caller.agent
-        else state
+        situation.with_facts_applied(outcome).known if call.verb is WorkCallVerb.CLAIM and not caller.agent else state
     )
-    work = build_work_for_readers(
-        state, speaker.repository.id if speaker.repository else None, situation.now
-    )
+    work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None, situation.now)
     if refusal := find_status_refusal(call, work):
         return CommandAnswer(refusal)
     if call.verb is WorkCallVerb.CLAIM and (barred := _find_agent_refusal(call, situation)):
@@ -276,11 +252,7 @@ def _find_agent_refusal(call: WorkCalled, situation: Situation) -> WorkBarred | 
 
 def _list_read_keys(command: IssueCommand, thread: IssueId | None, state: State) -> Iterator[str]:
     repository = state.repositories.get(thread.repo) if thread else None
-    item = (
-        predict_command_item(command.target, thread, repository.snapshot, state)
-        if thread and repository
-        else None
-    )
+    item = predict_command_item(command.target, thread, repository.snapshot, state) if thread and repository else None
     return map(make_item_key, find_items_to_read_for_status(item, state) if item else ())
 
 
@@ -296,19 +268,13 @@ def _build_issue_command_subject(command: IssueCommand) -> CommandSubject:
     items = (command.target,)
     match command:
         case Claim():
-            return CommandSubject(
-                items, (LateCommandSkipReason.CLOSED,), matter="work", lasts=command.duration
-            )
+            return CommandSubject(items, (LateCommandSkipReason.CLOSED,), matter="work", lasts=command.duration)
         case Release():
             return CommandSubject(items, matter="work", undoes=True)
         case Done():
             return CommandSubject(
                 items,
-                (
-                    LateCommandSkipReason.CLOSED,
-                    LateCommandSkipReason.REOPENED,
-                    LateCommandSkipReason.EDITED,
-                ),
+                (LateCommandSkipReason.CLOSED, LateCommandSkipReason.REOPENED, LateCommandSkipReason.EDITED),
                 matter="work",
             )
 
@@ -325,9 +291,7 @@ def _handle_agent_consent(command: Agent, speaker: Speaker, situation: Situation
     if agent is None or (agent.user or "").casefold() != provenance.login.casefold():
         return CommandAnswer(ConsentNoted(), failed=True)
     consent = None if command.stop else AgentConsent(agent, Actor(provenance.by, provenance.login))
-    return CommandAnswer(
-        ConsentNoted(agent.name, not command.stop), (ConsentChanged(agent.name, consent),)
-    )
+    return CommandAnswer(ConsentNoted(agent.name, not command.stop), (ConsentChanged(agent.name, consent),))
 
 
 COMMAND_HANDLERS = (

@@ -15,12 +15,7 @@ CLAIM_CHANGED_EVENT = "claim.changed"
 CLAIM_COMMENTED_EVENT = "claim.commented"
 CLAIM_REVIEWED_EVENT = "claim.reviewed"
 CLAIM_BLOCKER_EVENT = "claim.blocker"
-CLAIM_EVENT_TYPES = (
-    CLAIM_CHANGED_EVENT,
-    CLAIM_COMMENTED_EVENT,
-    CLAIM_REVIEWED_EVENT,
-    CLAIM_BLOCKER_EVENT,
-)
+CLAIM_EVENT_TYPES = (CLAIM_CHANGED_EVENT, CLAIM_COMMENTED_EVENT, CLAIM_REVIEWED_EVENT, CLAIM_BLOCKER_EVENT)
 OFFER_CHANGED_EVENT = "offer.changed"
 
 
@@ -58,31 +53,21 @@ def _list_events_of_fact(fact: Fact, transition: StateTransition) -> Iterator[Ch
     data = {"holder": str(claim.holder)}
     match fact:
         case ItemClaimed():
-            yield Change(
-                CLAIM_CHANGED_EVENT, item, data=data | {"status": ClaimStage.CLAIMED.value}
-            )
+            yield Change(CLAIM_CHANGED_EVENT, item, data=data | {"status": ClaimStage.CLAIMED.value})
         case ClaimStaged(_, status) | ClaimEnded(_, status):
             inbox = None if status in (ClaimStage.DONE, End.RELEASED) else claim.holder.inbox
-            yield Change(
-                CLAIM_CHANGED_EVENT, item, data=data | {"status": status.value}, inbox=inbox
-            )
+            yield Change(CLAIM_CHANGED_EVENT, item, data=data | {"status": status.value}, inbox=inbox)
         case HolderAddressed(_, origin, login):
             data |= {"by": login, "comment": build_comment_anchor(origin.comment)}
             pull = None if origin.item == item else origin.item
             yield Change(
-                CLAIM_REVIEWED_EVENT if pull else CLAIM_COMMENTED_EVENT,
-                item,
-                pull,
-                data,
-                inbox=claim.holder.inbox,
+                CLAIM_REVIEWED_EVENT if pull else CLAIM_COMMENTED_EVENT, item, pull, data, inbox=claim.holder.inbox
             )
 
 
 def _list_offer_events(transition: StateTransition) -> Iterator[Change]:
     """Yield an event for each offer of an issue to a worker that one log entry makes or ends."""
-    if OFFERS.of(transition.before) is OFFERS.of(transition.after) or not isinstance(
-        transition.payload, Decided
-    ):
+    if OFFERS.of(transition.before) is OFFERS.of(transition.after) or not isinstance(transition.payload, Decided):
         return
     for fact in transition.payload.facts:
         if not isinstance(fact, (OfferSet, ItemClaimed)):
@@ -93,19 +78,9 @@ def _list_offer_events(transition: StateTransition) -> Iterator[Change]:
             end = fact.end if isinstance(fact, OfferSet) else OfferEnd.TAKEN
             is_accepted = isinstance(fact, ItemClaimed) and str(fact.holder) == old_worker
             data = {"worker": old_worker, "offer": end.value}
-            yield Change(
-                OFFER_CHANGED_EVENT, fact.item, data=data, inbox=None if is_accepted else old_worker
-            )
+            yield Change(OFFER_CHANGED_EVENT, fact.item, data=data, inbox=None if is_accepted else old_worker)
         if new_worker and old_worker != new_worker:
-            yield Change(
-                OFFER_CHANGED_EVENT,
-                fact.item,
-                data={"worker": new_worker, "offer": "made"},
-                inbox=new_worker,
-            )
+            yield Change(OFFER_CHANGED_EVENT, fact.item, data={"worker": new_worker, "offer": "made"}, inbox=new_worker)
 
 
-EVENTS = (
-    EventSource(CLAIM_EVENT_TYPES, _list_claim_events),
-    EventSource((OFFER_CHANGED_EVENT,), _list_offer_events),
-)
+EVENTS = (EventSource(CLAIM_EVENT_TYPES, _list_claim_events), EventSource((OFFER_CHANGED_EVENT,), _list_offer_events))

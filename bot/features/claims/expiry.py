@@ -73,9 +73,7 @@ def _build_holder_notice(change: Fact, claim: Claim, now: Instant) -> Message | 
     if claim.holder.agent:
         return None
     match change:
-        case ClaimStaged(stage=ClaimStage.ENDING) if (
-            claim.expires_at is not None and now < claim.expires_at
-        ):
+        case ClaimStaged(stage=ClaimStage.ENDING) if claim.expires_at is not None and now < claim.expires_at:
             return ClaimEnding(claim.holder.login, claim.expires_at)
         case ClaimEnded(end=End.EXPIRED | End.UNMERGED as end):
             return ClaimLost(claim.holder.login, expired=end is End.EXPIRED)
@@ -100,8 +98,7 @@ def list_automatic_changes(due: ClaimDue, state: State, now: Instant) -> tuple[F
         # The other installation does not know this claim, and gives the issue to an agent of its own.
         return (ClaimEnded(item, End.REMOVED),)
     if claim.is_repairing and any(
-        closer == claim.pull and has_unrepaired_cause(closer, state)
-        for closer in find_closing_items(item, state)
+        closer == claim.pull and has_unrepaired_cause(closer, state) for closer in find_closing_items(item, state)
     ):
         return _list_timeout_changes(due, claim, now)
     if pull is not None:
@@ -131,9 +128,7 @@ def _list_timeout_changes(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fa
     return (ClaimEnded(item, End.EXPIRED),) if due.may_expire else ()
 
 
-def _list_changes_after_review(
-    item: IssueId, holder: ClaimHolder, pull: IssueId, state: State
-) -> tuple[Fact, ...]:
+def _list_changes_after_review(item: IssueId, holder: ClaimHolder, pull: IssueId, state: State) -> tuple[Fact, ...]:
     """Return the facts for a claim whose pull request is no longer in review and was not merged.
 
     The claim ends, unless the pull request was somebody else's or no longer closes ``item``.
@@ -182,9 +177,7 @@ class ClaimWatcher(FeatureWorker):
         context.watch_state(lambda _: context.active_since, changed)
         while True:
             if due := self._list_due_inbounds():
-                await scheduler.run_concurrently(
-                    [self._propose_decision(inbound) for inbound in due]
-                )
+                await scheduler.run_concurrently([self._propose_decision(inbound) for inbound in due])
             scanned_at = context.now
             claims = CLAIMS.of(context.state).values()
             wake_times = (
@@ -197,11 +190,7 @@ class ClaimWatcher(FeatureWorker):
                 wake_times += (context.compute_next_poll_time(),)
             await changed.wait(
                 min(
-                    (
-                        wake_at
-                        for wake_at in wake_times
-                        if wake_at and wake_at > scanned_at - MIN_SCAN_INTERVAL
-                    ),
+                    (wake_at for wake_at in wake_times if wake_at and wake_at > scanned_at - MIN_SCAN_INTERVAL),
                     default=None,
                 )
             )
@@ -211,11 +200,7 @@ class ClaimWatcher(FeatureWorker):
         """Return an inbound for each claim that needs a decision and is not already waiting for one."""
         context = self._context
         now = self._context.now
-        waiting = {
-            inbound.item
-            for inbound in context.inbounds.values()
-            if isinstance(inbound, ClaimTimerInbound)
-        }
+        waiting = {inbound.item for inbound in context.inbounds.values() if isinstance(inbound, ClaimTimerInbound)}
         items = sorted(item for item in CLAIMS.of(context.state) if item not in waiting)
         return [due for item in items if (due := self._find_due_inbound(item, now)) is not None]
 
@@ -235,15 +220,10 @@ class ClaimWatcher(FeatureWorker):
                 return ClaimInterrupted(item, periods)
             deadline = find_next_deadline(claim)
             if deadline is not None and deadline <= now:
-                if not context.has_polled_until(
-                    Instant(0) if claim.holder.agent else deadline, item.repo
-                ):
+                if not context.has_polled_until(Instant(0) if claim.holder.agent else deadline, item.repo):
                     due = ClaimDue(item, may_expire=False)
                     now = Instant(deadline - 1)
-                elif (
-                    claim.stage is ClaimStage.CLAIMED
-                    and now - max(deadline, claim.extended_at) > MAX_WARNING_DELAY
-                ):
+                elif claim.stage is ClaimStage.CLAIMED and now - max(deadline, claim.extended_at) > MAX_WARNING_DELAY:
                     return ClaimInterrupted(item, ((deadline, now),))
         return due if list_automatic_changes(due, state, now) else None
 

@@ -44,9 +44,7 @@ class WorkerNote:
     text: TextId
 
 
-NOTES = FeatureTable(
-    "notes", IssueId, tuple[WorkerNote, ...], carried=lambda old, new: old + (new or ())
-)
+NOTES = FeatureTable("notes", IssueId, tuple[WorkerNote, ...], carried=lambda old, new: old + (new or ()))
 EXPIRED_CLAIMS = FeatureTable("lapsed", IssueId, Claim)
 """The table of expired claims, which their holders may still take back.
 
@@ -217,12 +215,7 @@ def _set_assignment_ownership(
     branch: State, item: IssueId, holder: ClaimHolder, is_made_by_ecos: bool, index: Index
 ) -> None:
     """Record whether the assignment of ``holder`` to ``item`` is one that ecos maintains because of a claim."""
-    MARKS.put(
-        branch,
-        item,
-        get_stored_marks(item, branch).set_assigned_by_ecos(holder.login, is_made_by_ecos),
-        index,
-    )
+    MARKS.put(branch, item, get_stored_marks(item, branch).set_assigned_by_ecos(holder.login, is_made_by_ecos), index)
 
 
 def _fold_claim_renewed(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
@@ -262,9 +255,7 @@ def _fold_claim_ended(branch: State, fact: ClaimEnded, index: Index, now: Instan
     if claim and fact.end is End.EXPIRED:
         EXPIRED_CLAIMS.put(branch, fact.item, claim, index)
     if fact.end is End.EXPIRED:
-        EXPIRED_CLAIM_COUNTS.put(
-            branch, fact.item, EXPIRED_CLAIM_COUNTS.of(branch).get(fact.item, 0) + 1, index
-        )
+        EXPIRED_CLAIM_COUNTS.put(branch, fact.item, EXPIRED_CLAIM_COUNTS.of(branch).get(fact.item, 0) + 1, index)
     if fact.given_back and claim and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
         agents = (*GIVEN_BACK_BY.of(branch).get(fact.item, ()), claim.holder.agent)
         GIVEN_BACK_BY.put(branch, fact.item, agents, index)
@@ -299,10 +290,7 @@ def _fold_notes_copied(branch: State, fact: NotesCopied, index: Index, now: Inst
         NOTES.put(branch, fact.item, copied, index)
     if questions := QUESTIONS.of(branch).get(fact.item):
         QUESTIONS.put(
-            branch,
-            fact.item,
-            tuple(_replace_question_texts(question, copies) for question in questions),
-            index,
+            branch, fact.item, tuple(_replace_question_texts(question, copies) for question in questions), index
         )
 
 
@@ -325,11 +313,7 @@ def _fold_marks_observed(branch: State, fact: MarksObserved, index: Index, now: 
     MARKS.put(branch, fact.item, fact.marked, index)
     if approved and not find_current_approval(fact.item, branch):
         APPROVALS.drop(branch, fact.item, index)
-    if (
-        fact.item in RUN_REQUESTS.of(branch)
-        and had_label
-        and lacks_required_label(fact.item, branch)
-    ):
+    if fact.item in RUN_REQUESTS.of(branch) and had_label and lacks_required_label(fact.item, branch):
         RUN_REQUESTS.drop(branch, fact.item, index)
 
 
@@ -346,17 +330,14 @@ def _frees_item(fact: MarksObserved, state: State) -> bool:
     hold_labels = [*repo_settings.get_hold_labels(state, repository.snapshot)]
     blocked_label = repo_settings.get_blocked_label(state, fact.item.repo)
     has_dependency = any(
-        link.relation is Relation.DEPENDS_ON and link.source == fact.item
-        for link in state.links_of.get(fact.item, ())
+        link.relation is Relation.DEPENDS_ON and link.source == fact.item for link in state.links_of.get(fact.item, ())
     )
     if blocked_label and not has_dependency:  # Otherwise the end of the dependency gives the time.
         hold_labels.append(blocked_label)
     return any(hash_label_as_skill(label) in removed_labels for label in hold_labels)
 
 
-def _fold_agent_registered(
-    branch: State, fact: AgentRegistered, index: Index, now: Instant
-) -> None:
+def _fold_agent_registered(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
     if fact.agent is None:
         AGENTS.drop(branch, fact.name, index)
         PROFILES.drop(branch, fact.name, index)

@@ -1,16 +1,6 @@
 """Registers claims, holds, discoveries and offers with the core."""
 
-from bot.features.claims import (
-    activity,
-    expiry,
-    hold_facts,
-    instances,
-    issue_events,
-    paths,
-    rules,
-    transfer,
-    writes,
-)
+from bot.features.claims import activity, expiry, hold_facts, instances, issue_events, paths, rules, transfer, writes
 from bot.features.claims.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.claims.discoveries import filing, placing, rediscovery
 from bot.features.claims.events import EVENTS
@@ -66,12 +56,7 @@ CLAIMING = Feature(
         *paths.LOG_DESCRIPTIONS,
         *offers.LOG_DESCRIPTIONS,
     ),
-    write_kinds=(
-        *writes.WRITE_KINDS,
-        filing.WRITE_KIND,
-        ending.WRITE_KIND,
-        confirmation.WRITE_KIND,
-    ),
+    write_kinds=(*writes.WRITE_KINDS, filing.WRITE_KIND, ending.WRITE_KIND, confirmation.WRITE_KIND),
     maintained_aspects=(writes.KEPT_LABEL,),
     receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(

@@ -14,9 +14,7 @@ if it has nothing to do with the item.
 FULL_TEXT_READERS = Registry[FullTextReader]()
 
 
-def read_full_text(
-    item: IssueId, description: str, state: State, get_text: TextLookup
-) -> str | None:
+def read_full_text(item: IssueId, description: str, state: State, get_text: TextLookup) -> str | None:
     """Return the full text behind the readable ``description`` of ``item``, or None if no feature has one."""
     texts = (read(item, description, state, get_text) for read in FULL_TEXT_READERS.rows)
     return next(filter(None, texts), None)

@@ -12,12 +12,7 @@ from bot.record.message import Message
 from bot.record.payload import Done
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.feature_tables.holds import (
-    QUESTIONS,
-    AgentQuestion,
-    QuestionAnswer,
-    find_unsettled_question,
-)
+from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, QuestionAnswer, find_unsettled_question
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
@@ -213,18 +208,12 @@ class CycleRefused(Message):
 
 
 def _fold_question_asked(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    question = AgentQuestion(
-        fact.by, now, fact.text, fact.not_planned, unchanged_in=fact.unchanged_in
-    )
+    question = AgentQuestion(fact.by, now, fact.text, fact.not_planned, unchanged_in=fact.unchanged_in)
     _append_question(branch, fact.item, question, index)
 
 
-def _fold_question_recognised(
-    branch: State, fact: QuestionRecognised, index: Index, now: Instant
-) -> None:
-    question = AgentQuestion(
-        fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True
-    )
+def _fold_question_recognised(branch: State, fact: QuestionRecognised, index: Index, now: Instant) -> None:
+    question = AgentQuestion(fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True)
     _append_question(branch, fact.item, question, index)
 
 
@@ -233,15 +222,11 @@ def _append_question(branch: State, item: IssueId, question: AgentQuestion, inde
     QUESTIONS.put(branch, item, questions[-MAX_QUESTIONS_PER_ISSUE:], index)
 
 
-def _replace_last_question(
-    branch: State, item: IssueId, question: AgentQuestion, index: Index
-) -> None:
+def _replace_last_question(branch: State, item: IssueId, question: AgentQuestion, index: Index) -> None:
     QUESTIONS.put(branch, item, (*QUESTIONS.of(branch)[item][:-1], question), index)
 
 
-def _fold_question_answered(
-    branch: State, fact: QuestionAnswered, index: Index, now: Instant
-) -> None:
+def _fold_question_answered(branch: State, fact: QuestionAnswered, index: Index, now: Instant) -> None:
     if questions := QUESTIONS.of(branch).get(fact.item):
         _replace_last_question(branch, fact.item, replace(questions[-1], answer=fact.answer), index)
 
@@ -259,17 +244,13 @@ def _fold_stop_lifted(branch: State, fact: StopLifted, index: Index, now: Instan
         REMOVED_WORK.put(branch, fact.item, replace(removed, is_released=True), index)
 
 
-def _record_question_comment(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_question_comment(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Once the reply with a question is posted, store the id of its comment in the question."""
     reply = pending.action
     if isinstance(reply, Reply) and (question := find_unsettled_question(reply.item, branch)):
         posts = (message for message in reply.messages if isinstance(message, QuestionPosted))
         if any(post.text == question.text for post in posts):
-            _replace_last_question(
-                branch, reply.item, replace(question, comment=done.comment), index
-            )
+            _replace_last_question(branch, reply.item, replace(question, comment=done.comment), index)
 
 
 FOLDS = (
@@ -277,9 +258,6 @@ FOLDS = (
     FactFold(QuestionAsked, _fold_question_asked),
     FactFold(QuestionRecognised, _fold_question_recognised),
     FactFold(QuestionAnswered, _fold_question_answered),
-    FactFold(
-        QuestionSettled,
-        lambda branch, fact, index, now: settle_last_question(branch, fact.item, index),
-    ),
+    FactFold(QuestionSettled, lambda branch, fact, index, now: settle_last_question(branch, fact.item, index)),
 )
 RECEIPT = ReceiptHandler(Reply, _record_question_comment)

@@ -41,6 +41,5 @@ def _fold_claim_moved(branch: State, fact: ClaimMoved, index: Index, now: Instan
 
 FOLD = FactFold(ClaimMoved, _fold_claim_moved)
 LOG_DESCRIPTION = LogDescription(
-    ClaimMoved,
-    lambda fact, log: f"the claim of {log.format_item(fact.item)} moved to another instance",
+    ClaimMoved, lambda fact, log: f"the claim of {log.format_item(fact.item)} moved to another instance"
 )

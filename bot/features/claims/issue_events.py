@@ -5,12 +5,7 @@ overlap.
 from collections.abc import Iterator
 
 from bot.features.claims.barriers import find_policy_barrier
-from bot.features.claims.paths import (
-    CLAIMED_PATHS,
-    PathsSet,
-    find_overlapping_positions,
-    list_paths_of_other_holders,
-)
+from bot.features.claims.paths import CLAIMED_PATHS, PathsSet, find_overlapping_positions, list_paths_of_other_holders
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, StateTransition
 from bot.state.feature_tables.approvals import find_current_approval
@@ -40,13 +35,7 @@ def _list_ready_events(transition: StateTransition) -> Iterator[Change]:
         openings += compute_work_transition(transition).announce_ready(item)
     for opening in openings:
         if opening.item.repo not in transition.before.imports:
-            yield Change(
-                READY_EVENT,
-                opening.item,
-                opening.other,
-                also=opening.repos,
-                unless_all=opening.unless_all,
-            )
+            yield Change(READY_EVENT, opening.item, opening.other, also=opening.repos, unless_all=opening.unless_all)
 
 
 def _list_newly_admitted_issues(transition: StateTransition) -> list[IssueId]:
@@ -61,11 +50,7 @@ def _list_newly_admitted_issues(transition: StateTransition) -> list[IssueId]:
         for item in {*find_items_touched_by_log_entry(before, transition.payload)}
         if item in before.items and item in after.items and not find_policy_barrier(item, after)
         if find_policy_barrier(item, before)
-        or (
-            rules.skip_unreadable
-            and find_current_approval(item, after)
-            and not find_current_approval(item, before)
-        )
+        or (rules.skip_unreadable and find_current_approval(item, after) and not find_current_approval(item, before))
     )
 
 
@@ -75,23 +60,14 @@ def _list_edit_events(transition: StateTransition) -> Iterator[Change]:
     if not claims or transition.before.items is transition.after.items:
         return
     for item in sorted(
-        {
-            item
-            for item in find_items_touched_by_log_entry(transition.before, transition.payload)
-            if item in claims
-        }
+        {item for item in find_items_touched_by_log_entry(transition.before, transition.payload) if item in claims}
     ):
         old = transition.before.items.get(item)
         new = transition.after.items.get(item)
         if old and new and (old.title, old.body) != (new.title, new.body):
             holder = claims[item].holder
-            data: dict[str, Scalar] = {
-                "title": old.title != new.title,
-                "body": old.body != new.body,
-            }
-            yield Change(
-                CLAIM_EDITED_EVENT, item, data=data | {"holder": str(holder)}, inbox=holder.inbox
-            )
+            data: dict[str, Scalar] = {"title": old.title != new.title, "body": old.body != new.body}
+            yield Change(CLAIM_EDITED_EVENT, item, data=data | {"holder": str(holder)}, inbox=holder.inbox)
 
 
 def _list_overlap_events(transition: StateTransition) -> Iterator[Change]:
@@ -109,9 +85,7 @@ def _list_overlap_events(transition: StateTransition) -> Iterator[Change]:
         for item, paths in list_paths_of_other_holders(fact.item, transition.after):
             shared = find_overlapping_positions(paths, fact.paths)
             holder = claims[item].holder
-            if {*shared}.difference(
-                find_overlapping_positions(paths, earlier_paths) if earlier_paths else ()
-            ):
+            if {*shared}.difference(find_overlapping_positions(paths, earlier_paths) if earlier_paths else ()):
                 data = {"holder": str(holder), "by": str(claims[fact.item].holder)}
                 yield Change(CLAIM_OVERLAP_EVENT, item, fact.item, data, inbox=holder.inbox)
 

@@ -62,12 +62,7 @@ CONTEXT = Tool(
     for_runs=True,
 )
 NOTE = Tool(
-    "work.note",
-    types.Note,
-    Outcome,
-    lambda bot: _get_claim_tools(bot).add_note,
-    title="Leave a note",
-    for_runs=True,
+    "work.note", types.Note, Outcome, lambda bot: _get_claim_tools(bot).add_note, title="Leave a note", for_runs=True
 )
 DISCOVERED = Tool(
     "work.discovered",
@@ -78,11 +73,7 @@ DISCOVERED = Tool(
     for_runs=True,
 )
 RELEASE = Tool(
-    "work.release",
-    types.Release,
-    Outcome,
-    lambda bot: _get_claim_tools(bot).release_claim,
-    title="Release a claim",
+    "work.release", types.Release, Outcome, lambda bot: _get_claim_tools(bot).release_claim, title="Release a claim"
 )
 BLOCK = Tool(
     "work.block",
@@ -117,20 +108,8 @@ INBOX = Tool(
     title="Read the inbox",
 )
 
-ANSWER = Operation(
-    "questions.answer",
-    types.Answer,
-    str,
-    lambda bot: _get_claim_tools(bot).answer_question,
-    slow=True,
-)
+ANSWER = Operation("questions.answer", types.Answer, str, lambda bot: _get_claim_tools(bot).answer_question, slow=True)
 
-ADD_AGENT = Operation(
-    "agents.add", AgentRow, AddAgentResult, lambda bot: _get_agent_registry(bot).add_agent
-)
-LIST_AGENTS = Operation(
-    "agents.list", Nothing, list[AgentRow], lambda bot: _get_agent_registry(bot).list_agents, READS
-)
-REVOKE_AGENT = Operation(
-    "agents.revoke", NameArguments, str, lambda bot: _get_agent_registry(bot).revoke_agent
-)
+ADD_AGENT = Operation("agents.add", AgentRow, AddAgentResult, lambda bot: _get_agent_registry(bot).add_agent)
+LIST_AGENTS = Operation("agents.list", Nothing, list[AgentRow], lambda bot: _get_agent_registry(bot).list_agents, READS)
+REVOKE_AGENT = Operation("agents.revoke", NameArguments, str, lambda bot: _get_agent_registry(bot).revoke_agent)

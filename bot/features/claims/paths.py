@@ -57,9 +57,7 @@ class PathsSet(Fact):
 
 def digest_path(segments: Sequence[str]) -> str:
     """Return the digest of a path, such that a folder's digest is a prefix of the digests of everything in it."""
-    return "".join(
-        sha256(segment.encode()).hexdigest()[:DIGEST_CHARS_PER_SEGMENT] for segment in segments
-    )
+    return "".join(sha256(segment.encode()).hexdigest()[:DIGEST_CHARS_PER_SEGMENT] for segment in segments)
 
 
 def find_overlapping_positions(own: ClaimPaths, other: ClaimPaths) -> list[int]:
@@ -100,18 +98,13 @@ def record_reported_paths(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((*facts, TerminalCommandAnswered(())))
 
 
-FOLD = FactFold(
-    PathsSet, lambda state, fact, index, _: CLAIMED_PATHS.put(state, fact.item, fact.paths, index)
-)
+FOLD = FactFold(PathsSet, lambda state, fact, index, _: CLAIMED_PATHS.put(state, fact.item, fact.paths, index))
 LOG_DESCRIPTIONS = (
     LogDescription(
-        PathsReported,
-        lambda inbound, log: f"the holder of {log.format_item(inbound.item)} named its paths",
+        PathsReported, lambda inbound, log: f"the holder of {log.format_item(inbound.item)} named its paths"
     ),
     LogDescription(
         PathsSet,
-        lambda fact, log: (
-            f"the work on {log.format_item(fact.item)} changes {log.quote_text(fact.paths.text)}"
-        ),
+        lambda fact, log: f"the work on {log.format_item(fact.item)} changes {log.quote_text(fact.paths.text)}",
     ),
 )

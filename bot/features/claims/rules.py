@@ -41,27 +41,13 @@ from bot.state.feature_tables.claims import (
     find_closing_pull,
     find_pull_that_lost_work,
 )
-from bot.state.feature_tables.holds import (
-    QuestionAnswer,
-    find_open_question,
-    list_excess_release_times,
-)
+from bot.state.feature_tables.holds import QuestionAnswer, find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
-from bot.vocabulary import (
-    DAY,
-    FOREVER,
-    HOUR,
-    Duration,
-    Instant,
-    IssueId,
-    Permission,
-    Relation,
-    TextId,
-)
+from bot.vocabulary import DAY, FOREVER, HOUR, Duration, Instant, IssueId, Permission, Relation, TextId
 from bot.work.manual_steps import is_manual_step
 from bot.work.reasons import ReasonKind, Status
 from bot.work.reasons import StatusReason as WorkReason
@@ -83,16 +69,12 @@ def decide_work_call(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((AgentRegistered(inbound.name, inbound.agent), TerminalCommandAnswered(())))
     if not isinstance(inbound, WorkCalled):
         return EMPTY_DECISION
-    outcome = evaluate_work_call(
-        inbound, situation.known, situation.now, is_maintainer=inbound.by == TERMINAL_HOLDER
-    )
+    outcome = evaluate_work_call(inbound, situation.known, situation.now, is_maintainer=inbound.by == TERMINAL_HOLDER)
     if isinstance(outcome, WorkRefused):
         return Decision((TerminalCommandAnswered((outcome,)),))
     if barred := find_capacity_refusal(inbound, situation.known):
         return Decision((TerminalCommandAnswered((barred,)),))
-    actions = (
-        (filing.build_file_issue_action(inbound),) if inbound.verb is WorkCallVerb.FILE else ()
-    )
+    actions = (filing.build_file_issue_action(inbound),) if inbound.verb is WorkCallVerb.FILE else ()
     return Decision((*outcome, TerminalCommandAnswered(())), actions)
 
 
@@ -103,11 +85,7 @@ def evaluate_work_call(
 
     With ``is_maintainer``, the caller may also release the claims of others.
     """
-    outcome = (
-        _evaluate_verb(call, state, now, is_maintainer)
-        if call.item in state.items
-        else WorkRefusalReason.NO_WORK
-    )
+    outcome = _evaluate_verb(call, state, now, is_maintainer) if call.item in state.items else WorkRefusalReason.NO_WORK
     if isinstance(outcome, WorkRefusalReason):
         return WorkRefused(call.item, outcome, find_taken_reason(call.item, state))
     if call.verb is WorkCallVerb.DONE:
@@ -116,9 +94,7 @@ def evaluate_work_call(
         outcome += repairs.uncount_postponed_repair(call.item, state)
     if call.text and call.verb is not WorkCallVerb.FILE:
         if len(NOTES.of(state).get(call.item, ())) >= MAX_NOTES_PER_ISSUE:
-            return WorkRefused(
-                call.item, WorkRefusalReason.NOTES_FULL, find_taken_reason(call.item, state)
-            )
+            return WorkRefused(call.item, WorkRefusalReason.NOTES_FULL, find_taken_reason(call.item, state))
         return (NoteAdded(call.item, call.by, call.text), *outcome)
     return outcome
 
@@ -136,9 +112,7 @@ def find_capacity_refusal(call: WorkCalled, state: State) -> WorkBarred | None:
     return WorkBarred(call.item, barrier, call.by.agent) if barrier else None
 
 
-def find_status_refusal(
-    call: WorkCalled, work: WorkModel, *, is_runner: bool = False
-) -> WorkRefused | None:
+def find_status_refusal(call: WorkCalled, work: WorkModel, *, is_runner: bool = False) -> WorkRefused | None:
     """Return a refusal if the item's status, as the caller sees it, forbids the call, else ``None``.
 
     People may claim items that are not ready.
@@ -154,26 +128,14 @@ def find_status_refusal(
         )
         return WorkRefused(item, WorkRefusalReason.UNFINISHED) if is_unfinished else None
     is_agents_claim = call.verb is WorkCallVerb.CLAIM and not _is_called_by_person(call)
-    if (
-        is_agents_claim
-        and not is_runner
-        and call.pull
-        and _is_built_on_unmerged_pull(call.pull, work.state)
-    ):
+    if is_agents_claim and not is_runner and call.pull and _is_built_on_unmerged_pull(call.pull, work.state):
         return WorkRefused(item, WorkRefusalReason.NOT_READY)
     in_review = call.pull or (call.token and find_closing_pull(item, work.state))
     required_status = Status.IN_REVIEW if in_review else Status.READY
-    if (
-        call.verb is not WorkCallVerb.CLAIM
-        or _is_called_by_person(call)
-        or work.get_status(item) is required_status
-    ):
+    if call.verb is not WorkCallVerb.CLAIM or _is_called_by_person(call) or work.get_status(item) is required_status:
         return None
     return WorkRefused(
-        item,
-        WorkRefusalReason.BLOCKED
-        if work.find_reasons_against_closing(item)
-        else WorkRefusalReason.NOT_READY,
+        item, WorkRefusalReason.BLOCKED if work.find_reasons_against_closing(item) else WorkRefusalReason.NOT_READY
     )
 
 
@@ -200,11 +162,7 @@ def _is_called_by_person(call: WorkCalled) -> bool:
 
 def is_called_by_holder(call: WorkCalled, claim: Claim | None) -> bool:
     """Return whether ``call`` comes from the holder of ``claim``, in any instance, and has the claim's token."""
-    return (
-        claim is not None
-        and claim.holder.is_same_agent_or_person(call.by)
-        and claim.token == call.token
-    )
+    return claim is not None and claim.holder.is_same_agent_or_person(call.by) and claim.token == call.token
 
 
 def find_expired_claim(call: WorkCalled, state: State) -> Claim | None:
@@ -220,21 +178,12 @@ def find_resumable_claim(call: WorkCalled, state: State) -> Claim | None:
     work.
     """
     claim = find_expired_claim(call, state)
-    if (
-        claim is None
-        or (obstacle := _find_claim_refusal_reason(call, state, is_person=False)) is None
-    ):
+    if claim is None or (obstacle := _find_claim_refusal_reason(call, state, is_person=False)) is None:
         return claim
     pull = find_closing_pull(call.item, state)
-    if (
-        obstacle is not WorkRefusalReason.TAKEN
-        or pull is None
-        or not is_open_same_repo_pull(pull.id, state)
-    ):
+    if obstacle is not WorkRefusalReason.TAKEN or pull is None or not is_open_same_repo_pull(pull.id, state):
         return None
-    may_be_own_pull = claim.was_made_by_time(pull.created_at) and claim.holder.may_be_author(
-        pull.author
-    )
+    may_be_own_pull = claim.was_made_by_time(pull.created_at) and claim.holder.may_be_author(pull.author)
     return claim if may_be_own_pull or pull.id == claim.pull else None
 
 
@@ -259,20 +208,12 @@ def _evaluate_verb(
     is_person = _is_called_by_person(call)
     hold_endings = tuple(_end_waits_for_person(call, state, now)) if is_person else ()
     if call.token is not None and not is_holder:
-        return (
-            _resume_expired_claim(call, state)
-            if call.verb is WorkCallVerb.CLAIM
-            else WorkRefusalReason.NOT_HOLDER
-        )
+        return _resume_expired_claim(call, state) if call.verb is WorkCallVerb.CLAIM else WorkRefusalReason.NOT_HOLDER
     match call.verb:
         case WorkCallVerb.CLAIM if call.pull is not None:
-            return repairs.begin_repair(
-                call, call.lasting or DEFAULT_AGENT_CLAIM_DURATION, state, now
-            )
+            return repairs.begin_repair(call, call.lasting or DEFAULT_AGENT_CLAIM_DURATION, state, now)
         case WorkCallVerb.CLAIM:
-            lasting = call.lasting or (
-                DEFAULT_PERSON_CLAIM_DURATION if is_person else DEFAULT_AGENT_CLAIM_DURATION
-            )
+            lasting = call.lasting or (DEFAULT_PERSON_CLAIM_DURATION if is_person else DEFAULT_AGENT_CLAIM_DURATION)
             return _find_claim_refusal_reason(call, state, is_person) or (
                 *hold_endings,
                 ItemClaimed(item, call.by, lasting),
@@ -289,9 +230,7 @@ def _evaluate_verb(
             return (ClaimRenewed(item, call.lasting),)
         case WorkCallVerb.DONE if is_holder and call.pull is not None:
             provenance = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
-            return (
-                LinkAddedByCommand(Link(call.pull, Relation.CLOSES, item), None, provenance, now),
-            )
+            return (LinkAddedByCommand(Link(call.pull, Relation.CLOSES, item), None, provenance, now),)
         case WorkCallVerb.DONE if is_holder:
             staged = ClaimStaged(item, ClaimStage.DONE, how=call.text if call.posted else None)
             return () if claim and claim.pull else (ClaimRenewed(item), staged)
@@ -301,9 +240,7 @@ def _evaluate_verb(
             return hold_endings
         case _:
             return (
-                WorkRefusalReason.NO_TOKEN
-                if claim and claim.holder.is_same(call.by)
-                else WorkRefusalReason.NOT_HOLDER
+                WorkRefusalReason.NO_TOKEN if claim and claim.holder.is_same(call.by) else WorkRefusalReason.NOT_HOLDER
             )
 
 
@@ -336,9 +273,7 @@ def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Itera
         yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now))
 
 
-def _find_claim_refusal_reason(
-    call: WorkCalled, state: State, is_person: bool
-) -> WorkRefusalReason | None:
+def _find_claim_refusal_reason(call: WorkCalled, state: State, is_person: bool) -> WorkRefusalReason | None:
     """Return the reason why the caller may not claim the issue, or ``None`` if it may.
 
     An agent is refused even if it holds the claim itself, since another process may have the same name.
@@ -356,8 +291,4 @@ def _find_claim_refusal_reason(
     )
     if occupancy is None and on_hold and not is_person:
         return WorkRefusalReason.NOT_READY
-    return (
-        None
-        if occupancy is None or (is_person and occupancy.stage is ClaimStage.STUCK)
-        else WorkRefusalReason.TAKEN
-    )
+    return None if occupancy is None or (is_person and occupancy.stage is ClaimStage.STUCK) else WorkRefusalReason.TAKEN

@@ -5,13 +5,7 @@ from functools import partial
 from bot.features.claims import facts
 from bot.features.claims.barriers import WorkBarred
 from bot.features.claims.discoveries.filing import MAX_FILED_ISSUES_PER_DAY
-from bot.features.claims.inbounds import (
-    AgentChanged,
-    ClaimDue,
-    ClaimInterrupted,
-    ClaimRefused,
-    WorkCalled,
-)
+from bot.features.claims.inbounds import AgentChanged, ClaimDue, ClaimInterrupted, ClaimRefused, WorkCalled
 from bot.features.claims.messages import (
     ClaimedEarly,
     ClaimEnding,
@@ -48,9 +42,7 @@ MAX_READY_ROWS = 10
 """The maximum number of issues that the reply to ``/ecos ready`` lists."""
 
 
-def render_rank_reasons(
-    ranked: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH
-) -> Markdown:
+def render_rank_reasons(ranked: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH) -> Markdown:
     """Render the reasons for an item's position in the list of ready issues."""
     return TEXTS[language].why(
         frees=ranked.frees,
@@ -81,9 +73,7 @@ def render_work_refusal(
         status=render_who_took_issue(message.taken, language) if message.taken else "",
         stage=message.taken.stage.value if message.taken else "",
         reasons=render_reasons(list_reasons(message.item), name, language) if shows_reasons else "",
-        most=MAX_FILED_ISSUES_PER_DAY
-        if message.reason is WorkRefusalReason.BUDGET
-        else MAX_NOTES_PER_ISSUE,
+        most=MAX_FILED_ISSUES_PER_DAY if message.reason is WorkRefusalReason.BUDGET else MAX_NOTES_PER_ISSUE,
     )
     if message.reason is WorkRefusalReason.NOT_HOLDER and find_stopped_plan(message.item, work):
         return Markdown(" ").join((refusal, render_plan_stop(message.item, work, name, language)))
@@ -93,14 +83,10 @@ def render_work_refusal(
 def render_barrier_refusal(
     message: WorkBarred, state: State, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
-    return TEXTS[language].barred(
-        name=name(message.item), why=_render_barrier_reason(message, state, language)
-    )
+    return TEXTS[language].barred(name=name(message.item), why=_render_barrier_reason(message, state, language))
 
 
-def render_skipped_issues(
-    first: WorkBarred, count: int, names: list[Markdown], state: State
-) -> str:
+def render_skipped_issues(first: WorkBarred, count: int, names: list[Markdown], state: State) -> str:
     """Render the sentence that ``count`` issues were skipped because of the same barrier as in ``first``.
 
     ``names`` are the names of the best ranked of these issues.
@@ -117,9 +103,7 @@ def _render_barrier_reason(message: WorkBarred, state: State, language: Language
 def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
     if not audience.can_see_item(message.item):
         return TEXTS[audience.language].gone()
-    return render_barrier_refusal(
-        message, audience.state, audience.render_item_link, audience.language
-    )
+    return render_barrier_refusal(message, audience.state, audience.render_item_link, audience.language)
 
 
 def render_plan_stop(
@@ -144,12 +128,7 @@ def _rank_selected_issues(message: ReadyShown, audience: Audience) -> ItemsBySta
     work = audience.work
     selection = ItemFilter(None, message.labels, message.without)
     return group_by_status(
-        (
-            item
-            for item in find_open_items(work, message.plan)
-            if selection.matches(item, work.state)
-        ),
-        work,
+        (item for item in find_open_items(work, message.plan) if selection.matches(item, work.state)), work
     )
 
 
@@ -165,10 +144,7 @@ def _render_ready_row(ranked: RankedItem, audience: Audience) -> Markdown:
 def _render_ready_list(message: ReadyShown, audience: Audience) -> str:
     ranking = _rank_selected_issues(message, audience)
     say = TEXTS[audience.language]
-    ready = sorted(
-        ranking.ready,
-        key=lambda ranked: get_offered_worker(ranked.item, audience.state) != message.worker,
-    )
+    ready = sorted(ranking.ready, key=lambda ranked: get_offered_worker(ranked.item, audience.state) != message.worker)
     rows = (
         f"{position}. {_render_ready_row(ranked, audience)}"
         for position, ranked in enumerate(ready[:MAX_READY_ROWS], 1)
@@ -176,9 +152,7 @@ def _render_ready_list(message: ReadyShown, audience: Audience) -> str:
     heading = say.ready(**ranking.count_by_status())
     if not ready:
         return heading
-    return "\n".join(
-        (heading, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item))))
-    )
+    return "\n".join((heading, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item)))))
 
 
 def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
@@ -186,28 +160,17 @@ def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if not audience.can_see_item(message.item):
         return say.gone()
-    best = (
-        _rank_selected_issues(ReadyShown(), audience).ready[:1]
-        if message.reason is WorkRefusalReason.TAKEN
-        else ()
-    )
+    best = _rank_selected_issues(ReadyShown(), audience).ready[:1] if message.reason is WorkRefusalReason.TAKEN else ()
     suggestions = (say.next_best(row=_render_ready_row(ranked, audience)) for ranked in best)
     return " ".join(
-        (
-            render_work_refusal(
-                message, audience.work, audience.render_item_link, audience.language
-            ),
-            *suggestions,
-        )
+        (render_work_refusal(message, audience.work, audience.render_item_link, audience.language), *suggestions)
     )
 
 
 def _describe_marks_observed(fact: facts.MarksObserved, log: LogFormatter) -> str:
     marks = fact.marked.marks
     assigned = ", ".join(marks.assignees) or "nobody"
-    return (
-        f"{log.format_item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
-    )
+    return f"{log.format_item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
 
 
 MESSAGE_RENDERERS = (
@@ -233,81 +196,39 @@ MESSAGE_RENDERERS = (
         ),
     ),
     MessageRenderer(
-        ClaimLost,
-        lambda message, audience: TEXTS[audience.language].lost(
-            login=message.login, expired=message.expired
-        ),
+        ClaimLost, lambda message, audience: TEXTS[audience.language].lost(login=message.login, expired=message.expired)
     ),
     MessageRenderer(
-        ConsentNoted,
-        lambda message, audience: TEXTS[audience.language].consent(
-            name=message.name, given=message.given
-        ),
+        ConsentNoted, lambda message, audience: TEXTS[audience.language].consent(name=message.name, given=message.given)
     ),
 )
 LOG_DESCRIPTIONS = (
+    LogDescription(WorkCalled, lambda call, log: f"{call.by} called {call.verb} for {log.format_item(call.item)}"),
     LogDescription(
-        WorkCalled,
-        lambda call, log: f"{call.by} called {call.verb} for {log.format_item(call.item)}",
+        ClaimRefused, lambda inbound, log: f"{inbound.by} was refused {log.format_item(inbound.item)}: it was taken"
     ),
+    LogDescription(AgentChanged, lambda inbound, log: f"the operator changed the agent {inbound.name}"),
+    LogDescription(ClaimDue, lambda inbound, log: f"the claim of {log.format_item(inbound.item)} needs a look"),
     LogDescription(
-        ClaimRefused,
-        lambda inbound, log: (
-            f"{inbound.by} was refused {log.format_item(inbound.item)}: it was taken"
-        ),
-    ),
-    LogDescription(
-        AgentChanged, lambda inbound, log: f"the operator changed the agent {inbound.name}"
-    ),
-    LogDescription(
-        ClaimDue, lambda inbound, log: f"the claim of {log.format_item(inbound.item)} needs a look"
-    ),
-    LogDescription(
-        ClaimInterrupted,
-        lambda inbound, log: f"ecos was away while {log.format_item(inbound.item)} was claimed",
+        ClaimInterrupted, lambda inbound, log: f"ecos was away while {log.format_item(inbound.item)} was claimed"
     ),
     LogDescription(
         facts.ClaimExtended,
-        lambda fact, log: (
-            f"the claim of {log.format_item(fact.item)} lasts {fact.by // 60_000} min longer"
-        ),
+        lambda fact, log: f"the claim of {log.format_item(fact.item)} lasts {fact.by // 60_000} min longer",
     ),
-    LogDescription(
-        facts.ItemClaimed, lambda fact, log: f"{fact.holder} claimed {log.format_item(fact.item)}"
-    ),
-    LogDescription(
-        facts.ClaimRenewed,
-        lambda fact, log: f"the claim of {log.format_item(fact.item)} is renewed",
-    ),
-    LogDescription(
-        facts.ClaimStaged,
-        lambda fact, log: f"the claim of {log.format_item(fact.item)} is {fact.stage}",
-    ),
-    LogDescription(
-        facts.ClaimEnded,
-        lambda fact, log: f"the claim of {log.format_item(fact.item)} ended: {fact.end}",
-    ),
-    LogDescription(
-        facts.LapsesCleared, lambda fact, log: f"a person looked at {log.format_item(fact.item)}"
-    ),
-    LogDescription(
-        facts.NoteAdded, lambda fact, log: f"{fact.by} noted {log.quote_text(fact.text)}"
-    ),
-    LogDescription(
-        facts.NotesCopied,
-        lambda fact, log: f"the notes of {log.format_item(fact.item)} moved with it",
-    ),
-    LogDescription(
-        facts.HolderAddressed,
-        lambda fact, log: f"the holder of {log.format_item(fact.item)} is told",
-    ),
+    LogDescription(facts.ItemClaimed, lambda fact, log: f"{fact.holder} claimed {log.format_item(fact.item)}"),
+    LogDescription(facts.ClaimRenewed, lambda fact, log: f"the claim of {log.format_item(fact.item)} is renewed"),
+    LogDescription(facts.ClaimStaged, lambda fact, log: f"the claim of {log.format_item(fact.item)} is {fact.stage}"),
+    LogDescription(facts.ClaimEnded, lambda fact, log: f"the claim of {log.format_item(fact.item)} ended: {fact.end}"),
+    LogDescription(facts.LapsesCleared, lambda fact, log: f"a person looked at {log.format_item(fact.item)}"),
+    LogDescription(facts.NoteAdded, lambda fact, log: f"{fact.by} noted {log.quote_text(fact.text)}"),
+    LogDescription(facts.NotesCopied, lambda fact, log: f"the notes of {log.format_item(fact.item)} moved with it"),
+    LogDescription(facts.HolderAddressed, lambda fact, log: f"the holder of {log.format_item(fact.item)} is told"),
     LogDescription(facts.MarksObserved, _describe_marks_observed),
     LogDescription(
-        facts.AgentRegistered,
-        lambda fact, log: f"the agent {fact.name} is {'added' if fact.agent else 'removed'}",
+        facts.AgentRegistered, lambda fact, log: f"the agent {fact.name} is {'added' if fact.agent else 'removed'}"
     ),
     LogDescription(
-        facts.ConsentChanged,
-        lambda fact, log: f"the agent {fact.name} is {'confirmed' if fact.consent else 'stopped'}",
+        facts.ConsentChanged, lambda fact, log: f"the agent {fact.name} is {'confirmed' if fact.consent else 'stopped'}"
     ),
 )

@@ -5,12 +5,7 @@ The fold moves the issue's rows, but its old texts are erased.
 
 from bot.features.claims.facts import NOTES, NotesCopied
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound, ItemTransferred
@@ -29,9 +24,7 @@ class NoteCopies(FeatureDetail):
     """The id of each old text, paired with the id of its copy."""
 
 
-async def _copy_texts_to_new_place(
-    request: GatherRequest, fetcher: GatherSources
-) -> GatheredDetails:
+async def _copy_texts_to_new_place(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
     """For a transferred issue, copy the texts of its notes, questions and dashboard answers to its new place."""
     transfer = request.inbound
     if not isinstance(transfer, ItemTransferred) or transfer.to is None:
@@ -39,17 +32,13 @@ async def _copy_texts_to_new_place(
     notes = [note.text for note in NOTES.of(request.state).get(transfer.item, ())]
     questions = QUESTIONS.of(request.state).get(transfer.item, ())
     answers = filter(None, (question.answer for question in questions))
-    dashboard_answers = [
-        answer.text for answer in answers if answer.text and answer.comment is None
-    ]
+    dashboard_answers = [answer.text for answer in answers if answer.text and answer.comment is None]
     if not (texts := (*notes, *(question.text for question in questions), *dashboard_answers)):
         return (), ()
     contents = (await fetcher.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
     destination = transfer.to.id
     copies = {
-        text_id: make_salted_text(
-            contents[text_id], request.salt(), Place(destination.repo, destination.number)
-        )
+        text_id: make_salted_text(contents[text_id], request.salt(), Place(destination.repo, destination.number))
         for text_id in contents
     }
     return (NoteCopies(tuple((old, new.id) for old, new in copies.items())),), (*copies.values(),)

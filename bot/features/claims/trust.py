@@ -11,18 +11,13 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, Permission
 
 
-def is_known_untrusted(
-    item: IssueId, state: State, rights: PermissionCache | None, *, trust_agents: bool
-) -> bool:
+def is_known_untrusted(item: IssueId, state: State, rights: PermissionCache | None, *, trust_agents: bool) -> bool:
     """Return whether the text of ``item`` is not approved, and is known to be by somebody without rights."""
     if item not in state.items or find_current_approval(item, state):
         return False
     if are_rights_hidden(rights):
         return True
-    for writer in (
-        state.items[item].author,
-        *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state),
-    ):
+    for writer in (state.items[item].author, *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state)):
         if writer.bot or not writer.login:
             is_outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
         else:

@@ -13,17 +13,10 @@ from bot.github.port import Call
 from bot.github.writes.assignee import settle_assignee, write_assignee
 from bot.github.writes.label import Label, is_own_label_present, settle_label, write_label
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.single_call import (
-    skip_if_no_call_planned,
-)
+from bot.github.writes.single_call import skip_if_no_call_planned
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
@@ -35,14 +28,7 @@ from bot.record.kind import kind
 from bot.record.leaving import LeaveThreadRequested
 from bot.state import table
 from bot.state.feature_tables.attempts import is_claimed_by_runner
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    MARKS,
-    Claim,
-    ClaimStage,
-    find_closing_pull,
-    get_stored_marks,
-)
+from bot.state.feature_tables.claims import CLAIMS, MARKS, Claim, ClaimStage, find_closing_pull, get_stored_marks
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.maintained_aspects import MaintainedAspect
@@ -77,9 +63,7 @@ class Close(Action):
     """The time at which the holder said so."""
 
 
-def list_claim_actions(
-    inbound: Inbound, situation: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_claim_actions(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield the writes on GitHub that changed claims need: labels, assignments, closings and final comments."""
     before = CLAIMS.of(changes.before)
     after = CLAIMS.of(changes.after)
@@ -95,18 +79,10 @@ def list_claim_actions(
         )
         if not has_same_holder or item in changes.again:
             for holder in (claim.holder for claim in (old_claim, new_claim) if claim):
-                yield (
-                    RefreshItemAspect(item, CLAIM_LABEL_ASPECT)
-                    if holder.agent
-                    else Assign(item, holder.login)
-                )
+                yield (RefreshItemAspect(item, CLAIM_LABEL_ASPECT) if holder.agent else Assign(item, holder.login))
         if new_claim and new_claim.stage is ClaimStage.DONE and new_claim != old_claim:
             yield Close(item, situation.now)
-        if (
-            old_claim
-            and not new_claim
-            and _needs_finish_comment(item, old_claim, changes.after, situation.now)
-        ):
+        if old_claim and not new_claim and _needs_finish_comment(item, old_claim, changes.after, situation.now):
             yield Reply(item, (FinishPosted(old_claim.holder, old_claim.how),))
     for item in sorted(MARKS.find_changed_keys(changes.before, changes.after)):
         if before.get(item) == after.get(item):  # An assignment may arrive after its claim ended.
@@ -116,10 +92,7 @@ def list_claim_actions(
             yield from (Assign(item, login) for login in sorted(late_assignees))
     if isinstance(inbound, LeaveThreadRequested):
         # This includes an assignment whose removal is waiting because the thread is muted.
-        yield from (
-            Assign(inbound.item, login)
-            for login in get_stored_marks(inbound.item, changes.after).ours
-        )
+        yield from (Assign(inbound.item, login) for login in get_stored_marks(inbound.item, changes.after).ours)
 
 
 def _needs_finish_comment(item: IssueId, ended_claim: Claim, state: State, now: Instant) -> bool:
@@ -128,20 +101,12 @@ def _needs_finish_comment(item: IssueId, ended_claim: Claim, state: State, now: 
     That is needed if neither a pull request nor a person's command shows who finished the issue.
     """
     is_finished_by_agent = (
-        ended_claim.stage is ClaimStage.DONE
-        and bool(ended_claim.holder.agent)
-        and is_done(item, state)
+        ended_claim.stage is ClaimStage.DONE and bool(ended_claim.holder.agent) and is_done(item, state)
     )
-    return (
-        is_finished_by_agent
-        and find_closing_pull(item, state) is None
-        and get_silence_end(item, state) <= now
-    )
+    return is_finished_by_agent and find_closing_pull(item, state) is None and get_silence_end(item, state) <= now
 
 
-def _attach_claim_label(
-    task: WriteTask, action: RefreshItemAspect, audience: Audience
-) -> WriteTask:
+def _attach_claim_label(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the label for claims, and with whether the issue should have it.
 
     A runner's claim gets no label, since the comment about its run already shows the claim.
@@ -172,9 +137,7 @@ def _attach_assignment_call(task: WriteTask, action: Assign, audience: Audience)
         return task
     path = f"{build_thread_path(task)}/assignees"
     body = {"assignees": [action.login]}
-    return replace(
-        task, plan=Call(task.installation, "POST" if is_holder else "DELETE", path, body=body)
-    )
+    return replace(task, plan=Call(task.installation, "POST" if is_holder else "DELETE", path, body=body))
 
 
 def _is_still_done(action: Close, audience: Audience) -> bool:
@@ -192,11 +155,7 @@ def _find_earliest_close_time(action: Close, context: WorkerContext) -> Instant:
 
     The delay lets the webhook of a pull request that was opened just before ``done`` arrive first.
     """
-    return Instant(
-        0
-        if is_beyond_clock_skew(action.at, context.now)
-        else action.at + context.limits.roll_up_gap
-    )
+    return Instant(0 if is_beyond_clock_skew(action.at, context.now) else action.at + context.limits.roll_up_gap)
 
 
 KEPT_LABEL = MaintainedAspect(CLAIM_LABEL_ASPECT, is_own_label_present)
@@ -209,9 +168,7 @@ WRITE_KINDS = (
         late_duplicate=LateWriteHarm.STALE,
         perform=write_label,
         settle=settle_label,
-        describe=lambda action, log: (
-            f"update the label {CLAIMED_LABEL_NAME} of {log.format_item(action.item)}"
-        ),
+        describe=lambda action, log: f"update the label {CLAIMED_LABEL_NAME} of {log.format_item(action.item)}",
         worded=_attach_claim_label,
     ),
     WriteKind(
@@ -221,16 +178,12 @@ WRITE_KINDS = (
         late_duplicate=LateWriteHarm.STALE,
         perform=write_assignee,
         settle=settle_assignee,
-        describe=lambda action, log: (
-            f"update whether {action.login} has {log.format_item(action.item)}"
-        ),
+        describe=lambda action, log: f"update whether {action.login} has {log.format_item(action.item)}",
         worded=_attach_assignment_call,
         idle=lambda task, _: skip_if_no_call_planned(task),
     ),
     replace(
-        define_state_write(
-            Close, _is_still_done, lambda action, log: f"close {log.format_item(action.item)}"
-        ),
+        define_state_write(Close, _is_still_done, lambda action, log: f"close {log.format_item(action.item)}"),
         rested=_find_earliest_close_time,
     ),
 )

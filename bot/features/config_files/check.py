@@ -30,13 +30,7 @@ from bot.github.writes.classify import (
     send_and_classify,
 )
 from bot.github.writes.own_comments import build_repository_path
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
@@ -77,9 +71,7 @@ class ConfigCheckPlan:
     """The URL of the commit's files if the check is written as a commit status, or else None."""
 
 
-def list_due_config_checks(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_due_config_checks(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an action to refresh the check of each pull request that has a new commit, or whose checks
     somebody re-runs.
 
@@ -120,17 +112,8 @@ def attach_check_plan(task: WriteTask, action: RefreshItemAspect, audience: Audi
         for kind in kinds
     }
     previous_check = own_check.details.get(CheckKept) if own_check else None
-    files_url = (
-        f"{audience.pages}/{repository.name}/blob/{commit}"
-        if audience.uses_commit_statuses
-        else None
-    )
-    return replace(
-        task,
-        plan=ConfigCheckPlan(
-            commit, audience.language, overriding_aliases, previous_check, files_url
-        ),
-    )
+    files_url = f"{audience.pages}/{repository.name}/blob/{commit}" if audience.uses_commit_statuses else None
+    return replace(task, plan=ConfigCheckPlan(commit, audience.language, overriding_aliases, previous_check, files_url))
 
 
 def skip_if_nothing_to_check(task: WriteTask, state: State) -> WritePerformed | None:
@@ -162,9 +145,7 @@ async def settle_config_check(task: WriteTask) -> SettleResult:
             return postpone_or_give_up(task, run)
 
 
-async def _fetch_and_check_files(
-    task: WriteTask,
-) -> CheckRun | PermanentRefusal | RetryLater | None:
+async def _fetch_and_check_files(task: WriteTask) -> CheckRun | PermanentRefusal | RetryLater | None:
     """Read the configuration files of the pull request, and return the check run that it should show.
 
     The result is None if the pull request changes none of these files, and the failure if a request to GitHub
@@ -174,9 +155,7 @@ async def _fetch_and_check_files(
     assert isinstance(plan, ConfigCheckPlan), "without a commit nothing is checked"
     files_by_path: dict[str, ParsedConfigFile] = {}
     for kind, overriding_aliases in plan.taken.items():
-        call = build_contents_call(
-            task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit
-        )
+        call = build_contents_call(task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit)
         response = await send_and_classify(task, call, decode_file_contents)
         if isinstance(response, PermanentRefusal) and response.status in _UNAVAILABLE_FILE_STATUSES:
             continue
@@ -195,12 +174,7 @@ async def _fetch_and_check_files(
     if not isinstance(changed_files, CallSuccess):
         return changed_files
     return _build_check_run(
-        {
-            path: parsed_file
-            for path, parsed_file in files_by_path.items()
-            if path in changed_files.body
-        },
-        plan,
+        {path: parsed_file for path, parsed_file in files_by_path.items() if path in changed_files.body}, plan
     )
 
 
@@ -212,9 +186,7 @@ def _parse_file_names(body: Any) -> list[str]:
     return [file.filename for file in parse_shape(body, list[_ChangedFile], "files")]
 
 
-def _build_check_run(
-    files_by_path: dict[str, ParsedConfigFile], plan: ConfigCheckPlan
-) -> CheckRun | None:
+def _build_check_run(files_by_path: dict[str, ParsedConfigFile], plan: ConfigCheckPlan) -> CheckRun | None:
     """Return the check run that reports the mistakes and doubts in these files, or None if there are no files."""
     if not files_by_path:
         return None
@@ -234,25 +206,17 @@ def _build_check_run(
         commit=plan.commit,
         conclusion=Conclusion.FAILURE if mistake_count else Conclusion.SUCCESS,
         title=str(texts.wrong(count=mistake_count) if mistake_count else texts.right()),
-        summary=str(
-            texts.summary(paths=paths, wrong=mistake_count, most=MAX_ANNOTATIONS_PER_REQUEST)
-        ),
-        annotations=tuple(
-            annotations[:MAX_ANNOTATIONS_PER_REQUEST]
-        ),  # one request, whatever the file contains
+        summary=str(texts.summary(paths=paths, wrong=mistake_count, most=MAX_ANNOTATIONS_PER_REQUEST)),
+        annotations=tuple(annotations[:MAX_ANNOTATIONS_PER_REQUEST]),  # one request, whatever the file contains
         known=plan.known,
     )
     if plan.files is None:
         return run
-    first_annotation = min(
-        annotations, key=lambda annotation: annotation.level != "failure", default=None
-    )
+    first_annotation = min(annotations, key=lambda annotation: annotation.level != "failure", default=None)
     if first_annotation is None:
         return run.convert_to_commit_status(run.title, f"{plan.files}/{next(iter(files_by_path))}")
     description = texts.status(
-        title=Markdown(run.title),
-        line=first_annotation.line,
-        why=Markdown(first_annotation.message),
+        title=Markdown(run.title), line=first_annotation.line, why=Markdown(first_annotation.message)
     )
     return run.convert_to_commit_status(
         str(description), f"{plan.files}/{first_annotation.path}#L{first_annotation.line}"

@@ -9,12 +9,7 @@ from bot.features.config_files.check import (
     write_config_check,
 )
 from bot.features.config_files.watcher import ConfigFileWatcher
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.record.action import RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
@@ -30,9 +25,7 @@ CONFIG_FILES = Feature(
             late_duplicate=LateWriteHarm.STALE,
             perform=write_config_check,
             settle=settle_config_check,
-            describe=lambda action, log: (
-                f"check the configuration files of {log.format_item(action.item)}"
-            ),
+            describe=lambda action, log: f"check the configuration files of {log.format_item(action.item)}",
             worded=attach_check_plan,
             idle=skip_if_nothing_to_check,
         ),

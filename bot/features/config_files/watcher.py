@@ -17,13 +17,7 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record import codec
 from bot.record.entry import MAX_ENTRY_BYTES
-from bot.record.inbound import (
-    CommitsPushed,
-    Inbound,
-    InstallationChanged,
-    RepositorySnapshot,
-    Source,
-)
+from bot.record.inbound import CommitsPushed, Inbound, InstallationChanged, RepositorySnapshot, Source
 from bot.record.payload import ConfigFilesRead
 from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFile, ConfigFileLocation, FileKind
 from bot.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
@@ -73,10 +67,7 @@ class ConfigFileWatcher(FeatureWorker):
             read_times = (next_read_at for _, next_read_at in self._schedule.values())
             # A file that is due but was not read is out of reach. The signal is set when it returns.
             await self._wake_signal.wait(
-                min(
-                    (read_time for read_time in read_times if context.now < read_time < FOREVER),
-                    default=None,
-                )
+                min((read_time for read_time in read_times if context.now < read_time < FOREVER), default=None)
             )
 
     def on_inbound(self, inbound: Inbound) -> None:
@@ -94,9 +85,7 @@ class ConfigFileWatcher(FeatureWorker):
 
     def _schedule_immediate_read(self, places: set[ConfigFileLocation]) -> None:
         """Make the files at ``places`` due now, and wake the worker."""
-        self._schedule = {
-            place: entry for place, entry in self._schedule.items() if place not in places
-        }
+        self._schedule = {place: entry for place, entry in self._schedule.items() if place not in places}
         self._wake_signal.set()
 
     async def _read_due_files(self) -> tuple[list[FileChange], Outage | None]:
@@ -107,9 +96,7 @@ class ConfigFileWatcher(FeatureWorker):
         for place in [*self._schedule]:
             if self._context.state.is_out_of_reach(place.repo):
                 del self._schedule[place]  # it is due when the repository returns
-        for place, address in sorted(
-            self._list_due_places(), key=lambda due: self._last_failure_times.get(due[0], 0)
-        ):
+        for place, address in sorted(self._list_due_places(), key=lambda due: self._last_failure_times.get(due[0], 0)):
             stored_file = self._context.state.files.get(place)
             # Schedule the next read before the call, so that a push during the call makes the file due again.
             self._schedule[place] = address, self._compute_next_read_time(place)
@@ -117,9 +104,7 @@ class ConfigFileWatcher(FeatureWorker):
                 file = await self._read_file(place, address, stored_file)
             except NotOffered as refusal:
                 self._forbidden_places.add(place)
-                self._context.notices.record_availability(
-                    f"{WORKER_NAME} of {address.name.owner}", str(refusal)
-                )
+                self._context.notices.record_availability(f"{WORKER_NAME} of {address.name.owner}", str(refusal))
                 continue
             except Outage as outage:
                 self._schedule.pop(place, None)
@@ -128,9 +113,7 @@ class ConfigFileWatcher(FeatureWorker):
             self._last_failure_times.pop(place, None)
             if place in self._forbidden_places:
                 self._forbidden_places.remove(place)
-                self._context.notices.record_availability(
-                    f"{WORKER_NAME} of {address.name.owner}", None
-                )
+                self._context.notices.record_availability(f"{WORKER_NAME} of {address.name.owner}", None)
             if file != stored_file:
                 changes.append((place, file))
         return changes, None
@@ -155,14 +138,10 @@ class ConfigFileWatcher(FeatureWorker):
         If the repository may only be out of reach, ``stored_file`` is returned instead of None.
         """
         call = build_contents_call(address.installation, address.name, place.path)
-        data = read_contents(
-            await self._context.send(call, background=place.kind is not FileKind.OWNER)
-        )
+        data = read_contents(await self._context.send(call, background=place.kind is not FileKind.OWNER))
         if data is not None:
             return build_config_file_record(data, place.kind, address.name, stored_file)
-        if stored_file and await may_be_out_of_reach(
-            self._context.send, address.installation, address.name
-        ):
+        if stored_file and await may_be_out_of_reach(self._context.send, address.installation, address.name):
             return stored_file
         return None
 

@@ -7,9 +7,7 @@ from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Instant
 
 
-def find_earliest_body_write_time(
-    action: RefreshItemAspect | BodyEdit, context: WorkerContext
-) -> Instant:
+def find_earliest_body_write_time(action: RefreshItemAspect | BodyEdit, context: WorkerContext) -> Instant:
     """Return the earliest time at which ``action`` may write the issue's body.
 
     It must wait while another write of the description may still take effect, since each write sends the
@@ -27,11 +25,5 @@ def find_earliest_body_write_time(
 
 def _writes_same_body(other: Action, action: Action) -> bool:
     """Return whether ``other`` is a different action that writes the body of the same issue as ``action``."""
-    is_section_write = (
-        isinstance(other, RefreshItemAspect) and other.aspect in SECTION_ASPECTS.values()
-    )
-    return (
-        (is_section_write or isinstance(other, BodyEdit))
-        and other != action
-        and other.item == action.item
-    )
+    is_section_write = isinstance(other, RefreshItemAspect) and other.aspect in SECTION_ASPECTS.values()
+    return (is_section_write or isinstance(other, BodyEdit)) and other != action and other.item == action.item

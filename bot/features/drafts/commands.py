@@ -3,18 +3,8 @@
 import re
 from datetime import date
 
-from bot.commands.arguments import (
-    ArgumentParser,
-    ArgumentSlot,
-    ParsedArguments,
-    suggest_similar_word,
-)
-from bot.commands.canonical import (
-    CanonicalWords,
-    format_duration_argument,
-    format_reference,
-    format_remark_argument,
-)
+from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments, suggest_similar_word
+from bot.commands.canonical import CanonicalWords, format_duration_argument, format_reference, format_remark_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.commands.words import CommandWord
@@ -234,11 +224,7 @@ def _format_docs_arguments(command: Docs) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     auto = "--auto-update" if command.auto else None
     stop = "--stop" if command.stop else None
-    since = (
-        (str(command.since),)
-        if isinstance(command.since, date)
-        else format_duration_argument(command.since)[1:]
-    )
+    since = (str(command.since),) if isinstance(command.since, date) else format_duration_argument(command.since)[1:]
     mode_option = "--tick" if command.tick else f"--{command.purpose}"
     return (mode_option, "--since" if since else None, *since, *issue, auto, stop)
 

@@ -33,11 +33,7 @@ from bot.orchestrator.say.log_text import (
     format_provenance,
     format_timestamp,
 )
-from bot.orchestrator.why.cause_history import (
-    CauseEvent,
-    did_decision_take_effect,
-    read_cause_events,
-)
+from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, read_cause_events
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.draft import ModelUsage
@@ -67,14 +63,10 @@ def list_draft_events(draft: DraftId, history: HistoryReader) -> tuple[DraftEven
     The result is empty for an unknown draft.
     """
     events = [
-        event
-        for event in _read_draft_events(history)
-        if event.draft == draft or _requests_update_of(event, draft)
+        event for event in _read_draft_events(history) if event.draft == draft or _requests_update_of(event, draft)
     ]
     return tuple(
-        event
-        for event, next_event in zip_longest(events, events[1:])
-        if not _is_superseded_booking(event, next_event)
+        event for event, next_event in zip_longest(events, events[1:]) if not _is_superseded_booking(event, next_event)
     )
 
 
@@ -84,10 +76,7 @@ def _is_superseded_booking(event: DraftEvent, next_event: DraftEvent | None) -> 
     A booking remains in the history only if its model calls led to no step.
     """
     next_fact = next_event.what if next_event else None
-    led_to_step = isinstance(next_fact, CrewAnswered) and next_fact.step not in (
-        LOOKUPS_STEP,
-        VERIFIER_STEP,
-    )
+    led_to_step = isinstance(next_fact, CrewAnswered) and next_fact.step not in (LOOKUPS_STEP, VERIFIER_STEP)
     return isinstance(event.what, CostBooked) and (led_to_step or isinstance(next_fact, CostBooked))
 
 
@@ -113,22 +102,14 @@ def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
     refreshes: dict[ActionId, RefreshItemAspect] = {}
     for committed in history.read():
         entry = committed.entry
-        payload = (
-            codec.decode(entry) if committed.first and entry.kind in _RELEVANT_ENTRY_KINDS else None
-        )
+        payload = codec.decode(entry) if committed.first and entry.kind in _RELEVANT_ENTRY_KINDS else None
         match payload:
             case Decided():
-                for event in _list_decision_events(
-                    CauseEvent(entry, payload), payload, sections, history
-                ):
+                for event in _list_decision_events(CauseEvent(entry, payload), payload, sections, history):
                     if isinstance(event.what, DraftAsked):
-                        sections[event.what.draft] = RefreshItemAspect(
-                            event.item, Aspect(event.what.purpose)
-                        )
+                        sections[event.what.draft] = RefreshItemAspect(event.item, Aspect(event.what.purpose))
                     if isinstance(event.what, DraftApproved):
-                        approvals.append(
-                            (entry.index, sections[event.what.draft], event.what.draft)
-                        )
+                        approvals.append((entry.index, sections[event.what.draft], event.what.draft))
                     yield event
                 refreshes |= dict(_list_section_refreshes(payload))
             case Done() if payload.action in refreshes:
@@ -139,26 +120,15 @@ def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
                     for approved_index, refresh, draft_id in approvals
                     if refresh == write and approved_index <= as_of
                 ]
-                yield DraftEvent(
-                    entry,
-                    payload.cause,
-                    write.item,
-                    approved_ids[-1] if approved_ids else None,
-                    payload,
-                )
+                yield DraftEvent(entry, payload.cause, write.item, approved_ids[-1] if approved_ids else None, payload)
 
 
 def _list_decision_events(
-    event: CauseEvent,
-    decided: Decided,
-    sections: Mapping[DraftId, RefreshItemAspect],
-    history: HistoryReader,
+    event: CauseEvent, decided: Decided, sections: Mapping[DraftId, RefreshItemAspect], history: HistoryReader
 ) -> Iterator[DraftEvent]:
     """Yield a ``DraftEvent`` for each fact about drafts in ``decided``, if that decision took effect."""
     facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
-    if not facts or not did_decision_take_effect(
-        event, read_cause_events(decided.cause, history), history
-    ):
+    if not facts or not did_decision_take_effect(event, read_cause_events(decided.cause, history), history):
         return
     entry = event.entry
     cause = decided.cause
@@ -183,21 +153,15 @@ _DRAFT_ID_PATTERN = re.compile("[0-9a-f]{8}")
 
 def _trace_draft(subject: str, history: HistoryReader, log: LogFormatter) -> TracedHistory | None:
     """Return the history of the draft whose id is ``subject``, or None if there is no such draft."""
-    events = (
-        list_draft_events(DraftId(subject), history) if _DRAFT_ID_PATTERN.fullmatch(subject) else ()
-    )
+    events = list_draft_events(DraftId(subject), history) if _DRAFT_ID_PATTERN.fullmatch(subject) else ()
     if not events:
         return None
     entries = {event.entry.index: event.entry for event in events}
     heading = f"draft {subject} of {log.format_item(events[0].item)}"
-    return TracedHistory(
-        tuple(entries.values()), (heading, *_HistoryRenderer(log).render_events(events))
-    )
+    return TracedHistory(tuple(entries.values()), (heading, *_HistoryRenderer(log).render_events(events)))
 
 
-def _describe_item_drafts(
-    item: IssueId, history: HistoryReader, log: LogFormatter
-) -> Iterator[str]:
+def _describe_item_drafts(item: IssueId, history: HistoryReader, log: LogFormatter) -> Iterator[str]:
     """Yield the lines of `ecos why` that summarize the drafts and the section of ``item``."""
     events = [
         event
@@ -243,11 +207,7 @@ class _HistoryRenderer:
                 response = "it was so already" if already else f"GitHub answered {status}"
                 receipt = f", request {request}" if request else ""
                 prefix = f"draft {event.draft}: " if event.draft else ""
-                outcome = (
-                    SECTION_OUTCOME_DESCRIPTIONS[ended.end]
-                    if ended
-                    else "the section was looked at"
-                )
+                outcome = SECTION_OUTCOME_DESCRIPTIONS[ended.end] if ended else "the section was looked at"
                 return f"{prefix}{outcome}; {response}{receipt}"
             case DraftApproved(draft, _, by) if event.cause.startswith("crew:"):
                 return f"draft {draft} stands by the word of {format_provenance(by)}, for whom it is kept up to date"

@@ -15,18 +15,12 @@ def _list_approval_events(transition: StateTransition) -> Iterator[Change]:
     if not isinstance(transition.payload, Decided):
         return
     for fact in transition.payload.facts:
-        if isinstance(fact, DraftApproved) and (
-            draft := OPEN_DRAFTS.of(transition.before).get(fact.draft)
-        ):
+        if isinstance(fact, DraftApproved) and (draft := OPEN_DRAFTS.of(transition.before).get(fact.draft)):
             approver_login = fact.provenance.login if fact.provenance.by else None
             yield Change(
                 DRAFT_APPROVED_EVENT,
                 draft.item,
-                data={
-                    "purpose": draft.purpose.value,
-                    "by": approver_login,
-                    "automatic": draft.anew,
-                },
+                data={"purpose": draft.purpose.value, "by": approver_login, "automatic": draft.anew},
             )
 
 

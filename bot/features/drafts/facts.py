@@ -193,15 +193,7 @@ class SectionDeclined(Fact):
 
 SectionFact = AutoUpdateStopped | SectionDeclined
 """The facts about an item's section, not about a draft."""
-DraftFact = (
-    DraftAsked
-    | CrewAnswered
-    | NotesQuoted
-    | DraftTextRecorded
-    | DraftApproved
-    | DraftEnded
-    | SectionFact
-)
+DraftFact = DraftAsked | CrewAnswered | NotesQuoted | DraftTextRecorded | DraftApproved | DraftEnded | SectionFact
 
 
 @kind("redrafted")

@@ -33,19 +33,11 @@ DRAFTS = Feature(
     receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT),
     write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE),
     maintained_aspects=MAINTAINED_ASPECTS,
-    log_descriptions=(
-        *LOG_DESCRIPTIONS,
-        *draft_runner.LOG_DESCRIPTIONS,
-        *proposal_editing.LOG_DESCRIPTIONS,
-    ),
+    log_descriptions=(*LOG_DESCRIPTIONS, *draft_runner.LOG_DESCRIPTIONS, *proposal_editing.LOG_DESCRIPTIONS),
     item_explainers=(explain_drafts,),
     undo_handlers=REVERSALS,
     history_tracers=(TRACE,),
-    rules=(
-        decide_draft_inbound,
-        draft_runner.decide_cost_booking,
-        proposal_editing.decide_submitted_edit,
-    ),
+    rules=(decide_draft_inbound, draft_runner.decide_cost_booking, proposal_editing.decide_submitted_edit),
     final_rules=(refresh_affected_sections, close_ended_proposals),
     decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS),
     workers=(

@@ -95,9 +95,7 @@ def _fold_notes_quoted(branch: State, fact: NotesQuoted, index: Index, now: Inst
     """Store in the open draft which sessions it quotes, and which approved draft it extends."""
     draft = OPEN_DRAFTS.of(branch).get(fact.draft)
     if draft is not None:
-        OPEN_DRAFTS.put(
-            branch, fact.draft, replace(draft, quotes=fact.quotes, extends=fact.extends), index
-        )
+        OPEN_DRAFTS.put(branch, fact.draft, replace(draft, quotes=fact.quotes, extends=fact.extends), index)
 
 
 def _fold_masters_noted(branch: State, fact: MastersNoted, index: Index, now: Instant) -> None:
@@ -108,9 +106,7 @@ def _fold_masters_noted(branch: State, fact: MastersNoted, index: Index, now: In
         OPEN_DRAFTS.put(branch, fact.draft, replace(draft, news=fact.marks), index)
 
 
-def _record_seen_marks(
-    branch: State, item: IssueId, changes: tuple[StatusMark, ...], index: Index
-) -> None:
+def _record_seen_marks(branch: State, item: IssueId, changes: tuple[StatusMark, ...], index: Index) -> None:
     """Apply ``changes`` to the statuses of linked master issues that ``item`` has seen."""
     if marks := apply_mark_changes(get_seen_marks(item, branch), changes):
         SEEN_MASTERS.put(branch, item, SeenStatuses(marks), index)
@@ -125,10 +121,7 @@ def fold_draft_text(branch: State, fact: DraftTextRecorded, index: Index, now: I
         return
     edits = draft.edits
     if fact.by is not None:
-        edits = (
-            *(edit for edit in edits if edit.by != fact.by.by),
-            DescriptionEdit(fact.at, fact.by.by),
-        )
+        edits = (*(edit for edit in edits if edit.by != fact.by.by), DescriptionEdit(fact.at, fact.by.by))
     updated_draft = replace(
         draft,
         edits=edits,
@@ -195,25 +188,17 @@ def _fold_draft_ended(branch: State, fact: DraftEnded, index: Index, now: Instan
         return
     OPEN_DRAFTS.drop(branch, fact.draft, index)
     _mark_sources_handled(
-        branch,
-        draft,
-        index,
-        still_pending=fact.ending in (DraftEndReason.REPLACED, DraftEndReason.STALE),
+        branch, draft, index, still_pending=fact.ending in (DraftEndReason.REPLACED, DraftEndReason.STALE)
     )
     if draft.quotes:
         _schedule_notes_erasure(branch, fact.draft, make_notes_place(fact.draft, draft.item), index)
         if draft.comment is not None:  # the webhooks of edits contain the notes too
             _schedule_notes_erasure(
-                branch,
-                fact.draft,
-                convert_origin_to_place(Origin(draft.item, draft.comment)),
-                index,
+                branch, fact.draft, convert_origin_to_place(Origin(draft.item, draft.comment)), index
             )
 
 
-def _mark_sources_handled(
-    branch: State, draft: Draft, index: Index, *, still_pending: bool = False
-) -> None:
+def _mark_sources_handled(branch: State, draft: Draft, index: Index, *, still_pending: bool = False) -> None:
     """Mark the master issues' news and the closed sessions that ``draft`` covers as handled.
 
     With ``still_pending``, they wait for another draft instead. Deleted sessions are forgotten.
@@ -224,15 +209,11 @@ def _mark_sources_handled(
     if draft_sessions:
         before = {*(HANDLED_SESSIONS.of(branch).get(draft.item) or HandledSessions()).sessions}
         after = before - draft_sessions if still_pending else before | draft_sessions
-        existing_sessions = sorted(
-            session_id for session_id in after if session_id in SESSIONS.of(branch)
-        )
+        existing_sessions = sorted(session_id for session_id in after if session_id in SESSIONS.of(branch))
         HANDLED_SESSIONS.put(branch, draft.item, HandledSessions(tuple(existing_sessions)), index)
 
 
-def _schedule_section_erasure(
-    branch: State, item: IssueId, purpose: DraftPurpose, index: Index
-) -> None:
+def _schedule_section_erasure(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
     """Schedule the erasure of the stored texts of the section of ``item``, if that section shows notes of sessions."""
     section = SECTION_TABLES[purpose].of(branch).get(item)
     if section is not None and get_purpose_definition(purpose).shows_session_notes:
@@ -241,15 +222,11 @@ def _schedule_section_erasure(
 
 def _schedule_notes_erasure(branch: State, draft_id: DraftId, place: Place, index: Index) -> None:
     """Schedule the erasure of a draft's copy of notes, which is stored at ``place``."""
-    erasure = DueErasure(
-        index, f"crew:{draft_id}:report", "the draft's copy of notes is not needed any more"
-    )
+    erasure = DueErasure(index, f"crew:{draft_id}:report", "the draft's copy of notes is not needed any more")
     branch.erasing = branch.erasing.set(place, erasure)
 
 
-def _fold_auto_update_stopped(
-    branch: State, fact: AutoUpdateStopped, index: Index, now: Instant
-) -> None:
+def _fold_auto_update_stopped(branch: State, fact: AutoUpdateStopped, index: Index, now: Instant) -> None:
     """Turn off the automatic updates of a section, and drop those that are being drafted."""
     section = SECTION_TABLES[fact.purpose].of(branch).get(fact.item)
     if section is not None:
@@ -258,21 +235,15 @@ def _fold_auto_update_stopped(
     graph.bump_item_version(branch, fact.item, index)
 
 
-def _drop_auto_update_drafts(
-    branch: State, item: IssueId, purpose: DraftPurpose, index: Index
-) -> None:
+def _drop_auto_update_drafts(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
     """Remove the open drafts that are automatic updates of the section of ``item``."""
     for draft_id in [
-        draft_id
-        for draft_id in list_open_drafts(item, branch, purpose)
-        if OPEN_DRAFTS.of(branch)[draft_id].anew
+        draft_id for draft_id in list_open_drafts(item, branch, purpose) if OPEN_DRAFTS.of(branch)[draft_id].anew
     ]:
         OPEN_DRAFTS.drop(branch, draft_id, index)
 
 
-def _fold_section_declined(
-    branch: State, fact: SectionDeclined, index: Index, now: Instant
-) -> None:
+def _fold_section_declined(branch: State, fact: SectionDeclined, index: Index, now: Instant) -> None:
     """Remove a section that a person undid, along with the automatic updates that are being drafted for it."""
     _schedule_section_erasure(branch, fact.item, fact.purpose, index)
     SECTION_TABLES[fact.purpose].drop(branch, fact.item, index)
@@ -292,9 +263,7 @@ FOLDS = (
 )
 
 
-def _record_proposal_comment(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_proposal_comment(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Record in which comment a proposal was posted, so that reactions and edits are looked for there.
 
     No decision depends on this change.
@@ -302,11 +271,7 @@ def _record_proposal_comment(
     if not isinstance(pending.action, Reply) or done.comment is None:
         return
     for message in pending.action.messages:
-        draft = (
-            OPEN_DRAFTS.of(branch).get(message.draft)
-            if isinstance(message, DraftProposed)
-            else None
-        )
+        draft = OPEN_DRAFTS.of(branch).get(message.draft) if isinstance(message, DraftProposed) else None
         if draft is not None and isinstance(message, DraftProposed):
             posted_draft = replace(draft, comment=done.comment, shown_at=now)
             OPEN_DRAFTS.put(branch, message.draft, posted_draft, index=None)

@@ -22,25 +22,14 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import DraftId, IssueId, TextId
 
 
-def refresh_affected_sections(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def refresh_affected_sections(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield a ``RefreshItemAspect`` for each section that the decision's ``changes`` affect."""
     old_state = before.known
     new_state = changes.after
     changed_items = sorted(table.find_changed_keys(old_state.items, new_state.items))
-    edited_items = [
-        item
-        for item in changed_items
-        if _get_body_id(old_state, item) != _get_body_id(new_state, item)
-    ]
-    readers_may_differ = isinstance(
-        inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)
-    )
-    if (
-        not (edited_items or readers_may_differ or changes.again)
-        and old_state.tables is new_state.tables
-    ):
+    edited_items = [item for item in changed_items if _get_body_id(old_state, item) != _get_body_id(new_state, item)]
+    readers_may_differ = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
+    if not (edited_items or readers_may_differ or changes.again) and old_state.tables is new_state.tables:
         return
     for purpose in SECTION_TABLES:
         affected = _list_affected_items(purpose, changes, edited_items)
@@ -52,44 +41,28 @@ def refresh_affected_sections(
             yield RefreshItemAspect(item, SECTION_ASPECTS[purpose])
 
 
-def close_ended_proposals(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def close_ended_proposals(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an action that closes or deletes the proposal comment of each draft that has just ended.
 
     The proposal is deleted if it may show an erased note, or if its content will be proposed anew.
     """
     after = changes.after
     for draft_id in sorted(OPEN_DRAFTS.find_changed_keys(before.known, after)):
-        ended_draft = (
-            None
-            if draft_id in OPEN_DRAFTS.of(after)
-            else OPEN_DRAFTS.of(before.known).get(draft_id)
-        )
+        ended_draft = None if draft_id in OPEN_DRAFTS.of(after) else OPEN_DRAFTS.of(before.known).get(draft_id)
         if ended_draft is None or ended_draft.body is None:
             continue
-        is_unedited_update = (
-            ended_draft.is_master_issue_update and ended_draft.engine is not DraftAuthorKind.PERSON
-        )
+        is_unedited_update = ended_draft.is_master_issue_update and ended_draft.engine is not DraftAuthorKind.PERSON
         is_news_still_pending = get_seen_marks(ended_draft.item, before.known) == get_seen_marks(
             ended_draft.item, after
         )
-        current_item = (
-            ended_draft.item
-            if ended_draft.item in after.items
-            else after.moved.get(ended_draft.item)
-        )
+        current_item = ended_draft.item if ended_draft.item in after.items else after.moved.get(ended_draft.item)
         if ended_draft.comment and (
-            (is_unedited_update and is_news_still_pending)
-            or (ended_draft.quotes and is_draft_stale(draft_id, before))
+            (is_unedited_update and is_news_still_pending) or (ended_draft.quotes and is_draft_stale(draft_id, before))
         ):
             yield WithdrawOwnComment(ended_draft.item, ended_draft.comment)
         elif current_item is not None:
             yield CloseProposal(
-                current_item,
-                draft_id,
-                ended_draft.purpose,
-                _was_approved(draft_id, ended_draft, after),
+                current_item, draft_id, ended_draft.purpose, _was_approved(draft_id, ended_draft, after)
             )
 
 
@@ -101,9 +74,7 @@ def _was_approved(draft_id: DraftId, ended_draft: Draft, state: State) -> bool:
     return section is not None and section.draft == draft_id
 
 
-def _list_affected_items(
-    purpose: DraftPurpose, changes: DecisionChanges, edited_items: list[IssueId]
-) -> list[IssueId]:
+def _list_affected_items(purpose: DraftPurpose, changes: DecisionChanges, edited_items: list[IssueId]) -> list[IssueId]:
     """List the issues whose section for ``purpose`` has changed, must be checked again, or may fit now.
 
     ``edited_items`` are the issues whose body changed. An approved section that did not fit may fit there
@@ -113,15 +84,12 @@ def _list_affected_items(
     after = changes.after
     sections = SECTION_TABLES[purpose]
     aspect = SECTION_ASPECTS[purpose]
-    affected = [
-        item for item in changes.again if item in sections.of(after) or (item, aspect) in after.own
-    ]
+    affected = [item for item in changes.again if item in sections.of(after) or (item, aspect) in after.own]
     if changed := sorted(sections.find_changed_keys(before, after)):
         affected += (
             item
             for item in changed
-            if _get_section_content(purpose, before, item)
-            != _get_section_content(purpose, after, item)
+            if _get_section_content(purpose, before, item) != _get_section_content(purpose, after, item)
         )
     for item in edited_items:
         last_write = after.own.get((item, aspect))
@@ -154,15 +122,10 @@ def _get_body_id(state: State, item: IssueId) -> TextId | None:
     return snapshot.body if snapshot is not None else None
 
 
-def _list_items_with_changed_readers(
-    purpose: DraftPurpose, changes: DecisionChanges
-) -> list[IssueId]:
+def _list_items_with_changed_readers(purpose: DraftPurpose, changes: DecisionChanges) -> list[IssueId]:
     """List the issues whose section may name a repository that became hidden from their readers, or visible again."""
     state = changes.after
-    repos_by_item = {
-        item: {item.repo, *section.names}
-        for item, section in SECTION_TABLES[purpose].of(state).items()
-    }
+    repos_by_item = {item: {item.repo, *section.names} for item, section in SECTION_TABLES[purpose].of(state).items()}
     for (item, aspect), last_write in state.own.items():
         if aspect == SECTION_ASPECTS[purpose]:
             repos_by_item.setdefault(item, {item.repo}).update(last_write.names)

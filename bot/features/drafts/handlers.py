@@ -74,9 +74,7 @@ def make_draft_id(cause: str, item: IssueId) -> DraftId:
 def _handle_research(command: Research, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Handle `/ecos research` by requesting a draft of a bibliography."""
     domain = locate_remark(command.domain, speaker)
-    return handle_docs(
-        Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain
-    )
+    return handle_docs(Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
 
 
 def locate_remark(remark: CommandText | None, speaker: Speaker) -> Span | str:
@@ -112,9 +110,7 @@ def handle_docs(
     if not right.is_at_least(needed_permission):
         permission_name = needed_permission.name.lower()
         command_name = _COMMAND_NAME_BY_PURPOSE.get(command.purpose, "docs")
-        return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, command_name, permission_name)
-        )
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, command_name, permission_name))
     by = Provenance(speaker.provenance.by, speaker.provenance.login, right)
     if switch_ticking:
         return switch_ticking(item, None if command.stop else by, situation.known)
@@ -129,10 +125,7 @@ def handle_docs(
     if speaker.was_answered:
         return _end_superseded_drafts(open_ids, speaker, situation)
     open_drafts = (OPEN_DRAFTS.of(situation.known)[open_id] for open_id in open_ids)
-    if any(
-        open_draft.body is None and not open_draft.is_master_issue_update
-        for open_draft in open_drafts
-    ):
+    if any(open_draft.body is None and not open_draft.is_master_issue_update for open_draft in open_drafts):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
     new_id = make_draft_id(situation.cause, item)
     if new_id in OPEN_DRAFTS.of(situation.known):  # the same text asked for another purpose
@@ -163,22 +156,14 @@ def handle_docs(
     return CommandAnswer(message, (*ended, request))
 
 
-def _end_superseded_drafts(
-    draft_ids: Sequence[DraftId], speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _end_superseded_drafts(draft_ids: Sequence[DraftId], speaker: Speaker, situation: Situation) -> CommandAnswer:
     """End those of ``draft_ids`` that are not newer than a command which has been answered already.
 
     Such a command makes no draft and approves none. It only ends the drafts from before it.
     """
     drafts = OPEN_DRAFTS.of(situation.known)
-    older_ids = (
-        draft_id
-        for draft_id in draft_ids
-        if not speaker.is_late_and_written_before(drafts[draft_id].at)
-    )
-    ended = (
-        DraftEnded(draft_id, DraftEndReason.REPLACED, speaker.provenance) for draft_id in older_ids
-    )
+    older_ids = (draft_id for draft_id in draft_ids if not speaker.is_late_and_written_before(drafts[draft_id].at))
+    ended = (DraftEnded(draft_id, DraftEndReason.REPLACED, speaker.provenance) for draft_id in older_ids)
     return CommandAnswer(None, tuple(ended))
 
 
@@ -220,9 +205,7 @@ def _handle_reject(command: Reject, speaker: Speaker, situation: Situation) -> C
     if speaker.is_late_and_written_before(draft.at):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "reject"))
     facts = (DraftEnded(draft_id, DraftEndReason.REJECTED, speaker.provenance),)
-    return CommandAnswer(
-        DraftSettled(draft.item, draft_id, DraftEndReason.REJECTED, draft.purpose), facts
-    )
+    return CommandAnswer(DraftSettled(draft.item, draft_id, DraftEndReason.REJECTED, draft.purpose), facts)
 
 
 def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -231,12 +214,7 @@ def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation)
 
 
 def decide_approval(
-    draft_id: DraftId,
-    by: Provenance,
-    at: Instant,
-    situation: Situation,
-    *,
-    names_version: bool = False,
+    draft_id: DraftId, by: Provenance, at: Instant, situation: Situation, *, names_version: bool = False
 ) -> tuple[tuple[Fact, ...], DraftEndReason | None] | Message:
     """Decide what happens when ``by`` approves a draft at the time ``at``.
 
@@ -253,9 +231,7 @@ def decide_approval(
     approved = DraftApproved(draft_id, draft.body, by, at)
     effect = get_purpose_definition(draft.purpose).effect
     effect_result = effect.approve(approved, situation) if effect else ()
-    return (
-        effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
-    )
+    return effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
 
 
 def _check_proposal_showed_draft(
@@ -269,11 +245,7 @@ def _check_proposal_showed_draft(
     """
     proposals = situation.observed.details.get_all(ProposalSeen)
     seen = next((proposal for proposal in proposals if proposal.draft == draft_id), None)
-    if (
-        seen is None
-        or seen.text is None
-        or seen.text != OPEN_DRAFTS.of(situation.known)[draft_id].body
-    ):
+    if seen is None or seen.text is None or seen.text != OPEN_DRAFTS.of(situation.known)[draft_id].body:
         flaw = seen.flaw if seen is not None else None
         return MistakeNoted(flaw or MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
     if names_version:
@@ -291,21 +263,15 @@ def is_draft_stale(draft_id: DraftId, situation: Situation) -> bool:
     """
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     is_quotation_erased = QuotationErased(draft_id) in situation.observed.details
-    return is_quotation_erased or get_purpose_definition(draft.purpose).is_stale(
-        draft, situation.known
-    )
+    return is_quotation_erased or get_purpose_definition(draft.purpose).is_stale(draft, situation.known)
 
 
-def _resolve_target_draft(
-    draft_id: DraftId | None, speaker: Speaker, state: State
-) -> DraftId | MistakeNoted:
+def _resolve_target_draft(draft_id: DraftId | None, speaker: Speaker, state: State) -> DraftId | MistakeNoted:
     """Return the draft that a command names, or else the newest one in its thread.
 
     Return a mistake if there is not exactly one such draft, or if it is still being written.
     """
-    candidates = needs.list_candidate_drafts(
-        draft_id, speaker.origin.item if speaker.origin else None, state
-    )
+    candidates = needs.list_candidate_drafts(draft_id, speaker.origin.item if speaker.origin else None, state)
     if len(candidates) != 1:
         example = candidates[0] if candidates else None
         return MistakeNoted(MistakeKind.NO_SUCH_DRAFT, command="drafts", suggestion=example)
@@ -322,9 +288,7 @@ def _describe_docs_subject(command: Docs) -> CommandSubject:
     """
     if not (command.auto or command.tick or command.stop):
         return CommandSubject()
-    return CommandSubject(
-        (command.issue,), matter=f"docs {command.purpose.value}", undoes=command.stop
-    )
+    return CommandSubject((command.issue,), matter=f"docs {command.purpose.value}", undoes=command.stop)
 
 
 def _describe_approval_subject(command: Approve) -> CommandSubject:
@@ -338,29 +302,16 @@ def _describe_approval_subject(command: Approve) -> CommandSubject:
         return command.draft is None or later.draft in (None, command.draft)
 
     return CommandSubject(
-        (None,),
-        (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED),
-        revoked_by=is_rejection,
+        (None,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED), revoked_by=is_rejection
     )
 
 
 COMMAND_HANDLERS = (
     CommandHandler(
-        Docs,
-        handle_docs,
-        elsewhere=needs.list_other_target_repos,
-        in_order=True,
-        subject=_describe_docs_subject,
+        Docs, handle_docs, elsewhere=needs.list_other_target_repos, in_order=True, subject=_describe_docs_subject
     ),
-    CommandHandler(
-        Research, _handle_research, elsewhere=needs.list_other_target_repos, in_order=True
-    ),
-    CommandHandler(
-        Approve,
-        _handle_approve,
-        reads=needs.list_keys_for_approval,
-        subject=_describe_approval_subject,
-    ),
+    CommandHandler(Research, _handle_research, elsewhere=needs.list_other_target_repos, in_order=True),
+    CommandHandler(Approve, _handle_approve, reads=needs.list_keys_for_approval, subject=_describe_approval_subject),
     CommandHandler(Reject, _handle_reject, reads=needs.list_keys_for_approval),
     CommandHandler(Drafts, _handle_list_drafts, reads=needs.list_keys_for_drafts_command),
 )
@@ -369,34 +320,22 @@ COMMAND_HANDLERS = (
 # `/ecos undo` for a section of an issue's body. A section that somebody edited belongs to that person, and stays.
 
 
-def _list_undoable_section(
-    purpose: DraftPurpose, item: IssueId, state: State
-) -> Iterator[UndoableAct]:
+def _list_undoable_section(purpose: DraftPurpose, item: IssueId, state: State) -> Iterator[UndoableAct]:
     """Yield the section of ``item`` as an act that can be undone, if ecos wrote it and no person has edited it."""
     last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
-    if (
-        item not in SECTION_TABLES[purpose].of(state)
-        or last_write is None
-        or last_write.text is None
-    ):
+    if item not in SECTION_TABLES[purpose].of(state) or last_write is None or last_write.text is None:
         return
     if SectionEnded(SectionEnd.THEIRS) not in last_write.details:
         yield UndoableAct(item, get_purpose_definition(purpose).undo_name, last_write.at)
 
 
-def _undo_section(
-    purpose: DraftPurpose, act: UndoableAct, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _undo_section(purpose: DraftPurpose, act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Handle `/ecos undo` for a section by having ecos remove it."""
     declined = SectionDeclined(act.item, speaker.provenance, purpose)
     return CommandAnswer(SectionRemoved(act.item, purpose), (declined,))
 
 
 REVERSALS = tuple(
-    UndoHandler(
-        partial(_list_undoable_section, purpose),
-        partial(_undo_section, purpose),
-        needed=APPROVAL_PERMISSION,
-    )
+    UndoHandler(partial(_list_undoable_section, purpose), partial(_undo_section, purpose), needed=APPROVAL_PERMISSION)
     for purpose in SECTION_TABLES
 )

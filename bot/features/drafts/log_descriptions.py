@@ -58,9 +58,7 @@ def _describe_proposal_found_closed(inbound: ProposalFoundClosed, log: LogFormat
     return f"the proposal of draft {inbound.draft} of {log.format_item(inbound.item)} says that it has ended"
 
 
-def _describe_findings_inbound(
-    inbound: FindingsDue | NotesRead | DraftOutdated, log: LogFormatter
-) -> str:
+def _describe_findings_inbound(inbound: FindingsDue | NotesRead | DraftOutdated, log: LogFormatter) -> str:
     """Describe an inbound about the findings of sessions, or about an outdated quotation, for `ecos why`."""
     item_name = log.format_item(inbound.item)
     match inbound:
@@ -96,9 +94,7 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
         case DraftAsked(draft, item, _, by, unasked=True):
             return f"{by.login} closed a session of {log.format_item(item)}, so its findings are drafted: {draft}"
         case NotesQuoted(draft, quotes):
-            return (
-                f"draft {draft} quotes the sessions {', '.join(quote.session for quote in quotes)}"
-            )
+            return f"draft {draft} quotes the sessions {', '.join(quote.session for quote in quotes)}"
         case DraftAsked(draft, item, purpose, by, auto=auto, anew=anew):
             suffix = ""
             if auto:
@@ -122,9 +118,7 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
             return f"draft {draft} is {ending.value}{editor}"
         case AutoUpdateStopped(item, purpose, by):
             editor = (
-                f" by {format_provenance(by)}"
-                if by
-                else ": somebody edited it, or who asked for it lost the right"
+                f" by {format_provenance(by)}" if by else ": somebody edited it, or who asked for it lost the right"
             )
             return f"{purpose.value} of {log.format_item(item)} is not kept up to date any more{editor}"
         case SectionDeclined(item, by, purpose):
@@ -154,8 +148,7 @@ LOG_DESCRIPTIONS = (
     LogDescription(NotesRead, _describe_findings_inbound),
     LogDescription(DraftOutdated, _describe_findings_inbound),
     LogDescription(
-        MastersSeen,
-        lambda seen, log: f"the master issues linked to {log.format_item(seen.item)} were compared",
+        MastersSeen, lambda seen, log: f"the master issues linked to {log.format_item(seen.item)} were compared"
     ),
     LogDescription(MastersNoted, _describe_masters_noted),
     LogDescription(BibliographyPapersChecked, _describe_papers_checked),

@@ -6,19 +6,8 @@ from contextlib import suppress
 from bot.errors import Outage
 from bot.features.drafts import proposal_check, stamps
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
-from bot.features.drafts.facts import (
-    SECTION_ASPECTS,
-    DraftEditedByPerson,
-    ProposalSeen,
-    QuotationErased,
-)
-from bot.features.drafts.inbounds import (
-    CrewReported,
-    DraftInbound,
-    DraftJudged,
-    DraftOutdated,
-    SectionDue,
-)
+from bot.features.drafts.facts import SECTION_ASPECTS, DraftEditedByPerson, ProposalSeen, QuotationErased
+from bot.features.drafts.inbounds import CrewReported, DraftInbound, DraftJudged, DraftOutdated, SectionDue
 from bot.features.drafts.posted_proposals import (
     fetch_posted_comment_id,
     find_proposal_in_outbox,
@@ -38,12 +27,7 @@ from bot.features.drafts.table import (
 from bot.frozen import replace
 from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatherRequest,
-    GatherSources,
-    ask_github,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.detail import FeatureDetail
@@ -67,11 +51,7 @@ def _list_people_to_check(inbound: Inbound, state: State) -> Iterator[Actor]:
     match inbound:
         case CommentWritten():
             sender = inbound.source.sender
-            if (
-                inbound.edited
-                and not sender.bot
-                and find_draft_in_comment(inbound.item.id, inbound.comment.id, state)
-            ):
+            if inbound.edited and not sender.bot and find_draft_in_comment(inbound.item.id, inbound.comment.id, state):
                 yield sender
         case DraftJudged():
             yield inbound.by
@@ -112,14 +92,10 @@ def _list_keys_for_item_drafts(item: IssueId, state: State) -> Iterator[str]:
     """Yield the state keys for a decision on the drafts of ``item``: its own, and those of all items that they cite."""
     yield keys.make_item_key(item)
     for draft_id in list_open_drafts(item, state):
-        yield from (
-            keys.make_item_key(cited.item) for cited in OPEN_DRAFTS.of(state)[draft_id].cites
-        )
+        yield from (keys.make_item_key(cited.item) for cited in OPEN_DRAFTS.of(state)[draft_id].cites)
 
 
-def list_keys_for_approval(
-    command: Approve | Reject, thread: IssueId | None, state: State
-) -> Iterator[str]:
+def list_keys_for_approval(command: Approve | Reject, thread: IssueId | None, state: State) -> Iterator[str]:
     """Yield the keys of the state that are read to approve or reject a draft."""
     drafts = OPEN_DRAFTS.of(state)
     named_draft = drafts.get(command.draft) if command.draft is not None else None
@@ -129,9 +105,7 @@ def list_keys_for_approval(
         yield from _list_keys_for_item_drafts(item, state)
 
 
-def list_keys_for_drafts_command(
-    command: Drafts, thread: IssueId | None, state: State
-) -> Iterator[str]:
+def list_keys_for_drafts_command(command: Drafts, thread: IssueId | None, state: State) -> Iterator[str]:
     """Yield the keys of all items with a draft or a section if `drafts` is run on the terminal, and none in a
     thread.
     """
@@ -140,9 +114,7 @@ def list_keys_for_drafts_command(
         yield from (keys.make_item_key(item) for item, _ in _list_all_sections(state))
 
 
-def list_candidate_drafts(
-    draft_id: DraftId | None, thread: IssueId | None, state: State
-) -> list[DraftId]:
+def list_candidate_drafts(draft_id: DraftId | None, thread: IssueId | None, state: State) -> list[DraftId]:
     """List the open drafts that a command may mean: the one with ``draft_id``, or without it the newest of each issue.
 
     In a thread, only the thread's own drafts count, since they are approved there. Requested drafts are
@@ -150,9 +122,7 @@ def list_candidate_drafts(
     """
     open_ids = [*list_open_drafts(thread, state)] if thread else [*OPEN_DRAFTS.of(state)]
     matching = [candidate for candidate in open_ids if draft_id in (None, candidate)]
-    requested = [
-        candidate for candidate in matching if not OPEN_DRAFTS.of(state)[candidate].anew
-    ] or matching
+    requested = [candidate for candidate in matching if not OPEN_DRAFTS.of(state)[candidate].anew] or matching
     drafts = OPEN_DRAFTS.of(state)
     ready = [candidate for candidate in requested if drafts[candidate].body] or requested
     ready.sort(key=lambda candidate: drafts[candidate].proposed)
@@ -166,9 +136,7 @@ def list_other_target_repos(
     if command.issue is not None:
         ref = name_lookup.resolve_mention(command.issue, current_repo, state)
         repository = state.resolve_repository_name(ref.repo) if ref is not None else None
-        if repository is not None and (
-            current_repo is None or repository.snapshot.id != current_repo.id
-        ):
+        if repository is not None and (current_repo is None or repository.snapshot.id != current_repo.id):
             yield repository.snapshot.id
 
 
@@ -198,9 +166,7 @@ async def _gather_details(
             return tuple(details), ()
 
 
-async def _check_quotations(
-    asking: GatherSources, draft_id: DraftId, state: State
-) -> tuple[QuotationErased, ...]:
+async def _check_quotations(asking: GatherSources, draft_id: DraftId, state: State) -> tuple[QuotationErased, ...]:
     """Return a ``QuotationErased`` if a note or statement that the draft quotes is gone, or else nothing.
 
     Raises Outage while the text of a deleted comment is still waiting to be erased.
@@ -208,15 +174,9 @@ async def _check_quotations(
     draft = OPEN_DRAFTS.of(state).get(draft_id)
     if draft is not None and (text_ids := stamps.list_texts_for_quote_check(draft, state)):
         contents = (
-            await asking.read_texts(
-                TextRequest(tuple(filter(None, text_ids)), (), build_grammar_settings())
-            )
+            await asking.read_texts(TextRequest(tuple(filter(None, text_ids)), (), build_grammar_settings()))
         ).contents
-        return (
-            (QuotationErased(draft_id),)
-            if stamps.has_outdated_quotation(draft, state, contents.get)
-            else ()
-        )
+        return (QuotationErased(draft_id),) if stamps.has_outdated_quotation(draft, state, contents.get) else ()
     if draft is None or not (texts := list_quoted_texts(draft)):
         return ()
     lookup = await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))
@@ -239,9 +199,7 @@ def list_drafts_being_approved(asked: GatherRequest) -> dict[DraftId, None]:
     return draft_ids
 
 
-async def _inspect_proposal(
-    draft_id: DraftId, asked: GatherRequest, asking: GatherSources
-) -> ProposalSeen:
+async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: GatherSources) -> ProposalSeen:
     """Fetch the comment that proposes a draft, and return what it shows.
 
     A proposal that is not posted yet can only be approved later.
@@ -270,9 +228,7 @@ async def _inspect_proposal(
     for aspect, text in other_sections.items():
         with suppress(SectionPlacementError):  # then that section is not in the body either
             body = place_section(body, aspect, contents.get(text))
-    return proposal_check.compare_proposal_with_draft(
-        draft_id, draft, contents.get(draft_body), body, comment
-    )
+    return proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
 
 
 async def _read_edited_draft(
@@ -297,9 +253,7 @@ async def _read_edited_draft(
     old_text = lookup.contents.get(draft.body) if draft.body is not None else None
     if edited_text is None or proposal_check.is_same_text(edited_text, old_text):
         return None
-    current_comment = await _fetch_proposal_comment(
-        asking, draft, state, inbound.source.installation
-    )
+    current_comment = await _fetch_proposal_comment(asking, draft, state, inbound.source.installation)
     if proposal_check.is_edit_superseded(comment, edited_text, current_comment):
         return None
     flaw = proposal_check.find_text_flaw(edited_text)

@@ -51,9 +51,7 @@ async def fetch_posted_comment_id(
     return None
 
 
-async def postpone_edit_until_receipt(
-    edit: CommentWritten, request: GatherRequest, sources: GatherSources
-) -> None:
+async def postpone_edit_until_receipt(edit: CommentWritten, request: GatherRequest, sources: GatherSources) -> None:
     """Raise Outage if the edited comment is a proposal whose receipt is not yet in the log.
 
     The rules recognise a proposal by its receipt, so they would drop the edit. The receipt follows as soon as

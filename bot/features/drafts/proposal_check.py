@@ -15,12 +15,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentSnapshot
 from bot.record.message import MistakeKind
 from bot.text.bot_address import is_hidden_character
-from bot.text.section import (
-    SectionPlacementError,
-    find_section,
-    hash_section_content,
-    strip_sections,
-)
+from bot.text.section import SectionPlacementError, find_section, hash_section_content, strip_sections
 from bot.vocabulary import DraftId, IssueId, IssueRef
 
 _OPENING_MARKER = f"<!-- ecos:section {DRAFT_SECTION} "
@@ -28,9 +23,7 @@ _EMPTY_HTML_COMMENT = "<!-- -->"
 """The empty comment with which ecos keeps GitHub from turning a number into a link."""
 _INVISIBLE_HTML = re.compile(r"<!|(?<!\\)(?:\\\\)*<\?")
 """Matches the start of an HTML comment, declaration or processing instruction. GitHub shows none of them."""
-_INVISIBLE_LINK = re.compile(
-    r"^[\s>*+-]*(?:[0-9]+[.)]\s*)?\[[^\]\n]+\]:|(?<![\\!])\[\s*\]\(", re.MULTILINE
-)
+_INVISIBLE_LINK = re.compile(r"^[\s>*+-]*(?:[0-9]+[.)]\s*)?\[[^\]\n]+\]:|(?<![\\!])\[\s*\]\(", re.MULTILINE)
 """Matches a link without words, or an invisible definition that can change where people's links or footnotes lead."""
 
 
@@ -50,9 +43,7 @@ def extract_draft_text(comment: str | None) -> str | None:
 def is_same_text(text: str | None, other_text: str | None) -> bool:
     """Return whether both texts are known and have the same digest."""
     return (
-        text is not None
-        and other_text is not None
-        and hash_section_content(text) == hash_section_content(other_text)
+        text is not None and other_text is not None and hash_section_content(text) == hash_section_content(other_text)
     )
 
 
@@ -65,9 +56,7 @@ def is_edit_superseded(
     """
     if current_comment is None:
         return True
-    is_current = (
-        current_comment.since >= edited_comment.updated_at
-    )  # else GitHub shows what was there before
+    is_current = current_comment.since >= edited_comment.updated_at  # else GitHub shows what was there before
     return is_current and not is_same_text(extract_draft_text(current_comment.body), edited_text)
 
 
@@ -81,9 +70,7 @@ def find_text_flaw(text: str) -> MistakeKind | None:
 
 def _has_hidden_content(text: str) -> bool:
     """Return whether ``text`` has HTML, link definitions or characters that GitHub does not show."""
-    if _INVISIBLE_HTML.search(text.replace(_EMPTY_HTML_COMMENT, "")) or _INVISIBLE_LINK.search(
-        text
-    ):
+    if _INVISIBLE_HTML.search(text.replace(_EMPTY_HTML_COMMENT, "")) or _INVISIBLE_LINK.search(text):
         return True
     return any(
         is_hidden_character(character) and not _is_part_of_emoji(text, position)
@@ -101,9 +88,7 @@ def _is_part_of_emoji(text: str, position: int) -> bool:
     return follows_symbol or (character == "\u200d" and previous == "\ufe0f")
 
 
-def find_placement_flaw(
-    text: str, issue_body: str = "", section: str = DRAFT_SECTION
-) -> MistakeKind | None:
+def find_placement_flaw(text: str, issue_body: str = "", section: str = DRAFT_SECTION) -> MistakeKind | None:
     """Return the reason why ``text`` does not fit into ``issue_body`` as a section, or None if it fits."""
     try:
         place_section(issue_body, section, text)
@@ -115,11 +100,7 @@ def find_placement_flaw(
 
 
 def compare_proposal_with_draft(
-    draft_id: DraftId,
-    draft: Draft,
-    draft_text: str | None,
-    issue_body: str,
-    comment: CurrentComment | None,
+    draft_id: DraftId, draft: Draft, draft_text: str | None, issue_body: str, comment: CurrentComment | None
 ) -> ProposalSeen:
     """Compare the text in the proposal ``comment`` with ``draft_text``, and return the result as a ``ProposalSeen``."""
     if comment is None:
@@ -158,8 +139,4 @@ async def fetch_current_section_text(
     current_section = find_section(issue.body or "", aspect)
     if current_section is None:
         return ""
-    return (
-        approved_text
-        if find_text_flaw(current_section.content)
-        else current_section.content.strip()
-    )
+    return approved_text if find_text_flaw(current_section.content) else current_section.content.strip()

@@ -9,32 +9,11 @@ from dataclasses import replace
 
 from bot.features.drafts.texts import TEXTS
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
 from bot.github.writes.marker import hash_text, is_kept_comment_marker, strip_marker
-from bot.github.writes.own_comments import (
-    Found,
-    build_comment_path,
-    find_own_comments,
-    parse_comment,
-)
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.github.writes.own_comments import Found, build_comment_path, find_own_comments, parse_comment
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.detail import Details, WriteOutcomeDetail
@@ -73,9 +52,7 @@ async def close_proposal(task: WriteTask) -> WriteResult:
     if not isinstance(search_result, Found):
         return postpone_or_give_up(task, search_result)
     open_proposal_ids = [
-        comment.id
-        for comment in search_result.comments
-        if _replace_approval_line(task, comment.body) != comment.body
+        comment.id for comment in search_result.comments if _replace_approval_line(task, comment.body) != comment.body
     ]
     result: WriteResult = WritePerformed(
         200, already=True, settle_at=Instant(search_result.at + 2 * task.timeouts.quiet_period)
@@ -104,14 +81,10 @@ async def _close_comment(task: WriteTask, comment: CommentId) -> WriteResult:
         new_body = _replace_approval_line(task, response.body.body)
         if new_body == old_body:
             return WritePerformed(response.status, already=True)
-        response = await send_and_classify(
-            task, Call(task.installation, "PATCH", path, body={"body": new_body})
-        )
+        response = await send_and_classify(task, Call(task.installation, "PATCH", path, body={"body": new_body}))
         if isinstance(response, CallSuccess):
             details = Details(ProposalClosed(hash_text(strip_marker(old_body))))
-            return WritePerformed(
-                response.status, comment, hash_text(strip_marker(new_body)), details=details
-            )
+            return WritePerformed(response.status, comment, hash_text(strip_marker(new_body)), details=details)
     if isinstance(response, PermanentRefusal) and response.status in (404, 410):
         return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)
@@ -120,9 +93,7 @@ async def _close_comment(task: WriteTask, comment: CommentId) -> WriteResult:
 def _replace_approval_line(task: WriteTask, body: str) -> str:
     """Return ``body`` with the line that asks for approval replaced by the task's closing text."""
     assert isinstance(task.action, CloseProposal), "no other action is written here"
-    return _compile_approval_line_pattern(task.action.draft).sub(
-        lambda _: f"<sub>{task.text}</sub>", body
-    )
+    return _compile_approval_line_pattern(task.action.draft).sub(lambda _: f"<sub>{task.text}</sub>", body)
 
 
 def is_asking_for_approval(draft: DraftId, body: str) -> bool:
@@ -141,9 +112,7 @@ def _compile_approval_line_pattern(draft: DraftId) -> re.Pattern[str]:
 
 
 def _render_closing_text(action: CloseProposal, audience: Audience) -> str:
-    return TEXTS[audience.language].closed(
-        draft=action.draft, purpose=action.purpose.value, approved=action.approved
-    )
+    return TEXTS[audience.language].closed(draft=action.draft, purpose=action.purpose.value, approved=action.approved)
 
 
 CLOSE_PROPOSAL_WRITE = WriteKind(
@@ -156,8 +125,6 @@ CLOSE_PROPOSAL_WRITE = WriteKind(
     describe=lambda action, log: (
         f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
     ),
-    worded=lambda task, action, audience: replace(
-        task, text=_render_closing_text(action, audience)
-    ),
+    worded=lambda task, action, audience: replace(task, text=_render_closing_text(action, audience)),
     shown=_render_closing_text,
 )

@@ -20,12 +20,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import build_comment_path
 from bot.github.writes.task import GivenUp, WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.command_answer import OPERATOR, build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -94,9 +89,7 @@ def decide_submitted_edit(inbound: Inbound, situation: Situation) -> Decision:
     by = build_submitter_provenance(inbound.by, inbound.item.repo, situation)
     draft = OPEN_DRAFTS.of(situation.known).get(inbound.draft)
     if not by.right.is_at_least(APPROVAL_PERMISSION):
-        mistake = MistakeNoted(
-            MistakeKind.NOT_PERMITTED, None, "approve", APPROVAL_PERMISSION.name.lower()
-        )
+        mistake = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "approve", APPROVAL_PERMISSION.name.lower())
     elif draft is None or (draft.item, draft.body) != (inbound.item, inbound.shown):
         mistake = MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=inbound.draft)
     else:
@@ -160,9 +153,7 @@ def _parse_comment(body: object) -> Comment:
     return parse_shape(body, Comment, "a comment")
 
 
-def _record_written_edit(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_written_edit(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Make the text that was written the draft's, unless a later edit on GitHub was recorded first."""
     action = pending.action
     assert isinstance(action, EditProposal), "no other receipt is handled here"
@@ -199,8 +190,7 @@ WRITE = WriteKind(
 )
 LOG_DESCRIPTIONS = (
     LogDescription(
-        ProposalEditSubmitted,
-        lambda edit, _: f"{edit.by.login} edited draft {edit.draft} on the dashboard",
+        ProposalEditSubmitted, lambda edit, _: f"{edit.by.login} edited draft {edit.draft} on the dashboard"
     ),
     LogDescription(ProposalEdited, lambda *_: "it shows the edited draft"),
 )

@@ -82,11 +82,7 @@ def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
         return _decide_proposal_edit(inbound, situation) if inbound.edited else EMPTY_DECISION
     if isinstance(inbound, InboundAboutDraft):
         draft = OPEN_DRAFTS.of(situation.known).get(inbound.draft)
-        return (
-            EMPTY_DECISION
-            if draft is None
-            else _decide_without_repeating_answer(inbound, draft, situation)
-        )
+        return EMPTY_DECISION if draft is None else _decide_without_repeating_answer(inbound, draft, situation)
     match inbound:
         case FindingsDue(item):
             return _request_findings_draft(item, situation)
@@ -100,9 +96,7 @@ def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
             return EMPTY_DECISION
 
 
-def _decide_without_repeating_answer(
-    inbound: InboundAboutDraft, draft: Draft, situation: Situation
-) -> Decision:
+def _decide_without_repeating_answer(inbound: InboundAboutDraft, draft: Draft, situation: Situation) -> Decision:
     """Decide on an inbound about ``draft``, given that its command may have been answered before a restore.
 
     After a restore, only a proposal that nobody has judged is made again. The old one is deleted, unless it
@@ -113,52 +107,25 @@ def _decide_without_repeating_answer(
         return _decide_for_open_draft(inbound, draft, situation)
     if not earlier_answer.is_open:
         return Decision((DraftEnded(inbound.draft, DraftEndReason.REPLACED),))
-    deletions = (
-        () if earlier_answer.edited else (WithdrawOwnComment(draft.item, earlier_answer.comment),)
-    )
+    deletions = () if earlier_answer.edited else (WithdrawOwnComment(draft.item, earlier_answer.comment),)
     return _decide_for_open_draft(inbound, draft, situation) + Decision((), deletions)
 
 
-def _decide_for_open_draft(
-    inbound: InboundAboutDraft, draft: Draft, situation: Situation
-) -> Decision:
+def _decide_for_open_draft(inbound: InboundAboutDraft, draft: Draft, situation: Situation) -> Decision:
     """Decide on an inbound about the open ``draft``, by the inbound's type. Repeated steps and reports are ignored."""
     match inbound:
         case CrewStepped(draft_id, _, step, answer, spent, stands, booked):
-            if draft.body is not None or step in {
-                finished_step for finished_step, _ in draft.steps
-            }:
+            if draft.body is not None or step in {finished_step for finished_step, _ in draft.steps}:
                 return EMPTY_DECISION
             return Decision(
-                (
-                    CrewAnswered(
-                        draft=draft_id,
-                        step=step,
-                        answer=answer,
-                        spent=spent,
-                        stands=stands,
-                        booked=booked,
-                    ),
-                )
+                (CrewAnswered(draft=draft_id, step=step, answer=answer, spent=spent, stands=stands, booked=booked),)
             )
         case CrewReported():
-            return (
-                EMPTY_DECISION
-                if draft.body is not None
-                else _decide_crew_report(inbound, draft, situation)
-            )
+            return EMPTY_DECISION if draft.body is not None else _decide_crew_report(inbound, draft, situation)
         case NotesRead():
-            return (
-                EMPTY_DECISION
-                if draft.body is not None
-                else _propose_findings(inbound, draft, situation)
-            )
+            return EMPTY_DECISION if draft.body is not None else _propose_findings(inbound, draft, situation)
         case BibliographyPapersChecked():
-            return (
-                EMPTY_DECISION
-                if draft.body is not None
-                else _propose_bibliography(inbound, draft, situation)
-            )
+            return EMPTY_DECISION if draft.body is not None else _propose_bibliography(inbound, draft, situation)
         case DraftOutdated():
             return _end_outdated_draft(inbound, draft, situation)
         case DraftJudged():
@@ -176,8 +143,7 @@ def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Itera
     """
     by = Provenance(OPERATOR, "operator", Permission.ADMIN)
     yield from (
-        DraftEnded(draft_id, DraftEndReason.REJECTED, by)
-        for draft_id in list_open_drafts(item, situation.known)
+        DraftEnded(draft_id, DraftEndReason.REJECTED, by) for draft_id in list_open_drafts(item, situation.known)
     )
     for purpose, table in SECTION_TABLES.items():
         section = table.of(situation.known).get(item)
@@ -198,9 +164,7 @@ def _end_outdated_draft(outdated: DraftOutdated, draft: Draft, situation: Situat
     ended = Decision((DraftEnded(draft_id, DraftEndReason.STALE),))
     if draft.is_master_issue_update and draft.engine is not DraftAuthorKind.PERSON:
         return ended
-    return ended + decide_reply(
-        item, DraftSettled(item, draft_id, DraftEndReason.STALE, draft.purpose), situation
-    )
+    return ended + decide_reply(item, DraftSettled(item, draft_id, DraftEndReason.STALE, draft.purpose), situation)
 
 
 def _decide_masters_seen(seen: MastersSeen, situation: Situation) -> Decision:
@@ -209,9 +173,7 @@ def _decide_masters_seen(seen: MastersSeen, situation: Situation) -> Decision:
     News changes nothing while another draft of the item is open.
     """
     item = seen.item
-    if item not in situation.known.items or (
-        seen.news and any(list_open_drafts(item, situation.known))
-    ):
+    if item not in situation.known.items or (seen.news and any(list_open_drafts(item, situation.known))):
         return EMPTY_DECISION
     if not seen.news:
         return Decision((MastersNoted(item, seen.marks, seen.draft),))
@@ -226,17 +188,11 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     draft_id = report.draft
     item = report.item
     is_empty = report.fault is CrewFault.EMPTY
-    ended = Decision(
-        (DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),)
-    )
-    failed = DraftFailed(
-        draft_id, fault=report.fault, purpose=draft.purpose, issue_count=report.issue_count
-    )
+    ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),))
+    failed = DraftFailed(draft_id, fault=report.fault, purpose=draft.purpose, issue_count=report.issue_count)
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)
-    message = (
-        DraftSettled(item, draft_id, DraftEndReason.EMPTY, draft.purpose) if is_empty else failed
-    )
+    message = DraftSettled(item, draft_id, DraftEndReason.EMPTY, draft.purpose) if is_empty else failed
     return ended if draft.is_master_issue_update else ended + decide_reply(item, message, situation)
 
 
@@ -249,9 +205,7 @@ def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation
     item = report.item
     is_muted = get_silence_end(item, situation.known) > situation.now
     if draft.is_master_issue_update and (is_muted or report.fault is CrewFault.UNGROUNDED):
-        return Decision(
-            (DraftEnded(draft_id, DraftEndReason.STALE),)
-        )  # Its news waits for another draft.
+        return Decision((DraftEnded(draft_id, DraftEndReason.STALE),))  # Its news waits for another draft.
     if report.body is None:
         return _end_draft_without_text(report, draft, situation)
     cited_items = set(report.cites)
@@ -274,9 +228,7 @@ def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation
         return Decision((drafted,)) + decide_reply(item, DraftProposed(draft_id), situation)
     if draft.revises not in OPEN_DRAFTS.of(situation.known):  # it was approved or ended meanwhile
         discarded = DraftSettled(item, draft_id, DraftEndReason.REJECTED, draft.purpose)
-        return Decision((DraftEnded(draft_id, DraftEndReason.REJECTED),)) + decide_reply(
-            item, discarded, situation
-        )
+        return Decision((DraftEnded(draft_id, DraftEndReason.REJECTED),)) + decide_reply(item, discarded, situation)
     replaced = DraftEnded(draft.revises, DraftEndReason.REPLACED, draft.by)
     return Decision((replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
@@ -289,9 +241,7 @@ def _request_findings_draft(item: IssueId, situation: Situation) -> Decision:
     closer = SESSIONS.of(situation.known)[waiting_sessions[0]].closer or ClaimHolder("ecos")
     by = Provenance(closer.user, closer.agent or closer.login, Permission.NONE)
     draft_id = handlers.make_draft_id(situation.cause, item)
-    return Decision(
-        (DraftAsked(draft_id, item, DraftPurpose.FINDINGS, by, situation.now, unasked=True),)
-    )
+    return Decision((DraftAsked(draft_id, item, DraftPurpose.FINDINGS, by, situation.now, unasked=True),))
 
 
 def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> Decision:
@@ -304,25 +254,17 @@ def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> 
     if report.body is None:
         ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY),))
         stays_silent = draft.unasked and not report.unheard
-        return (
-            ended
-            if stays_silent
-            else ended + decide_reply(item, NoFindings(report.unheard), situation)
-        )
+        return ended if stays_silent else ended + decide_reply(item, NoFindings(report.unheard), situation)
     facts = (
         NotesQuoted(draft_id, report.quotes, report.extends),
         DraftTextRecorded(draft_id, DraftAuthorKind.TEMPLATE, report.body),
     )
     if get_silence_end(item, situation.known) > situation.now:
-        return Decision(
-            (*facts, DraftEnded(draft_id, DraftEndReason.STALE))
-        )  # its sessions wait again
+        return Decision((*facts, DraftEnded(draft_id, DraftEndReason.STALE)))  # its sessions wait again
     return Decision(facts) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
-def _propose_bibliography(
-    report: BibliographyPapersChecked, draft: Draft, situation: Situation
-) -> Decision:
+def _propose_bibliography(report: BibliographyPapersChecked, draft: Draft, situation: Situation) -> Decision:
     """Propose the bibliography in ``report``, or end the draft if there is nothing new.
 
     Only a new bibliography replaces the open one. The operator gets no reply about an ended draft, since the
@@ -335,14 +277,10 @@ def _propose_bibliography(
         message = NoBibliography(report.outcome)
         return ended if draft.by.by == OPERATOR else ended + decide_reply(item, message, situation)
     other_ids = (
-        other_id
-        for other_id in list_open_drafts(item, situation.known, draft.purpose)
-        if other_id != draft_id
+        other_id for other_id in list_open_drafts(item, situation.known, draft.purpose) if other_id != draft_id
     )
     replaced = (DraftEnded(other_id, DraftEndReason.REPLACED, draft.by) for other_id in other_ids)
-    drafted = DraftTextRecorded(
-        draft_id, DraftAuthorKind.TEMPLATE, report.body, (Cited(item, report.stamp),)
-    )
+    drafted = DraftTextRecorded(draft_id, DraftAuthorKind.TEMPLATE, report.body, (Cited(item, report.stamp),))
     return Decision((*replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
@@ -353,9 +291,9 @@ def _decide_reaction(judged: DraftJudged, situation: Situation) -> Decision:
         return EMPTY_DECISION
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
-        return Decision(
-            (DraftEnded(judged.draft, DraftEndReason.REJECTED, by),)
-        ) + _acknowledge_reaction(judged, situation)
+        return Decision((DraftEnded(judged.draft, DraftEndReason.REJECTED, by),)) + _acknowledge_reaction(
+            judged, situation
+        )
     outcome = handlers.decide_approval(judged.draft, by, judged.at, situation)
     if isinstance(outcome, Message):
         return decide_reply(judged.item, outcome, situation)
@@ -383,9 +321,7 @@ def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Deci
     if draft_id is None or not right.is_at_least(handlers.APPROVAL_PERMISSION):
         return EMPTY_DECISION
     proposals = situation.observed.details.get_all(ProposalSeen)
-    flaws = [
-        proposal.flaw for proposal in proposals if proposal.draft == draft_id and proposal.flaw
-    ]
+    flaws = [proposal.flaw for proposal in proposals if proposal.draft == draft_id and proposal.flaw]
     if flaws:
         return decide_reply(item, MistakeNoted(flaws[0], suggestion=draft_id), situation)
     if redraft is None:
@@ -409,17 +345,11 @@ def _request_section_update(item: IssueId, situation: Situation) -> Decision:
     """
     purpose = DraftPurpose.LINK_THEORY
     section = SECTION_TABLES[purpose].of(situation.known).get(item)
-    if (
-        section is None
-        or section.auto is None
-        or any(list_open_drafts(item, situation.known, purpose))
-    ):
+    if section is None or section.auto is None or any(list_open_drafts(item, situation.known, purpose)):
         return EMPTY_DECISION
     if is_section_edited_by_person(item, purpose, situation.known):
         message = AutoUpdateEnded(item, edited=True)
-        return Decision((AutoUpdateStopped(item, purpose),)) + decide_reply(
-            item, message, situation
-        )
+        return Decision((AutoUpdateStopped(item, purpose),)) + decide_reply(item, message, situation)
     by = _recheck_auto_update_right(section.auto, item, situation)
     if by is None:
         return _stop_updates_for_lost_right(section.auto, item, situation)
@@ -427,25 +357,15 @@ def _request_section_update(item: IssueId, situation: Situation) -> Decision:
     return Decision((DraftAsked(draft_id, item, purpose, by, situation.now, anew=True),))
 
 
-def _recheck_auto_update_right(
-    requester: Provenance, item: IssueId, situation: Situation
-) -> Provenance | None:
+def _recheck_auto_update_right(requester: Provenance, item: IssueId, situation: Situation) -> Provenance | None:
     """Return the person who gave ``--auto-update`` with their current right, or None if that is no longer enough."""
     if requester.by == OPERATOR:
         return requester
     right = situation.get_permission(requester.by, item.repo)
-    return (
-        replace(requester, right=right)
-        if right.is_at_least(handlers.AUTO_UPDATE_PERMISSION)
-        else None
-    )
+    return replace(requester, right=right) if right.is_at_least(handlers.AUTO_UPDATE_PERMISSION) else None
 
 
-def _stop_updates_for_lost_right(
-    requester: Provenance, item: IssueId, situation: Situation
-) -> Decision:
+def _stop_updates_for_lost_right(requester: Provenance, item: IssueId, situation: Situation) -> Decision:
     """Stop the automatic updates of the section, and reply that ``requester`` has lost the right to ask for them."""
     stopped = AutoUpdateStopped(item, DraftPurpose.LINK_THEORY)
-    return Decision((stopped,)) + decide_reply(
-        item, AutoUpdateEnded(item, requester.login), situation
-    )
+    return Decision((stopped,)) + decide_reply(item, AutoUpdateEnded(item, requester.login), situation)

@@ -12,23 +12,10 @@ from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import (
-    FinalCheckResult,
-    GivenUp,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, GivenUp, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.action import RefreshItemAspect
 from bot.record.detail import Details
-from bot.text.section import (
-    SectionContent,
-    SectionPlacementError,
-    find_section,
-    hash_section_content,
-    set_section,
-)
+from bot.text.section import SectionContent, SectionPlacementError, find_section, hash_section_content, set_section
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,9 +50,7 @@ def place_section(body: str, name: str, text: str | None) -> str:
     ):
         raise SectionPlacementError("it would not be found again there")
     if len(new_body) > MAX_BODY_CODE_POINTS:
-        raise BodyTooLong(
-            f"the body would be longer than GitHub's {MAX_BODY_CODE_POINTS} characters"
-        )
+        raise BodyTooLong(f"the body would be longer than GitHub's {MAX_BODY_CODE_POINTS} characters")
     return new_body
 
 
@@ -78,9 +63,7 @@ async def write_section(task: WriteTask) -> WriteResult:
     if not isinstance(current, CallSuccess):
         return postpone_or_give_up(task, current)
     if not _may_write_section(task, find_section(current.body, _get_section_name(task))):
-        return WritePerformed(
-            200, as_of=task.as_of, already=True, details=_make_outcome_details(SectionEnd.THEIRS)
-        )
+        return WritePerformed(200, as_of=task.as_of, already=True, details=_make_outcome_details(SectionEnd.THEIRS))
     try:
         new_body = place_section(current.body, _get_section_name(task), task.text)
     except SectionPlacementError as error:
@@ -135,10 +118,7 @@ def _may_write_section(task: WriteTask, current_section: SectionContent | None) 
     plan = _get_write_plan(task)
     if current_section is None:
         return plan.by_hand or task.text is None or plan.wrote is None
-    if plan.by_hand or hash_section_content(current_section.content) in (
-        plan.wrote,
-        _digest_task_text(task),
-    ):
+    if plan.by_hand or hash_section_content(current_section.content) in (plan.wrote, _digest_task_text(task)):
         return True
     # An earlier attempt of this write may have left a text that came from another state.
     return task.tries.uncertain and current_section.intact
@@ -153,9 +133,7 @@ async def _post_does_not_fit_notice(task: WriteTask, reason: str) -> WriteResult
         result = await post_reply(replace(task, text=notice))
     if not isinstance(result, WritePerformed):
         return result
-    return replace(
-        result, text=None, details=_make_outcome_details(SectionEnd.UNPLACED), refusal=reason
-    )
+    return replace(result, text=None, details=_make_outcome_details(SectionEnd.UNPLACED), refusal=reason)
 
 
 def _make_outcome_details(end: SectionEnd) -> Details:

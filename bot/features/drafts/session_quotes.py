@@ -41,16 +41,12 @@ def list_quoted_texts(draft: Draft) -> tuple[TextId, ...]:
     return tuple(text for quoted in draft.quotes for text in quoted.texts)
 
 
-def are_quotes_outdated(
-    draft: Draft, state: State, get_text: Callable[[TextId], str | None]
-) -> bool:
+def are_quotes_outdated(draft: Draft, state: State, get_text: Callable[[TextId], str | None]) -> bool:
     """Return whether ``draft`` is stale by :func:`is_findings_draft_stale`, or a logged note that it quotes is erased.
 
     The state does not show the erasure of a logged note, so ``get_text`` is asked for each.
     """
-    return is_findings_draft_stale(draft, state) or any(
-        get_text(text) is None for text in list_quoted_texts(draft)
-    )
+    return is_findings_draft_stale(draft, state) or any(get_text(text) is None for text in list_quoted_texts(draft))
 
 
 def make_notes_place(draft_id: DraftId, item: IssueId) -> Place:

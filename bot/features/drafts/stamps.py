@@ -34,11 +34,7 @@ def list_linked_work(target: IssueId, state: State) -> tuple[IssueId, ...]:
         for link in state.list_links_in_effect(target)
         if state.links[link].is_confirmed
     )
-    return tuple(
-        dict.fromkeys(
-            item for item in linked_items if may_readers_know(state, item.repo, target.repo)
-        )
-    )
+    return tuple(dict.fromkeys(item for item in linked_items if may_readers_know(state, item.repo, target.repo)))
 
 
 def list_source_items(target: IssueId, state: State) -> tuple[IssueId, ...]:
@@ -75,9 +71,7 @@ def compute_item_stamp(item: IssueId, target: IssueId, state: State) -> str:
         if target in (link.source, link.target) and state.links[link].is_confirmed
     )
     text = f"{snapshot.state} {snapshot.title} {sorted(link_summaries)}"
-    return _short_digest(
-        f"{text} not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else text
-    )
+    return _short_digest(f"{text} not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else text)
 
 
 def compute_text_stamp(title: TextId | None, body: TextId | None) -> str:
@@ -91,9 +85,7 @@ def _short_digest(text: str) -> str:
 
 def has_cited_item_changed(draft: Draft, state: State) -> bool:
     """Return whether any item that ``draft`` cites has a different stamp now."""
-    return any(
-        compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in draft.cites
-    )
+    return any(compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in draft.cites)
 
 
 def has_other_cited_item_changed(draft: Draft, state: State) -> bool:
@@ -114,9 +106,7 @@ def is_link_theory_stale(draft: Draft, state: State) -> bool:
     if has_cited_item_changed(draft, state):
         return True
     source_items = {source.item for source in draft.stands}
-    return draft.engine is not DraftAuthorKind.PERSON and source_items != {
-        *list_source_items(draft.item, state)
-    }
+    return draft.engine is not DraftAuthorKind.PERSON and source_items != {*list_source_items(draft.item, state)}
 
 
 def list_texts_for_quote_check(draft: Draft, state: State) -> tuple[TextId | None, ...]:
@@ -130,9 +120,7 @@ def list_texts_for_quote_check(draft: Draft, state: State) -> tuple[TextId | Non
     return draft.steps[0][1], draft.body, snapshot.body if snapshot else None
 
 
-def has_outdated_quotation(
-    draft: Draft, state: State, get_text: Callable[[TextId], str | None]
-) -> bool:
+def has_outdated_quotation(draft: Draft, state: State, get_text: Callable[[TextId], str | None]) -> bool:
     """Return whether a statement that ``draft`` quotes from its issue was changed, ticked or removed.
 
     The result is also true if that cannot be found out.
@@ -148,15 +136,9 @@ def has_outdated_quotation(
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
     new_statements = read_outline_entries(
-        parse_markdown(strip_sections(description or "")),
-        grammar,
-        MAX_FACT_TEXT_LENGTH,
-        awaited=True,
+        parse_markdown(strip_sections(description or "")), grammar, MAX_FACT_TEXT_LENGTH, awaited=True
     )
     changed_statements = {(statement.words, statement.ticked) for statement in old_statements} - {
         (statement.words, statement.ticked) for statement in new_statements
     }
-    return any(
-        f"“{escape_for_github(sanitize_quotation(text))}”" in draft_text
-        for text, _ in changed_statements
-    )
+    return any(f"“{escape_for_github(sanitize_quotation(text))}”" in draft_text for text, _ in changed_statements)

@@ -5,14 +5,7 @@ from dataclasses import replace
 from enum import StrEnum
 
 from bot.crews.split.step_order import SplitRole
-from bot.features.drafts.facts import (
-    SECTION_ASPECTS,
-    Cited,
-    QuotedSession,
-    SectionEnd,
-    SectionEnded,
-    StatusMark,
-)
+from bot.features.drafts.facts import SECTION_ASPECTS, Cited, QuotedSession, SectionEnd, SectionEnded, StatusMark
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.link import Provenance
@@ -149,9 +142,7 @@ class ApprovedSection:
     """Who wrote the text: a template, a crew or a person."""
 
 
-def _follow_transferred_item(
-    section: ApprovedSection, item: IssueId, new_item: IssueId
-) -> ApprovedSection:
+def _follow_transferred_item(section: ApprovedSection, item: IssueId, new_item: IssueId) -> ApprovedSection:
     """Add the new repository of a transferred ``item`` to the ``names`` of a section that depends on the item."""
     if all(cited.item != item for cited in section.stands):
         return section
@@ -162,10 +153,7 @@ _TABLE_NAME_OVERRIDES = {DraftPurpose.LINK_THEORY: "sections"}
 """The names of the section tables that are not named like their purpose."""
 SECTION_TABLES = {
     purpose: FeatureTable(
-        _TABLE_NAME_OVERRIDES.get(purpose, purpose.value),
-        IssueId,
-        ApprovedSection,
-        moved=_follow_transferred_item,
+        _TABLE_NAME_OVERRIDES.get(purpose, purpose.value), IssueId, ApprovedSection, moved=_follow_transferred_item
     )
     for purpose in SECTION_ASPECTS
 }
@@ -200,9 +188,7 @@ def get_seen_marks(item: IssueId, state: State) -> tuple[StatusMark, ...]:
     return (SEEN_MASTERS.of(state).get(item) or SeenStatuses()).marks
 
 
-def list_open_drafts(
-    item: IssueId, state: State, purpose: DraftPurpose | None = None
-) -> Iterator[DraftId]:
+def list_open_drafts(item: IssueId, state: State, purpose: DraftPurpose | None = None) -> Iterator[DraftId]:
     """Yield the ids of the open drafts of ``item``, oldest first, for one ``purpose`` or for all."""
     matching = [
         (draft.at, draft_id)
@@ -235,6 +221,4 @@ def is_section_edited_by_person(item: IssueId, purpose: DraftPurpose, state: Sta
     last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
     section = SECTION_TABLES[purpose].of(state).get(item)
     is_proposal_edited = section is not None and section.engine is DraftAuthorKind.PERSON
-    return is_proposal_edited or (
-        last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details
-    )
+    return is_proposal_edited or (last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details)

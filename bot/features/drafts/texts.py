@@ -67,15 +67,12 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault_note = draft.fault and texts.template_used(
-        why=texts.why_failed(fault=draft.fault.value),
-        has_details=draft.fault is not CrewFault.ABSENT,
+        why=texts.why_failed(fault=draft.fault.value), has_details=draft.fault is not CrewFault.ABSENT
     )
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault_note = None
         instructions = texts.judge_split(
-            draft=draft_id,
-            name=audience.render_item_link(draft.item),
-            has_boxes=has_checkboxes(body),
+            draft=draft_id, name=audience.render_item_link(draft.item), has_boxes=has_checkboxes(body)
         )
     if draft.is_master_issue_update:
         instructions = Markdown(f"{texts.why_update()} {instructions}")
@@ -101,9 +98,7 @@ def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.ending is None:
         return texts.approved(draft=message.draft, purpose=message.purpose.value)
-    return texts.ended(
-        draft=message.draft, ending=message.ending.value, purpose=message.purpose.value
-    )
+    return texts.ended(draft=message.draft, ending=message.ending.value, purpose=message.purpose.value)
 
 
 def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
@@ -139,9 +134,7 @@ def _build_proposal_url(draft: Draft, audience: Audience) -> Markdown:
 
 
 def _list_drafts_oldest_first(audience: Audience) -> list[tuple[DraftId, Draft]]:
-    return sorted(
-        OPEN_DRAFTS.of(audience.state).items(), key=lambda id_and_draft: id_and_draft[1].at
-    )
+    return sorted(OPEN_DRAFTS.of(audience.state).items(), key=lambda id_and_draft: id_and_draft[1].at)
 
 
 def _render_progress(draft: Draft, audience: Audience) -> Markdown:
@@ -162,9 +155,7 @@ def describe_activity(draft: Draft, language: Language) -> Markdown:
         return Markdown("")
     if progress.stage in AGENT_STAGES:
         return TEXTS[language].agent_activity(stage=progress.stage.value)
-    return TEXTS[language].activity(
-        stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals
-    )
+    return TEXTS[language].activity(stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals)
 
 
 def _render_auto_update_ended(ended: AutoUpdateEnded, audience: Audience) -> str:
@@ -186,19 +177,13 @@ def explain_crew_fault(fault: CrewFault) -> Markdown:
 
 def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     texts = TEXTS[audience.language]
-    reason = (
-        texts.why_failed(fault=message.fault.value)
-        if message.fault is not None
-        else message.trouble
-    )
+    reason = texts.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
     return texts.failed(draft=message.draft, why=reason, purpose=message.purpose.value)
 
 
-def _explain_section_origin(
-    item: IssueId, purpose: DraftPurpose, audience: Audience
-) -> Iterator[str]:
+def _explain_section_origin(item: IssueId, purpose: DraftPurpose, audience: Audience) -> Iterator[str]:
     """Yield a sentence on who requested, wrote and approved the section of ``item``, if the audience may see it."""
     section = SECTION_TABLES[purpose].of(audience.state).get(item)
     texts = TEXTS[audience.language]
@@ -227,9 +212,7 @@ def explain_drafts(item: IssueId, audience: Audience) -> Iterator[str]:
         if draft.item == item and draft.is_master_issue_update:
             yield texts.update_origin(draft=draft_id, progress=_render_progress(draft, audience))
         elif draft.item == item and draft.unasked:
-            yield texts.closed_origin(
-                draft=draft_id, by=draft.by.login, progress=_render_progress(draft, audience)
-            )
+            yield texts.closed_origin(draft=draft_id, by=draft.by.login, progress=_render_progress(draft, audience))
         elif draft.item == item:
             yield texts.draft_origin(
                 draft=draft_id,
@@ -244,15 +227,10 @@ MESSAGE_RENDERERS = (
     MessageRenderer(DraftProposed, _render_proposal),
     MessageRenderer(DraftFailed, _render_draft_failed),
     MessageRenderer(DraftSettled, _render_draft_settled),
-    MessageRenderer(
-        NoFindings,
-        lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard),
-    ),
+    MessageRenderer(NoFindings, lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard)),
     MessageRenderer(
         AutoUpdateRefused,
-        lambda message, audience: TEXTS[audience.language].never_updated(
-            purpose=message.purpose.value
-        ),
+        lambda message, audience: TEXTS[audience.language].never_updated(purpose=message.purpose.value),
     ),
     MessageRenderer(NoBibliography, _render_no_bibliography),
     MessageRenderer(DraftsShown, _render_draft_list),

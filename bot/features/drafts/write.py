@@ -12,12 +12,7 @@ from bot.features.drafts.section import SectionWritePlan, settle_section, write_
 from bot.features.drafts.table import SECTION_TABLES, ApprovedSection
 from bot.features.drafts.texts import TEXTS
 from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import RefreshItemAspect
@@ -41,9 +36,7 @@ def render_section_text(action: RefreshItemAspect, audience: Audience) -> str | 
     return audience.words(section.body)
 
 
-def attach_section_text(
-    task: WriteTask, action: RefreshItemAspect, audience: Audience
-) -> WriteTask:
+def attach_section_text(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the section's text, and with a plan that says what ecos wrote there last.
 
     A person's approval allows overwriting an edited section only until the approved text has been written.
@@ -54,12 +47,8 @@ def attach_section_text(
     last_digest = last_write.text if last_write else None
     is_approved = section is not None and section.by_hand and text is not None
     by_hand = is_approved and text is not None and last_digest != hash_section_content(text)
-    was_notice_posted = (
-        last_write is not None and SectionEnded(SectionEnd.UNPLACED) in last_write.details
-    )
-    notice = (
-        None if was_notice_posted else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
-    )
+    was_notice_posted = last_write is not None and SectionEnded(SectionEnd.UNPLACED) in last_write.details
+    notice = None if was_notice_posted else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
     return replace(task, text=text, plan=SectionWritePlan(last_digest, by_hand, notice))
 
 

@@ -57,9 +57,7 @@ class ReplyRetired(Fact):
     comment: CommentId
 
 
-def _record_posted_reply(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_posted_reply(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Remember the questions that a posted reply answers, and mark the earlier replies that it replaces as outdated."""
     reply = pending.action
     assert isinstance(reply, Reply)
@@ -68,18 +66,14 @@ def _record_posted_reply(
         return
     current_replies = []
     for earlier in ANSWERING_REPLIES.of(branch).get(reply.item, ()):
-        if remaining_questions := tuple(
-            question for question in earlier.questions if question not in questions
-        ):
+        if remaining_questions := tuple(question for question in earlier.questions if question not in questions):
             current_replies.append(AnswerReply(earlier.comment, remaining_questions))
         elif reply.folds:
             OUTDATED_REPLIES.put(branch, earlier.comment, reply.item, None)
     if all(questions):
         current_replies.append(AnswerReply(done.comment, tuple(sorted(questions))))
     if current_replies:
-        ANSWERING_REPLIES.put(
-            branch, reply.item, tuple(current_replies[-MAX_REPLIES_PER_THREAD:]), None
-        )
+        ANSWERING_REPLIES.put(branch, reply.item, tuple(current_replies[-MAX_REPLIES_PER_THREAD:]), None)
     else:
         ANSWERING_REPLIES.discard(branch, reply.item)
 
@@ -128,18 +122,13 @@ def decide_outdated_reply(inbound: Inbound, situation: Situation) -> Decision:
 
 
 RECEIPT = ReceiptHandler(Reply, _record_posted_reply)
-FOLD = FactFold(
-    ReplyRetired, lambda branch, fact, *_: OUTDATED_REPLIES.discard(branch, fact.comment)
-)
+FOLD = FactFold(ReplyRetired, lambda branch, fact, *_: OUTDATED_REPLIES.discard(branch, fact.comment))
 LOG_DESCRIPTIONS = (
     LogDescription(
         ReplyOutdated,
-        lambda inbound, log: (
-            f"a newer reply in {log.format_item(inbound.item)} repeats comment {inbound.comment}"
-        ),
+        lambda inbound, log: f"a newer reply in {log.format_item(inbound.item)} repeats comment {inbound.comment}",
     ),
     LogDescription(
-        ReplyRetired,
-        lambda fact, log: f"comment {fact.comment} of {log.format_item(fact.item)} is outdated",
+        ReplyRetired, lambda fact, log: f"comment {fact.comment} of {log.format_item(fact.item)} is outdated"
     ),
 )

@@ -8,28 +8,17 @@ from typing import Any
 
 from bot.github.objects import build_unexpected_answer_error, parse_shape, to_actor
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import ThreadComment, build_comment_path
 from bot.github.writes.single_call import resend_planned_call, send_mutation
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId, UserId
 
 MINIMIZE_MUTATION = (
-    "mutation($id: ID!) {"
-    " minimizeComment(input: {subjectId: $id, classifier: OUTDATED}) { clientMutationId } }"
+    "mutation($id: ID!) { minimizeComment(input: {subjectId: $id, classifier: OUTDATED}) { clientMutationId } }"
 )
 
 
@@ -62,11 +51,7 @@ async def minimize_comment(task: WriteTask) -> WriteResult:
 def _parse_hideable_node_id(own_user: UserId, body: Any) -> str | None:
     """Return the comment's GraphQL id, or ``None`` if the comment is somebody else's, pinned, or hidden already."""
     comment = parse_shape(body, ThreadComment, "a comment")
-    if (
-        to_actor(comment.user).id != own_user
-        or comment.pin is not None
-        or comment.minimized is not None
-    ):
+    if to_actor(comment.user).id != own_user or comment.pin is not None or comment.minimized is not None:
         return None
     if comment.node_id is None:
         raise build_unexpected_answer_error("a comment", "it has no node_id")
@@ -80,7 +65,5 @@ WRITE = WriteKind(
     late_duplicate=LateWriteHarm.NONE,
     perform=minimize_comment,
     settle=resend_planned_call,
-    describe=lambda action, log: (
-        f"fold our comment {action.comment} of {log.format_item(action.item)}"
-    ),
+    describe=lambda action, log: f"fold our comment {action.comment} of {log.format_item(action.item)}",
 )

@@ -91,22 +91,10 @@ LOG_DESCRIPTIONS: tuple[LogDescription[Any], ...] = (
     LogDescription(ImportAdvanced, _describe_imported_page),
     LogDescription(
         ImportBegun,
-        lambda fact, log: (
-            f"{log.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}"
-        ),
+        lambda fact, log: f"{log.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}",
     ),
-    LogDescription(
-        RepositoryScanned, lambda fact, log: f"{log.format_repository(fact.repo)} is scanned"
-    ),
-    LogDescription(
-        RescanAsked,
-        lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} began",
-    ),
-    LogDescription(
-        ScanEnded,
-        lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} ended",
-    ),
-    LogDescription(
-        RepositoryNamed, lambda inbound, _: f"a text may name {inbound.repository.name}"
-    ),
+    LogDescription(RepositoryScanned, lambda fact, log: f"{log.format_repository(fact.repo)} is scanned"),
+    LogDescription(RescanAsked, lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} began"),
+    LogDescription(ScanEnded, lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} ended"),
+    LogDescription(RepositoryNamed, lambda inbound, _: f"a text may name {inbound.repository.name}"),
 )

@@ -73,26 +73,18 @@ def request_sweep_if_outdated(item: IssueId, audience: Audience) -> ItemRefreshS
     return None if has_label is needs_label else ItemRefreshSweepDue((item,))
 
 
-def _record_label_removal(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_label_removal(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Remove a label that ecos has just taken off an item from the item's stored marks.
 
     Otherwise the label would count as a hold until its webhook arrives.
     """
     action = pending.action
-    if (
-        action == RefreshItemAspect(action.item, BLOCKED_LABEL)
-        and is_own_label_present(done) is False
-    ):
+    if action == RefreshItemAspect(action.item, BLOCKED_LABEL) and is_own_label_present(done) is False:
         item_marks = get_stored_marks(action.item, branch)
         removed_digest = hash_label_as_skill(get_blocked_label(branch, action.item.repo) or "")
         if removed_digest in item_marks.marks.labels:
             marks = replace(
-                item_marks.marks,
-                labels=tuple(
-                    digest for digest in item_marks.marks.labels if digest != removed_digest
-                ),
+                item_marks.marks, labels=tuple(digest for digest in item_marks.marks.labels if digest != removed_digest)
             )
             MARKS.put(branch, action.item, replace(item_marks, marks=marks), index)
 
@@ -106,10 +98,7 @@ def render_label_preview(reach: AdoptionScope) -> Markdown | None:
     label = resolve_settings(audience.state, audience.where).blocked_label
     blocked = {
         item
-        for item in {
-            *audience.state.links_of,
-            *find_items_whose_texts_state_blockers(audience.state),
-        }
+        for item in {*audience.state.links_of, *find_items_whose_texts_state_blockers(audience.state)}
         if audience.can_see_item(item) and get_blocked_label(audience.state, item.repo) == label
         if any(reach.shows(item, blocker.link) for blocker in audience.work.find_blockers(item))
         or (reach.covers(item) and audience.work.list_unresolved_blocker_references(item))
@@ -119,17 +108,12 @@ def render_label_preview(reach: AdoptionScope) -> Markdown | None:
     return TEXTS[audience.language].preview(count=len(blocked), label=label)
 
 
-def list_label_refreshes(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_label_refreshes(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an action that refreshes the label of each item whose blockers a decision may have changed."""
     after = changes.after
     for item in changes.again:
         has_label_setting = get_blocked_label(after, item.repo) is not None
-        if (has_label_setting and _may_be_blocked(item, after)) or (
-            item,
-            BLOCKED_LABEL,
-        ) in after.own:
+        if (has_label_setting and _may_be_blocked(item, after)) or (item, BLOCKED_LABEL) in after.own:
             yield RefreshItemAspect(item, BLOCKED_LABEL)
     for item in sorted({*_list_affected_dependants(changes)}):
         if get_blocked_label(after, item.repo) is not None:
@@ -150,9 +134,7 @@ def _list_affected_dependants(changes: DecisionChanges) -> Iterator[IssueId]:
     """Yield the items that wait, or waited, for something that changed. A new link affects only its waiting end."""
     for link in table.find_changed_keys(changes.before.links, changes.after.links):
         records = (state.links.get(link) for state in (changes.before, changes.after))
-        was_labelled, is_labelled = (
-            record is not None and record.may_cause_blocked_label for record in records
-        )
+        was_labelled, is_labelled = (record is not None and record.may_cause_blocked_label for record in records)
         if (
             was_labelled is not is_labelled
             and link.relation is Relation.DEPENDS_ON

@@ -11,12 +11,7 @@ from bot.features.labels.blocked_label import (
 )
 from bot.features.labels.undo import FOLDS, LOG_DESCRIPTIONS, MESSAGE_RENDERERS, REVERSAL
 from bot.github.writes.label import is_own_label_present, settle_label, write_label
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import BLOCKED_LABEL, RefreshItemAspect
@@ -36,9 +31,7 @@ LABELS = Feature(
             late_duplicate=LateWriteHarm.STALE,
             perform=write_label,
             settle=settle_label,
-            describe=lambda action, log: (
-                f"update the blocked label of {log.format_item(action.item)}"
-            ),
+            describe=lambda action, log: f"update the blocked label of {log.format_item(action.item)}",
             worded=attach_label,
             shown=describe_label_write,
         ),

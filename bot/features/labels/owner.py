@@ -36,11 +36,7 @@ def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     item = inbound.item
     own_label = situation.known.own.get((item.id, BLOCKED_LABEL))
-    if (
-        own_label is None
-        or own_label.text is None
-        or inbound.source.sender.id == situation.own_user
-    ):
+    if own_label is None or own_label.text is None or inbound.source.sender.id == situation.own_user:
         return EMPTY_DECISION
     if (
         inbound.label != hash_exact_label_name(own_label.text)
@@ -59,7 +55,5 @@ def _forget_own_label(branch: State, fact: LabelTakenOver, index: Index, now: In
 FOLD = FactFold(LabelTakenOver, _forget_own_label)
 LOG_DESCRIPTION = LogDescription(
     LabelTakenOver,
-    lambda fact, log: (
-        f"somebody else added the label of {log.format_item(fact.item)} again: ecos leaves it"
-    ),
+    lambda fact, log: f"somebody else added the label of {log.format_item(fact.item)} again: ecos leaves it",
 )

@@ -66,9 +66,7 @@ def _list_undoable_labels(item: IssueId, state: State) -> Iterator[UndoableAct]:
 def _undo_label(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     label = situation.known.own[act.item, BLOCKED_LABEL].text
     assert label is not None, "only a label that ecos added is taken back"
-    return CommandAnswer(
-        LabelRemoved(act.item, label), (LabelDeclined(act.item, speaker.provenance),)
-    )
+    return CommandAnswer(LabelRemoved(act.item, label), (LabelDeclined(act.item, speaker.provenance),))
 
 
 def _fold_label_declined(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> None:

@@ -3,12 +3,7 @@
 from typing import TypeVar
 
 from bot.commands.arguments import ArgumentSlot, ParsedArguments
-from bot.commands.canonical import (
-    CanonicalWords,
-    format_reference,
-    format_relation_argument,
-    format_source_argument,
-)
+from bot.commands.canonical import CanonicalWords, format_reference, format_relation_argument, format_source_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
@@ -102,11 +97,7 @@ COMMAND_SPECS = (
             "/ecos link #12 as needed-by from octo/docs#3",
         ),
         nameless=True,
-        natural=(
-            "/ecos blocked by #12",
-            "/ecos part of WAZAA#29",
-            "/ecos link #12 depends-on FLUENCE#20",
-        ),
+        natural=("/ecos blocked by #12", "/ecos part of WAZAA#29", "/ecos link #12 depends-on FLUENCE#20"),
     ),
     CommandSpec(
         value=Unlink,

@@ -3,12 +3,7 @@
 from bot.features.links import order
 from bot.features.links.commands import COMMAND_SPECS
 from bot.features.links.events import EVENTS
-from bot.features.links.handlers import (
-    COMMAND_HANDLERS,
-    LINK_CALL_DESCRIPTION,
-    NEEDS,
-    decide_link_call,
-)
+from bot.features.links.handlers import COMMAND_HANDLERS, LINK_CALL_DESCRIPTION, NEEDS, decide_link_call
 from bot.features.links.rereading import NamedEarly
 from bot.features.links.texts import MESSAGE_RENDERERS
 from bot.features.links.undo import FOLDS, LAST_UNLINKS, LOG_DESCRIPTIONS, REVERSALS

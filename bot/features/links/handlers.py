@@ -5,18 +5,8 @@ from collections.abc import Container, Iterator
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.features.links import commands as syntax
-from bot.features.links.order import (
-    OrderOverruled,
-    OverrulingConfirmed,
-    is_implied_only_by_order,
-    list_order_keys,
-)
-from bot.features.links.texts import (
-    LinkConfirmed,
-    MentionsConfirmed,
-    ParentRefused,
-    UnlinkConfirmed,
-)
+from bot.features.links.order import OrderOverruled, OverrulingConfirmed, is_implied_only_by_order, list_order_keys
+from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, ParentRefused, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, build_decline_facts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
@@ -81,9 +71,7 @@ def find_thread_for_link(link: Link, repos: Container[RepoId], state: State) -> 
     return None
 
 
-def _handle_link_command(
-    command: syntax.Link, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_link_command(command: syntax.Link, speaker: Speaker, situation: Situation) -> CommandAnswer:
     ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
@@ -94,11 +82,7 @@ def _handle_link_command(
             words = Span(speaker.text, mention.start, mention.end)
             return CommandAnswer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
     record = situation.known.links.get(link)
-    if (
-        record
-        and record.native.declined is not None
-        and speaker.is_late_and_written_before(record.native.heard_at)
-    ):
+    if record and record.native.declined is not None and speaker.is_late_and_written_before(record.native.heard_at):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "link"))
     declared = LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at)
     return _declare_link(declared, situation.known)
@@ -126,17 +110,13 @@ def _list_added_dependencies(command: syntax.Link) -> tuple[ItemMention, ...]:
     return (command.target,) if waits else ()
 
 
-def _list_ends_that_may_lose_blockers(
-    command: syntax.Link | syntax.Confirm,
-) -> tuple[ItemMention | None, ...]:
+def _list_ends_that_may_lose_blockers(command: syntax.Link | syntax.Confirm) -> tuple[ItemMention | None, ...]:
     """Return the mentions of both ends of the link, or nothing if its relation cannot take a blocker away."""
     is_harmless = command.relation in (Relation.DEPENDS_ON, Relation.USES)
     return () if is_harmless else (command.source, command.target)
 
 
-def _handle_unlink_command(
-    command: syntax.Unlink, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> CommandAnswer:
     ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
@@ -148,35 +128,24 @@ def _handle_unlink_command(
     has_failed = speaker.late is not None and bool(speaker.late.counted)
     may_overrule = command.relation in (None, Relation.DEPENDS_ON) and not has_failed
     if may_overrule and is_implied_only_by_order(order_link, speaker, situation.known):
-        return CommandAnswer(
-            OverrulingConfirmed(order_link), (OrderOverruled(order_link, speaker.provenance),)
-        )
+        return CommandAnswer(OverrulingConfirmed(order_link), (OrderOverruled(order_link, speaker.provenance),))
     if not existing_links:
         unknown = MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink")
         return CommandAnswer(unknown, is_for_other_ledgers=True)
     matching_links = tuple(
         link
         for link in existing_links
-        if (link.source == source or link.relation is Relation.RELATES)
-        and command.relation in (None, link.relation)
+        if (link.source == source or link.relation is Relation.RELATES) and command.relation in (None, link.relation)
     )
     if speaker.has_run:  # It ran before a restore, so only what a newer text states again stays.
         matching_links = tuple(
-            link
-            for link in matching_links
-            if not _is_stated_by_newer_text((link,), speaker, situation.known)
+            link for link in matching_links if not _is_stated_by_newer_text((link,), speaker, situation.known)
         )
     elif _is_stated_by_newer_text(matching_links, speaker, situation.known):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EDITED, "unlink"))
-    removed_links = tuple(
-        link for link in matching_links if records[link].declaration or records[link].active_proofs
-    )
-    foreign_native_links = tuple(
-        link for link in matching_links if records[link].native.is_made_by_others
-    )
-    confirmed = UnlinkConfirmed(
-        removed_links, foreign_native_links, () if matching_links else existing_links
-    )
+    removed_links = tuple(link for link in matching_links if records[link].declaration or records[link].active_proofs)
+    foreign_native_links = tuple(link for link in matching_links if records[link].native.is_made_by_others)
+    confirmed = UnlinkConfirmed(removed_links, foreign_native_links, () if matching_links else existing_links)
     if not removed_links:
         return CommandAnswer(confirmed, failed=True, is_for_other_ledgers=True)
     thread = speaker.origin.item if speaker.origin else ends[0]
@@ -190,9 +159,7 @@ def _handle_unlink_command(
     return CommandAnswer(confirmed, facts)
 
 
-def _handle_confirm_command(
-    command: syntax.Confirm, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_confirm_command(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> CommandAnswer:
     ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
@@ -210,15 +177,10 @@ def _handle_confirm_command(
         )
         if not guessed:
             return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
-        declared = (
-            LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at)
-            for link in guessed
-        )
+        declared = (LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at) for link in guessed)
         return CommandAnswer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
-        LinkMentionConfirmed(
-            link, speaker.provenance, _list_proof_text_ids(records[link].active_proofs)
-        )
+        LinkMentionConfirmed(link, speaker.provenance, _list_proof_text_ids(records[link].active_proofs))
         for link in links
     )
     return CommandAnswer(MentionsConfirmed(links), facts)
@@ -248,9 +210,7 @@ def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> 
     edits = () if isinstance(command, syntax.Link) else (LateCommandSkipReason.EDITED,)
     if isinstance(command, syntax.Unlink):
         return CommandSubject(ends, inspects=edits, matter="link", undoes=True, is_lasting=True)
-    return CommandSubject(
-        ends, (LateCommandSkipReason.CLOSED,), edits, matter="link", is_lasting=True
-    )
+    return CommandSubject(ends, (LateCommandSkipReason.CLOSED,), edits, matter="link", is_lasting=True)
 
 
 def _list_proof_text_ids(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
@@ -263,9 +223,7 @@ def _list_links_between(ends: tuple[IssueId, IssueId], situation: Situation) -> 
     return tuple(link for link in links if {link.source, link.target} == set(ends))
 
 
-def _matches_confirm_command(
-    link: Link, command: syntax.Confirm, ends: tuple[IssueId, IssueId]
-) -> bool:
+def _matches_confirm_command(link: Link, command: syntax.Confirm, ends: tuple[IssueId, IssueId]) -> bool:
     """Return whether ``command`` applies to ``link``.
 
     A relation has a direction, except for the plain mention. A command without a relation applies to all
@@ -312,17 +270,10 @@ def _resolve_link_ends(
 
 
 NEEDS = DecisionNeeds(
-    lambda call, _: (
-        map(make_item_key, (call.link.source, call.link.target))
-        if isinstance(call, LinkCalled)
-        else ()
-    )
+    lambda call, _: map(make_item_key, (call.link.source, call.link.target)) if isinstance(call, LinkCalled) else ()
 )
 LINK_CALL_DESCRIPTION = LogDescription(
-    LinkCalled,
-    lambda call, log: (
-        f"{format_provenance(call.provenance)} called link: {log.format_link(call.link)}"
-    ),
+    LinkCalled, lambda call, log: f"{format_provenance(call.provenance)} called link: {log.format_link(call.link)}"
 )
 COMMAND_HANDLERS = (
     CommandHandler(
@@ -340,9 +291,6 @@ COMMAND_HANDLERS = (
         subject=_describe_subject,
     ),
     CommandHandler(
-        syntax.Confirm,
-        _handle_confirm_command,
-        regroups=_list_ends_that_may_lose_blockers,
-        subject=_describe_subject,
+        syntax.Confirm, _handle_confirm_command, regroups=_list_ends_that_may_lose_blockers, subject=_describe_subject
     ),
 )

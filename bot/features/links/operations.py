@@ -33,13 +33,9 @@ def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
         if source == target:
             raise UserMistake(f"{caller.format_item_name(source)} cannot be linked to itself")
         new_link = record.Link(source, asked.relation, target)
-        words = (
-            f"{caller.format_item_name(source)} {asked.relation} {caller.format_item_name(target)}"
-        )
+        words = f"{caller.format_item_name(source)} {asked.relation} {caller.format_item_name(target)}"
         if has_pull_as_parent(new_link, caller.state):
-            raise UserMistake(
-                f"{words} is not possible: a pull request cannot be the parent of an issue"
-            )
+            raise UserMistake(f"{words} is not possible: a pull request cannot be the parent of an issue")
         refusal = UserMistake(
             f"{words} is not possible: it needs triage rights at one of the two, whose readers must see the other. "
             "An item outside the ecosystem can only be depended on"
@@ -51,9 +47,7 @@ def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
         if existing and existing.declaration and not existing.was_undone_on_github:
             return build_success(f"Nothing to do: {words} already.", caller.describe_status(source))
         check_agent_may_link(caller, new_link, call.provenance)
-        if any(
-            message.failed for message in (await parts[Calls].submit_and_await_decision(call))[1]
-        ):
+        if any(message.failed for message in (await parts[Calls].submit_and_await_decision(call))[1]):
             raise refusal
         cycle = render_cycle_notice(
             new_link, caller.state, lambda item: item.repo in caller.sees, caller.format_item_name
@@ -63,6 +57,4 @@ def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
     return link
 
 
-LINK = Tool(
-    "work.link", Link, Outcome, _make_link_handler, OperationEffect.IDEMPOTENT, title="Link items"
-)
+LINK = Tool("work.link", Link, Outcome, _make_link_handler, OperationEffect.IDEMPOTENT, title="Link items")

@@ -43,8 +43,7 @@ def is_implied_only_by_order(link: Link, speaker: Speaker, state: State) -> bool
     """Return whether the speaker sees a plan whose order alone makes the source of ``link`` wait for its target."""
     work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
     return any(
-        dependency.order and dependency.item == link.target
-        for dependency in work.find_direct_dependencies(link.source)
+        dependency.order and dependency.item == link.target for dependency in work.find_direct_dependencies(link.source)
     )
 
 
@@ -53,21 +52,15 @@ def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iter
     waiting_item = here
     if mention := command.target if command.inverse else command.source:
         repository = state.repositories.get(here.repo) if here else None
-        resolved = name_lookup.look_up_mention(
-            mention, repository.snapshot if repository else None, state
-        )
+        resolved = name_lookup.look_up_mention(mention, repository.snapshot if repository else None, state)
         waiting_item = resolved[1] if resolved else None
-    if waiting_item is not None and build_work_for_readers(
-        state, None
-    ).find_predecessors_in_plan_order(waiting_item):
+    if waiting_item is not None and build_work_for_readers(state, None).find_predecessors_in_plan_order(waiting_item):
         yield from map(make_item_key, find_items_to_read_for_status(waiting_item, state))
 
 
 def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:
     before = OVERRULED_PREDECESSORS.of(branch).get(fact.link.source, ())
-    OVERRULED_PREDECESSORS.put(
-        branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index
-    )
+    OVERRULED_PREDECESSORS.put(branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index)
 
 
 def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> str:
@@ -82,7 +75,5 @@ FOLD = FactFold(OrderOverruled, _fold_overruling)
 RENDERER = MessageRenderer(OverrulingConfirmed, _render_confirmation)
 DESCRIPTION = LogDescription(
     OrderOverruled,
-    lambda fact, log: (
-        f"{format_provenance(fact.provenance)} overruled the order by which {log.format_link(fact.link)}"
-    ),
+    lambda fact, log: f"{format_provenance(fact.provenance)} overruled the order by which {log.format_link(fact.link)}",
 )

@@ -61,11 +61,7 @@ class NamedEarly(FeatureWorker):
                 yield origin
         if item in self._reopened and snapshot.state is ItemState.OPEN:
             self._reopened.remove(item)
-            yield from (
-                origin
-                for origin in state.origins_of.get(item, ())
-                if state.statements[origin].waits
-            )
+            yield from (origin for origin in state.origins_of.get(item, ()) if state.statements[origin].waits)
 
     async def run(self) -> None:
         context = self._context
@@ -73,17 +69,13 @@ class NamedEarly(FeatureWorker):
             for item in statement.missing:
                 self._origins_by_missing_item[item].add(origin)
         self._due_origins.update(
-            origin
-            for item in [*self._origins_by_missing_item]
-            for origin in self._take_origins_to_reread(item)
+            origin for item in [*self._origins_by_missing_item] for origin in self._take_origins_to_reread(item)
         )
         while True:
             for origin in sorted(self._due_origins):
                 self._due_origins.remove(origin)
                 if (inbound := build_reread_at_origin(origin, context.state)) is not None:
                     place = f"{origin.item.repo}/{origin.item.number}/{origin.comment}"
-                    await context.propose(
-                        Received(inbound), f"named:{place}@{context.state.applied}"
-                    )
+                    await context.propose(Received(inbound), f"named:{place}@{context.state.applied}")
             if not self._due_origins:
                 await self._wake_signal.wait()

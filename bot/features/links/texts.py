@@ -88,9 +88,7 @@ def _render_link_confirmed(message: LinkConfirmed, audience: Audience) -> str:
     )
     if not message.news:
         return say.already_linked(ends=ends, circle=cycle)
-    undo = (
-        render_unlink_command(link, audience) if audience.where is None else ""
-    )  # a thread has `/ecos undo`
+    undo = render_unlink_command(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
     return say.linked(ends=ends, undo=undo, circle=cycle)
 
 
@@ -126,14 +124,9 @@ def _render_unlink_confirmed(message: UnlinkConfirmed, audience: Audience) -> st
     if removed_links:
         records = (audience.state.links.get(link) for link in removed_links)
         is_still_written = any(record is not None and record.proofs for record in records)
-        lines.append(
-            say.unlinked(
-                ends=_render_link_list(removed_links, audience), still_written=is_still_written
-            )
-        )
+        lines.append(say.unlinked(ends=_render_link_list(removed_links, audience), still_written=is_still_written))
     lines += [
-        say.stays(taken=link in message.links, **_build_native_link_arguments(link, audience))
-        for link in message.stays
+        say.stays(taken=link in message.links, **_build_native_link_arguments(link, audience)) for link in message.stays
     ]
     if message.others:
         lines.append(say.wrong_direction())
@@ -147,9 +140,7 @@ def _render_unmatched_link(link: Link, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if record is not None and record.declaration is None and not record.active_proofs:
         return say.other_native(**_build_native_link_arguments(link, audience))
-    return say.other(
-        ends=render_link_sentence(link, audience), undo=render_unlink_command(link, audience)
-    )
+    return say.other(ends=render_link_sentence(link, audience), undo=render_unlink_command(link, audience))
 
 
 def _build_native_link_arguments(link: Link, audience: Audience) -> dict[str, Markdown]:
@@ -177,8 +168,7 @@ MESSAGE_RENDERERS = (
     MessageRenderer(
         LinkStatedElsewhere,
         lambda message, audience: TEXTS[audience.language].stated_elsewhere(
-            ends=render_link_sentence(message.link, audience),
-            undo=render_unlink_command(message.link, audience),
+            ends=render_link_sentence(message.link, audience), undo=render_unlink_command(message.link, audience)
         ),
     ),
     MessageRenderer(
@@ -189,8 +179,6 @@ MESSAGE_RENDERERS = (
     ),
     MessageRenderer(
         MentionsConfirmed,
-        lambda message, audience: TEXTS[audience.language].confirmed(
-            ends=_render_link_list(message.links, audience)
-        ),
+        lambda message, audience: TEXTS[audience.language].confirmed(ends=_render_link_list(message.links, audience)),
     ),
 )

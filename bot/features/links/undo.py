@@ -39,13 +39,9 @@ class LinksRemoved(Fact):
     at: Instant
 
 
-def build_decline_facts(
-    links: tuple[Link, ...], speaker: Speaker
-) -> tuple[LinkDeclinedByCommand, ...]:
+def build_decline_facts(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclinedByCommand, ...]:
     """Return the facts that remove ``links`` on behalf of ``speaker``."""
-    return tuple(
-        LinkDeclinedByCommand(link, speaker.provenance, native_stays=True) for link in links
-    )
+    return tuple(LinkDeclinedByCommand(link, speaker.provenance, native_stays=True) for link in links)
 
 
 def _list_undoable_links(item: IssueId, state: State) -> Iterator[UndoableAct]:
@@ -62,23 +58,15 @@ def _undo_link(act: UndoableAct, speaker: Speaker, situation: Situation) -> Comm
     assert act.link is not None, "each of these acts is a link"
     state = situation.known
     record = situation.known.links[act.link]
-    stating_threads = {
-        proof.origin.item for proof in record.active_proofs if proof.has_triage_rights
-    } - {act.item}
+    stating_threads = {proof.origin.item for proof in record.active_proofs if proof.has_triage_rights} - {act.item}
     declaration = record.declaration
     other = get_other_end(act.link, act.item)
-    if (
-        declaration is not None
-        and declaration.origin is not None
-        and declaration.origin.item == other
-    ):
+    if declaration is not None and declaration.origin is not None and declaration.origin.item == other:
         stating_threads.add(other)
     if any(may_readers_know(state, thread.repo, act.item.repo) for thread in stating_threads):
         return CommandAnswer(LinkStatedElsewhere(act.link))
     stays = (act.link,) if record.native.is_made_by_others else ()
-    return CommandAnswer(
-        UnlinkConfirmed((act.link,), stays), build_decline_facts((act.link,), speaker)
-    )
+    return CommandAnswer(UnlinkConfirmed((act.link,), stays), build_decline_facts((act.link,), speaker))
 
 
 def _list_unlink_acts(item: IssueId, state: State) -> Iterator[UndoableAct]:
@@ -93,13 +81,9 @@ def _list_unlink_acts(item: IssueId, state: State) -> Iterator[UndoableAct]:
             yield UndoableAct(item, "unlink", last_unlink.at, link)
 
 
-def _explain_how_to_relink(
-    act: UndoableAct, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _explain_how_to_relink(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     acts = _list_unlink_acts(act.item, situation.known)
-    return CommandAnswer(
-        LinkAgain(tuple(unlink_act.link for unlink_act in acts if unlink_act.link is not None))
-    )
+    return CommandAnswer(LinkAgain(tuple(unlink_act.link for unlink_act in acts if unlink_act.link is not None)))
 
 
 def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
@@ -114,8 +98,6 @@ FOLDS = (FactFold(LinksRemoved, _store_last_unlink),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         LinksRemoved,
-        lambda fact, log: (
-            f"{format_provenance(fact.provenance)} wrote /ecos unlink in {log.format_item(fact.item)}"
-        ),
+        lambda fact, log: f"{format_provenance(fact.provenance)} wrote /ecos unlink in {log.format_item(fact.item)}",
     ),
 )

@@ -64,11 +64,7 @@ def _list_items_to_poll(state: State) -> list[IssueId]:
     """List the followed upstream items, and the pull requests on side branches that open items wait for."""
     work = build_work_for_readers(state, None)
     on_side_branches = (pull for pull in BRANCHES.of(state) if is_on_side_branch(pull, state))
-    awaited = (
-        pull
-        for pull in on_side_branches
-        if any(map(work.is_open, work.find_stated_dependents(pull)))
-    )
+    awaited = (pull for pull in on_side_branches if any(map(work.is_open, work.find_stated_dependents(pull))))
     return sorted({*upstream.list_followed_items(state), *awaited})
 
 
@@ -77,33 +73,16 @@ async def _has_changed_on_github(item: IssueId, context: WorkerContext) -> bool:
     send = partial(context.send, background=True)
     stored_item = state.items.get(item)
     repository = state.repositories.get(item.repo)
-    installation = (
-        (repository.installation or upstream.pick_reading_installation(state))
-        if repository
-        else None
-    )
-    if (
-        stored_item is None
-        or repository is None
-        or installation is None
-        or is_scan_installation(installation)
-    ):
+    installation = (repository.installation or upstream.pick_reading_installation(state)) if repository else None
+    if stored_item is None or repository is None or installation is None or is_scan_installation(installation):
         return False
     ref = IssueRef(repository.snapshot.name, item.number)
     if repository.installation is None:
-        fetched_repository = reader.read_repository(
-            await send(reader.build_repository_call(installation, ref.repo))
-        )
-        is_public = (
-            fetched_repository is not None and fetched_repository.visibility is Visibility.PUBLIC
-        )
+        fetched_repository = reader.read_repository(await send(reader.build_repository_call(installation, ref.repo)))
+        is_public = fetched_repository is not None and fetched_repository.visibility is Visibility.PUBLIC
         if is_public != (repository.snapshot.visibility is Visibility.PUBLIC):
             return True
-        fetched_item = (
-            reader.read_item(await send(reader.build_item_call(installation, ref)))
-            if is_public
-            else None
-        )
+        fetched_item = reader.read_item(await send(reader.build_item_call(installation, ref))) if is_public else None
         if fetched_item is not None and (fetched_item.state, fetched_item.updated_at) != (
             stored_item.state,
             stored_item.updated_at,
@@ -111,7 +90,4 @@ async def _has_changed_on_github(item: IssueId, context: WorkerContext) -> bool:
             return True
     if not is_on_side_branch(item, state):
         return False
-    return await fetch_pull_branches(send, installation, ref) not in (
-        None,
-        BRANCHES.of(state)[item],
-    )
+    return await fetch_pull_branches(send, installation, ref) not in (None, BRANCHES.of(state)[item])

@@ -12,14 +12,7 @@ from bot.features.merging.dependencies import select_prerequisites
 from bot.features.merging.whole_plan import find_related_pulls
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import find_last_test_entry
-from bot.state.feature_tables.merges import (
-    MERGE_REQUESTS,
-    MergeCause,
-    MergeNote,
-    MergeRequest,
-    MergeStage,
-    PinnedPull,
-)
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.vocabulary import HOUR
 
@@ -37,9 +30,7 @@ def judge_queue(candidate: MergeCandidate, step: Hold | UpdateBranch) -> Hold | 
         if other.pull not in related:
             if _is_advancing(request, other, candidate):
                 return Hold(MergeStage.WAITING, MergeNote(MergeCause.QUEUED, items=(other.pull,)))
-        elif request.entry == candidate.request.entry and not _is_needed_in_advance(
-            candidate, step
-        ):
+        elif request.entry == candidate.request.entry and not _is_needed_in_advance(candidate, step):
             return Hold(MergeStage.WAITING, MergeNote(MergeCause.TURN, items=(other.pull,)))
     return None
 
@@ -62,18 +53,14 @@ def _is_needed_in_advance(candidate: MergeCandidate, step: Hold | UpdateBranch) 
         return False
     pull = candidate.pinned.pull
     is_first = find_last_test_entry(pull, candidate.audience.state) < candidate.request.entry
-    return is_first or bool(
-        select_prerequisites(pull, candidate.list_waiting_ahead(), candidate.audience)
-    )
+    return is_first or bool(select_prerequisites(pull, candidate.list_waiting_ahead(), candidate.audience))
 
 
 def _is_advancing(request: MergeRequest, other: PinnedPull, candidate: MergeCandidate) -> bool:
     """Return whether ``other`` is on its way to a merge without a person, a release or a later pull request."""
     state = candidate.audience.state
     began = max(request.at, other.ready_at)
-    merge_times = (
-        row.at for pull, row in LANDINGS.of(state).items() if pull.repo == other.pull.repo
-    )
+    merge_times = (row.at for pull, row in LANDINGS.of(state).items() if pull.repo == other.pull.repo)
     if candidate.now >= max((began, *merge_times)) + MAX_TURN:
         return False
     if other.note is None:

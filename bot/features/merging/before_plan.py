@@ -12,16 +12,12 @@ from bot.state.feature_tables.landings import LANDINGS, Landing, LandingFindings
 from bot.vocabulary import Index, IssueId, ItemState, RepoId
 
 
-async def fetch_commits_before_plan(
-    candidate: MergeCandidate, send: Send
-) -> tuple[tuple[RepoId, str], ...]:
+async def fetch_commits_before_plan(candidate: MergeCandidate, send: Send) -> tuple[tuple[RepoId, str], ...]:
     """Fetch what each default branch was at before it got the candidate's dependencies or the rest of its plan."""
     pull = candidate.pinned.pull
     landings = await _fetch_unwatched_landings(candidate, send)
     landings.update(LANDINGS.of(candidate.audience.state))
-    oldest_first = sorted(
-        landings, key=lambda merged: (landings[merged].at, landings[merged].entry)
-    )
+    oldest_first = sorted(landings, key=lambda merged: (landings[merged].at, landings[merged].entry))
     needed = select_prerequisites(pull, oldest_first, candidate.audience)
     commits: dict[RepoId, str] = {}
     for merged in oldest_first:
@@ -32,9 +28,7 @@ async def fetch_commits_before_plan(
     return tuple(commits.items())
 
 
-async def _fetch_unwatched_landings(
-    candidate: MergeCandidate, send: Send
-) -> dict[IssueId, Landing]:
+async def _fetch_unwatched_landings(candidate: MergeCandidate, send: Send) -> dict[IssueId, Landing]:
     """Fetch where those dependencies have landed that somebody has recently merged by hand."""
     audience = candidate.audience
     state = audience.state

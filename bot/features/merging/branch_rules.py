@@ -72,9 +72,7 @@ class BranchProtection(GitHubShape):
             "required_signatures": self.required_signatures,
             "lock_branch": self.lock_branch,
         }
-        rules = [
-            BranchRule(type=name) for name, switch in switches.items() if switch and switch.enabled
-        ]
+        rules = [BranchRule(type=name) for name, switch in switches.items() if switch and switch.enabled]
         if reviews := self.required_pull_request_reviews:
             rules.append(BranchRule(type="pull_request", parameters=reviews))
         return rules

@@ -85,6 +85,4 @@ class MergeCandidate:
 
 
 def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: MergeStage) -> list[IssueId]:
-    return [
-        pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch
-    ]
+    return [pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch]

@@ -13,11 +13,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.deliveries import has_ignored_failures, map_weakening_commits
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    list_open_repair_requests,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 from bot.work.manual_steps import is_manual_step
@@ -64,20 +60,12 @@ def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[Merg
 
 def list_pulls_with_weakened_tests(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` on which earlier tests no longer pass as they were."""
-    return [
-        MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL)
-        for pull in pulls
-        if map_weakening_commits(pull, state)
-    ]
+    return [MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL) for pull in pulls if map_weakening_commits(pull, state)]
 
 
 def list_pulls_with_ignored_failures(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` whose test command succeeded with failed tests."""
-    return [
-        MergeCaveat(pull, CaveatKind.FAILURES_IGNORED)
-        for pull in pulls
-        if has_ignored_failures(pull, state)
-    ]
+    return [MergeCaveat(pull, CaveatKind.FAILURES_IGNORED) for pull in pulls if has_ignored_failures(pull, state)]
 
 
 async def list_pulls_with_remarks(
@@ -115,9 +103,7 @@ def list_missing_issues(
     state = audience.state
     included = {issue for pull in pulls for issue in list_issues_of_pull(pull, state)}
     return [
-        MergeCaveat(
-            part, CaveatKind.MANUAL_STEP if is_manual_step(part, state) else CaveatKind.MISSING
-        )
+        MergeCaveat(part, CaveatKind.MANUAL_STEP if is_manual_step(part, state) else CaveatKind.MISSING)
         for part in sorted(set(parts) - included)
         if audience.is_open(part) and not is_pull(part, audience)
         if not audience.work.find_open_child_work_items(part)

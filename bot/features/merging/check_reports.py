@@ -51,9 +51,7 @@ async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository) -> Pu
     if has_skipped:
         checks = await _mark_results_of_draft(checks, pull, remote)
     required = await remote.fetch_required_checks(pull.base_name)
-    expected = list_required_checks(
-        (name for name in required if not ci.is_own_check(name)), checks
-    )
+    expected = list_required_checks((name for name in required if not ci.is_own_check(name)), checks)
     if pull.meets_branch_rules:
         # GitHub has seen the others pass: ecos may not read them, or they are on the trial merge.
         present = {check.key for check in checks}
@@ -75,11 +73,7 @@ async def fetch_branch_commit_report(
 
 
 async def _fetch_usual_checks(
-    pull: MergeablePull,
-    results: Sequence[CheckResult],
-    remote: RemoteRepository,
-    *,
-    minds_drafts: bool,
+    pull: MergeablePull, results: Sequence[CheckResult], remote: RemoteRepository, *, minds_drafts: bool
 ) -> list[CheckResult]:
     """Fetch the checks that recent pull requests had."""
     others = [
@@ -93,23 +87,13 @@ async def _fetch_usual_checks(
     if samples and not any(other.merged_at for other in samples):
         # They may all be from one night in which the tests did not run, and so cannot vouch for each other.
         closed = await remote.fetch_recent_pulls(RECENT_PULLS_TO_LIST, "closed")
-        merged = [
-            other
-            for other in closed
-            if other.merged_at and other.head and other.base_name == pull.base_name
-        ]
-        usual += await _fetch_common_checks(
-            merged[:RECENT_PULLS_TO_SAMPLE], results, remote, minds_drafts=minds_drafts
-        )
+        merged = [other for other in closed if other.merged_at and other.head and other.base_name == pull.base_name]
+        usual += await _fetch_common_checks(merged[:RECENT_PULLS_TO_SAMPLE], results, remote, minds_drafts=minds_drafts)
     return usual
 
 
 async def _fetch_common_checks(
-    samples: Sequence[MergeablePull],
-    results: Sequence[CheckResult],
-    remote: RemoteRepository,
-    *,
-    minds_drafts: bool,
+    samples: Sequence[MergeablePull], results: Sequence[CheckResult], remote: RemoteRepository, *, minds_drafts: bool
 ) -> list[CheckResult]:
     """Fetch the checks that all ``samples`` had. Stop as soon as ``results`` can lack none of them."""
     history: list[Sequence[CheckResult]] = []

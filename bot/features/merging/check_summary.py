@@ -59,8 +59,7 @@ def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckS
         FailedCheckRow(
             name=clean_check_name(check.name),
             url=f"{audience.pages}/{repository}/{check.page_path}",
-            caused_by_change=check.outcome is CheckOutcome.FAILED
-            and (check.page_path, check.name) not in excused,
+            caused_by_change=check.outcome is CheckOutcome.FAILED and (check.page_path, check.name) not in excused,
         )
         for check in report.failed
     ]

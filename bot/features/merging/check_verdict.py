@@ -6,13 +6,7 @@ from bot.features.merging.candidate import WAIT, Hold, MergeCandidate
 from bot.features.merging.check_reports import PullChecks
 from bot.features.merging.remote_repository import MergeablePull
 from bot.github.objects import to_instant
-from bot.state.check_judge import (
-    CheckOutcome,
-    CheckResult,
-    list_check_names,
-    list_required_checks,
-    make_check_key,
-)
+from bot.state.check_judge import CheckOutcome, CheckResult, list_check_names, list_required_checks, make_check_key
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 from bot.vocabulary import Duration
@@ -23,9 +17,7 @@ CHECK_OVERDUE_AFTER = Duration(60_000)
 """After this time, a check that has not come is named even while others run."""
 
 
-def find_check_hold(
-    candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks
-) -> Hold | None:
+def find_check_hold(candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks) -> Hold | None:
     """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
     if candidate.ignores_checks:
         return None
@@ -44,9 +36,7 @@ def find_check_hold(
     return WAIT if may_be_too_early and not report.passed else None
 
 
-def judge_merge_state(
-    candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks
-) -> Hold | None:
+def judge_merge_state(candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks) -> Hold | None:
     """Decide from GitHub's ``mergeable_state`` whether to wait or to stop. ``None`` allows the merge.
 
     ecos obeys the branch's rules itself, since GitHub would let an administrator's token bypass them.
@@ -88,9 +78,7 @@ def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Hold:
     if awaited := _select_required([*running, *checks.results.open_gates], checks):
         return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, awaited)
     present = {check.key for check in (*checks.results.checks, *checks.results.gates)}
-    absent = [
-        check for check in list_required_checks(checks.required, ()) if check.key not in present
-    ]
+    absent = [check for check in list_required_checks(checks.required, ()) if check.key not in present]
     may_still_come = report.running or checks.results.open_gates or not is_overdue
     if absent and may_still_come:
         return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, absent, report.running)
@@ -116,8 +104,6 @@ def _select_required(results: Iterable[CheckResult], checks: PullChecks) -> list
     return [check for check in results if check.key in required]
 
 
-def _wait_for(
-    cause: MergeCause, awaited: Sequence[CheckResult], running: Sequence[CheckResult] = ()
-) -> Hold:
+def _wait_for(cause: MergeCause, awaited: Sequence[CheckResult], running: Sequence[CheckResult] = ()) -> Hold:
     note = MergeNote(cause, list_check_names(awaited), running_checks=list_check_names(running))
     return Hold(MergeStage.WAITING, note)

@@ -11,22 +11,14 @@ from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemState
 
 
-def waive_checks(
-    pulls: Iterable[PinnedPull], waived: Collection[IssueId]
-) -> tuple[PinnedPull, ...]:
+def waive_checks(pulls: Iterable[PinnedPull], waived: Collection[IssueId]) -> tuple[PinnedPull, ...]:
     """Return ``pulls``, of which those in ``waived`` are to be merged despite their checks."""
     return tuple(replace(pinned, despite_checks=pinned.pull in waived) for pinned in pulls)
 
 
-def list_stray_waivers(
-    waived: Iterable[IssueId], pulls: Collection[IssueId], state: State
-) -> tuple[IssueId, ...]:
+def list_stray_waivers(waived: Iterable[IssueId], pulls: Collection[IssueId], state: State) -> tuple[IssueId, ...]:
     """List the ``waived`` items that are not among ``pulls``. Merged ones may stay, so a command can be repeated."""
-    return tuple(
-        item
-        for item in waived
-        if item not in pulls and not has_state(item, ItemState.MERGED, state)
-    )
+    return tuple(item for item in waived if item not in pulls and not has_state(item, ItemState.MERGED, state))
 
 
 def format_waiver_command(pull: IssueId, audience: Audience) -> str:

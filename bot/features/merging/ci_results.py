@@ -28,9 +28,7 @@ class CiResults:
     @property
     def explains_unstable(self) -> bool:
         """Whether ecos sees why GitHub may call the commit unstable, such as a red job with ``continue-on-error``."""
-        has_red_check = any(
-            check.outcome in (CheckOutcome.FAILED, CheckOutcome.UNFINISHED) for check in self.checks
-        )
+        has_red_check = any(check.outcome in (CheckOutcome.FAILED, CheckOutcome.UNFINISHED) for check in self.checks)
         return self.is_whole and (has_red_check or bool(self.open_gates))
 
     @property
@@ -38,9 +36,7 @@ class CiResults:
         return [gate for gate in self.gates if gate.outcome not in _GREEN_OUTCOMES]
 
 
-async def fetch_ci_results(
-    commit: str, remote: RemoteRepository, *, ignored_events: Collection[str] = ()
-) -> CiResults:
+async def fetch_ci_results(commit: str, remote: RemoteRepository, *, ignored_events: Collection[str] = ()) -> CiResults:
     """Fetch the workflow runs, jobs, check runs and statuses of ``commit``. Raises Outage.
 
     The workflow runs of ``ignored_events`` are left out, with their jobs.
@@ -103,15 +99,11 @@ def _list_newest_runs(runs: Sequence[ci.WorkflowRun]) -> list[ci.WorkflowRun]:
 def _list_newest_checks(checks: Sequence[ci.Check]) -> list[ci.Check]:
     """List the newest check run of each name, App and workflow run. GitHub lists one for each check suite."""
     oldest_first = sorted(checks, key=lambda check: check.id)
-    newest = {
-        (check.name, check.app and check.app.slug, check.run_id): check for check in oldest_first
-    }
+    newest = {(check.name, check.app and check.app.slug, check.run_id): check for check in oldest_first}
     return list(newest.values())
 
 
-def _list_run_results(
-    run: ci.WorkflowRun, jobs: Sequence[ci.WorkflowJob] | None
-) -> Iterator[CheckResult]:
+def _list_run_results(run: ci.WorkflowRun, jobs: Sequence[ci.WorkflowJob] | None) -> Iterator[CheckResult]:
     """Yield the result of ``run``, and those of its ``jobs`` if they were read."""
     outcome = classify_conclusion(ci.conclude_run(run.conclusion, jobs or ()))
     result = CheckResult(
@@ -128,9 +120,7 @@ def _list_run_results(
     for job in jobs or ():
         job_outcome = classify_conclusion(job.conclusion)
         # Only a job that ran can continue on an error. A red entry without steps may be a step's own check.
-        is_unexcused = (
-            outcome in _GREEN_OUTCOMES and job_outcome is CheckOutcome.FAILED and not job.steps
-        )
+        is_unexcused = outcome in _GREEN_OUTCOMES and job_outcome is CheckOutcome.FAILED and not job.steps
         yield replace(
             result,
             key=make_check_key(job.name),

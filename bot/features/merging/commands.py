@@ -17,12 +17,7 @@ from bot.features.merging.remarks import is_by_person
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import LeftOut, find_open_pulls
-from bot.features.merging.texts import (
-    MergeAccepted,
-    MergeCancelled,
-    MergeRefusalReason,
-    MergeRefused,
-)
+from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefusalReason, MergeRefused
 from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass
 from bot.github.objects import to_instant
@@ -120,9 +115,7 @@ def _parse_merge_options(parser: ArgumentParser) -> Merge:
             pull = parser.parse_item_after(word)
             command = Merge(despite_checks_of=(*command.despite_checks_of, pull))
         elif option in (CANCEL_OPTION, DESPITE_CHECKS_OPTION) and command == Merge():
-            command = Merge(
-                despite_checks=option == DESPITE_CHECKS_OPTION, cancel=option == CANCEL_OPTION
-            )
+            command = Merge(despite_checks=option == DESPITE_CHECKS_OPTION, cancel=option == CANCEL_OPTION)
         else:
             raise parser.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     return command
@@ -134,9 +127,7 @@ def _format_options(command: Merge) -> tuple[str, ...]:
     if command.despite_checks:
         return (f"--{DESPITE_CHECKS_OPTION}",)
     return tuple(
-        word
-        for pull in command.despite_checks_of
-        for word in (f"--{DESPITE_CHECKS_OF_OPTION}", format_reference(pull))
+        word for pull in command.despite_checks_of for word in (f"--{DESPITE_CHECKS_OF_OPTION}", format_reference(pull))
     )
 
 
@@ -185,15 +176,11 @@ def _make_audience(item: IssueId, asked: GatherRequest) -> Audience:
     return Audience(asked.state, lambda _: None, "", repository, asked.now)
 
 
-async def _fetch_listing_for_comment(
-    asked: GatherRequest, asking: GatherSources
-) -> tuple[MergeListed, ...]:
+async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources) -> tuple[MergeListed, ...]:
     """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage."""
     written = asked.inbound
     state = asked.state
-    if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(
-        written, asked, asking
-    ):
+    if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(written, asked, asking):
         return ()
 
     async def send(call: Call) -> Outcome:
@@ -221,9 +208,7 @@ async def _fetch_listing_for_comment(
     return (listed,)
 
 
-async def is_new_comment_by_person(
-    written: CommentWritten, asked: GatherRequest, asking: GatherSources
-) -> bool:
+async def is_new_comment_by_person(written: CommentWritten, asked: GatherRequest, asking: GatherSources) -> bool:
     """Return whether the comment is the unedited words of a person, and not a text that was posted for an agent."""
     comment = written.comment
     if written.edited or comment.author.bot or comment.body is None:
@@ -259,9 +244,7 @@ async def _is_head_older_than(
     if state.heads.get(pull) != remote_pull.head_commit or not 0 < state.headed[pull] < written_at:
         return False
     remote = find_remote_repository(pull.repo, state, send)
-    return remote is not None and not await remote.was_retargeted_or_force_pushed(
-        pull.number, written_at
-    )
+    return remote is not None and not await remote.was_retargeted_or_force_pushed(pull.number, written_at)
 
 
 def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -275,9 +258,7 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
             LateCommandSkipped(LateCommandSkipReason.OVERRULED, COMMAND_SPEC.name)
         )  # It was answered before a restore.
     if is_standing_back(state):
-        return CommandAnswer(
-            LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, COMMAND_SPEC.name)
-        )
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, COMMAND_SPEC.name))
     if not state.policy.merge:
         return CommandAnswer(MergeRefused(MergeRefusalReason.OFF))
     listed = situation.observed.details.get(MergeListed)
@@ -287,14 +268,11 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
         return CommandAnswer(MergeRefused(MergeRefusalReason.NO_RIGHT))
     if not listed.pulls:
         refusal = MergeRefusalReason.MERGED if listed.is_merged else MergeRefusalReason.NOTHING
-        return CommandAnswer(
-            MergeRefused(refusal, left_out=listed.left_out, caveats=listed.caveats)
-        )
+        return CommandAnswer(MergeRefused(refusal, left_out=listed.left_out, caveats=listed.caveats))
     if listed.unproven:
         changed = tuple(head.pull for head in listed.unproven)
         return CommandAnswer(
-            MergeRefused(MergeRefusalReason.CHANGED, changed),
-            _timestamp_heads(listed.unproven, state),
+            MergeRefused(MergeRefusalReason.CHANGED, changed), _timestamp_heads(listed.unproven, state)
         )
     return _accept_request(command, item, listed, speaker, situation)
 
@@ -314,9 +292,7 @@ def _accept_request(
         return CommandAnswer(MergeRefused(MergeRefusalReason.NOT_LISTED, stray, listed.left_out))
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
-    shown = (
-        waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
-    )
+    shown = waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     return CommandAnswer(accepted, (MergeRequested(item, request),))
 
@@ -330,12 +306,7 @@ def _handle_cancellation(item: IssueId, situation: Situation) -> CommandAnswer:
     cancellable = situation.observed.details.get(MergeCancellable)
     cancellations = list_cancellations(item, cancellable.pulls if cancellable else (), state)
     request = MERGE_REQUESTS.of(state).get(item)
-    if (
-        request is None
-        or not request.waiting_pulls
-        or cancellable is None
-        or cancellable.is_under_way
-    ):
+    if request is None or not request.waiting_pulls or cancellable is None or cancellable.is_under_way:
         return CommandAnswer(MergeCancelled(had_request=bool(cancellations)), cancellations)
     ended = tuple(pinned for pinned in request.pulls if pinned.stage is not MergeStage.WAITING)
     reply = MergeCancelled(had_request=True, ended=ended)
@@ -349,9 +320,7 @@ def _timestamp_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[PullH
     return tuple(
         PullHeadObserved(head.pull, head.commit, head.at)
         for head in heads
-        if not state.headed.get(head.pull)
-        and head.pull in state.items
-        and state.items[head.pull].is_open_pull
+        if not state.headed.get(head.pull) and head.pull in state.items and state.items[head.pull].is_open_pull
     )
 
 
@@ -363,12 +332,8 @@ def _describe_subject(command: Merge) -> CommandSubject:
     """Return what a merge command is about, which ecos needs to decide whether a late command still applies."""
     if command.cancel:
         return CommandSubject((None,), matter="merge", undoes=True)
-    return CommandSubject(
-        (None,), matter="merge", lasts=REQUEST_LIFETIME, revoked_by=_is_cancellation
-    )
+    return CommandSubject((None,), matter="merge", lasts=REQUEST_LIFETIME, revoked_by=_is_cancellation)
 
 
-COMMAND_HANDLER = CommandHandler(
-    Merge, _handle_merge_command, subject=_describe_subject, in_order=True
-)
+COMMAND_HANDLER = CommandHandler(Merge, _handle_merge_command, subject=_describe_subject, in_order=True)
 NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_merge_details)

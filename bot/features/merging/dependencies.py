@@ -7,11 +7,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import (
-    DependencyFindings,
-    collect_dependency_findings,
-    list_dependencies,
-)
+from bot.orchestrator.say.dependency_findings import DependencyFindings, collect_dependency_findings, list_dependencies
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.landings import list_built_on
@@ -34,26 +30,19 @@ def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> s
     finished = set(merged)
     for issue in {issue for pull in merged for issue in list_issues_of_pull(pull, state)}:
         if not is_dropped(issue, state) and all(
-            closer in merged or not audience.is_open(closer)
-            for closer in find_closing_items(issue, state)
+            closer in merged or not audience.is_open(closer) for closer in find_closing_items(issue, state)
         ):
             finished.add(issue)
     return finished
 
 
-def evaluate_gate_after(
-    pull: IssueId, merged: Collection[IssueId], audience: Audience
-) -> DependencyFindings:
+def evaluate_gate_after(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyFindings:
     """Return the findings of the dependency check of ``pull``, as if the pull requests ``merged`` were merged."""
     repo_audience = replace(audience, where=audience.state.repositories[pull.repo].snapshot)
-    return collect_dependency_findings(
-        pull, repo_audience, list_items_finished_by(merged, audience)
-    )
+    return collect_dependency_findings(pull, repo_audience, list_items_finished_by(merged, audience))
 
 
-def list_visible_dependencies(
-    pull: IssueId, merged: Collection[IssueId], audience: Audience
-) -> list[IssueId]:
+def list_visible_dependencies(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:
     """List the dependencies of ``pull`` that ``audience`` would still see open once ``merged`` are merged.
 
     That includes the ones that are hidden from the pull request's own gate.
@@ -62,9 +51,7 @@ def list_visible_dependencies(
     return [dependency.item for dependency in gate.open]
 
 
-def list_merge_obstacles(
-    pull: IssueId, merged: Collection[IssueId], audience: Audience
-) -> list[IssueId]:
+def list_merge_obstacles(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:
     """List what ``pull`` would still wait for once ``merged`` are merged.
 
     These are its open dependencies, and the items whose texts state a dependency that names nothing.
@@ -74,9 +61,7 @@ def list_merge_obstacles(
     return open_items + [note.origin.item for note in gate.misread]
 
 
-def select_prerequisites(
-    pull: IssueId, others: Sequence[IssueId], audience: Audience
-) -> tuple[IssueId, ...]:
+def select_prerequisites(pull: IssueId, others: Sequence[IssueId], audience: Audience) -> tuple[IssueId, ...]:
     """Return those pull requests of ``others``, merged or not, whose work ``pull`` needs directly.
 
     A waiver does not change which code a runner has built ``pull`` on.
@@ -84,11 +69,7 @@ def select_prerequisites(
     state = audience.state
     needed = list_built_on(pull, state)
     needed.update(need.item for need in list_dependencies(pull, audience) if not need.waived)
-    return tuple(
-        other
-        for other in others
-        if other != pull and needed & {other, *list_issues_of_pull(other, state)}
-    )
+    return tuple(other for other in others if other != pull and needed & {other, *list_issues_of_pull(other, state)})
 
 
 def map_dependents(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, set[IssueId]]:

@@ -49,9 +49,7 @@ async def fetch_dropped_issues(pull: IssueId, head: str, state: State, send: Sen
     return sorted({*await _select_dropped(issues, state, send), *list_pending_drops(pull, state)})
 
 
-async def fetch_drop_caveats(
-    pulls: Iterable[IssueId], state: State, send: Send
-) -> list[MergeCaveat]:
+async def fetch_drop_caveats(pulls: Iterable[IssueId], state: State, send: Send) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` that only an inferred link ties to a dropped issue."""
     caveats = []
     for pull in pulls:
@@ -82,9 +80,7 @@ def _list_issues_with_work(pull: IssueId, state: State) -> set[IssueId]:
     return {*list_stated_issues(pull, state), *get_branch_reading(pull, state).strays}
 
 
-async def fetch_issues_with_work(
-    pull: IssueId, head: str, state: State, send: Send
-) -> set[IssueId]:
+async def fetch_issues_with_work(pull: IssueId, head: str, state: State, send: Send) -> set[IssueId]:
     """List the issues whose work ``pull`` has. GitHub is asked only if ecos has yet to read ``head``."""
     if not is_head_unread(pull, head, state):
         return _list_issues_with_work(pull, state)

@@ -4,13 +4,7 @@ from bot.features.merging.landing_facts import store_landing
 from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.merges import (
-    MERGE_REQUESTS,
-    MergeNote,
-    MergeRequest,
-    MergeStage,
-    PinnedPull,
-)
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeNote, MergeRequest, MergeStage, PinnedPull
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId
@@ -132,9 +126,7 @@ class MergeReported(Fact):
     item: IssueId
 
 
-def find_pinned_pull(
-    item: IssueId, requested_at: Instant, pull: IssueId, state: State
-) -> PinnedPull | None:
+def find_pinned_pull(item: IssueId, requested_at: Instant, pull: IssueId, state: State) -> PinnedPull | None:
     """Find ``pull`` in the request for ``item`` that was made at ``requested_at``, unless another has replaced it."""
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or request.at != requested_at:
@@ -158,9 +150,7 @@ def _store_request(branch: State, fact: MergeRequested, index: Index, now: Insta
         # The merge of a request that this one replaces may be on its way to GitHub.
         earlier = _find_waiting_pull(fact.item, pinned.pull, branch)
         pulls.append(replace(pinned, judged_base=earlier.judged_base) if earlier else pinned)
-    MERGE_REQUESTS.put(
-        branch, fact.item, replace(fact.request, pulls=tuple(pulls), entry=index), index
-    )
+    MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, pulls=tuple(pulls), entry=index), index)
 
 
 def _find_waiting_pull(item: IssueId, pull: IssueId, state: State) -> PinnedPull | None:

@@ -15,11 +15,7 @@ MERGING = Feature(
     folds=(*FOLDS, *landing_facts.FOLDS),
     tables=(MERGE_REQUESTS, LANDINGS),
     message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=(
-        *LOG_DESCRIPTIONS,
-        *landing_facts.LOG_DESCRIPTIONS,
-        plan_closing.LOG_DESCRIPTION,
-    ),
+    log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS, plan_closing.LOG_DESCRIPTION),
     write_kinds=(write.WRITE, plan_closing.WRITE),
     receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),

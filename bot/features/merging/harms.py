@@ -10,18 +10,12 @@ from bot.vocabulary import IssueId, Language
 from bot.work.landings import is_landing_part_of
 
 
-def find_harmful_landings(
-    audience: Audience, within: Collection[IssueId] | None
-) -> Iterator[tuple[IssueId, Landing]]:
+def find_harmful_landings(audience: Audience, within: Collection[IssueId] | None) -> Iterator[tuple[IssueId, Landing]]:
     """Yield the merged pull requests after which a default branch is red or untested, or was overtaken."""
     for pull, landing in list_visible_landings(audience):
         if not landing.is_harmful:
             continue
-        if (
-            within is None
-            or pull in within
-            or is_landing_part_of(pull, landing, within, audience.work)
-        ):
+        if within is None or pull in within or is_landing_part_of(pull, landing, within, audience.work):
             yield pull, landing
 
 

@@ -37,9 +37,7 @@ async def fetch_not_planned(issues: Collection[IssueId], state: State, send: Sen
     return not_planned
 
 
-async def _fetch_recently_closed(
-    repo: RepoId, state: State, send: Send
-) -> dict[int, FetchedItem] | None:
+async def _fetch_recently_closed(repo: RepoId, state: State, send: Send) -> dict[int, FetchedItem] | None:
     """Fetch the closed items that changed last, by number, or ``None`` if they may not be all that ecos has missed."""
     remote = find_remote_repository(repo, state, send)
     if remote is None:

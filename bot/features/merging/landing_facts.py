@@ -68,9 +68,7 @@ FOLDS = (FactFold(LandingObserved, _store_findings),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         LandingInspected,
-        lambda read, log: (
-            f"ecos looked at the default branch after the merge of {log.format_item(read.item)}"
-        ),
+        lambda read, log: f"ecos looked at the default branch after the merge of {log.format_item(read.item)}",
     ),
     LogDescription(LandingObserved, _describe_findings),
 )

@@ -18,18 +18,14 @@ async def judge_landings(candidate: MergeCandidate, send: Send) -> Hold | None:
     return min(filter(None, holds), key=lambda hold: hold.is_wait, default=None)
 
 
-async def _judge_landing(
-    pull: IssueId, landing: Landing, candidate: MergeCandidate, send: Send
-) -> Hold | None:
+async def _judge_landing(pull: IssueId, landing: Landing, candidate: MergeCandidate, send: Send) -> Hold | None:
     findings = landing.findings
     if findings.health is BranchHealth.UNREAD:
         return WAIT
     if candidate.ignores_checks:
         return None
     if findings.health is BranchHealth.RED:  # It may have been mended just before this request.
-        findings = await inspect_landing(
-            pull, landing, candidate.audience.state, send, candidate.now
-        )
+        findings = await inspect_landing(pull, landing, candidate.audience.state, send, candidate.now)
 
     def build_hold(stage: MergeStage, cause: MergeCause) -> Hold:
         return Hold(stage, MergeNote(cause, findings.checks, (pull,), findings.commit))

@@ -9,11 +9,7 @@ from bot.features.merging.remote_repository import RemoteRepository, find_remote
 from bot.frozen import replace
 from bot.github.pulls import Send
 from bot.state.check_judge import CheckKey, CheckOutcome, CheckResult, list_check_names
-from bot.state.feature_tables.ci_runs import (
-    CI_RUNS,
-    list_latest_failed_runs,
-    make_repository_item_id,
-)
+from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs, make_repository_item_id
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
@@ -26,9 +22,7 @@ MAX_EARLIER_COMMITS = 5
 ChecksByKey = dict[CheckKey, CheckResult]
 
 
-async def inspect_landing(
-    pull: IssueId, landing: Landing, state: State, send: Send, now: Instant
-) -> LandingFindings:
+async def inspect_landing(pull: IssueId, landing: Landing, state: State, send: Send, now: Instant) -> LandingFindings:
     """Return how the default branch is now that ``pull`` is merged into it."""
     remote = find_remote_repository(pull.repo, state, send)
     findings: LandingFindings | None = landing.findings
@@ -37,12 +31,8 @@ async def inspect_landing(
     if remote is None or findings is None:
         # GitHub may need a moment to show a new commit.
         may_appear = remote and landing.judged_base and now < landing.at + MAX_WAIT_FOR_START
-        return (
-            landing.findings if may_appear else replace(landing.findings, health=BranchHealth.FINE)
-        )
-    health, checks = await _judge_branch(
-        pull, replace(landing, findings=findings), state, remote, now
-    )
+        return landing.findings if may_appear else replace(landing.findings, health=BranchHealth.FINE)
+    health, checks = await _judge_branch(pull, replace(landing, findings=findings), state, remote, now)
     return replace(findings, health=health, checks=list_check_names(checks))
 
 

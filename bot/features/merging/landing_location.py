@@ -9,9 +9,7 @@ from bot.state.feature_tables.landings import Landing, LandingFindings
 from bot.vocabulary import IssueId
 
 
-async def locate_landing(
-    pull: IssueId, landing: Landing, remote: RemoteRepository
-) -> LandingFindings | None:
+async def locate_landing(pull: IssueId, landing: Landing, remote: RemoteRepository) -> LandingFindings | None:
     """Find the commits of the base branch before and after the merge of ``pull``, if GitHub shows them."""
     remote_pull = await remote.fetch_pull(pull.number)
     if remote_pull is None or remote_pull.is_for_side_branch:
@@ -33,9 +31,7 @@ async def _fetch_own_messages(head: str, base: str, remote: RemoteRepository) ->
     return Counter(own.commit.message for own in shown.commits) if shown else Counter()
 
 
-async def _skip_rebased(
-    commit: str, messages: Counter[str], judged_base: str, remote: RemoteRepository
-) -> str:
+async def _skip_rebased(commit: str, messages: Counter[str], judged_base: str, remote: RemoteRepository) -> str:
     """Return the commit below the copies that a rebase has made, or "" if ``commit`` is a squash.
 
     GitHub does not say how a pull request was merged. But a rebase keeps the ``messages`` of its commits.

@@ -14,13 +14,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state
-from bot.state.feature_tables.landings import (
-    LANDINGS,
-    BranchHealth,
-    Landing,
-    LandingFindings,
-    list_built_on,
-)
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings, list_built_on
 from bot.state.feature_tables.merges import MERGE_REQUESTS, list_pulls_awaiting_merge
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State

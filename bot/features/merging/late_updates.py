@@ -46,18 +46,11 @@ def _list_possible_updates(state: State) -> Iterator[tuple[MergeStepDue, str]]:
             answered_heads = {
                 old_head
                 for change in get_repair_state(pinned.pull, state).requests
-                if change.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
-                and head not in change.heads
+                if change.flaw in (RepairReason.CHANGES, RepairReason.ASKED) and head not in change.heads
                 for old_head in change.heads
             }
             for old_head in sorted(answered_heads):
                 step = MergeStepDue(
-                    item,
-                    request.at,
-                    pinned.pull,
-                    pinned.stage,
-                    new_head=head,
-                    merges_base=True,
-                    old_head=old_head,
+                    item, request.at, pinned.pull, pinned.stage, new_head=head, merges_base=True, old_head=old_head
                 )
                 yield step, pinned.base

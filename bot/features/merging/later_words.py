@@ -52,8 +52,7 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
     reviews = [
         review
         for review in await remote.fetch_list(endpoint) or ()
-        if review.submitted_at
-        and to_instant(review.submitted_at) >= candidate.request.informed_second
+        if review.submitted_at and to_instant(review.submitted_at) >= candidate.request.informed_second
     ]
     last_verdicts = {
         to_actor(review.user): verdict
@@ -66,9 +65,7 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
     texts = [_Text(pull, review.user, review.submitted_at, review.body) for review in reviews]
     for text in (*texts, *await _fetch_later_comments(candidate, remote)):
         if _may_be_unread_command(text, candidate) and await remote.may_triage(to_actor(text.user)):
-            return Hold(
-                MergeStage.WAITING, MergeNote(MergeCause.UNREAD_COMMAND, items=(text.thread,))
-            )
+            return Hold(MergeStage.WAITING, MergeNote(MergeCause.UNREAD_COMMAND, items=(text.thread,)))
     return None
 
 
@@ -76,17 +73,13 @@ async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteReposit
     """Fetch the recent comments on the pull request, its lines, its issues and its plan."""
     pull = candidate.pinned.pull
     state = candidate.audience.state
-    plans = (
-        item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request
-    )
+    plans = (item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request)
     threads = {pull, *list_issues_of_pull(pull, state), *plans}
     since = max(candidate.request.informed_second, candidate.now - MAX_WAIT_FOR_COMMAND)
     return await _fetch_comments(pull, threads, since, remote, state=state)
 
 
-async def has_unread_command(
-    pull: IssueId, remote: RemoteRepository, state: State, before: Instant
-) -> bool:
+async def has_unread_command(pull: IssueId, remote: RemoteRepository, state: State, before: Instant) -> bool:
     """Return whether ``pull`` or one of its issues has a command from ``before`` that polling has not brought yet."""
     threads = {item for item in (pull, *list_issues_of_pull(pull, state)) if item in state.items}
     since = state.recorded_at - MAX_WAIT_FOR_COMMAND
@@ -109,13 +102,9 @@ async def _fetch_comments(
     pull: IssueId, threads: set[IssueId], since: int, remote: RemoteRepository, *, state: State
 ) -> list[_Text]:
     """Fetch the comments in ``threads`` and on the lines of ``pull``, from the time ``since`` on, and a few earlier."""
-    since -= (
-        since % MAX_WAIT_FOR_COMMAND
-    )  # An unchanged address gets a 304, which costs no rate limit.
+    since -= since % MAX_WAIT_FOR_COMMAND  # An unchanged address gets a 304, which costs no rate limit.
     query = (("since", f"{datetime.fromtimestamp(since // 1_000, UTC):%Y-%m-%dT%H:%M:%SZ}"),)
-    on_lines = ListEndpoint(
-        "comments", f"pulls/{pull.number}/comments", ChangedComment, query, size=100
-    )
+    on_lines = ListEndpoint("comments", f"pulls/{pull.number}/comments", ChangedComment, query, size=100)
     comments = [(pull, comment) for comment in await remote.fetch_list(on_lines) or ()]
     in_threads = ListEndpoint("comments", "issues/comments", ChangedComment, query, size=100)
     for repo in sorted({thread.repo for thread in threads}):
@@ -124,10 +113,7 @@ async def _fetch_comments(
             thread = IssueId(repo, int(comment.issue_url.rpartition("/")[2]))
             if thread in threads:
                 comments.append((thread, comment))
-    return [
-        _Text(thread, comment.user, comment.created_at, comment.body)
-        for thread, comment in comments
-    ]
+    return [_Text(thread, comment.user, comment.created_at, comment.body) for thread, comment in comments]
 
 
 def _may_be_unread_command(text: _Text, candidate: MergeCandidate) -> bool:
@@ -138,7 +124,5 @@ def _may_be_unread_command(text: _Text, candidate: MergeCandidate) -> bool:
     written_at = to_instant(text.written_at)
     wait = MAX_WAIT_FOR_COMMAND if thread.updated_at < written_at else MIN_WAIT_FOR_COMMAND
     # The comment that made the request has exactly its time.
-    is_later = (
-        written_at >= candidate.request.informed_second and written_at != candidate.request.at
-    )
+    is_later = written_at >= candidate.request.informed_second and written_at != candidate.request.at
     return is_later and candidate.now < written_at + wait and _is_command_of_person(text, state)

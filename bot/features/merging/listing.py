@@ -57,9 +57,7 @@ class MergeListing:
     updatable: frozenset[IssueId] = frozenset()
     """Those of ``trusted`` whose base may require them to be up to date."""
 
-    def pin_pulls(
-        self, state: State, offers: Sequence[MergeTestOffer] = ()
-    ) -> tuple[PinnedPull, ...]:
+    def pin_pulls(self, state: State, offers: Sequence[MergeTestOffer] = ()) -> tuple[PinnedPull, ...]:
         """Return the pull requests to merge, each fixed to its current head commit and base branch."""
         pinned_pulls = tuple(
             PinnedPull(
@@ -69,14 +67,9 @@ class MergeListing:
                 ready_at=Instant(0) if remote_pull.draft else ALREADY_READY,
                 is_for_side_branch=remote_pull.is_for_side_branch,
                 dependents=tuple(sorted(self.dependents.get(pull, ()))),
-                pins=tuple(
-                    stand_in.pin
-                    for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)
-                ),
+                pins=tuple(stand_in.pin for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)),
                 may_update=pull in self.updatable,
-                test_plan=plan_merge_test(
-                    pull, state, is_trusted=pull in self.trusted, own_offers=offers
-                ),
+                test_plan=plan_merge_test(pull, state, is_trusted=pull in self.trusted, own_offers=offers),
             )
             for pull, remote_pull in self.pulls.items()
         )
@@ -119,9 +112,7 @@ async def fetch_merge_listing(
     side_pulls = {pull for pull in shown if shown[pull].is_for_side_branch}
     selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls)
     if just_closed := await _find_just_closed(selection, audience, send):
-        selection = select_pulls(
-            shown, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed
-        )
+        selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     pulls = {pull: shown[pull] for pull in selection.taken}
     left_out = selection.left_out
     parts = find_parts(item, audience, FOREVER)
@@ -137,25 +128,13 @@ async def fetch_merge_listing(
     )
     dependents = map_dependents([pull for pull in shown if pull not in of_outsiders], audience)
     caveats = await add_removal_caveats(caveats, pulls, state, send)
-    updatable = [
-        pull
-        for pull in pulls
-        if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)
-    ]
+    updatable = [pull for pull in pulls if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)]
     return MergeListing(
-        pulls,
-        left_out,
-        caveats,
-        is_merged,
-        dependents,
-        trusted=frozenset(trusted),
-        updatable=frozenset(updatable),
+        pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted), updatable=frozenset(updatable)
     )
 
 
-async def _may_need_update(
-    pull: IssueId, remote_pull: MergeablePull, state: State, send: Send
-) -> bool:
+async def _may_need_update(pull: IssueId, remote_pull: MergeablePull, state: State, send: Send) -> bool:
     """Return whether ``pull`` is behind a base that forbids that, or may come to be. Raises Outage."""
     if remote_pull.mergeable_state == "behind":
         return True
@@ -172,9 +151,7 @@ async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, sen
     return True
 
 
-async def _find_just_closed(
-    selection: MergeSelection, audience: Audience, send: Send
-) -> set[IssueId]:
+async def _find_just_closed(selection: MergeSelection, audience: Audience, send: Send) -> set[IssueId]:
     """Find the obstacles of ``selection`` that were closed since ecos last read them. Raises Outage."""
     return {
         obstacle

@@ -22,21 +22,14 @@ def apply_named_releases(
     for release in releases:
         version = release.version.removeprefix("v")
         if not re.fullmatch(VERSION_PATTERN, version):
-            raise UserMistake(
-                f"{quote_for_error(release.version)} is no version: write one such as 2.3.0"
-            )
+            raise UserMistake(f"{quote_for_error(release.version)} is no version: write one such as 2.3.0")
         matching = [pin for pin in pins if release.library.casefold() in _list_names(pin, state)]
         if not matching:
             packages = ", ".join(sorted({pin.package for pin in pins}))
             remedy = f"name one of {packages}" if packages else "leave out --release"
-            raise UserMistake(
-                f"no pull request here needs a release of {quote_for_error(release.library)}: {remedy}"
-            )
+            raise UserMistake(f"no pull request here needs a release of {quote_for_error(release.library)}: {remedy}")
         named_pins |= {pin: replace(pin, release=version) for pin in matching}
-    return tuple(
-        replace(pinned, pins=tuple(named_pins.get(pin, pin) for pin in pinned.pins))
-        for pinned in pulls
-    )
+    return tuple(replace(pinned, pins=tuple(named_pins.get(pin, pin) for pin in pinned.pins)) for pinned in pulls)
 
 
 def _list_names(pin: LibraryPin, state: State) -> list[str]:

@@ -52,14 +52,7 @@ PULLS_OPERATION = Operation(
 )
 CLOSE_OPERATION = Operation("merge.close", ClosePlan, bool, _make_close_handler, slow=True)
 CHECKS_OPERATION = Operation(
-    "merge.checks",
-    JudgeChecks,
-    JudgedChecks,
-    _make_checks_handler,
-    OperationEffect.READS,
-    slow=True,
+    "merge.checks", JudgeChecks, JudgedChecks, _make_checks_handler, OperationEffect.READS, slow=True
 )
-LIST_OPERATION = Operation(
-    "merge.list", ListMerge, MergeList, _make_list_handler, OperationEffect.READS, slow=True
-)
+LIST_OPERATION = Operation("merge.list", ListMerge, MergeList, _make_list_handler, OperationEffect.READS, slow=True)
 REQUEST_OPERATION = Operation("merge.request", RequestMerge, bool, _make_request_handler, slow=True)

@@ -64,9 +64,7 @@ async def moves_only_pins(
     return True
 
 
-async def _fetch_versions(
-    remote: RemoteRepository, parent: str, commit: str
-) -> list[_Versions] | None:
+async def _fetch_versions(remote: RemoteRepository, parent: str, commit: str) -> list[_Versions] | None:
     """Fetch both versions of each file and submodule. Raises Outage.
 
     Return ``None`` unless both trees can be read, and each path of the parent is still there with its mode.
@@ -88,11 +86,7 @@ def _assign_changes(
     named = [toolchain for toolchain in TOOLCHAINS if toolchain.name in packages]
     assigned: dict[Toolchain, list[_Versions]] = {}
     for change in changes:
-        judges = [
-            toolchain
-            for toolchain in named
-            if _may_hold_pin(change.after, toolchain, packages[toolchain.name])
-        ]
+        judges = [toolchain for toolchain in named if _may_hold_pin(change.after, toolchain, packages[toolchain.name])]
         if not judges:
             return None
         for toolchain in judges:
@@ -107,10 +101,7 @@ def _may_hold_pin(entry: TreeEntry, toolchain: Toolchain, packages: Collection[s
 
 
 async def _ask_toolchain(
-    remote: RemoteRepository,
-    toolchain: Toolchain,
-    files: Sequence[_Versions],
-    packages: Collection[str],
+    remote: RemoteRepository, toolchain: Toolchain, files: Sequence[_Versions], packages: Collection[str]
 ) -> bool:
     """Return whether ``toolchain`` finds only moved pins of ``packages`` in ``files``. Raises Outage."""
     before = await _fetch_files(remote, [file.before for file in files if file.before])
@@ -121,9 +112,7 @@ async def _ask_toolchain(
     return await run_in_thread(partial(toolchain.moves_only_pins, before, after, packages))
 
 
-async def _fetch_files(
-    remote: RemoteRepository, entries: Sequence[TreeEntry]
-) -> ProjectFiles | None:
+async def _fetch_files(remote: RemoteRepository, entries: Sequence[TreeEntry]) -> ProjectFiles | None:
     """Fetch the texts of ``entries``. Return ``None`` if they are too large, or one is no text. Raises Outage."""
     if sum(entry.size for entry in entries) > MAX_MANIFEST_BYTES:
         return None

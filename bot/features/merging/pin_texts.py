@@ -20,10 +20,7 @@ def announce_pins(pins: Iterable[LibraryPin], audience: Audience, language: Lang
     """Return the whole sentences that announce the commit which moves ``pins``. They are empty without pins."""
     sentences = (
         _TEXTS[language].pin_announced(
-            library=audience.render_repo_name(pin.repo),
-            package=pin.package,
-            kind=pin.kind.value,
-            release=pin.release,
+            library=audience.render_repo_name(pin.repo), package=pin.package, kind=pin.kind.value, release=pin.release
         )
         for pin in pins
         if audience.can_name_repo(pin.repo)
@@ -31,9 +28,7 @@ def announce_pins(pins: Iterable[LibraryPin], audience: Audience, language: Lang
     return Markdown(" ").join(sentences)
 
 
-def describe_pin_stage(
-    pull: IssueId, head: str, audience: Audience, language: Language
-) -> Markdown | None:
+def describe_pin_stage(pull: IssueId, head: str, audience: Audience, language: Language) -> Markdown | None:
     """Say why ``head`` has not passed without its stand-ins, if all that it builds on is merged."""
     state = audience.state
     stage = find_pin_stage(pull, head, state)

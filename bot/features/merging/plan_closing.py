@@ -39,6 +39,5 @@ WRITE = define_state_write(
     describe=lambda action, log: f"close {log.format_item(action.item)}, whose work is merged",
 )
 LOG_DESCRIPTION = LogDescription(
-    PlanClosingCalled,
-    lambda call, log: f"{call.by.login} asked to close {log.format_item(call.item)}",
+    PlanClosingCalled, lambda call, log: f"{call.by.login} asked to close {log.format_item(call.item)}"
 )

@@ -27,6 +27,4 @@ def turn_on_merging(file: Path) -> None:
     except NotTextError:
         raise Misconfigured(f"the policy is no plain text: {manual_hint}") from None
     except OSError as error:
-        raise Misconfigured(
-            f"the policy cannot be changed ({error.strerror}): {manual_hint}"
-        ) from None
+        raise Misconfigured(f"the policy cannot be changed ({error.strerror}): {manual_hint}") from None

@@ -8,11 +8,7 @@ from bot.features.merging.check_reports import RECENT_PULLS_TO_LIST, fetch_pull_
 from bot.features.merging.dropped_work import fetch_dropped_issues, judge_dropped_work
 from bot.features.merging.later_words import has_unread_command, judge_unread_words
 from bot.features.merging.remarks import has_unanswered_remark
-from bot.features.merging.remote_repository import (
-    RemoteRepository,
-    fetch_pull,
-    find_remote_repository,
-)
+from bot.features.merging.remote_repository import RemoteRepository, fetch_pull, find_remote_repository
 from bot.features.merging.tested import judge_merge_test
 from bot.github import ci
 from bot.github.objects import to_actor
@@ -66,9 +62,7 @@ async def read_ahead_for_verdicts(
     await reads.read_ahead(guards)
 
 
-async def read_ahead_for_landing(
-    pull: IssueId, landing: Landing, state: State, reads: ReadRound
-) -> None:
+async def read_ahead_for_landing(pull: IssueId, landing: Landing, state: State, reads: ReadRound) -> None:
     """Fetch what is needed for the first look at a default branch after ecos has merged ``pull`` into it."""
     findings = landing.findings
     remote = find_remote_repository(pull.repo, state, reads)

@@ -39,9 +39,7 @@ def has_command(text: str, state: State) -> bool:
     return bool(state.app and parse_commands(text, get_thread_grammar(state, state.app, None)))
 
 
-async def has_unanswered_remark(
-    pull: MergeablePull, remote: RemoteRepository, state: State
-) -> bool:
+async def has_unanswered_remark(pull: MergeablePull, remote: RemoteRepository, state: State) -> bool:
     """Return whether a comment or review of a person with triage rights still waits for an answer. Raises Outage.
 
     The report of a later repair answers it, and so does a reply of the pull request's author to somebody
@@ -57,20 +55,14 @@ async def has_unanswered_remark(
     return any(remark.by in with_rights for remark in still_open)
 
 
-def _list_open_remarks(
-    oldest_first: Iterable[_Remark], author: Actor, state: State
-) -> list[_Remark]:
+def _list_open_remarks(oldest_first: Iterable[_Remark], author: Actor, state: State) -> list[_Remark]:
     still_open: list[_Remark] = []
     for remark in oldest_first:
         if has_agent_mark(remark.body):
             still_open = []
         elif remark.approves:
             still_open = [earlier for earlier in still_open if earlier.by != remark.by]
-        elif (
-            remark.body.strip()
-            and is_by_person(remark.body)
-            and not has_command(remark.body, state)
-        ):
+        elif remark.body.strip() and is_by_person(remark.body) and not has_command(remark.body, state):
             answered = [
                 earlier
                 for earlier in still_open
@@ -84,31 +76,20 @@ def _list_open_remarks(
 
 async def _fetch_remarks(pull: MergeablePull, remote: RemoteRepository) -> list[_Remark]:
     """Fetch the comments, the unresolved comments on lines, and the reviews that are not dismissed, oldest first."""
-    feedback = FeedbackReader(
-        remote.send, remote.installation, IssueRef(remote.name, pull.number), {}
-    )
+    feedback = FeedbackReader(remote.send, remote.installation, IssueRef(remote.name, pull.number), {})
     remarks = [
         _Remark(to_actor(comment.user), comment.created_at, comment.body or "")
         for comment in await feedback.fetch_comments()
     ]
     remarks += [
-        _Remark(
-            to_actor(comment.user),
-            comment.created_at,
-            comment.body or "",
-            comment.in_reply_to_id or comment.id,
-        )
+        _Remark(to_actor(comment.user), comment.created_at, comment.body or "", comment.in_reply_to_id or comment.id)
         for comment in await feedback.fetch_unresolved_line_comments()
     ]
     for review in await feedback.fetch_reviews():
         verdict = parse_review_verdict(review.state)
         if review.submitted_at and verdict is not Verdict.DISMISSED:
             approves = verdict is Verdict.APPROVED
-            remarks.append(
-                _Remark(
-                    to_actor(review.user), review.submitted_at, review.body or "", approves=approves
-                )
-            )
+            remarks.append(_Remark(to_actor(review.user), review.submitted_at, review.body or "", approves=approves))
     if LIST_UNAVAILABLE in feedback.missing.values():
         raise Outage(f"GitHub does not list the comments of {feedback.ref} at present")
     return sorted(remarks, key=lambda remark: remark.at)

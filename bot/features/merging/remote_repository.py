@@ -25,23 +25,10 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.model import State
-from bot.vocabulary import (
-    InstallationId,
-    Instant,
-    IssueId,
-    IssueRef,
-    ItemState,
-    Permission,
-    RepoId,
-    RepoName,
-)
+from bot.vocabulary import InstallationId, Instant, IssueId, IssueRef, ItemState, Permission, RepoId, RepoName
 
 T = TypeVar("T")
-_BRANCH_REPLACING_EVENTS = (
-    "base_ref_changed",
-    "automatic_base_change_succeeded",
-    "head_ref_force_pushed",
-)
+_BRANCH_REPLACING_EVENTS = ("base_ref_changed", "automatic_base_change_succeeded", "head_ref_force_pushed")
 
 
 class MergeablePull(Pull):
@@ -112,18 +99,13 @@ class RemoteRepository:
         """Fetch all pages of a list. Return ``None`` if ecos may not read it."""
         call = dataclasses.replace(entries.build_call(self.installation, self.name), etag=None)
         try:
-            return [
-                entry.read
-                for entry in await listing.fetch_all_pages(self.send, call, entries.parse_page)
-            ]
+            return [entry.read for entry in await listing.fetch_all_pages(self.send, call, entries.parse_page)]
         except reader.NotOffered:
             return None
 
     async def fetch_recent_pulls(self, count: int, state: str = "all") -> list[MergeablePull]:
         query = (("state", state), ("per_page", str(count)))
-        call = Call(
-            self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query
-        )
+        call = Call(self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query)
         return reader.parse_answer(await self.send(call), list[MergeablePull], "pull requests")
 
     async def fetch_branch_tip(self, branch: str) -> str:
@@ -185,9 +167,7 @@ class RemoteRepository:
             return False
         return (await self._fetch_permission(person)).is_at_least(Permission.TRIAGE)
 
-    async def find_push_refusal(
-        self, person: Actor, branch: str, *, as_user: bool
-    ) -> MergeStage | None:
+    async def find_push_refusal(self, person: Actor, branch: str, *, as_user: bool) -> MergeStage | None:
         """Return why ecos must not merge into ``branch`` for ``person``, or None if they could do so by hand.
 
         ecos checks this itself, since its own account may have a right to push that ``person`` lacks.
@@ -262,9 +242,7 @@ class RemoteRepository:
 
     async def fetch_ready_time(self, number: int) -> Instant:
         """Fetch when a pull request was last marked as ready for review, or 0 if it never was a draft."""
-        events = await self.fetch_list(
-            ListEndpoint("events", f"issues/{number}/events", IssueEvent)
-        )
+        events = await self.fetch_list(ListEndpoint("events", f"issues/{number}/events", IssueEvent))
         times = (event.created_at for event in events or () if event.event == "ready_for_review")
         return max(map(to_instant, times), default=Instant(0))
 
@@ -281,19 +259,14 @@ class RemoteRepository:
 
         If ecos may not read the events, the answer is ``True``.
         """
-        events = await self.fetch_list(
-            ListEndpoint("events", f"issues/{number}/events", IssueEvent)
-        )
+        events = await self.fetch_list(ListEndpoint("events", f"issues/{number}/events", IssueEvent))
         return events is None or any(
-            event.event in _BRANCH_REPLACING_EVENTS and to_instant(event.created_at) >= since
-            for event in events
+            event.event in _BRANCH_REPLACING_EVENTS and to_instant(event.created_at) >= since for event in events
         )
 
     async def choose_merge_method(self, base: str) -> str:
         """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
-        methods = list_merge_methods(
-            await self.fetch_merge_settings(), await self.fetch_rules(base)
-        )
+        methods = list_merge_methods(await self.fetch_merge_settings(), await self.fetch_rules(base))
         return methods[0] if methods else "merge"  # GitHub then refuses it.
 
 

@@ -32,10 +32,7 @@ def judge_removed_work(candidate: MergeCandidate) -> Hold | None:
 
 
 async def add_removal_caveats(
-    caveats: tuple[MergeCaveat, ...],
-    pulls: Mapping[IssueId, MergeablePull],
-    state: State,
-    send: Send,
+    caveats: tuple[MergeCaveat, ...], pulls: Mapping[IssueId, MergeablePull], state: State, send: Send
 ) -> tuple[MergeCaveat, ...]:
     """Return ``caveats`` with a warning for each open issue whose work has left one of ``pulls``. Raises Outage."""
     removed = set[IssueId]()

@@ -29,9 +29,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
-def list_cancellations(
-    item: IssueId, pulls: Collection[IssueId], state: State
-) -> tuple[MergeEnded, ...]:
+def list_cancellations(item: IssueId, pulls: Collection[IssueId], state: State) -> tuple[MergeEnded, ...]:
     """List the facts that cancel the request for ``item``, and take ``item`` and its ``pulls`` out of all others."""
     return tuple(
         MergeEnded(requested_item, pinned.pull, MergeStage.CANCELLED)
@@ -46,9 +44,7 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
         case MergeCalled(item, request) if request is not None:
             return Decision((MergeRequested(item, request), TerminalCommandAnswered(())))
         case MergeCalled(item, _, pulls):
-            return Decision(
-                (*list_cancellations(item, pulls, situation.known), TerminalCommandAnswered(()))
-            )
+            return Decision((*list_cancellations(item, pulls, situation.known), TerminalCommandAnswered(())))
         case MergeStepDue():
             return _decide_step(inbound, situation.known)
         case MergeWaitChanged(item, at, pull, note):
@@ -71,12 +67,7 @@ def _decide_step(due: MergeStepDue, state: State) -> Decision:
         is_new_base = due.base_commit not in ("", pinned.judged_base)
         cleared = (MergeCleared(due.item, due.pull, due.base_commit),) if is_new_base else ()
         return Decision(
-            cleared,
-            (
-                MergePull(
-                    due.pull, due.item, due.at, due.is_draft, due.judged_at, is_behind=due.is_behind
-                ),
-            ),
+            cleared, (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at, is_behind=due.is_behind),)
         )
     return Decision((MergeEnded(due.item, due.pull, due.stage, due.note, due.merge_commit),))
 

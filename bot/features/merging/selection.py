@@ -118,11 +118,7 @@ def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
     own_pulls = find_open_pulls(item, audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
     branches = BRANCHES.of(state)
-    refused = {
-        pull: LeftOut(pull, OmissionReason.OUTSIDER)
-        for pull in own_pulls
-        if is_by_outsider(pull, state)
-    }
+    refused = {pull: LeftOut(pull, OmissionReason.OUTSIDER) for pull in own_pulls if is_by_outsider(pull, state)}
     for pull in own_pulls:
         if list_red_prerequisites(pull, audience):
             refused.setdefault(pull, LeftOut(pull, OmissionReason.BRANCH_RED))
@@ -183,18 +179,13 @@ def list_pulls_in_cycle(pull: IssueId, order: MergeOrder, audience: Audience) ->
     return sorted(item for item in members - {pull} if is_pull(item, audience))
 
 
-def _list_unmet_dependencies(
-    pull: IssueId, ahead: list[IssueId], audience: Audience
-) -> tuple[IssueId, ...]:
+def _list_unmet_dependencies(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tuple[IssueId, ...]:
     """List what ``pull`` still needs once ``ahead`` are merged. An issue is replaced by its open pull
     requests, if any.
     """
     awaited = set[IssueId]()
     for need in list_visible_dependencies(pull, ahead, audience):
-        closers = set(filter(audience.is_open, audience.work.get_neighbours(need).closed_by)) - {
-            pull,
-            *ahead,
-        }
+        closers = set(filter(audience.is_open, audience.work.get_neighbours(need).closed_by)) - {pull, *ahead}
         awaited.update(closers or [need])
     return tuple(sorted(awaited))
 

@@ -25,16 +25,9 @@ from bot.vocabulary import Duration, Instant
 
 MAX_REFUSAL_DURATION = Duration(20_000)
 """A refusal that usually passes is final if GitHub still gives it after this time."""
-_PASSING_REFUSALS = (
-    "base branch was modified",
-    "already in progress",
-    "is not mergeable",
-    "try again",
-)
+_PASSING_REFUSALS = ("base branch was modified", "already in progress", "is not mergeable", "try again")
 """Words of the refusals that GitHub gives while it is still catching up with a push or a merge."""
-_MARK_READY_MUTATION = (
-    "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
-)
+_MARK_READY_MUTATION = "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 NOTHING_SENT = WritePerformed(status=0, already=True)
 """The result of a write that leaves the next step to the watcher."""
 
@@ -95,9 +88,7 @@ async def send_merge(task: WriteTask, call: Call) -> WriteResult:
     return postpone_or_give_up(task, dataclasses.replace(response, retry_at=retry_at))
 
 
-async def _handle_refused_merge(
-    task: WriteTask, call: Call, refusal: PermanentRefusal
-) -> WriteResult:
+async def _handle_refused_merge(task: WriteTask, call: Call, refusal: PermanentRefusal) -> WriteResult:
     reason = refusal.reason.lower()
     if any(words in reason for words in _PASSING_REFUSALS):
         return _try_again_or_stop(task, refusal.status, refusal)
@@ -111,15 +102,11 @@ async def _handle_refused_merge(
     return _stop_for_refusal(refusal.status, refusal.reason)
 
 
-def _try_again_or_stop(
-    task: WriteTask, status: int, refusal: PermanentRefusal | RetryLater
-) -> WriteResult:
+def _try_again_or_stop(task: WriteTask, status: int, refusal: PermanentRefusal | RetryLater) -> WriteResult:
     if refusal.at - (task.tries.failing_since or refusal.at) >= MAX_REFUSAL_DURATION:
         return _stop_for_refusal(status, refusal.reason)
     retry_at = Instant(refusal.at + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
-    return postpone_or_give_up(
-        task, RetryLater(refusal.reason, refusal.at, retry_at, uncertain=False)
-    )
+    return postpone_or_give_up(task, RetryLater(refusal.reason, refusal.at, retry_at, uncertain=False))
 
 
 def _stop_for_refusal(status: int, reason: str) -> WritePerformed:

@@ -18,13 +18,7 @@ from bot.state.feature_tables.merge_tests import (
     has_fault_since,
     list_finished_tests,
 )
-from bot.state.feature_tables.merges import (
-    MergeCause,
-    MergeNote,
-    MergeStage,
-    MergeTestOrder,
-    PinnedPull,
-)
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, MergeTestOrder, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
@@ -35,9 +29,7 @@ _STOPS = {
 }
 
 
-async def judge_merge_test(
-    candidate: MergeCandidate, send: Send, base_commit: str = ""
-) -> Hold | None:
+async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: str = "") -> Hold | None:
     """Return the wait for the test of the candidate's merge or the stop after it, or ``None`` to go on.
 
     The candidate may be any waiting pull request: it is judged with what the merges of its dependencies will give.
@@ -102,13 +94,7 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
 class _MergeOutlook:
     """The files that the repositories will have after the merges of ``unmerged`` and of the candidate."""
 
-    def __init__(
-        self,
-        candidate: MergeCandidate,
-        unmerged: Sequence[PinnedPull],
-        send: Send,
-        base_commit: str,
-    ) -> None:
+    def __init__(self, candidate: MergeCandidate, unmerged: Sequence[PinnedPull], send: Send, base_commit: str) -> None:
         self._pinned = candidate.pinned
         self._pulls = (*unmerged, candidate.pinned)
         self._state = candidate.audience.state
@@ -130,9 +116,7 @@ class _MergeOutlook:
             return True
         # A merge gives the same files another commit.
         tree = await _fetch_merged_tree(commits, remote)
-        return bool(tree) and tree == (
-            tested.tree or await _fetch_merged_tree(tested.commits, remote)
-        )
+        return bool(tree) and tree == (tested.tree or await _fetch_merged_tree(tested.commits, remote))
 
     async def _fetch_tip(self, repo: RepoId, remote: RemoteRepository) -> str:
         if repo not in self._tips:

@@ -8,13 +8,7 @@ from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
-from bot.state.feature_tables.merges import (
-    MergeStage,
-    MergeTestPlan,
-    PinnedPull,
-    UntestedReason,
-    find_merge_request,
-)
+from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull, UntestedReason, find_merge_request
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.repairs import get_repair_state, is_open_same_repo_pull
 from bot.state.model import State
@@ -61,8 +55,7 @@ def mark_late_tests(pulls: Sequence[PinnedPull], state: State) -> Iterator[Pinne
     for pinned in pulls:
         profile = pinned.test_plan.profile
         comes_late = bool(profile) and any(
-            pinned.pull in other.dependents and not may_test_before_merge(profile, other, state)
-            for other in pulls
+            pinned.pull in other.dependents and not may_test_before_merge(profile, other, state) for other in pulls
         )
         yield replace(pinned, test_plan=replace(pinned.test_plan, comes_late=comes_late))
 

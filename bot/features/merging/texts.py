@@ -9,12 +9,7 @@ from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note, list_dropped_issues
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.selection import (
-    LeftOut,
-    OmissionReason,
-    list_pulls_in_cycle,
-    list_red_prerequisites,
-)
+from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle, list_red_prerequisites
 from bot.features.merging.tested_texts import announce_test, announce_update, explain_untested_merge
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -111,9 +106,7 @@ class _NoteValues:
     is_by_agent: bool
 
 
-def describe_stage(
-    pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
-) -> Markdown:
+def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND) -> Markdown:
     """Describe the stage of a pull request, as the rest of a sentence that begins with its name.
 
     ``command`` is what this reader can run to see the dependencies.
@@ -158,9 +151,7 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
     )
 
 
-def explain_note(
-    note: MergeNote, pull: IssueId, audience: Audience, language: Language
-) -> Markdown:
+def explain_note(note: MergeNote, pull: IssueId, audience: Audience, language: Language) -> Markdown:
     """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. It tells nothing of hidden items."""
     say = TEXTS[language]
     visible = [item for item in note.items if audience.can_see_item(item)]
@@ -198,9 +189,7 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
     cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)
     if cycle and row.why is OmissionReason.WAITS:
         return str(explain_cycle(cycle, audience, language))
-    names = Markdown(", ").join(
-        map(audience.render_item_link, filter(audience.can_see_item, row.waits_for))
-    )
+    names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, row.waits_for)))
     why = _choose_omission_text(row.pull, row.why.value, audience)
     return str(TEXTS[language].omission(why=why, names=names, command=command))
 
@@ -220,29 +209,21 @@ def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Langu
     return TEXTS[language].omission(why="cycle", names=names, command="")
 
 
-def explain_merging_alone(
-    pull: IssueId, why: str, audience: Audience, language: Language
-) -> Markdown:
+def explain_merging_alone(pull: IssueId, why: str, audience: Audience, language: Language) -> Markdown:
     """Say why a pull request of ``MergePreview.alone`` needs a request of its own."""
     dropped = filter(audience.can_see_item, list_dropped_issues(pull, audience.state))
     name = next(map(audience.render_short_name, dropped), "ISSUE")
-    red = Markdown(", ").join(
-        map(audience.render_item_link, list_red_prerequisites(pull, audience))
-    )
+    red = Markdown(", ").join(map(audience.render_item_link, list_red_prerequisites(pull, audience)))
     why = _choose_omission_text(pull, why, audience)
     return TEXTS[language].omission(why=why, names=red, command=f"ecos drop '{name}'")
 
 
-def explain_caveat(
-    caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False
-) -> str:
+def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:
     """Return the words that follow the name of the caveat's item. A review needs no pointer to ``ecos plan``."""
     is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
     why = "unconfirmed" if is_unconfirmed else caveat.why.value
     return str(
-        TEXTS[language].concern(
-            why=why, name=str(get_issue_ref(audience.state, caveat.item)), in_review=in_review
-        )
+        TEXTS[language].concern(why=why, name=str(get_issue_ref(audience.state, caveat.item)), in_review=in_review)
     )
 
 
@@ -267,9 +248,7 @@ def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> s
 
 
 def _render_refusal(message: MergeRefused, audience: Audience) -> str:
-    names = Markdown(", ").join(
-        map(audience.render_item_link, filter(audience.can_see_item, message.changed))
-    )
+    names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, message.changed)))
     refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
     left_out = _render_left_out_pulls(message.left_out, audience)
     return f"{refusal}\n\n{left_out}{_render_caveats(message.caveats, audience)}".strip()
@@ -325,11 +304,7 @@ def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
 def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
-    merged = [
-        _render_merged_pull(pinned, audience)
-        for pinned in pulls
-        if pinned.stage is MergeStage.MERGED
-    ]
+    merged = [_render_merged_pull(pinned, audience) for pinned in pulls if pinned.stage is MergeStage.MERGED]
     stopped = [
         f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned, audience, audience.language)}"
         for pinned in pulls
@@ -357,22 +332,16 @@ def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:
 
 
 def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
-    pulls = (
-        f"{log.format_item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls
-    )
+    pulls = (f"{log.format_item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls)
     return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
 
 
 LOG_DESCRIPTIONS = (
     LogDescription(facts.MergeCalled, _describe_call),
     LogDescription(facts.MergeRequested, _describe_request),
+    LogDescription(facts.MergeStepDue, lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step"),
     LogDescription(
-        facts.MergeStepDue,
-        lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step",
-    ),
-    LogDescription(
-        facts.MergeWaitChanged,
-        lambda wait, log: f"the merge of {log.format_item(wait.pull)} waits for something else",
+        facts.MergeWaitChanged, lambda wait, log: f"the merge of {log.format_item(wait.pull)} waits for something else"
     ),
     LogDescription(
         facts.MergeWaitNoted,
@@ -381,25 +350,15 @@ LOG_DESCRIPTIONS = (
         ),
     ),
     LogDescription(
-        facts.MergeCleared,
-        lambda fact, log: f"{log.format_item(fact.pull)} may be merged into {fact.base_commit[:7]}",
+        facts.MergeCleared, lambda fact, log: f"{log.format_item(fact.pull)} may be merged into {fact.base_commit[:7]}"
     ),
     LogDescription(
         facts.MergeHeadMoved,
-        lambda fact, log: (
-            f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, as announced"
-        ),
+        lambda fact, log: f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, as announced",
     ),
     LogDescription(
-        facts.MergeEnded,
-        lambda fact, log: f"the merge of {log.format_item(fact.pull)} has ended: {fact.stage}",
+        facts.MergeEnded, lambda fact, log: f"the merge of {log.format_item(fact.pull)} has ended: {fact.stage}"
     ),
-    LogDescription(
-        facts.MergeReportDue,
-        lambda due, log: f"nothing of {log.format_item(due.item)} waits to merge",
-    ),
-    LogDescription(
-        facts.MergeReported,
-        lambda fact, log: f"the merge of {log.format_item(fact.item)} is reported",
-    ),
+    LogDescription(facts.MergeReportDue, lambda due, log: f"nothing of {log.format_item(due.item)} waits to merge"),
+    LogDescription(facts.MergeReported, lambda fact, log: f"the merge of {log.format_item(fact.item)} is reported"),
 )

@@ -16,11 +16,7 @@ from bot.features.merging.candidate import (
     Verdict,
 )
 from bot.features.merging.check_reports import PullChecks, fetch_pull_checks
-from bot.features.merging.check_verdict import (
-    CHECKS_GRACE_PERIOD,
-    find_check_hold,
-    judge_merge_state,
-)
+from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD, find_check_hold, judge_merge_state
 from bot.features.merging.dependencies import (
     evaluate_gate_after,
     list_issues_of_pull,
@@ -54,12 +50,7 @@ from bot.github.pulls import Send
 from bot.github.read_round import bypass_round
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.merges import (
-    MergeCause,
-    MergeNote,
-    MergeStage,
-    PinnedPull,
-)
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage, list_stand_ins
 from bot.vocabulary import IssueId, ItemState, PinStage
 
@@ -91,9 +82,7 @@ async def _is_unchanged(candidate: MergeCandidate, send: Send) -> bool:
     return not (change or await _find_reason_to_stop(candidate, send))
 
 
-async def _judge_pull(
-    candidate: MergeCandidate, send: Send, is_related_clear: ClearanceTest | None
-) -> Verdict:
+async def _judge_pull(candidate: MergeCandidate, send: Send, is_related_clear: ClearanceTest | None) -> Verdict:
     """Judge the pull request, and with ``is_related_clear`` also those that must be able to merge with it."""
     pinned = candidate.pinned
     state = candidate.audience.state
@@ -108,9 +97,7 @@ async def _judge_pull(
         return announced
     if ending := change or await _find_reason_to_stop(candidate, send):
         return ending
-    if list_dropped_issues(pinned.pull, state) and (
-        hold := await judge_dropped_work(candidate, send)
-    ):
+    if list_dropped_issues(pinned.pull, state) and (hold := await judge_dropped_work(candidate, send)):
         return hold
     if not await remote.may_write(candidate.request.by):
         return Hold(MergeStage.NO_RIGHT)
@@ -127,21 +114,13 @@ async def _judge_pull(
     base_commit = await remote.fetch_branch_tip(pinned.base)
     # This comes before the other waits, since the pull requests that it depends on wait for this test too.
     if verdict := await judge_merge_test(candidate, send, base_commit):
-        return (
-            await _take_turn(verdict, candidate, remote_pull, remote)
-            if verdict.is_wait
-            else verdict
-        )
+        return await _take_turn(verdict, candidate, remote_pull, remote) if verdict.is_wait else verdict
     if candidate.now < pinned.ready_at + CHECKS_GRACE_PERIOD:
         return WAIT
-    if ahead := select_prerequisites(
-        pinned.pull, candidate.list_waiting_ahead(), candidate.audience
-    ):
+    if ahead := select_prerequisites(pinned.pull, candidate.list_waiting_ahead(), candidate.audience):
         turn = Hold(MergeStage.WAITING, MergeNote(MergeCause.TURN, items=ahead))
         return await _judge_in_advance(candidate, remote_pull, remote) or turn
-    if _has_unread_description(candidate, remote_pull) or await _has_open_dependency(
-        candidate, send
-    ):
+    if _has_unread_description(candidate, remote_pull) or await _has_open_dependency(candidate, send):
         return WAIT
     if hold := judge_removed_work(candidate):
         return hold
@@ -164,20 +143,14 @@ async def _judge_pull(
 
 
 async def _take_turn(
-    step: Hold | UpdateBranch,
-    candidate: MergeCandidate,
-    remote_pull: MergeablePull,
-    remote: RemoteRepository,
+    step: Hold | UpdateBranch, candidate: MergeCandidate, remote_pull: MergeablePull, remote: RemoteRepository
 ) -> Verdict:
     """Return ``step``, which is a test or an update, or else the wait for a merge that would outdate it."""
     wait = judge_queue(candidate, step)
     if not (wait and wait.note and wait.note.cause is MergeCause.TURN):
         return wait or step
     # Related pull requests take this wait to mean that nothing else holds the candidate.
-    if (
-        remote_pull.mergeable is None
-        or candidate.now < candidate.pinned.ready_at + CHECKS_GRACE_PERIOD
-    ):
+    if remote_pull.mergeable is None or candidate.now < candidate.pinned.ready_at + CHECKS_GRACE_PERIOD:
         return WAIT
     return step if await _judge_in_advance(candidate, remote_pull, remote) else wait
 
@@ -197,13 +170,9 @@ async def _judge_in_advance(
         if hold := find_check_hold(candidate, remote_pull, checks):
             return hold
         # While ecos's own gate is open, GitHub's state says nothing about the other checks and rules.
-        is_objected = (
-            remote_pull.mergeable_state in ("unstable", "blocked") and not checks.results.open_gates
-        )
+        is_objected = remote_pull.mergeable_state in ("unstable", "blocked") and not checks.results.open_gates
         if is_objected:  # That may be from before a check passed.
-            newer = await fetch_pull(
-                candidate.pinned.pull, candidate.audience.state, bypass_round(remote.send)
-            )
+            newer = await fetch_pull(candidate.pinned.pull, candidate.audience.state, bypass_round(remote.send))
             if hold := judge_merge_state(candidate, newer or remote_pull, checks):
                 return hold
     return await judge_unread_words(candidate, remote)
@@ -229,9 +198,7 @@ async def _take_last_look(
     return WAIT if has_base_moved else ReadyToMerge(base_commit)
 
 
-def _find_change_since_request(
-    pinned: PinnedPull, remote_pull: MergeablePull
-) -> Hold | Merged | None:
+def _find_change_since_request(pinned: PinnedPull, remote_pull: MergeablePull) -> Hold | Merged | None:
     """Return the final stage if the pull request was retargeted, merged, closed or pushed to, or has a conflict."""
     if remote_pull.base_name != pinned.base:  # Also a merge into that branch finishes nothing.
         return Hold(MergeStage.RETARGETED)
@@ -260,9 +227,7 @@ def _find_update(pinned: PinnedPull, remote_pull: MergeablePull) -> UpdateBranch
     return UpdateBranch() if pinned.may_update and remote_pull.mergeable_state == "behind" else None
 
 
-async def _is_announced_pin(
-    commit: str, candidate: MergeCandidate, remote: RemoteRepository
-) -> bool:
+async def _is_announced_pin(commit: str, candidate: MergeCandidate, remote: RemoteRepository) -> bool:
     """Return whether a runner made and tested ``commit`` to move the pins that the requester was told of.
 
     The runner's word is not enough, since it may have an agent's token. So ecos reads the diff itself.
@@ -296,9 +261,7 @@ async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> Hold | 
     stopped = [other.pull for other in candidate.request.pulls if other.pull not in expected_merges]
     if needed := _select_dependencies(candidate, stopped):
         return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENCY_STOPPED, items=needed))
-    if await is_any_obstacle_unmet(
-        list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send
-    ):
+    if await is_any_obstacle_unmet(list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send):
         return Hold(MergeStage.DEPENDENCY)
     return None
 
@@ -313,9 +276,7 @@ def _select_dependencies(candidate: MergeCandidate, pulls: list[IssueId]) -> tup
     others = [other for other in pulls if other != pull]
     needed = {dependency.item for dependency in collect_dependency_findings(pull, audience).open}
     needed &= list_items_finished_by(others, audience)
-    return tuple(
-        other for other in others if needed & {other, *list_issues_of_pull(other, audience.state)}
-    )
+    return tuple(other for other in others if needed & {other, *list_issues_of_pull(other, audience.state)})
 
 
 def _has_unread_description(candidate: MergeCandidate, remote_pull: MergeablePull) -> bool:
@@ -355,9 +316,7 @@ async def _judge_pins(candidate: MergeCandidate, send: Send) -> Hold | None:
     if stage is None:
         return None
     # A waived dependency holds no gate, but no pin can move to its unmerged work.
-    needed = {
-        pull for used in list_stand_ins(pinned.pull, pinned.head, state) for pull in used.pulls
-    }
+    needed = {pull for used in list_stand_ins(pinned.pull, pinned.head, state) for pull in used.pulls}
     needed -= {*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()}
     still_open = sorted(pull for pull in needed if has_state(pull, ItemState.OPEN, state))
     if stage is PinStage.FAILS or await is_any_obstacle_unmet(still_open, state, send):

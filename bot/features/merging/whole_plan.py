@@ -35,9 +35,7 @@ def judge_stopped_dependents(candidate: MergeCandidate) -> Hold | None:
     return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_STOPPED, items=(cause.pull,)))
 
 
-async def judge_related_pulls(
-    candidate: MergeCandidate, is_clear: ClearanceTest, send: Send
-) -> Hold | None:
+async def judge_related_pulls(candidate: MergeCandidate, is_clear: ClearanceTest, send: Send) -> Hold | None:
     """Hold the candidate until its dependents are clear, and so is all else of the request that they need.
 
     One that has failed only causes a wait here. Its own verdict stops it, which then stops the candidate.

@@ -12,12 +12,7 @@ from bot.features.merging.candidate import (
     Verdict,
 )
 from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD
-from bot.features.merging.facts import (
-    REQUEST_LIFETIME,
-    MergeReportDue,
-    MergeStepDue,
-    MergeWaitChanged,
-)
+from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue, MergeWaitChanged
 from bot.features.merging.late_updates import LateUpdateFinder
 from bot.features.merging.reading_ahead import read_ahead_for_verdicts
 from bot.features.merging.verdict import judge_candidate
@@ -70,15 +65,11 @@ class MergeWatcher(FeatureWorker):
                 except Outage as outage:
                     _warn_of_outage(outage, context)
             is_idle = await _log_late_updates(late_updates, context) and not unfinished
-            wake_at = min(
-                [Instant(context.now + pause), *_list_ends_of_grace(context.state, looked_at)]
-            )
+            wake_at = min([Instant(context.now + pause), *_list_ends_of_grace(context.state, looked_at)])
             await changed.wait(None if is_idle else wake_at)
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
             has_changed |= PULL_TESTS.of(context.state) is not tests
-            pause = (
-                MIN_POLL_INTERVAL_MS if has_changed else min(pause * 3 // 2, MAX_POLL_INTERVAL_MS)
-            )
+            pause = MIN_POLL_INTERVAL_MS if has_changed else min(pause * 3 // 2, MAX_POLL_INTERVAL_MS)
 
 
 def _list_ends_of_grace(state: State, after: Instant) -> list[Instant]:
@@ -125,22 +116,16 @@ async def _advance_request(item: IssueId, context: WorkerContext) -> None:
 def _is_other_merge_under_way(request: MergeRequest, state: State) -> bool:
     """Return whether ecos is merging in a repository of ``request``, which would outdate any verdict about it."""
     repos = {pinned.pull.repo for pinned in request.pulls}
-    return any(
-        action.item.repo in repos and not action.is_draft for action in list_pending_merges(state)
-    )
+    return any(action.item.repo in repos and not action.is_draft for action in list_pending_merges(state))
 
 
-async def _log_step(
-    step: MergeStepDue | MergeWaitChanged | MergeReportDue, context: WorkerContext
-) -> None:
+async def _log_step(step: MergeStepDue | MergeWaitChanged | MergeReportDue, context: WorkerContext) -> None:
     cause = f"merge:{step.item.repo}/{step.item.number}@{context.state.applied}"
     await context.propose(Received(step), cause)
     await context.wait_for_decision(cause)
 
 
-async def _judge_waiting_pulls(
-    item: IssueId, request: MergeRequest, context: WorkerContext
-) -> None:
+async def _judge_waiting_pulls(item: IssueId, request: MergeRequest, context: WorkerContext) -> None:
     """Judge the waiting pull requests in order, and log the step of the first one that need not wait.
 
     For those before it, log what they wait for if that has changed. Raises Outage.
@@ -152,9 +137,7 @@ async def _judge_waiting_pulls(
     if not (is_over or _has_caught_up(item, request, context)):
         return
     audience = Audience(state, context.words, context.pages, None, context.now)
-    candidates = [
-        MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls
-    ]
+    candidates = [MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls]
     reads = ReadRound(context.send, context.scheduler.run_concurrently)
     await read_ahead_for_verdicts(_select_next_to_merge(candidates), reads)
     # Drafts come first, since their checks may start only when they are ready.
@@ -183,9 +166,7 @@ def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandida
         if 0 < candidate.pinned.ready_at <= candidate.now - CHECKS_GRACE_PERIOD
         if candidate.pinned.note is None or candidate.pinned.note.cause in _WAITS_FOR_OTHERS
     ]
-    return unheld[:1] + [
-        other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents
-    ]
+    return unheld[:1] + [other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents]
 
 
 def _add_verdict(step: MergeStepDue, verdict: Verdict, now: Instant) -> MergeStepDue:

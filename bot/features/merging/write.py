@@ -36,19 +36,9 @@ from bot.frozen import replace
 from bot.github.port import Call, Outcome
 from bot.github.read_round import ReadRound
 from bot.github.reader import build_repository_path
-from bot.github.writes.classify import (
-    MIN_RETRY_DELAY,
-    RetryLater,
-    compute_retry_delay,
-    postpone_or_give_up,
-)
+from bot.github.writes.classify import MIN_RETRY_DELAY, RetryLater, compute_retry_delay, postpone_or_give_up
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
@@ -105,9 +95,7 @@ def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) ->
     request = MERGE_REQUESTS.of(state)[action.asked]
     now = audience.now or state.recorded_at
     unrestricted_audience = Audience(state, audience.words, audience.pages, None, now)
-    return dataclasses.replace(
-        task, plan=MergeCandidate(request, pinned, unrestricted_audience, now)
-    )
+    return dataclasses.replace(task, plan=MergeCandidate(request, pinned, unrestricted_audience, now))
 
 
 async def _perform_merge_step(task: WriteTask) -> WriteResult:
@@ -131,19 +119,13 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     reads = ReadRound(send_and_record_time, task.run_concurrently)
     remote = RemoteRepository(reads, task.installation, task.repo)
     if not (action.is_draft or action.is_behind):
-        await read_ahead_for_verdicts(
-            [candidate], reads, [partial(_prepare_step, action, candidate, remote)]
-        )
+        await read_ahead_for_verdicts([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
     try:
         send_step = await _prepare_step(action, candidate, remote)
         verdict = await judge_candidate_again(candidate, reads)
     except Outage as outage:
-        retry_at = Instant(
-            response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)
-        )
-        return postpone_or_give_up(
-            task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False)
-        )
+        retry_at = Instant(response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
+        return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
     if isinstance(verdict, Merged):
         return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=verdict.commit))
     if isinstance(verdict, Hold) and not verdict.is_wait:
@@ -207,9 +189,7 @@ def _build_squash_message(pull: IssueId, audience: Audience) -> str:
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 
 
-def _record_outcome(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_outcome(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Store the stage in which a write left its pull request, or the time when it was marked as ready."""
     action = pending.action
     outcome = done.details.get(MergeOutcome)
@@ -218,9 +198,7 @@ def _record_outcome(
     if pinned is None:
         return
     if outcome is not None:  # Also after a cancellation, which may have come too late.
-        ended = replace(
-            pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit
-        )
+        ended = replace(pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
         store_pinned_pull(branch, action.asked, ended, index)
         store_landing(branch, ended, index, now)
     elif (action.is_draft or action.is_behind) and done.status:  # Without one, nothing was sent.
@@ -231,9 +209,7 @@ def _record_refusal(branch: State, action: MergePull, reason: str, index: Index)
     pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
     if pinned is not None and pinned.stage is MergeStage.WAITING:
         note = MergeNote(MergeCause.GITHUB_REFUSED, (reason,))
-        store_pinned_pull(
-            branch, action.asked, replace(pinned, stage=MergeStage.REFUSED, note=note), index
-        )
+        store_pinned_pull(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED, note=note), index)
 
 
 def _describe_action(action: MergePull, log: LogFormatter) -> str:

@@ -7,12 +7,7 @@ from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.features.mute.texts import MuteConfirmed, UnmuteConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import (
-    CommandAnswer,
-    CommandHandler,
-    CommandSubject,
-    Speaker,
-)
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, CommandSubject, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import get_silence_end
@@ -68,9 +63,7 @@ def _handle_mute_command(command: Mute, speaker: Speaker, situation: Situation) 
     return CommandAnswer(MuteConfirmed(until), facts=(muted,), in_silence=True)
 
 
-def _handle_unmute_command(
-    command: Unmute, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_unmute_command(command: Unmute, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """End the mute of the thread in which the command was written, if it has one."""
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
@@ -91,8 +84,6 @@ COMMAND_HANDLERS = (
         subject=lambda command: CommandSubject(_THIS_THREAD, matter="mute", lasts=command.duration),
     ),
     CommandHandler(
-        Unmute,
-        _handle_unmute_command,
-        subject=lambda _: CommandSubject(_THIS_THREAD, matter="mute", undoes=True),
+        Unmute, _handle_unmute_command, subject=lambda _: CommandSubject(_THIS_THREAD, matter="mute", undoes=True)
     ),
 )

@@ -2,12 +2,7 @@
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import (
-    LogDescription,
-    LogFormatter,
-    format_provenance,
-    format_timestamp,
-)
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance, format_timestamp
 from bot.orchestrator.say.wording import format_end_time
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -55,7 +50,4 @@ def _describe_unmute(fact: ThreadUnmuted, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} unmuted {log.format_item(fact.item)}"
 
 
-LOG_DESCRIPTIONS = (
-    LogDescription(ThreadMuted, _describe_mute),
-    LogDescription(ThreadUnmuted, _describe_unmute),
-)
+LOG_DESCRIPTIONS = (LogDescription(ThreadMuted, _describe_mute), LogDescription(ThreadUnmuted, _describe_unmute))

@@ -8,12 +8,7 @@ from typing import Any
 from bot.features.native.relation import RelationStatus, build_target_path, fetch_issue
 from bot.github.objects import ObjectWithId, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    fetch_pages_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, fetch_pages_and_classify
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import WriteTask
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE

@@ -30,9 +30,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 
 
-def list_mirror_actions(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_mirror_actions(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Return a ``MirrorLink`` for each link whose relation on GitHub must be made or removed after a decision."""
     return map(MirrorLink, _list_links_to_mirror(inbound, changes.readers))
 
@@ -57,9 +55,7 @@ def _list_links_to_mirror(inbound: Inbound, readers: ReaderVisibility) -> Iterat
         yield from _list_links_that_missed_slot(item, before, after)
     must_check_all = has_setup_changed or mute_changes or may_retry
     candidates = changed_links.union(
-        after.links
-        if must_check_all
-        else _find_links_of_added_or_removed_items(before, after) | links_to_retry
+        after.links if must_check_all else _find_links_of_added_or_removed_items(before, after) | links_to_retry
     )
     for link in sorted(candidates):
         if mirror_rules.must_reverse_pending_write(link, before, after):
@@ -89,18 +85,11 @@ def _list_links_for_freed_slots(inbound: Inbound, readers: ReaderVisibility) -> 
         for end in relation_limits.list_limited_ends(removed_link):
             ready = (
                 other
-                for other in relation_limits.find_links_waiting_for_slot(
-                    removed_link, end, readers.after
-                )
+                for other in relation_limits.find_links_waiting_for_slot(removed_link, end, readers.after)
                 if mirror_rules.should_mirror(other, readers.after)
-                and all(
-                    readers.can_see_all(get_link_repos(removed_link), repo)
-                    for repo in get_link_repos(other)
-                )
+                and all(readers.can_see_all(get_link_repos(removed_link), repo) for repo in get_link_repos(other))
             )
-            yield from islice(
-                ready, relation_limits.count_free_slots(removed_link, end, readers.after)
-            )
+            yield from islice(ready, relation_limits.count_free_slots(removed_link, end, readers.after))
 
 
 def _find_links_of_added_or_removed_items(before: State, after: State) -> set[Link]:
@@ -116,14 +105,9 @@ def _find_links_of_added_or_removed_items(before: State, after: State) -> set[Li
 def _list_closed_or_reopened_items(before: State, after: State) -> list[ItemSnapshot]:
     """Return the items that were closed or reopened between the two states."""
     snapshot_pairs = (
-        (before.items.get(item), after.items.get(item))
-        for item in table.find_changed_keys(before.items, after.items)
+        (before.items.get(item), after.items.get(item)) for item in table.find_changed_keys(before.items, after.items)
     )
-    return [
-        new
-        for old, new in snapshot_pairs
-        if old is not None and new is not None and old.state is not new.state
-    ]
+    return [new for old, new in snapshot_pairs if old is not None and new is not None and old.state is not new.state]
 
 
 def _find_links_to_retry(closed_or_reopened: Iterable[ItemSnapshot], after: State) -> set[Link]:
@@ -135,8 +119,7 @@ def _find_links_to_retry(closed_or_reopened: Iterable[ItemSnapshot], after: Stat
         link
         for item in closed_or_reopened
         for link in after.links_of.get(item.id, ())
-        if (end := after.links[link].native.end) is MirrorEnd.REFUSED
-        or (end is None and item.state is ItemState.OPEN)
+        if (end := after.links[link].native.end) is MirrorEnd.REFUSED or (end is None and item.state is ItemState.OPEN)
     }
 
 
@@ -150,10 +133,7 @@ def _list_links_that_missed_slot(item: IssueId, before: State, after: State) -> 
         and not mirror_rules.should_mirror(link, before)
     )
     for link in islice(waiting, max(relation_limits.MAX_RELATIONS_PER_ISSUE.values())):
-        if all(
-            relation_limits.count_free_slots(link, end, after)
-            for end in relation_limits.list_limited_ends(link)
-        ):
+        if all(relation_limits.count_free_slots(link, end, after) for end in relation_limits.list_limited_ends(link)):
             yield link
 
 
@@ -180,10 +160,7 @@ def _may_retry_link(link: Link, inbound: Inbound, readers: ReaderVisibility) -> 
     """
     match inbound:
         case RelationChanged(link=removed_link):
-            return all(
-                readers.can_see_all(get_link_repos(removed_link), end)
-                for end in get_link_repos(link)
-            )
+            return all(readers.can_see_all(get_link_repos(removed_link), end) for end in get_link_repos(link))
         case ItemRefreshSweepDue() | BackgroundWorkFailed():
             return True
         case _:

@@ -81,16 +81,11 @@ def _fold_relation_removed(branch: State, fact: NativeRemoved, index: Index, now
 FOLDS = (
     FactFold(NativeObserved, _fold_relation_added),
     FactFold(NativeRemoved, _fold_relation_removed),
-    FactFold(
-        MirrorDeclined,
-        lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
-    ),
+    FactFold(MirrorDeclined, lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index)),
 )
 
 
-def _record_mirror_result(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_mirror_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     ended = done.details.get(MirrorEnded)
     if isinstance(pending.action, MirrorLink) and ended is not None:
         graph.record_mirror_outcome(branch, pending.action.link, ended.end, index, ended.refusal)

@@ -8,21 +8,10 @@ older GitHub Enterprise Server answers 404; then only the mirroring is given up.
 from bot.features.native import dependency, mirror_rules, sub_issue
 from bot.features.native.facts import MirrorEnded, MirrorLink
 from bot.features.native.relation import RelationStatus, get_mirrored_link
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import WritePerformed, WritePostponed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation
@@ -41,16 +30,12 @@ async def write_native_relation(task: WriteTask) -> WriteResult:
     status = await _fetch_relation_status(task)
     if not isinstance(status, RelationStatus):
         return postpone_or_give_up(task, status)
-    postponement = postpone_if_too_soon(task, status.at) or _postpone_if_list_may_be_stale(
-        task, status
-    )
+    postponement = postpone_if_too_soon(task, status.at) or _postpone_if_list_may_be_stale(task, status)
     if postponement is not None:
         return postponement
     result = _find_result_without_write(task, status)
     if result is not None:
-        return WritePerformed(
-            200, as_of=task.as_of, already=True, details=Details(MirrorEnded(result))
-        )
+        return WritePerformed(200, as_of=task.as_of, already=True, details=Details(MirrorEnded(result)))
     response = await send_and_classify(task, status.add if task.present else status.remove)
     match response:
         case CallSuccess():
@@ -77,9 +62,7 @@ async def _fetch_relation_status(task: WriteTask) -> RelationStatus | PermanentR
     return await _RELATION_FETCHERS[get_mirrored_link(task).relation](task)
 
 
-def _postpone_if_list_may_be_stale(
-    task: WriteTask, status: RelationStatus
-) -> WritePostponed | None:
+def _postpone_if_list_may_be_stale(task: WriteTask, status: RelationStatus) -> WritePostponed | None:
     """Postpone the task if a list from GitHub suggests that there is nothing to do, but it is too early to trust it.
 
     The list may be stale and lack the effect of the previous action, so it is read again later.
@@ -89,9 +72,7 @@ def _postpone_if_list_may_be_stale(
     trusted_at = Instant((task.tries.since or status.at) + task.timeouts.settle)
     if status.at >= trusted_at:
         return None
-    return WritePostponed(
-        "GitHub's list may be out of date", trusted_at, uncertain=False, usual=True
-    )
+    return WritePostponed("GitHub's list may be out of date", trusted_at, uncertain=False, usual=True)
 
 
 def _find_result_without_write(task: WriteTask, status: RelationStatus) -> MirrorEnd | None:
@@ -147,9 +128,7 @@ WRITES = (
         urgency=WritePriority.KEPT,
         late_duplicate=LateWriteHarm.NONE,
         perform=write_native_relation,
-        describe=lambda action, log: (
-            f"mirror on GitHub, or remove there: {log.format_link(action.link)}"
-        ),
+        describe=lambda action, log: f"mirror on GitHub, or remove there: {log.format_link(action.link)}",
         worded=mirror_rules.prepare_mirror_task,
         shown=lambda action, audience: (
             f"(GitHub's own {'there' if mirror_rules.should_mirror(action.link, audience.state) else 'not there'})"

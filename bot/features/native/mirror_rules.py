@@ -33,11 +33,7 @@ def is_mirror_due(link: Link, state: State) -> bool:
     A link that could not be mirrored stays due, unless it waits for a free slot.
     """
     record = state.links.get(link)
-    if (
-        record is None
-        or record.native.by is not None
-        or _find_writable_repositories(link, state) is None
-    ):
+    if record is None or record.native.by is not None or _find_writable_repositories(link, state) is None:
         return False
     if should_mirror(link, state):
         return record.native.end not in {*_MIRRORED_RESULTS, MirrorEnd.FULL}
@@ -121,9 +117,7 @@ def _depends_on_own_ancestor(link: Link, state: State) -> bool:
     """Return whether ``link`` makes an item depend on an item that it is part of, directly or indirectly."""
     if link.relation is not Relation.DEPENDS_ON:
         return False
-    return link.target in build_work_for_readers(state, link.source.repo).find_ancestors(
-        link.source
-    )
+    return link.target in build_work_for_readers(state, link.source.repo).find_ancestors(link.source)
 
 
 def prepare_mirror_task(task: WriteTask, action: MirrorLink, audience: Audience) -> WriteTask:
@@ -167,10 +161,7 @@ def _is_relation_limit_reached(link: Link, state: State) -> bool:
 
     For dependencies only the count decides, since GitHub's answer may have been about the other end.
     """
-    if any(
-        relation_limits.count_free_slots(link, end, state) == 0
-        for end in relation_limits.list_limited_ends(link)
-    ):
+    if any(relation_limits.count_free_slots(link, end, state) == 0 for end in relation_limits.list_limited_ends(link)):
         return True
     waiting_links = relation_limits.find_links_waiting_for_slot(link, link.target, state)
     return link.relation is Relation.PART_OF and any(
@@ -203,11 +194,7 @@ def _fingerprint_statements(link: Link, state: State) -> object:
     The value changes if somebody states the link again, so that mirroring is then tried again.
     """
     record = state.links.get(link)
-    return record and (
-        record.declaration,
-        record.vouched,
-        [proof.words.text for proof in record.active_proofs],
-    )
+    return record and (record.declaration, record.vouched, [proof.words.text for proof in record.active_proofs])
 
 
 def _fingerprint_neighboring_relations(link: Link, state: State) -> object:
@@ -219,12 +206,8 @@ def _fingerprint_neighboring_relations(link: Link, state: State) -> object:
     if _find_writable_repositories(link, state) is None:
         return None
     is_visible = _make_visibility_test(link, state)
-    other_links = {*state.links_of.get(link.source, ()), *state.links_of.get(link.target, ())} - {
-        link
-    }
-    native_records = (
-        (other_link, state.links[other_link].native) for other_link in sorted(other_links)
-    )
+    other_links = {*state.links_of.get(link.source, ()), *state.links_of.get(link.target, ())} - {link}
+    native_records = ((other_link, state.links[other_link].native) for other_link in sorted(other_links))
     return [
         (other_link, native.heard_at, native.by is not None or native.is_made_by_ecos)
         for other_link, native in native_records
@@ -250,9 +233,7 @@ def _make_visibility_test(link: Link, state: State) -> Callable[[IssueId], bool]
     """
 
     def is_visible(item: IssueId) -> bool:
-        return all(
-            may_readers_know(state, item.repo, end.repo) for end in (link.source, link.target)
-        )
+        return all(may_readers_know(state, item.repo, end.repo) for end in (link.source, link.target))
 
     return is_visible
 

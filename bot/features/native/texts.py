@@ -44,11 +44,7 @@ def render_mirror_preview(reach: AdoptionScope) -> Markdown | None:
     children = {link.source for link in mirrored_links if link.relation is Relation.PART_OF}
     dependencies = [link for link in mirrored_links if link.relation is Relation.DEPENDS_ON]
     texts = TEXTS[reach.audience.language]
-    return (
-        texts.preview(sub_issues=len(children), dependencies=len(dependencies))
-        if mirrored_links
-        else None
-    )
+    return texts.preview(sub_issues=len(children), dependencies=len(dependencies)) if mirrored_links else None
 
 
 def _render_mirror_removed(message: MirrorRemoved, audience: Audience) -> str:
@@ -68,15 +64,11 @@ MESSAGE_RENDERERS = (MessageRenderer(MirrorRemoved, _render_mirror_removed),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         NativeObserved,
-        lambda fact, log: (
-            f"{format_provenance(fact.provenance)} made it so on GitHub: {log.format_link(fact.link)}"
-        ),
+        lambda fact, log: f"{format_provenance(fact.provenance)} made it so on GitHub: {log.format_link(fact.link)}",
     ),
     LogDescription(
         NativeRemoved,
-        lambda fact, log: (
-            f"{format_provenance(fact.provenance)} took it away on GitHub: {log.format_link(fact.link)}"
-        ),
+        lambda fact, log: f"{format_provenance(fact.provenance)} took it away on GitHub: {log.format_link(fact.link)}",
     ),
     LogDescription(
         MirrorDeclined,

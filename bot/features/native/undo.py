@@ -20,14 +20,8 @@ def _list_undoable_relations(item: IssueId, state: State) -> Iterator[UndoableAc
         # A relation belongs to the parent, or to the blocked issue. It belongs to the other end too only if the
         # thread of that end states the link.
         owning_item = link.target if link.relation is Relation.PART_OF else link.source
-        belongs_to_item = (
-            item == owning_item or find_link_stated_time(item, link, state) is not None
-        )
-        if (
-            belongs_to_item
-            and record.native.is_made_by_ecos
-            and record.is_confirmed_by_text_or_command
-        ):
+        belongs_to_item = item == owning_item or find_link_stated_time(item, link, state) is not None
+        if belongs_to_item and record.native.is_made_by_ecos and record.is_confirmed_by_text_or_command:
             yield UndoableAct(item, _RELATION_NAMES[link.relation], record.native.made_at, link)
 
 

@@ -30,26 +30,18 @@ def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     state = situation.known
     linked_items = {
-        end
-        for link in state.list_links_in_effect(inbound.origin.item)
-        for end in (link.source, link.target)
+        end for link in state.list_links_in_effect(inbound.origin.item) for end in (link.source, link.target)
     }
     facts = tuple(
         MirrorPostponed(link)
-        for link in sorted(
-            {link for item in linked_items for link in state.list_links_in_effect(item)}
-        )
+        for link in sorted({link for item in linked_items for link in state.list_links_in_effect(item)})
         if link.relation is Relation.DEPENDS_ON
         if state.links[link].native == NO_NATIVE_RELATION and should_mirror(link, state)
     )
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-FOLD = FactFold(
-    MirrorPostponed,
-    lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
-)
+FOLD = FactFold(MirrorPostponed, lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index))
 DESCRIPTION = LogDescription(
-    MirrorPostponed,
-    lambda fact, log: f"the upgrade does not copy to GitHub that {log.format_link(fact.link)}",
+    MirrorPostponed, lambda fact, log: f"the upgrade does not copy to GitHub that {log.format_link(fact.link)}"
 )

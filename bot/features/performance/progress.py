@@ -87,21 +87,15 @@ class StatusTracker:
         if state.applied in (state.get_version(keys.POLICY), state.get_version(keys.REPOSITORIES)):
             self._invalidate_all_if_settings_changed()
         self.link_changes += len(self._changed_links)
-        self._changed_items.update(
-            end for link in self._changed_links for end in (link.source, link.target)
-        )
+        self._changed_items.update(end for link in self._changed_links for end in (link.source, link.target))
         if not self._changed_items:
             return
         earlier_work = self._work
         self._work = build_work_for_readers(state, None)
         self._work.take_over_neighbour_cache(earlier_work, self._changed_items)
-        affected_items = find_affected_items(
-            dict.fromkeys(self._changed_items, True), self._shapes.get, self._work
-        )
+        affected_items = find_affected_items(dict.fromkeys(self._changed_items, True), self._shapes.get, self._work)
         for item in {*affected_items, *self._changed_items}:
-            self._shapes[item] = (
-                compute_graph_fingerprint(item, self._work) if item in state.links_of else None
-            )
+            self._shapes[item] = compute_graph_fingerprint(item, self._work) if item in state.links_of else None
             before = self.status.get(item, NO_WORK_STATUS)
             after = _compute_status(item, self._work)
             if before != after:
@@ -123,9 +117,7 @@ class StatusTracker:
             )
             for repo, repository in state.repositories.items()
         }
-        if (
-            settings_key := (state.policy_hash, find_master_issues(state), repos)
-        ) != self._settings_key:
+        if (settings_key := (state.policy_hash, find_master_issues(state), repos)) != self._settings_key:
             self._settings_key = settings_key
             self._changed_items.update(state.items)
 
@@ -143,6 +135,4 @@ def _compute_status(item: IssueId, work: WorkModel) -> Status:
     claim = CLAIMS.of(state).get(item)
     assigned = get_stored_marks(item, state).manual_assignees
     holders = (str(claim.holder),) if claim else tuple(f"@{login}" for login in assigned)
-    return Status(
-        False, holders, occupancy.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked
-    )
+    return Status(False, holders, occupancy.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked)

@@ -43,11 +43,7 @@ def _define_count_metric(
     """
 
     def compute_value(measurements: MeasurementsByName) -> int | None:
-        return (
-            how(measurements[name])
-            if among is None or measurements[among] or measurements[name]
-            else None
-        )
+        return how(measurements[name]) if among is None or measurements[among] or measurements[name] else None
 
     return PerformanceMetric(name, definition, "count", compute_value)
 
@@ -64,9 +60,7 @@ def _define_duration_metric(
         name,
         definition,
         "ms",
-        lambda measurements: (
-            round(aggregate(measurements[sample_name])) if measurements[sample_name] else None
-        ),
+        lambda measurements: round(aggregate(measurements[sample_name])) if measurements[sample_name] else None,
     )
 
 
@@ -76,39 +70,24 @@ def _divide_or_none(part: float, whole: float) -> float | None:
 
 def _compute_dollars(measurements: MeasurementsByName, divisor: int = 1) -> float | None:
     """Return the total cost in dollars divided by ``divisor``, or ``None`` without a cost or a divisor."""
-    return (
-        _divide_or_none(sum(measurements["cost"]) / MICROS_PER_DOLLAR, divisor)
-        if measurements["cost"]
-        else None
-    )
+    return _divide_or_none(sum(measurements["cost"]) / MICROS_PER_DOLLAR, divisor) if measurements["cost"] else None
 
 
 WORK_METRICS = (
     _define_count_metric(
-        "claims",
-        "issues taken, by a claim or an assignment on GitHub; each counts once",
-        how=_count_distinct,
+        "claims", "issues taken, by a claim or an assignment on GitHub; each counts once", how=_count_distinct
     ),
     _define_count_metric(
-        "finished",
-        "issues that were closed as completed or merged while held",
-        "worked",
-        _count_distinct,
+        "finished", "issues that were closed as completed or merged while held", "worked", _count_distinct
     ),
-    _define_duration_metric(
-        "wait", "median time from when an issue last became ready to its claim", "wait", median
-    ),
+    _define_duration_metric("wait", "median time from when an issue last became ready to its claim", "wait", median),
     _define_duration_metric("max-wait", "longest time from ready to claimed", "wait", max),
     _define_count_metric("lapsed", "claims that expired", "worked"),
     _define_count_metric(
-        "avoided",
-        "double work avoided: asked for what another held; once per claim and asker",
-        "worked",
+        "avoided", "double work avoided: asked for what another held; once per claim and asker", "worked"
     ),
     _define_count_metric(
-        "rework",
-        "claims whose pull request was closed unmerged, and finished issues that were reopened",
-        "worked",
+        "rework", "claims whose pull request was closed unmerged, and finished issues that were reopened", "worked"
     ),
     _define_duration_metric(
         "worked",
@@ -120,15 +99,11 @@ WORK_METRICS = (
         "unblocked",
         f"share of the time worked without an open blocker or part; the aim is over {TARGET_SHARE:.0%}",
         "share",
-        lambda measurements: _divide_or_none(
-            sum(measurements["unblocked"]), sum(measurements["worked"])
-        ),
+        lambda measurements: _divide_or_none(sum(measurements["unblocked"]), sum(measurements["worked"])),
     ),
 )
 RUNNER_METRICS = (
-    _define_count_metric(
-        "attempts", "attempts of `ecos run` that ended, repairs included", "attempts"
-    ),
+    _define_count_metric("attempts", "attempts of `ecos run` that ended, repairs included", "attempts"),
     _define_count_metric("issues", "issues with such an attempt", "attempts", _count_distinct),
     PerformanceMetric(
         "merged",
@@ -142,34 +117,24 @@ RUNNER_METRICS = (
         "utilization",
         f"time with a live agent, of the slot time during which work was ready; the aim is over {TARGET_SHARE:.0%}",
         "share",
-        lambda measurements: _divide_or_none(
-            sum(measurements["live"]), sum(measurements["slot-time"])
-        ),
+        lambda measurements: _divide_or_none(sum(measurements["live"]), sum(measurements["slot-time"])),
     ),
-    PerformanceMetric(
-        "cost", "what agents reported, or were charged in its place", "dollars", _compute_dollars
-    ),
+    PerformanceMetric("cost", "what agents reported, or were charged in its place", "dollars", _compute_dollars),
     PerformanceMetric(
         "attempts-per-merge",
         "all attempts, for each merged issue",
         "ratio",
-        lambda measurements: _divide_or_none(
-            sum(measurements["attempts"]), _count_distinct(measurements["merged"])
-        ),
+        lambda measurements: _divide_or_none(sum(measurements["attempts"]), _count_distinct(measurements["merged"])),
     ),
     PerformanceMetric(
         "cost-per-merge",
         "all cost, failed attempts included, for each merged issue",
         "dollars",
-        lambda measurements: _compute_dollars(
-            measurements, _count_distinct(measurements["merged"])
-        ),
+        lambda measurements: _compute_dollars(measurements, _count_distinct(measurements["merged"])),
     ),
 )
 REVIEW_METRICS = (
-    _define_duration_metric(
-        "review-time", "time in which an agent reviewed issues or plans", "review-time", sum
-    ),
+    _define_duration_metric("review-time", "time in which an agent reviewed issues or plans", "review-time", sum),
     PerformanceMetric(
         "review-cost",
         "the part of the cost that went into these reviews",
@@ -178,19 +143,13 @@ REVIEW_METRICS = (
     ),
 )
 CREW_METRICS = (
-    _define_count_metric(
-        "drafts", "drafts begun, automatic updates included; they count for whoever asked"
-    ),
+    _define_count_metric("drafts", "drafts begun, automatic updates included; they count for whoever asked"),
     _define_count_metric("runs", "drafts that a crew worked on", "drafts"),
     _define_count_metric("tokens", "tokens in and out, of the steps that crews finished", "runs"),
     _define_count_metric(
-        "approved",
-        "drafts that a person approved; they count for whoever asked, not who approved",
-        "drafts",
+        "approved", "drafts that a person approved; they count for whoever asked, not who approved", "drafts"
     ),
-    _define_count_metric(
-        "rejected", "drafts that a person rejected; they count for whoever asked", "drafts"
-    ),
+    _define_count_metric("rejected", "drafts that a person rejected; they count for whoever asked", "drafts"),
 )
 ALL_METRICS = (*WORK_METRICS, *RUNNER_METRICS, *REVIEW_METRICS, *CREW_METRICS)
 METRICS_BY_NAME = {
@@ -211,12 +170,8 @@ def parse_metric_names(text: str) -> list[PerformanceMetric]:
     names = [word.strip().lower().replace("_", "-") for word in text.split(",")]
     for name in names:
         if name not in METRICS_BY_NAME:
-            raise UserMistake(
-                f"--metrics: {name!r} is no metric; choose from {', '.join(METRICS_BY_NAME)}"
-            )
-    return [
-        metric for metric in ALL_METRICS if any(metric in METRICS_BY_NAME[name] for name in names)
-    ]
+            raise UserMistake(f"--metrics: {name!r} is no metric; choose from {', '.join(METRICS_BY_NAME)}")
+    return [metric for metric in ALL_METRICS if any(metric in METRICS_BY_NAME[name] for name in names)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -243,33 +198,23 @@ def build_performance_report(
     samples_by_item = defaultdict[IssueId, list[Sample]](list)
     for item, item_samples in samples.samples_by_item.items():
         samples_by_item[state.moved.get(item, item)] += [
-            (samples.get_newest_name(worker), measurement, value)
-            for worker, measurement, value in item_samples
+            (samples.get_newest_name(worker), measurement, value) for worker, measurement, value in item_samples
         ]
     teams = {
-        plan: [
-            sample for item in list_work_of_plan(plan, state) for sample in samples_by_item[item]
-        ]
+        plan: [sample for item in list_work_of_plan(plan, state) for sample in samples_by_item[item]]
         for plan in ([issue] if issue else sorted(find_master_issues(state)))
     }
     all_samples = (
-        teams[issue]
-        if issue
-        else [sample for item_samples in samples_by_item.values() for sample in item_samples]
+        teams[issue] if issue else [sample for item_samples in samples_by_item.values() for sample in item_samples]
     )
     workers = defaultdict[str, list[Sample]](list)
     for sample in all_samples:
         workers[sample[0]].append(sample)
     return Report(
         workers={name: _compute_metric_values(workers[name], metrics) for name in sorted(workers)},
-        teams={
-            plan: _compute_metric_values(team_samples, metrics)
-            for plan, team_samples in teams.items()
-        },
+        teams={plan: _compute_metric_values(team_samples, metrics) for plan, team_samples in teams.items()},
         members={
-            plan: sorted(
-                {worker for worker, measurement, _ in team_samples if measurement == "worked"}
-            )
+            plan: sorted({worker for worker, measurement, _ in team_samples if measurement == "worked"})
             for plan, team_samples in teams.items()
         },
         total=_compute_metric_values(all_samples, metrics),
@@ -277,9 +222,7 @@ def build_performance_report(
     )
 
 
-def _compute_metric_values(
-    samples: Iterable[Sample], metrics: Sequence[PerformanceMetric]
-) -> MetricValues:
+def _compute_metric_values(samples: Iterable[Sample], metrics: Sequence[PerformanceMetric]) -> MetricValues:
     measurements = defaultdict[str, list[int]](list)
     for _, measurement, value in samples:
         measurements[measurement].append(value)

@@ -13,12 +13,7 @@ from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.drafts import facts as drafts
 from bot.features.drafts.inbounds import BRIEF_STEP
-from bot.features.performance.progress import (
-    FINISHED_STATUS,
-    NO_WORK_STATUS,
-    Status,
-    StatusTracker,
-)
+from bot.features.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, Status, StatusTracker
 from bot.features.performance.slots import SlotTracker
 from bot.features.runs.facts import AttemptBegun
 from bot.features.runs.plan_review.facts import PlanReviewCharged
@@ -137,19 +132,14 @@ class SampleCollector:
         for item, before, after in self._status_tracker.fold_entry(committed, payload):
             self._record_status_change(item, before, after)
             changed.append(item)
-        self._slot_tracker.update_after_entry(
-            chain(changed, find_items_touched_by_log_entry(state, payload))
-        )
+        self._slot_tracker.update_after_entry(chain(changed, find_items_touched_by_log_entry(state, payload)))
 
     def _record_status_change(self, item: IssueId, before: Status, after: Status) -> None:
         self._end_work_periods(item, before)
         for worker in sorted({*after.holders} - {*before.holders}):
             self._refused_workers.pop(item, None)
             self._add_sample(
-                item,
-                worker,
-                "claims",
-                self.claimed_issue_numbers.setdefault(item, len(self.claimed_issue_numbers)),
+                item, worker, "claims", self.claimed_issue_numbers.setdefault(item, len(self.claimed_issue_numbers))
             )
             if before.ready:
                 self._add_sample(item, worker, "wait", self._now - self._status_changed_at[item])
@@ -159,9 +149,7 @@ class SampleCollector:
                 self._add_sample(item, worker, "finished", self.claimed_issue_numbers[item])
         elif after is NO_WORK_STATUS and is_dropped(item, self.state):
             self._finishers.pop(item, None)
-            self.samples_by_item[item] = [
-                sample for sample in self.samples_by_item[item] if sample[1] != "finished"
-            ]
+            self.samples_by_item[item] = [sample for sample in self.samples_by_item[item] if sample[1] != "finished"]
         elif after not in (NO_WORK_STATUS, FINISHED_STATUS):
             for worker in self._finishers.pop(item, ()):
                 self._add_sample(item, worker, "rework")
@@ -229,11 +217,7 @@ class SampleCollector:
                     self._add_sample(item, charge.profile, "cost", charge.cost)
                     self._add_sample(item, charge.profile, "review-cost", charge.cost)
             case drafts.DraftAsked(draft_id, item, _, by):
-                asker = (
-                    str(TERMINAL_HOLDER)
-                    if by.by == OPERATOR
-                    else self._resolve_worker_name(by.login)
-                )
+                asker = str(TERMINAL_HOLDER) if by.by == OPERATOR else self._resolve_worker_name(by.login)
                 self._drafts[draft_id] = item, AUTOMATIC_DRAFT_WORKER if fact.unasked else asker
                 self._add_draft_sample(draft_id, "drafts")
                 if fact.anew:
@@ -269,9 +253,7 @@ class SampleCollector:
             case CommentWritten(source) | ItemWritten(source):
                 return self._resolve_worker_name(source.sender.login)
             case _:
-                return (
-                    str(TERMINAL_HOLDER) if isinstance(inbound, TerminalCommandSubmitted) else None
-                )
+                return str(TERMINAL_HOLDER) if isinstance(inbound, TerminalCommandSubmitted) else None
 
     def _resolve_worker_name(self, login: str) -> str:
         """Return the name of the agent whose bot account is ``login``, or else ``@login``."""

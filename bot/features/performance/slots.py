@@ -110,10 +110,7 @@ class SlotTracker:
                 del self._runners[key]
                 continue
             scanned_at, settings_key = runner.scanned or (0, None)
-            if (
-                now - scanned_at > MIN_RESCAN_INTERVAL_MS
-                and settings_key != self._build_settings_key(runner)
-            ):
+            if now - scanned_at > MIN_RESCAN_INTERVAL_MS and settings_key != self._build_settings_key(runner):
                 self._scan_ready_issues(runner)
             account = self._accounts.get(runner.profile, ProfileAccount())
             is_paused = account.pause and now <= (account.pause.until or now)
@@ -159,13 +156,8 @@ class SlotTracker:
             cost = (stored or attempt).cost  # The cost may have been reported after the end.
             values = {} if cost is None else {"cost": cost}
             if attempt.ending not in NOT_STARTED_ENDINGS:
-                values |= {
-                    "attempts": 1,
-                    "issues": issue_numbers.setdefault(current_id, len(issue_numbers)),
-                }
-            if attempt.ending is AgentAttemptEnding.PULL_REQUEST and _has_merged_pull(
-                current_id, state
-            ):
+                values |= {"attempts": 1, "issues": issue_numbers.setdefault(current_id, len(issue_numbers))}
+            if attempt.ending is AgentAttemptEnding.PULL_REQUEST and _has_merged_pull(current_id, state):
                 values["merged"] = issue_numbers[current_id]
             yield from ((item, attempt.profile, *value) for value in values.items())
 
@@ -180,26 +172,20 @@ class SlotTracker:
         for booking in after:
             if running := self._running_attempts.get(booking.token):
                 self._running_attempts[booking.token] = booking, running[1]
-            elif attempt := _find_attempt(
-                booking.item, profile, booking.token, self._status_tracker.state
-            ):
+            elif attempt := _find_attempt(booking.item, profile, booking.token, self._status_tracker.state):
                 self._begin_attempt(booking, attempt)
 
     def _begin_attempt(self, booking: AttemptBooking, attempt: AgentAttempt) -> None:
         state = self._status_tracker.state
         item = booking.item
         self._running_attempts[booking.token] = booking, attempt
-        runner = self._runners.setdefault(
-            (attempt.profile, booking.runner), _TrackedRunner(attempt.profile)
-        )
+        runner = self._runners.setdefault((attempt.profile, booking.runner), _TrackedRunner(attempt.profile))
         runner.slots = attempt.slots
         runner.busy = runner.busy + 1
         self._measurements += runner.unsure
         runner.unsure.clear()
         author = item.repo, state.items[item].author.id
-        is_new_author = author not in self._trusted_authors and not find_current_approval(
-            item, state
-        )
+        is_new_author = author not in self._trusted_authors and not find_current_approval(item, state)
         if is_new_author:
             self._trusted_authors.add(author)
         scope = self._scopes_by_item.pop(item)
@@ -217,9 +203,7 @@ class SlotTracker:
         """Find all issues anew that ``runner`` could take."""
         plan = runner.aim[0]
         runner.scanned = (self._now, self._build_settings_key(runner))
-        runner.planned = (
-            None if plan is None else {*list_work_of_plan(plan, self._status_tracker.state)}
-        )
+        runner.planned = None if plan is None else {*list_work_of_plan(plan, self._status_tracker.state)}
         items = sorted(runner.planned or ()) or self._status_tracker.status
         runner.ready = {item: None for item in items if self._can_runner_take(runner, item)}
 
@@ -230,24 +214,18 @@ class SlotTracker:
         runner.seen = self._now
         attempt = _find_attempt(booking.item, profile, booking.token, self._status_tracker.state)
         if attempt is None or attempt.ending is None:  # its issue was deleted
-            attempt = replace(
-                begun, ending=AgentAttemptEnding.STOPPED, time=booking.time, cost=booking.cost
-            )
+            attempt = replace(begun, ending=AgentAttemptEnding.STOPPED, time=booking.time, cost=booking.cost)
         self._record_attempt_time(booking.item, attempt, self._now, attempt.time)
         if self._now >= self._since:
             self._ended_attempts.append((booking.item, attempt))
 
-    def _record_attempt_time(
-        self, item: IssueId, attempt: AgentAttempt, until: Instant, live_ms: int
-    ) -> None:
+    def _record_attempt_time(self, item: IssueId, attempt: AgentAttempt, until: Instant, live_ms: int) -> None:
         """Record the slot time of ``attempt``, and the part of it with a live agent, within the reported period."""
         total_ms = until - attempt.began
         counted_ms = until - max(attempt.began, self._since)
         if counted_ms > 0:
             self._measurements.append((item, attempt.profile, "slot-time", counted_ms))
-            self._measurements.append(
-                (item, attempt.profile, "live", min(live_ms, total_ms) * counted_ms // total_ms)
-            )
+            self._measurements.append((item, attempt.profile, "live", min(live_ms, total_ms) * counted_ms // total_ms))
 
     def _can_runner_take(self, runner: _TrackedRunner, item: IssueId) -> bool:
         state = self._status_tracker.state
@@ -256,9 +234,7 @@ class SlotTracker:
         if runner.planned is not None and item not in runner.planned:
             return False
         agent = find_agent_by_name(runner.profile, state)
-        if agent is None or (
-            agent.repositories and item.repo not in find_agent_repositories(agent, state)
-        ):
+        if agent is None or (agent.repositories and item.repo not in find_agent_repositories(agent, state)):
             return False
         described = Runner(runner.profile, skills=tuple(runner.aim[1]))
         return not Eligibility(state, described, self._guess_text_obstacle).find_obstacle(item)

@@ -16,12 +16,8 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import would_last_block_absorb_appended_comment
 
 _EMPTY_HTML_COMMENT = "<!-- -->"
-_USER_MENTION = (
-    r"(?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?"
-)
-_BARE_ITEM_NUMBER = (
-    r"(?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![a-z0-9])"
-)
+_USER_MENTION = r"(?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?"
+_BARE_ITEM_NUMBER = r"(?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![a-z0-9])"
 _COMMAND = r"(?<![^\s>]) \\?/ecos (?![\w/.-])"
 _ACTIVE_TEXT = (
     r"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) "
@@ -67,17 +63,8 @@ def defuse_markdown(text: str) -> str:
     lines = text.split("\n")
     tokens = _build_parser().parse(text)
     last_token = tokens[-1] if tokens else None
-    opening = (
-        _RAW_HTML_START.match(last_token.content)
-        if last_token and last_token.type == "html_block"
-        else None
-    )
-    if (
-        last_token
-        and last_token.map
-        and opening
-        and would_last_block_absorb_appended_comment(text, "\n\n")
-    ):
+    opening = _RAW_HTML_START.match(last_token.content) if last_token and last_token.type == "html_block" else None
+    if last_token and last_token.map and opening and would_last_block_absorb_appended_comment(text, "\n\n"):
         return defuse_markdown(_escape_unclosed_tag(opening["name"], lines, last_token.map[0]))
     is_in_row = False
     for token in tokens:
@@ -97,11 +84,7 @@ def defuse_markdown(text: str) -> str:
             continue
         lines[start_line:end_line] = block.split("\n")
     text = "\n".join(lines)
-    if (
-        last_token
-        and last_token.type == "fence"
-        and would_last_block_absorb_appended_comment(text, "\n\n")
-    ):
+    if last_token and last_token.type == "fence" and would_last_block_absorb_appended_comment(text, "\n\n"):
         return f"{text}\n{last_token.markup}"
     return text
 
@@ -109,9 +92,7 @@ def defuse_markdown(text: str) -> str:
 def _escape_unclosed_tag(name: str, lines: list[str], start_line: int) -> str:
     """Join ``lines``, with the unclosed tag ``name`` escaped wherever it begins a line from ``start_line`` on."""
     opening = re.compile(rf"^( {{0,3}})<(?={re.escape(name)})", re.IGNORECASE)
-    return "\n".join(
-        (*lines[:start_line], *(opening.sub(r"\1&lt;", line) for line in lines[start_line:]))
-    )
+    return "\n".join((*lines[:start_line], *(opening.sub(r"\1&lt;", line) for line in lines[start_line:])))
 
 
 def defuse_title(title: str) -> str:

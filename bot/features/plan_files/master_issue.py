@@ -72,17 +72,13 @@ def make_file_key(target: RepoId, home: RepoId | None, path: str) -> str:
     return hash_text(f"{target} {home} {path}")
 
 
-def find_master_issue(
-    file: PlanFile, state: State, get_text: Callable[[TextId], str | None]
-) -> MasterIssue | None:
+def find_master_issue(file: PlanFile, state: State, get_text: Callable[[TextId], str | None]) -> MasterIssue | None:
     """Return the master issue that ecos opened for ``file``, or None if there is none."""
     issues = list_master_issues(state, get_text)
     return next((issue for issue in issues if issue.mark.key == file.key), None)
 
 
-def list_master_issues(
-    state: State, get_text: Callable[[TextId], str | None]
-) -> Iterator[MasterIssue]:
+def list_master_issues(state: State, get_text: Callable[[TextId], str | None]) -> Iterator[MasterIssue]:
     """Yield the master issues that were made from plan files, except those that were closed as not planned.
 
     Only an issue that ecos opened counts, since anybody can copy a mark.
@@ -98,9 +94,7 @@ def list_master_issues(
             yield MasterIssue(issue.id, issue.body, body, mark)
 
 
-def is_up_to_date(
-    issue: MasterIssue, file: PlanFile, state: State, get_text: Callable[[TextId], str | None]
-) -> bool:
+def is_up_to_date(issue: MasterIssue, file: PlanFile, state: State, get_text: Callable[[TextId], str | None]) -> bool:
     """Return whether ``issue`` shows this version of ``file``, and ecos has the text that an outline lacks."""
     if file.plan.is_outline and state.items[issue.item].state is not ItemState.OPEN:
         # A closed issue needs no newer outline. Earlier releases took the digest of the text alone.
@@ -116,16 +110,10 @@ def render_description(file: PlanFile, issue: MasterIssue | None, state: State, 
     """Render the description of a new master issue for ``file``, or the updated description of ``issue``."""
     repo = issue.item.repo if issue else file.target
     # As a quote, the footer belongs to no section of the plan.
-    footer = (
-        _render_source_footer(file, repo, state, pages)
-        if file.path
-        else _render_typed_footer(file, state)
-    )
+    footer = _render_source_footer(file, repo, state, pages) if file.path else _render_typed_footer(file, state)
     text = f"{file.plan.text}\n\n> {footer}"
     is_archived = is_archived_path(file.path)
-    mark = render_source_file_mark(
-        SourceFileMark(file.key, file.plan.version, fingerprint_lines(text), is_archived)
-    )
+    mark = render_source_file_mark(SourceFileMark(file.key, file.plan.version, fingerprint_lines(text), is_archived))
     if issue is None:
         return f"{text}\n\n{mark}"
     above, below = split_body_at_source_file_mark(issue.body)
@@ -153,15 +141,11 @@ def _render_source_footer(file: PlanFile, repo: RepoId, state: State, pages: str
 def _render_typed_footer(file: PlanFile, state: State) -> str:
     """Render the footer of a typed plan, with those of its repositories that the issue's readers may know of."""
     names = (
-        Markdown(
-            quote_as_code(str(state.repositories[repo].snapshot.name), MAX_REPOSITORY_NAME_CHARS)
-        )
+        Markdown(quote_as_code(str(state.repositories[repo].snapshot.name), MAX_REPOSITORY_NAME_CHARS))
         for repo in file.given
         if may_readers_know(state, repo, file.target)
     )
     language = resolve_settings(state, state.repositories[file.target].snapshot).language
     return TEXTS[language].typed_source(
-        names=Markdown(", ").join(names),
-        version=file.plan.version[:7],
-        is_outline=file.plan.is_outline,
+        names=Markdown(", ").join(names), version=file.plan.version[:7], is_outline=file.plan.is_outline
     )

@@ -19,14 +19,10 @@ _CHECKBOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)([ xX])(
 
 def fingerprint_lines(text: str) -> tuple[CopiedLineDigest, ...]:
     """Return the digest and the tick of each line of ``text``, which the issue's mark stores for later merges."""
-    return tuple(
-        CopiedLineDigest(_digest_line(line), _is_ticked(line)) for line in text.split("\n")
-    )
+    return tuple(CopiedLineDigest(_digest_line(line), _is_ticked(line)) for line in text.split("\n"))
 
 
-def merge_file_into_issue(
-    base_lines: Sequence[CopiedLineDigest], issue_text: str, file_text: str
-) -> str:
+def merge_file_into_issue(base_lines: Sequence[CopiedLineDigest], issue_text: str, file_text: str) -> str:
     """Return ``file_text`` with the changes that were made in ``issue_text`` since ecos wrote ``base_lines``.
 
     If both the file and the issue reworded a line, both wordings stay.
@@ -35,17 +31,13 @@ def merge_file_into_issue(
     file_lines = file_text.split("\n")
     issue_positions = _match_unchanged_lines(base_lines, issue_lines)
     file_positions = _match_unchanged_lines(base_lines, file_lines)
-    survivors = {
-        base_position: issue_lines[position] for base_position, position in issue_positions.items()
-    }
+    survivors = {base_position: issue_lines[position] for base_position, position in issue_positions.items()}
     file_positions |= _match_reworded_lines(survivors, file_positions, file_lines)
 
     merged = dict(enumerate(file_lines))
     for base_position, position in file_positions.items():
         if base_position in survivors:
-            merged[position] = _merge_line(
-                base_lines[base_position], survivors[base_position], file_lines[position]
-            )
+            merged[position] = _merge_line(base_lines[base_position], survivors[base_position], file_lines[position])
         else:
             del merged[position]
 
@@ -58,9 +50,7 @@ def merge_file_into_issue(
     return "\n".join(lines)
 
 
-def _match_unchanged_lines(
-    base_lines: Sequence[CopiedLineDigest], lines: Sequence[str]
-) -> dict[int, int]:
+def _match_unchanged_lines(base_lines: Sequence[CopiedLineDigest], lines: Sequence[str]) -> dict[int, int]:
     """Map the index of each base line that is still in ``lines`` to its index there, also if it was moved."""
     base_digests = [line.digest for line in base_lines]
     digests = [_digest_line(line) for line in lines]
@@ -71,9 +61,7 @@ def _match_unchanged_lines(
         positions |= {base_position + offset: new_position + offset for offset in range(size)}
     taken = set(positions.values())
     unpaired = {
-        digests[position]: position
-        for position, line in enumerate(lines)
-        if position not in taken and line.strip()
+        digests[position]: position for position, line in enumerate(lines) if position not in taken and line.strip()
     }
     for base_position, line_digest in enumerate(base_digests):
         if base_position not in positions and line_digest in unpaired:
@@ -92,13 +80,9 @@ def _match_reworded_lines(
     unpaired = {position: line for position, line in enumerate(file_lines) if position not in taken}
     positions = {}
     for base_position, line in survivors.items():
-        if base_position in file_positions or not (
-            _is_ticked(line) or split_off_item_names(line)[1]
-        ):
+        if base_position in file_positions or not (_is_ticked(line) or split_off_item_names(line)[1]):
             continue
-        similarities = {
-            position: _measure_word_similarity(line, other) for position, other in unpaired.items()
-        }
+        similarities = {position: _measure_word_similarity(line, other) for position, other in unpaired.items()}
         best = max(similarities, key=similarities.__getitem__, default=None)
         if best is not None and similarities[best] >= MIN_REWORDING_SIMILARITY:
             positions[base_position] = best
@@ -124,9 +108,7 @@ def _group_added_lines(
     """Return the lines that were added in the issue, keyed by the index of the file's line that they follow,
     or by -1.
     """
-    base_positions = {
-        position: base_position for base_position, position in issue_positions.items()
-    }
+    base_positions = {position: base_position for base_position, position in issue_positions.items()}
     additions = defaultdict[int, list[str]](list)
     preceding_position = -1
     for position, line in enumerate(issue_lines):

@@ -64,8 +64,5 @@ def _asks_for_work(layout: PlanLayout) -> bool:
     )
     lines = (_TAG.sub("", line).lstrip("#-+*0123456789. \t") for line in layout.lines)
     return (
-        has_structure
-        or layout.has_tags_for_sections
-        or any(map(asks_for_change, lines))
-        or lists_work(layout.source)
+        has_structure or layout.has_tags_for_sections or any(map(asks_for_change, lines)) or lists_work(layout.source)
     )

@@ -41,12 +41,7 @@ def _build_typed_write_handler(parts: HandlerParts) -> Handler[TypedPlanConfirme
 
 
 PREVIEW = Operation(
-    "plan_files.preview",
-    FileNamed,
-    MasterIssuePreview,
-    _build_preview_handler,
-    OperationEffect.READS,
-    slow=True,
+    "plan_files.preview", FileNamed, MasterIssuePreview, _build_preview_handler, OperationEffect.READS, slow=True
 )
 WRITE = Operation("plan_files.write", FileConfirmed, str, _build_write_handler, slow=True)
 PREVIEW_TYPED = Operation(
@@ -57,6 +52,4 @@ PREVIEW_TYPED = Operation(
     OperationEffect.READS,
     slow=True,
 )
-WRITE_TYPED = Operation(
-    "plan_files.write_typed", TypedPlanConfirmed, str, _build_typed_write_handler, slow=True
-)
+WRITE_TYPED = Operation("plan_files.write_typed", TypedPlanConfirmed, str, _build_typed_write_handler, slow=True)

@@ -69,9 +69,7 @@ def _choose_home(repos: Sequence[RepoId], state: State) -> RepoId:
     whose readers may know of most of the others.
     """
     candidates = [repo for repo in repos if not _is_public(repo, state)] or repos
-    return max(
-        candidates, key=lambda home: sum(may_readers_know(state, repo, home) for repo in repos)
-    )
+    return max(candidates, key=lambda home: sum(may_readers_know(state, repo, home) for repo in repos))
 
 
 def _is_public(repo: RepoId, state: State) -> bool:
@@ -94,9 +92,7 @@ def _require_repository(name: str, repo_by_name: dict[str, RepoId | None]) -> Re
     shown_name = to_plain_line(name, MAX_REPOSITORY_NAME_CHARS)
     problem = "several repositories" if name.casefold() in repo_by_name else "no repository"
     advice = "Write OWNER/NAME as on GitHub"
-    if name.casefold() not in repo_by_name and (
-        similar := get_close_matches(shown_name.casefold(), repo_by_name, 1)
-    ):
+    if name.casefold() not in repo_by_name and (similar := get_close_matches(shown_name.casefold(), repo_by_name, 1)):
         advice = f'The nearest name is "{similar[0]}"'
     raise FileRefused(
         "",

@@ -6,12 +6,7 @@ from pathlib import PurePosixPath
 from bot.features.plan_files.arguments import PlanText
 from bot.features.plan_files.defusing import defuse_markdown, defuse_title
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.shortening import (
-    MAX_PLAN_CHARS,
-    cut_to_fit,
-    fits_in_issue,
-    list_outline_lines,
-)
+from bot.features.plan_files.shortening import MAX_PLAN_CHARS, cut_to_fit, fits_in_issue, list_outline_lines
 from bot.features.split.plan_header import is_plan
 from bot.github.writes.marker import hash_text
 from bot.text.hidden_text import strip_hidden_text, strip_terminal_escapes
@@ -28,12 +23,9 @@ MAX_FILE_TITLE_CHARS = 200
 MAX_GITHUB_TITLE_CHARS = 256
 """The maximum length of a title that GitHub accepts, in code points."""
 _GENERIC_TITLE = re.compile(
-    r"(?:\W|implementation|plan|tasks|to.?do|prd|goal|objecti(?:ve|f)|overview|summary)*",
-    re.IGNORECASE,
+    r"(?:\W|implementation|plan|tasks|to.?do|prd|goal|objecti(?:ve|f)|overview|summary)*", re.IGNORECASE
 )
-_LINE_MARKER = re.compile(
-    r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE
-)
+_LINE_MARKER = re.compile(r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE)
 """Matches the marker that begins a heading or a list entry.
 
 A French keyboard easily puts a no-break space after it, and then Markdown does not recognise it.
@@ -52,9 +44,7 @@ def build_plan_text(path: str, content: str) -> PlanText:
     content = plain_spaces[:fields_end] + content[fields_end:]  # There, spaces are syntax.
     text = defuse_markdown(content)
     if not text:
-        raise FileRefused(
-            path, FileRefusalReason.NO_PLAN, "it is empty, so it does not look like a plan"
-        )
+        raise FileRefused(path, FileRefusalReason.NO_PLAN, "it is empty, so it does not look like a plan")
     if not is_plan(text[:MAX_PLAN_CHARS]):
         raise FileRefused(
             path,
@@ -62,14 +52,10 @@ def build_plan_text(path: str, content: str) -> PlanText:
             "it does not look like a plan. A plan describes work, in prose or in a list. "
             "Templates and records of decisions are not plans",
         )
-    title = to_plain_line(
-        defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS
-    )
+    title = to_plain_line(defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS)
     file_text = strip_hidden_text(content).strip("\n").rstrip()
     if fits_in_issue(text):
-        return PlanText(
-            title, text, hash_text(text), file_text="" if file_text == text else file_text
-        )
+        return PlanText(title, text, hash_text(text), file_text="" if file_text == text else file_text)
     return _shorten_plan(title, text, file_text)
 
 

@@ -34,9 +34,7 @@ class FileRefused(UserMistake):
     Its message is for the terminal. The dashboard says ``reason`` in its own language, followed by ``subject``.
     """
 
-    def __init__(
-        self, path: str, reason: FileRefusalReason, explanation: str, subject: str = ""
-    ) -> None:
+    def __init__(self, path: str, reason: FileRefusalReason, explanation: str, subject: str = "") -> None:
         for_path = f" for {to_plain_line(path, MAX_SHOWN_PATH_CHARS)}" if path else ""
         super().__init__(f"Nothing was written{for_path}: {explanation}")
         self.reason = reason

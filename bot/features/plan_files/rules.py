@@ -10,12 +10,7 @@ from bot.github.objects import IssueWithLabels, parse_shape, to_actor
 from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -73,9 +68,7 @@ def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decisio
         return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
     if inbound.item not in state.items:
         return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    return Decision(
-        (*decide_description_rewrite(inbound.item, inbound.over, inbound.body, state), accepted)
-    )
+    return Decision((*decide_description_rewrite(inbound.item, inbound.over, inbound.body, state), accepted))
 
 
 def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -96,14 +89,8 @@ async def _open_issue(task: WriteTask) -> WriteResult:
         return await file_issue(task)
 
     def is_for_file(issue: IssueWithLabels) -> bool:
-        mark = (
-            parse_source_file_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
-        )
-        return (
-            mark is not None
-            and mark.key == wanted_mark.key
-            and not issue.extract_marks().not_planned
-        )
+        mark = parse_source_file_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
+        return mark is not None and mark.key == wanted_mark.key and not issue.extract_marks().not_planned
 
     def list_numbers(body: Any) -> list[int]:
         issues = parse_shape(body, list[IssueWithLabels], "issues")
@@ -116,14 +103,10 @@ async def _open_issue(task: WriteTask) -> WriteResult:
         return postpone_or_give_up(task, search_result)
     if not search_result.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
-    return WritePerformed(
-        search_result.status, already=True, details=Details(IssueFiled(min(search_result.body)))
-    )
+    return WritePerformed(search_result.status, already=True, details=Details(IssueFiled(min(search_result.body))))
 
 
-def _track_new_issue(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _track_new_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Make the new issue a master issue at once, so that it does not look like work for agents."""
     assert isinstance(pending.action, FilePlan)
     if (filed := done.details.get(IssueFiled)) is not None:
@@ -134,9 +117,7 @@ RECEIPT = ReceiptHandler(FilePlan, _track_new_issue)
 NEEDS = DecisionNeeds(_list_state_keys)
 LOG_DESCRIPTION = LogDescription(
     PlanFileRead,
-    lambda request, log: (
-        f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read"
-    ),
+    lambda request, log: f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read",
 )
 WRITE = WriteKind(
     action=FilePlan,

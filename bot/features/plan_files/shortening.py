@@ -127,10 +127,5 @@ def _belongs_in_outline(block: _MarkdownBlock, context: Sequence[_MarkdownBlock]
     if topic in _ORDER_TOPICS and len(block.text) <= MAX_CONTEXT_BLOCK_CHARS:
         return True
     context_text = "".join(f"{outer.text}\n\n" for outer in context)
-    parsed_outline = read_outline(
-        parse_markdown(context_text + block.text), build_grammar_settings()
-    )
-    return any(
-        entry.start >= len(context_text)
-        for entry in (*parsed_outline.entries, *parsed_outline.criteria)
-    )
+    parsed_outline = read_outline(parse_markdown(context_text + block.text), build_grammar_settings())
+    return any(entry.start >= len(context_text) for entry in (*parsed_outline.entries, *parsed_outline.criteria))

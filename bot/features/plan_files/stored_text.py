@@ -57,7 +57,4 @@ def _describe_storage(storage: PlanTextSent | PlanTextStored, log: LogFormatter)
 
 NEEDS = DecisionNeeds(_list_state_keys)
 FOLD = FactFold(PlanTextStored, _fold_text_stored)
-LOG_DESCRIPTIONS = (
-    LogDescription(PlanTextSent, _describe_storage),
-    LogDescription(PlanTextStored, _describe_storage),
-)
+LOG_DESCRIPTIONS = (LogDescription(PlanTextSent, _describe_storage), LogDescription(PlanTextStored, _describe_storage))

@@ -41,8 +41,7 @@ def clean_typed_text(text: str) -> str:
         raise FileRefused(
             "",
             FileRefusalReason.NO_TEXT,
-            "the sentence is empty or too short. Say what you want in a few words, "
-            'such as "add dark mode to web"',
+            'the sentence is empty or too short. Say what you want in a few words, such as "add dark mode to web"',
         )
     return text
 

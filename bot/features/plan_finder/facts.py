@@ -83,7 +83,4 @@ def _describe_fact(fact: PlanFilesObserved, log: LogFormatter) -> str:
 
 
 FOLD = FactFold(PlanFilesObserved, _store_plan_files)
-DESCRIPTIONS = (
-    LogDescription(PlanFilesListed, _describe_inbound),
-    LogDescription(PlanFilesObserved, _describe_fact),
-)
+DESCRIPTIONS = (LogDescription(PlanFilesListed, _describe_inbound), LogDescription(PlanFilesObserved, _describe_fact))

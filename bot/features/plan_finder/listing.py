@@ -38,9 +38,7 @@ def _format_first_cause(repo: RepoId) -> str:
     return f"plan-files:{repo}:v{PLAN_PATHS_VERSION}"
 
 
-async def update_file_list(
-    repo: RepoId, pushed_at: Instant, context: WorkerContext, send: Send, salt: bytes
-) -> None:
+async def update_file_list(repo: RepoId, pushed_at: Instant, context: WorkerContext, send: Send, salt: bytes) -> None:
     """Fetch the plan files of ``repo`` with one request, and log them if they are new. Raises Outage."""
     paths, gap = await _fetch_plan_paths(context.state.repositories[repo], send)
     stored = FILE_LISTS.of(context.state).get(repo)
@@ -55,16 +53,12 @@ async def update_file_list(
         texts = (text,)
     is_first = not _is_listed_by_current_rules(repo, context)
     if is_first or files != stored:
-        cause = (
-            _format_first_cause(repo) if is_first else f"plan-files:{repo}:{context.state.applied}"
-        )
+        cause = _format_first_cause(repo) if is_first else f"plan-files:{repo}:{context.state.applied}"
         await context.propose(Received(PlanFilesListed(IssueId(repo, 0), files)), cause, texts)
         await context.wait_for_decision(cause)
 
 
-async def _fetch_plan_paths(
-    repository: Repository, send: Send
-) -> tuple[list[str], ListGapReason | None]:
+async def _fetch_plan_paths(repository: Repository, send: Send) -> tuple[list[str], ListGapReason | None]:
     """Fetch the paths of a repository's plan files. Return them with the reason why some may be missing, if any."""
     assert repository.installation is not None, "only served repositories are asked"
     # With an empty ETag the client does not keep the answer, which is large and differs next time.

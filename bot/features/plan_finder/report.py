@@ -10,9 +10,7 @@ from bot.state.model import State
 from bot.vocabulary import RepoId, RepoName
 
 
-def list_plan_files(
-    state: State, repos: Collection[RepoId], words: TextLookup
-) -> list[tuple[RepoId, str]]:
+def list_plan_files(state: State, repos: Collection[RepoId], words: TextLookup) -> list[tuple[RepoId, str]]:
     """Return the repository and the path of each plan file. The repository with the latest push comes first."""
     lists = _find_file_lists(state, repos)
     return [(repo, path) for repo, files in lists for path in files.read_paths(words)]
@@ -22,11 +20,7 @@ def describe_plan_file(repo: RepoName, path: str, github_url: str) -> dict[str, 
     """Return the repository, the path and the web address of a plan file. ``github_url`` is the address of
     GitHub's site.
     """
-    return {
-        "repository": str(repo),
-        "path": path,
-        "url": f"{github_url}/{repo}/blob/HEAD/{quote(path)}",
-    }
+    return {"repository": str(repo), "path": path, "url": f"{github_url}/{repo}/blob/HEAD/{quote(path)}"}
 
 
 def list_incomplete_repositories(state: State, repos: Collection[RepoId]) -> list[dict[str, str]]:

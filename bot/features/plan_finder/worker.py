@@ -11,13 +11,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.freshness import can_repo_change
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.inbound import (
-    CommitsPushed,
-    Inbound,
-    InstallationChanged,
-    RepositorySnapshot,
-    Source,
-)
+from bot.record.inbound import CommitsPushed, Inbound, InstallationChanged, RepositorySnapshot, Source
 from bot.vocabulary import FOREVER, HOUR, Instant, RepoId
 
 DELAY_KEY = "plan files"
@@ -53,9 +47,7 @@ class PlanFinder(FeatureWorker):
             try:
                 await self._update_changed_repositories()
             except Outage as outage:
-                await context.wait_for_retry(
-                    context.postpone_work(DELAY_KEY, str(outage), failures)
-                )
+                await context.wait_for_retry(context.postpone_work(DELAY_KEY, str(outage), failures))
                 failures += 1
                 continue
             failures = 0
@@ -83,9 +75,7 @@ class PlanFinder(FeatureWorker):
         context = self._context
         checks = 0
         while not context.has_surveyed:
-            await context.scheduler.sleep_until(
-                Instant(context.now + context.limits.compute_backoff(checks))
-            )
+            await context.scheduler.sleep_until(Instant(context.now + context.limits.compute_backoff(checks)))
             checks += 1
 
     async def _update_changed_repositories(self) -> None:
@@ -94,12 +84,8 @@ class PlanFinder(FeatureWorker):
         pushes = await self._fetch_push_times()
         for repo in sorted(pushes, key=lambda repo: (self._failed_at.get(repo, 0), repo)):
             pushed_at = pushes[repo]
-            is_known = self._last_listed_push.get(repo) == pushed_at or is_file_list_current(
-                repo, pushed_at, context
-            )
-            if can_repo_change(repo, context.state) and (
-                repo in self._pushed_repos or not is_known
-            ):
+            is_known = self._last_listed_push.get(repo) == pushed_at or is_file_list_current(repo, pushed_at, context)
+            if can_repo_change(repo, context.state) and (repo in self._pushed_repos or not is_known):
                 await self._update_repository(repo, pushed_at)
 
     async def _update_repository(self, repo: RepoId, pushed_at: Instant) -> None:
@@ -107,9 +93,7 @@ class PlanFinder(FeatureWorker):
         context = self._context
         self._pushed_repos.discard(repo)
         try:
-            await update_file_list(
-                repo, pushed_at, context, self._send_in_background, self._gather_dependencies.salt()
-            )
+            await update_file_list(repo, pushed_at, context, self._send_in_background, self._gather_dependencies.salt())
         except Outage:
             self._pushed_repos.add(repo)
             self._failed_at[repo] = context.now
@@ -120,26 +104,16 @@ class PlanFinder(FeatureWorker):
     async def _fetch_push_times(self) -> dict[RepoId, Instant]:
         """Return when each repository was last pushed to. Raises Outage."""
         state = self._context.state
-        served = (
-            repository
-            for repo, repository in state.repositories.items()
-            if can_repo_change(repo, state)
-        )
+        served = (repository for repo, repository in state.repositories.items() if can_repo_change(repo, state))
         pushes = {}
-        for installation in sorted(
-            {repository.installation for repository in served if repository.installation}
-        ):
+        for installation in sorted({repository.installation for repository in served if repository.installation}):
             call = reader.build_installation_repositories_call(installation)
             try:
-                repositories = await listing.fetch_all_pages(
-                    self._send_in_background, call, _parse_repository_page
-                )
+                repositories = await listing.fetch_all_pages(self._send_in_background, call, _parse_repository_page)
             except reader.NotOffered:  # the survey reports that
                 continue
             for repository in repositories:
-                pushes[RepoId(repository.id)] = (
-                    to_instant(repository.pushed_at) if repository.pushed_at else FOREVER
-                )
+                pushes[RepoId(repository.id)] = to_instant(repository.pushed_at) if repository.pushed_at else FOREVER
         return pushes
 
     async def _send_in_background(self, call: Call) -> Outcome:

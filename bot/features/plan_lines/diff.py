@@ -11,13 +11,9 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.section import copy_sections_to_other_body, strip_sections
 
 _LINE_ENDING = compile_lazily(r"(\r\n|\r|\n)")
-_UNTICKED_BOX = compile_lazily(
-    r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])"
-)
+_UNTICKED_BOX = compile_lazily(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
 _ITEM_NAME = r"(?:[\w.-]{1,100}/)?[\w.-]{0,100}#[1-9][0-9]{0,9}"
-_TRAILING_ITEM_NAMES = compile_lazily(
-    rf" \(({_ITEM_NAME}(?:, {_ITEM_NAME})*)\)[ \t]*\\?\Z", re.ASCII
-)
+_TRAILING_ITEM_NAMES = compile_lazily(rf" \(({_ITEM_NAME}(?:, {_ITEM_NAME})*)\)[ \t]*\\?\Z", re.ASCII)
 _HUNK_HEADER = compile_lazily(r"@@ ([1-9][0-9]{0,5}) @@")
 
 
@@ -83,9 +79,7 @@ def parse_line_edits(proposal: str, text: str) -> list[LineEdit] | None:
             line_number = int(header[1])
         elif not 0 < line_number <= len(old_lines) or line_number in edits:
             return None
-        elif row.startswith("+") and (
-            edit := _infer_line_edit(line_number, old_lines[line_number - 1], row[1:])
-        ):
+        elif row.startswith("+") and (edit := _infer_line_edit(line_number, old_lines[line_number - 1], row[1:])):
             edits[line_number] = edit
         elif row != f"-{old_lines[line_number - 1]}".rstrip():
             return None
@@ -118,13 +112,9 @@ def replace_text_in_body(body: str, old_text: str, new_text: str) -> str | None:
     """
     if split_lines(strip_sections(body)) != split_lines(old_text):
         return None
-    if [*map(bool, split_lines(old_text))] != [
-        *map(bool, split_lines(new_text))
-    ]:  # Lines are added or removed.
+    if [*map(bool, split_lines(old_text))] != [*map(bool, split_lines(new_text))]:  # Lines are added or removed.
         return copy_sections_to_other_body(body, new_text)
-    pairs = [
-        pair for pair in zip(split_lines(old_text), split_lines(new_text), strict=True) if pair[0]
-    ][::-1]
+    pairs = [pair for pair in zip(split_lines(old_text), split_lines(new_text), strict=True) if pair[0]][::-1]
     parts = _LINE_ENDING.split(body)
     for position in range(0, len(parts), 2):
         if pairs and parts[position] == pairs[-1][0]:

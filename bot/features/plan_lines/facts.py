@@ -163,9 +163,7 @@ class Lines:
 
 def _follow_transferred_item(lines: Lines, item: IssueId, new_item: IssueId) -> Lines:
     """Return ``lines`` with the ticked boxes of a transferred ``item`` pointing to ``new_item``."""
-    ticked = tuple(
-        PlanCheckbox(new_item, box.nth) if box.item == item else box for box in lines.ticked
-    )
+    ticked = tuple(PlanCheckbox(new_item, box.nth) if box.item == item else box for box in lines.ticked)
     return lines if ticked == lines.ticked else replace(lines, ticked=ticked)
 
 
@@ -219,23 +217,16 @@ def _restamp_open_splits(branch: State, edit: EditLines, index: Index) -> None:
 
 
 def _fold_ticking_set(branch: State, fact: TickingSet, index: Index, now: Instant) -> None:
-    _store_if_item_exists(
-        branch, fact.item, replace(get_line_edit_state(fact.item, branch), ticking=fact.by), index
-    )
+    _store_if_item_exists(branch, fact.item, replace(get_line_edit_state(fact.item, branch), ticking=fact.by), index)
 
 
 def _fold_boxes_seen(branch: State, fact: BoxesSeen, index: Index, now: Instant) -> None:
     _store_if_item_exists(
-        branch,
-        fact.item,
-        _add_ticked_boxes(get_line_edit_state(fact.item, branch), fact.boxes),
-        index,
+        branch, fact.item, _add_ticked_boxes(get_line_edit_state(fact.item, branch), fact.boxes), index
     )
 
 
-def _record_edit_receipt(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_edit_receipt(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Record that an edit of a plan's lines was written, and that its boxes have been ticked.
 
     After an uncertain write the boxes count as ticked too, since a person may have unticked one.
@@ -244,9 +235,7 @@ def _record_edit_receipt(
     assert isinstance(edit, EditLines), "the receipt of no other action"
     lines = _add_ticked_boxes(get_line_edit_state(edit.item, branch), edit.boxes)
     if done.text is not None:
-        _store_if_item_exists(
-            branch, edit.item, replace(lines, written=edit, at=now, unread=True), index
-        )
+        _store_if_item_exists(branch, edit.item, replace(lines, written=edit, at=now, unread=True), index)
     elif pending.uncertain:
         _store_if_item_exists(branch, edit.item, lines, index)
 

@@ -10,12 +10,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.plan_lines import diff
 from bot.features.plan_lines.facts import DiffApplied, TicksDue, get_line_edit_state
 from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import Actor, Inbound
@@ -51,19 +46,11 @@ async def _apply_approved_diffs(asked: GatherRequest, asking: GatherSources) -> 
         if (description_id := asked.state.items[draft.item].body) is None:
             continue
         contents = (
-            await asking.read_texts(
-                TextRequest((draft.body, description_id), (), build_grammar_settings())
-            )
+            await asking.read_texts(TextRequest((draft.body, description_id), (), build_grammar_settings()))
         ).contents
-        if edits := diff.parse_line_edits(
-            contents.get(draft.body, ""), contents.get(description_id, "")
-        ):
+        if edits := diff.parse_line_edits(contents.get(draft.body, ""), contents.get(description_id, "")):
             place = Place(draft.item.repo, draft.item.number)
-            texts.append(
-                make_salted_text(
-                    diff.apply_line_edits(contents[description_id], edits), asked.salt(), place
-                )
-            )
+            texts.append(make_salted_text(diff.apply_line_edits(contents[description_id], edits), asked.salt(), place))
         details.append(DiffApplied(draft_id, description_id, texts[-1].id if edits else None))
     return tuple(details), tuple(texts)
 

@@ -10,11 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanWorkPair
 from bot.features.plan_lines import diff
 from bot.features.plan_lines.diff import LineEdit
-from bot.features.plan_lines.facts import (
-    PlanCheckbox,
-    get_line_edit_state,
-    map_boxes_by_entry_start,
-)
+from bot.features.plan_lines.facts import PlanCheckbox, get_line_edit_state, map_boxes_by_entry_start
 from bot.features.plan_lines.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -57,9 +53,7 @@ class PlanDescription:
         self._named_items_by_start = (
             {entry.start: entry.items for entry in stored_entries.entries} if stored_entries else {}
         )
-        self._work_by_start = {
-            entry.start: entry.items for entry in audience.work.list_plan_work_entries(item)
-        }
+        self._work_by_start = {entry.start: entry.items for entry in audience.work.list_plan_work_entries(item)}
         self.entries = self._parse_entries(self.text)
 
     def _parse_entries(self, text: str) -> tuple[OutlineEntry, ...]:
@@ -68,26 +62,20 @@ class PlanDescription:
         if state.app is None:
             return ()
         return read_outline_entries(
-            parse_markdown(text),
-            name_lookup.get_thread_grammar(state, state.app, repository),
-            MAX_FACT_TEXT_LENGTH,
+            parse_markdown(text), name_lookup.get_thread_grammar(state, state.app, repository), MAX_FACT_TEXT_LENGTH
         )
 
     def is_work_done(self, items: Iterable[IssueId]) -> bool:
         """Return whether all ``items`` have ended, and at least one of them is done rather than dropped."""
         work = self._audience.work
-        return (
-            combine_final_statuses(tuple(map(work.resolve_duplicate, items)), work) is Status.DONE
-        )
+        return combine_final_statuses(tuple(map(work.resolve_duplicate, items)), work) is Status.DONE
 
     def are_named_items_done(self, entry: OutlineEntry) -> bool:
         """Return whether ``entry`` stands for items, all of them are known here, and they are done."""
         state = self._audience.state
         repository = self._audience.where
         named_items = self._named_items_by_start.get(entry.start, ())
-        are_all_resolved = all(
-            name_lookup.look_up_mention(mention, repository, state) for mention in entry.stands
-        )
+        are_all_resolved = all(name_lookup.look_up_mention(mention, repository, state) for mention in entry.stands)
         work = self._work_by_start.get(entry.start, ())  # also what a split filed for it
         return (
             are_all_resolved
@@ -106,9 +94,7 @@ class PlanDescription:
         starts = (
             mention.start
             for mention in entry.mentions
-            if _SOLVED_BY_PHRASE.search(
-                self.text, max(entry.start, mention.start - 40), mention.start
-            )
+            if _SOLVED_BY_PHRASE.search(self.text, max(entry.start, mention.start - 40), mention.start)
         )
         first_start = min(starts, default=len(self.text))
         targets = [
@@ -116,14 +102,10 @@ class PlanDescription:
             for mention in entry.mentions
             if mention.start >= first_start
         ]
-        items = [
-            target[1] for target in targets if target and self._audience.can_see_item(target[1])
-        ]
+        items = [target[1] for target in targets if target and self._audience.can_see_item(target[1])]
         return items if len(items) == len(targets) else []
 
-    def build_edit(
-        self, entry: OutlineEntry, *, tick: bool, add: Sequence[IssueId] = ()
-    ) -> LineEdit:
+    def build_edit(self, entry: OutlineEntry, *, tick: bool, add: Sequence[IssueId] = ()) -> LineEdit:
         """Build the edit of the line of ``entry``, which may tick its box and appends the names of the items
         in ``add``.
         """
@@ -134,9 +116,7 @@ class PlanDescription:
             names.append(f"{repo_name}#{item.number}")
         return LineEdit(diff.find_line_number(self.text, entry.start), tick, ", ".join(names))
 
-    def find_edits(
-        self, matches: dict[int, list[IssueId]]
-    ) -> Iterator[tuple[LineEdit, list[IssueId]]]:
+    def find_edits(self, matches: dict[int, list[IssueId]]) -> Iterator[tuple[LineEdit, list[IssueId]]]:
         """Yield each edit that the plan needs, with the items of work that are its reason.
 
         ``matches`` has the items that were matched with the entry of each index.
@@ -144,22 +124,15 @@ class PlanDescription:
         work = self._audience.work
         state = self._audience.state
         assigned_items = {item for items in self._work_by_start.values() for item in items}
-        parent_positions = {
-            task.under for task in self.entries if task.kind is OutlineEntryKind.TASK
-        }
+        parent_positions = {task.under for task in self.entries if task.kind is OutlineEntryKind.TASK}
         for position, entry in enumerate(self.entries):
             if entry.kind is not OutlineEntryKind.TASK or entry.counts is WhereCountsAsWork.NOWHERE:
                 continue
             if entry.stands:
                 if entry.ticked is False and self.are_named_items_done(entry):
-                    yield (
-                        self.build_edit(entry, tick=True),
-                        [*self._named_items_by_start[entry.start]],
-                    )
+                    yield (self.build_edit(entry, tick=True), [*self._named_items_by_start[entry.start]])
                 continue
-            if entry.ticked is False and self.is_work_done(
-                solved := self.list_solving_items(entry)
-            ):
+            if entry.ticked is False and self.is_work_done(solved := self.list_solving_items(entry)):
                 yield self.build_edit(entry, tick=True), solved
                 continue
             matched = (
@@ -173,10 +146,7 @@ class PlanDescription:
             items = sorted(item for item in candidates if not is_dropped(item, state))
             # with the name of open work, a ticked line would no longer count as done
             if items and ((is_done := self.is_work_done(items)) or not entry.ticked):
-                yield (
-                    self.build_edit(entry, tick=is_done and entry.ticked is False, add=items),
-                    items,
-                )
+                yield (self.build_edit(entry, tick=is_done and entry.ticked is False, add=items), items)
 
     def filter_effective_edits(self, edits: Sequence[LineEdit]) -> list[LineEdit]:
         """Return those ``edits`` that would have their intended effect when the edited plan is parsed.
@@ -197,9 +167,7 @@ class PlanDescription:
         ]
 
 
-def compute_due_ticks(
-    item: IssueId, audience: Audience
-) -> tuple[str, tuple[PlanCheckbox, ...]] | None:
+def compute_due_ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[PlanCheckbox, ...]] | None:
     """Return the description with the ticks that ``--tick`` makes now, and their boxes, or None if there are none."""
     state = audience.state
     work = audience.work
@@ -207,9 +175,7 @@ def compute_due_ticks(
     boxes = map_boxes_by_entry_start(entries)
     ticked_before = {*get_line_edit_state(item, state).ticked}
     # A new line moves the boxes below it, so none is ticked for an item that has lost a tick.
-    ticks_per_item = Counter(
-        named_item for entry in entries if entry.ticked for named_item in entry.items
-    )
+    ticks_per_item = Counter(named_item for entry in entries if entry.ticked for named_item in entry.items)
     unticked = Counter(box.item for box in ticked_before) - ticks_per_item
     due_starts = {
         entry.start
@@ -217,20 +183,13 @@ def compute_due_ticks(
         if entry.ticked is False
         and ticked_before.isdisjoint(boxes[entry.start])
         and unticked.keys().isdisjoint(entry.items)
-        and combine_final_statuses(tuple(map(work.resolve_duplicate, entry.items)), work)
-        is Status.DONE
+        and combine_final_statuses(tuple(map(work.resolve_duplicate, entry.items)), work) is Status.DONE
     }
     if not due_starts:  # the usual case needs no text
         return None
     plan = PlanDescription(item, audience)
-    done_entries = [
-        entry
-        for entry in plan.entries
-        if entry.start in due_starts and plan.are_named_items_done(entry)
-    ]
-    text = diff.apply_line_edits(
-        plan.text, (plan.build_edit(entry, tick=True) for entry in done_entries)
-    )
+    done_entries = [entry for entry in plan.entries if entry.start in due_starts and plan.are_named_items_done(entry)]
+    text = diff.apply_line_edits(plan.text, (plan.build_edit(entry, tick=True) for entry in done_entries))
     ticked = tuple(box for entry in done_entries for box in boxes[entry.start])
     return None if text == plan.text else (text, ticked)
 
@@ -261,9 +220,7 @@ def render_lines_proposal(
     parts = [texts.title(), format_code_block("\n".join(hunks.values()), "diff")]
     if len(hunks) < len(edits):
         parts.append(texts.more(count=len(edits) - len(hunks)))
-    parts.append(
-        f"<sub>{texts.how_to_edit()} {signature if brief.work else ''}".rstrip() + "</sub>"
-    )
+    parts.append(f"<sub>{texts.how_to_edit()} {signature if brief.work else ''}".rstrip() + "</sub>")
     cited_items = dict.fromkeys(item for edit in hunks for item in work_by_edit[edit])
     return "\n\n".join(parts), (brief.target, *cited_items)
 
@@ -293,7 +250,5 @@ def _describe_item(item: IssueId, audience: Audience) -> str:
 
     The title has nothing that looks like an HTML comment, since an edited proposal with one would be refused.
     """
-    title = to_plain_line(audience.get_title_text(item) or "", MAX_REMARK_TITLE_CHARS).replace(
-        "<", "‹"
-    )
+    title = to_plain_line(audience.get_title_text(item) or "", MAX_REMARK_TITLE_CHARS).replace("<", "‹")
     return f"{audience.render_short_name(item)} {title}"

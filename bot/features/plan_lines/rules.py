@@ -40,11 +40,7 @@ from bot.vocabulary import DraftId, IssueId, Permission, TextId
 
 def switch_ticking(item: IssueId, by: Provenance | None, state: State) -> CommandAnswer:
     """Turn on the automatic ticking of the boxes of ``item`` on behalf of ``by``, or turn it off if ``by`` is None."""
-    facts = (
-        (TickingSet(item, by), *_record_newly_ticked_boxes(item, state))
-        if by
-        else (TickingSet(item),)
-    )
+    facts = (TickingSet(item, by), *_record_newly_ticked_boxes(item, state)) if by else (TickingSet(item),)
     return CommandAnswer(TickingChanged(item, by is not None), facts)
 
 
@@ -56,24 +52,15 @@ def approve_line_edits(approved: DraftApproved, situation: Situation) -> tuple[F
     state = situation.known
     item = OPEN_DRAFTS.of(state)[draft_id].item
     applied_diff = next(
-        (
-            detail
-            for detail in situation.observed.details.get_all(DiffApplied)
-            if detail.draft == draft_id
-        ),
-        None,
+        (detail for detail in situation.observed.details.get_all(DiffApplied) if detail.draft == draft_id), None
     )
     if applied_diff is None or applied_diff.text is None:
         return DiffRefused(draft_id)
-    edit = replace(
-        _build_edit_action(item, applied_diff.over, applied_diff.text, state), asked=True
-    )
+    edit = replace(_build_edit_action(item, applied_diff.over, applied_diff.text, state), asked=True)
     return _list_edit_facts(edit, state, draft_id)
 
 
-def decide_description_rewrite(
-    item: IssueId, over: TextId, text: TextId, state: State
-) -> tuple[Fact, ...]:
+def decide_description_rewrite(item: IssueId, over: TextId, text: TextId, state: State) -> tuple[Fact, ...]:
     """Return the facts that have ``text`` written in place of the description ``over`` of ``item``."""
     return _list_edit_facts(_build_edit_action(item, over, text, state), state)
 
@@ -96,9 +83,7 @@ def _build_edit_action(item: IssueId, over: TextId, text: TextId, state: State) 
     return EditLines(item, over, text, writer, snapshot.updated_at)
 
 
-def _list_edit_facts(
-    edit: EditLines, state: State, draft: DraftId | None = None
-) -> tuple[Fact, ...]:
+def _list_edit_facts(edit: EditLines, state: State, draft: DraftId | None = None) -> tuple[Fact, ...]:
     """Return the facts that record the decision to write ``edit``.
 
     From the first ``ItemBodyTextSeen`` on, people's edits are stored, so that an edit which ecos's write overwrites
@@ -124,11 +109,7 @@ def decide_lines_inbound(inbound: Inbound, situation: Situation) -> Decision:
     if item is None or (lines := LINE_EDIT_STATES.of(state).get(item)) is None:
         return EMPTY_DECISION
     if isinstance(inbound, TicksDue):
-        return (
-            _decide_due_ticks(inbound, lines.ticking, situation)
-            if lines.ticking
-            else EMPTY_DECISION
-        )
+        return _decide_due_ticks(inbound, lines.ticking, situation) if lines.ticking else EMPTY_DECISION
     if isinstance(inbound, LeaveThreadRequested):
         return Decision((TickingSet(item),)) if lines.ticking else EMPTY_DECISION
     facts = [*_record_newly_ticked_boxes(item, state)]
@@ -141,9 +122,7 @@ def _record_newly_ticked_boxes(item: IssueId, state: State) -> Iterator[Fact]:
     """Yield a ``BoxesSeen`` with the boxes of ``item`` that are ticked for the first time, if there are any."""
     entries = stored_entries.entries if (stored_entries := PLAN_ENTRIES.of(state).get(item)) else ()
     boxes = map_boxes_by_entry_start(entries)
-    ticked: set[PlanCheckbox] = {
-        box for entry in entries if entry.ticked for box in boxes[entry.start]
-    }
+    ticked: set[PlanCheckbox] = {box for entry in entries if entry.ticked for box in boxes[entry.start]}
     if new_boxes := ticked.difference(get_line_edit_state(item, state).ticked):
         yield BoxesSeen(item, tuple(sorted(new_boxes)))
 
@@ -154,9 +133,7 @@ def _decide_due_ticks(due: TicksDue, by: Provenance, situation: Situation) -> De
     """
     item = due.item
     state = situation.known
-    if by.by != OPERATOR and not situation.get_permission(by.by, item.repo).is_at_least(
-        Permission.MAINTAIN
-    ):
+    if by.by != OPERATOR and not situation.get_permission(by.by, item.repo).is_at_least(Permission.MAINTAIN):
         ended = TickingChanged(item, on=False, lost=by.login)
         return Decision((TickingSet(item),), (Reply(item, (ended,)),))
     if state.items[item].body != due.over:
@@ -165,9 +142,7 @@ def _decide_due_ticks(due: TicksDue, by: Provenance, situation: Situation) -> De
     return Decision(_list_edit_facts(edit, state))
 
 
-def list_new_edit_actions(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_new_edit_actions(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield the ``EditLines`` action of each plan for which this decision has decided a new edit."""
     for item in sorted(LINE_EDIT_STATES.find_changed_keys(before.known, changes.after)):
         edit = get_line_edit_state(item, changes.after).wanted
@@ -187,9 +162,7 @@ def _undo_last_edit(act: UndoableAct, speaker: Speaker, situation: Situation) ->
     state = situation.known
     written = get_line_edit_state(act.item, state).written
     assert written is not None, "only what was written is an act"
-    edit = replace(
-        _build_edit_action(act.item, written.text, written.over, state), asked=True, undoes=True
-    )
+    edit = replace(_build_edit_action(act.item, written.text, written.over, state), asked=True, undoes=True)
     return CommandAnswer(LinesUndone(act.item), _list_edit_facts(edit, state))
 
 

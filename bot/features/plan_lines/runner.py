@@ -18,9 +18,7 @@ class LinesRunner(DraftRunner):
     purpose = DraftPurpose.LINES
     further_purposes = ()
 
-    def _render_draft(
-        self, draft: Draft, crew_brief: Brief, finished: Finished
-    ) -> tuple[str, tuple[IssueId, ...]]:
+    def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         signature = render_signature(TEXTS[crew_brief.language], finished)
         audience = self._build_audience(draft.item)
         proposal = render_lines_proposal(crew_brief, finished.pairs, signature, audience)

@@ -35,14 +35,10 @@ def explain_ticking(item: IssueId, audience: Audience) -> Iterator[str]:
 
 MESSAGE_RENDERERS = (
     MessageRenderer(TickingChanged, _render_ticking_changed),
-    MessageRenderer(
-        DiffRefused, lambda message, audience: TEXTS[audience.language].refused(draft=message.draft)
-    ),
+    MessageRenderer(DiffRefused, lambda message, audience: TEXTS[audience.language].refused(draft=message.draft)),
     MessageRenderer(
         LinesUndone,
-        lambda message, audience: TEXTS[audience.language].undone(
-            name=audience.render_item_link(message.item)
-        ),
+        lambda message, audience: TEXTS[audience.language].undone(name=audience.render_item_link(message.item)),
     ),
 )
 
@@ -65,15 +61,7 @@ def _describe_ticking_set(fact: TickingSet, log: LogFormatter) -> str:
 LOG_DESCRIPTIONS = (
     LogDescription(LinesDecided, _describe_lines_decided),
     LogDescription(TickingSet, _describe_ticking_set),
-    LogDescription(
-        LinesRead, lambda fact, log: f"the edited lines of {log.format_item(fact.item)} were read"
-    ),
-    LogDescription(
-        BoxesSeen,
-        lambda fact, log: f"more boxes of {log.format_item(fact.item)} have been ticked once",
-    ),
-    LogDescription(
-        TicksDue,
-        lambda inbound, log: f"work of unticked boxes in {log.format_item(inbound.item)} is done",
-    ),
+    LogDescription(LinesRead, lambda fact, log: f"the edited lines of {log.format_item(fact.item)} were read"),
+    LogDescription(BoxesSeen, lambda fact, log: f"more boxes of {log.format_item(fact.item)} have been ticked once"),
+    LogDescription(TicksDue, lambda inbound, log: f"work of unticked boxes in {log.format_item(inbound.item)} is done"),
 )

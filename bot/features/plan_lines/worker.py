@@ -59,11 +59,7 @@ class LineWorker(FeatureWorker):
                     except Exception as error:  # noqa: BLE001 whatever it is, the other plans go on
                         park_failed_work(context, error, "looking for boxes to tick", item)
                 self._next_check_at = None
-            if (
-                self._next_check_at is None
-                and ticking_items
-                and self._last_checked_state is not context.state
-            ):
+            if self._next_check_at is None and ticking_items and self._last_checked_state is not context.state:
                 self._next_check_at = Instant(context.now + TICK_DELAY)
             await changed.wait(self._next_check_at)
 
@@ -110,17 +106,11 @@ class LineWorker(FeatureWorker):
         if any(pending.action == lines.wanted for pending in state.outbox.values()):
             return
         description, boxes = due_ticks
-        text = make_salted_text(
-            description, self._gather_dependencies.salt(), Place(item.repo, item.number)
-        )
+        text = make_salted_text(description, self._gather_dependencies.salt(), Place(item.repo, item.number))
         dedup_key = f"tick {snapshot.body} {snapshot.updated_at} {boxes} {context.now // DAY}"
-        await self._propose_once(
-            TicksDue(item, snapshot.body, text.id, boxes), item, dedup_key, text
-        )
+        await self._propose_once(TicksDue(item, snapshot.body, text.id, boxes), item, dedup_key, text)
 
-    async def _propose_once(
-        self, inbound: Inbound, item: IssueId, dedup_key: str, *texts: Text
-    ) -> None:
+    async def _propose_once(self, inbound: Inbound, item: IssueId, dedup_key: str, *texts: Text) -> None:
         """Propose ``inbound`` to the log, unless the last proposal for ``item`` had the same ``dedup_key``.
 
         The log drops a duplicate from an earlier term by its cause.

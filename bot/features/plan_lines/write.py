@@ -11,12 +11,7 @@ from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body,
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import GivenUp, WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.text.section import hash_section_content
 
@@ -32,20 +27,14 @@ async def write_edited_lines(task: WriteTask) -> WriteResult:
     current = await fetch_issue_body(task)
     if not isinstance(current, CallSuccess):
         return postpone_or_give_up(task, current)
-    done = WritePerformed(
-        200, text=hash_section_content(task.restored), as_of=task.as_of, already=True
-    )
+    done = WritePerformed(200, text=hash_section_content(task.restored), as_of=task.as_of, already=True)
     if diff.replace_text_in_body(current.body, task.restored, task.restored) is not None:
         return done
     body = diff.replace_text_in_body(current.body, task.over, task.restored)
     if body is None or len(body) > MAX_BODY_CODE_POINTS:
         result = done if task.text is None else await post_reply(task)
         reason = "the description has changed, or would be too long"
-        return (
-            replace(result, text=None, refusal=reason)
-            if isinstance(result, WritePerformed)
-            else result
-        )
+        return replace(result, text=None, refusal=reason) if isinstance(result, WritePerformed) else result
     if (postponement := postpone_if_too_soon(task, current.at)) is not None:
         return postponement
     written = await write_issue_body(task, body)
@@ -61,9 +50,7 @@ def _attach_texts(task: WriteTask, action: EditLines, audience: Audience) -> Wri
     should_notify = action.asked and audience.get_mute_end(action.item) is None
     return replace(
         task,
-        text=str(TEXTS[audience.language].not_written(undoes=action.undoes))
-        if should_notify
-        else None,
+        text=str(TEXTS[audience.language].not_written(undoes=action.undoes)) if should_notify else None,
         restored=audience.words(action.text),
         over=audience.words(action.over),
     )

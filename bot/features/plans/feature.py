@@ -12,11 +12,7 @@ PLANS = Feature(
     folds=(tracking.FOLD, unblocked_notice.FOLD, matching.FOLD),
     tables=(PLAN_ENTRIES, MATCHED_PARTS, TRACKED_MASTERS, unblocked_notice.WAITING_ITEMS),
     message_renderers=(tracking.MESSAGE_RENDERER, unblocked_notice.MESSAGE_RENDERER),
-    log_descriptions=(
-        tracking.LOG_DESCRIPTION,
-        *unblocked_notice.LOG_DESCRIPTIONS,
-        *matching.DESCRIPTIONS,
-    ),
+    log_descriptions=(tracking.LOG_DESCRIPTION, *unblocked_notice.LOG_DESCRIPTIONS, *matching.DESCRIPTIONS),
     rules=(unblocked_notice.record_blocker_change, matching.record_part_matches),
     workers=(EarlierEntries, matching.PartMatcher, FollowUps),
     follow_ups=(FollowUp(unblocked_notice.detect_blocker_change),),

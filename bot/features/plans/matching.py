@@ -10,11 +10,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.part_titles import (
-    PartsCompared,
-    collect_unnamed_part_titles,
-    log_part_matches,
-)
+from bot.orchestrator.sync.part_titles import PartsCompared, collect_unnamed_part_titles, log_part_matches
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Decided
@@ -58,18 +54,14 @@ class PartMatcher(FeatureWorker):
         for item in touched_items:
             links = state.links_of.get(item, ())
             self._plans_to_compare.update(
-                link.target
-                for link in links
-                if link.relation is Relation.PART_OF and link.target in plans
+                link.target for link in links if link.relation is Relation.PART_OF and link.target in plans
             )
         if self._plans_to_compare:
             self._wake.set()
 
     async def run(self) -> None:
         context = self._context
-        self._plans_to_compare.update(
-            plan for plan in PLAN_ENTRIES.of(context.state) if plan in context.state.links_of
-        )
+        self._plans_to_compare.update(plan for plan in PLAN_ENTRIES.of(context.state) if plan in context.state.links_of)
         while True:
             self._is_comparing = True
             try:
@@ -88,9 +80,7 @@ class PartMatcher(FeatureWorker):
         state = self._context.state
         titles = collect_unnamed_part_titles(plan, state)
         texts = (PLAN_ENTRIES.of(state).get(plan), titles)
-        if (titles or plan in MATCHED_PARTS.of(state)) and self._last_compared_texts.get(
-            plan
-        ) != texts:
+        if (titles or plan in MATCHED_PARTS.of(state)) and self._last_compared_texts.get(plan) != texts:
             await log_part_matches(plan, self._context)
             self._last_compared_texts[plan] = texts
 
@@ -113,14 +103,10 @@ FOLD = FactFold(PartsMatched, _fold_matches)
 DESCRIPTIONS = (
     LogDescription(
         PartsCompared,
-        lambda inbound, log: (
-            f"ecos compared the entries of {log.format_item(inbound.item)} with its parts"
-        ),
+        lambda inbound, log: f"ecos compared the entries of {log.format_item(inbound.item)} with its parts",
     ),
     LogDescription(
         PartsMatched,
-        lambda fact, log: (
-            f"entries of {log.format_item(fact.item)} stand for the parts with the same words"
-        ),
+        lambda fact, log: f"entries of {log.format_item(fact.item)} stand for the parts with the same words",
     ),
 )

@@ -86,9 +86,7 @@ def _build_command_spec(command_type: Any) -> CommandSpec[Any]:
     )
 
 
-def _handle_tracking_command(
-    command: Track | Untrack, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_tracking_command(command: Track | Untrack, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Carry out ``/ecos track`` or ``/ecos untrack``, if the speaker has the right in the item's repository."""
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
@@ -96,17 +94,11 @@ def _handle_tracking_command(
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(REQUIRED_PERMISSION):
         name = type(command).__name__.lower()
         return CommandAnswer(
-            MistakeNoted(
-                MistakeKind.NOT_PERMITTED_THERE, None, name, REQUIRED_PERMISSION.name.lower()
-            )
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, REQUIRED_PERMISSION.name.lower())
         )
     outcome = _decide_outcome(item, situation.known, should_track=isinstance(command, Track))
     has_changed = outcome in (TrackingOutcome.TRACKED, TrackingOutcome.UNTRACKED)
-    facts = (
-        (TrackingChanged(item, isinstance(command, Track), speaker.provenance),)
-        if has_changed
-        else ()
-    )
+    facts = (TrackingChanged(item, isinstance(command, Track), speaker.provenance),) if has_changed else ()
     failed = outcome in (TrackingOutcome.IN_A_FILE, TrackingOutcome.NO_ISSUE)
     return CommandAnswer(TrackingReply(item, outcome), facts, failed=failed)
 
@@ -168,9 +160,7 @@ def _build_command_subject(command: Track | Untrack) -> CommandSubject:
     """Return what the command refers to, which decides whether it still runs if it is read late."""
     if isinstance(command, Untrack):
         return CommandSubject((command.target,), matter="tracking", undoes=True)
-    return CommandSubject(
-        (command.target,), (LateCommandSkipReason.CLOSED,), matter="tracking", is_lasting=True
-    )
+    return CommandSubject((command.target,), (LateCommandSkipReason.CLOSED,), matter="tracking", is_lasting=True)
 
 
 COMMAND_SPECS = (_build_command_spec(Track), _build_command_spec(Untrack))

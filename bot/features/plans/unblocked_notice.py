@@ -26,9 +26,7 @@ from bot.work.references import are_unresolved_references_in_text_waived
 from bot.work.status import WorkModel
 
 TEXTS = MessageTemplates(__file__)
-WAITING_ITEMS = FeatureTable(
-    "waiting-items", IssueId, tuple[IssueId, ...], carried=prefer_new_item_row
-)
+WAITING_ITEMS = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=prefer_new_item_row)
 """The blockers of each item that waits."""
 
 
@@ -68,9 +66,7 @@ def detect_blocker_change(item: IssueId, audience: Audience) -> WaitSeen | None:
     recorded_blockers = WAITING_ITEMS.of(state).get(item, ())
     if blockers == recorded_blockers:
         return None
-    has_hidden_blocker = any(
-        blocker not in state.items or not work.sees(blocker.repo) for blocker in recorded_blockers
-    )
+    has_hidden_blocker = any(blocker not in state.items or not work.sees(blocker.repo) for blocker in recorded_blockers)
     is_unblocked = (
         should_notify
         and not blockers
@@ -87,28 +83,19 @@ def _list_blockers(item: IssueId, work: WorkModel) -> tuple[IssueId, ...]:
     """
     is_pull = work.state.items[item].is_open_pull
     dependencies = (
-        (dependency for dependency, _ in work.find_merge_dependencies(item))
-        if is_pull
-        else work.find_blockers(item)
+        (dependency for dependency, _ in work.find_merge_dependencies(item)) if is_pull else work.find_blockers(item)
     )
-    blockers = {
-        dependency.item for dependency in dependencies if work.is_blocked_by(item, dependency)
-    }
+    blockers = {dependency.item for dependency in dependencies if work.is_blocked_by(item, dependency)}
     references = (
         work.list_unresolved_merge_blocker_references(item)
         if is_pull
         else work.list_unresolved_blocker_references(item)
     )
     if not all(
-        are_unresolved_references_in_text_waived(item, reference.origin, work.state)
-        for reference in references
+        are_unresolved_references_in_text_waived(item, reference.origin, work.state) for reference in references
     ):
         blockers.add(item)
-    if (
-        work.has_merge_blocker_in_unreachable_repo(item)
-        if is_pull
-        else work.list_blockers_in_unreachable_repos(item)
-    ):
+    if work.has_merge_blocker_in_unreachable_repo(item) if is_pull else work.list_blockers_in_unreachable_repos(item):
         blockers.add(item)
     return tuple(sorted(blockers))
 
@@ -120,9 +107,7 @@ def record_blocker_change(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     if inbound.waits == WAITING_ITEMS.of(state).get(item, ()):
         return EMPTY_DECISION
-    may_write = (
-        adoption.is_adopted(item.repo, state) and get_silence_end(item, state) <= situation.now
-    )
+    may_write = adoption.is_adopted(item.repo, state) and get_silence_end(item, state) <= situation.now
     should_notify = inbound.free and may_write and reply_limit.has_room_for_reply(item, situation)
     replies = (Reply(item, (FreedNotice(item),)),) if should_notify else ()
     return Decision((WaitNoted(item, inbound.waits),), replies)
@@ -140,9 +125,7 @@ def _render_unblocked_notice(message: FreedNotice, audience: Audience) -> str:
     snapshot = audience.state.items.get(message.item)
     author = () if snapshot is None or snapshot.author.bot else (snapshot.author.login,)
     logins = get_stored_marks(message.item, audience.state).marks.assignees or author
-    people = (
-        login for login in logins if LOGIN_PATTERN.fullmatch(login) and not login.endswith("]")
-    )
+    people = (login for login in logins if LOGIN_PATTERN.fullmatch(login) and not login.endswith("]"))
     return TEXTS[audience.language].freed(
         people=Markdown(" ").join(Markdown(f"@{login}") for login in people),
         pull=snapshot is not None and snapshot.is_open_pull,
@@ -157,12 +140,7 @@ FOLD = FactFold(WaitNoted, _store_blockers)
 MESSAGE_RENDERER = MessageRenderer(FreedNotice, _render_unblocked_notice)
 LOG_DESCRIPTIONS = (
     LogDescription(
-        WaitSeen,
-        lambda inbound, log: (
-            f"ecos found that {log.format_item(inbound.item)} {_describe_waiting(inbound)}"
-        ),
+        WaitSeen, lambda inbound, log: f"ecos found that {log.format_item(inbound.item)} {_describe_waiting(inbound)}"
     ),
-    LogDescription(
-        WaitNoted, lambda fact, log: f"{log.format_item(fact.item)} {_describe_waiting(fact)}"
-    ),
+    LogDescription(WaitNoted, lambda fact, log: f"{log.format_item(fact.item)} {_describe_waiting(fact)}"),
 )

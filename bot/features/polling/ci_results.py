@@ -79,11 +79,7 @@ class CiResultPoll:
         return (watch.asked for watch in self._commit_states.values())
 
     def pick_next_commit(
-        self,
-        state: State,
-        polls: Mapping[RepoId, RepositoryPoll],
-        pace: PollingSettings,
-        now: Instant,
+        self, state: State, polls: Mapping[RepoId, RepositoryPoll], pace: PollingSettings, now: Instant
     ) -> PolledCommit | None:
         """Return the due commit that has waited longest, or ``None`` if no commit is due.
 
@@ -102,9 +98,7 @@ class CiResultPoll:
         self._commit_states = watches
         return min(candidates)[-1] if candidates else None
 
-    async def poll_commit(
-        self, repo_import: RepositoryImport, poll: RepositoryPoll, target: PolledCommit
-    ) -> None:
+    async def poll_commit(self, repo_import: RepositoryImport, poll: RepositoryPoll, target: PolledCommit) -> None:
         """Read the statuses and check runs of a commit, and its workflow runs if needed, and log them. Raises
         Outage.
         """
@@ -112,15 +106,9 @@ class CiResultPoll:
         now = repo_import.context.now
         ref = target.commit or reader.quote_path_segment(poll.default_branch)
         watch.asked = now
-        await self._poll_list_unless_refused(
-            repo_import, poll, target, ci.build_statuses_endpoint(ref)
-        )
-        checks = await self._poll_list_unless_refused(
-            repo_import, poll, target, ci.build_check_runs_endpoint(ref)
-        )
-        watch.record_actions_jobs(
-            [check for check in checks or () if check.app and check.app.is_actions]
-        )
+        await self._poll_list_unless_refused(repo_import, poll, target, ci.build_statuses_endpoint(ref))
+        checks = await self._poll_list_unless_refused(repo_import, poll, target, ci.build_check_runs_endpoint(ref))
+        watch.record_actions_jobs([check for check in checks or () if check.app and check.app.is_actions])
         if now < self._refused_until.get((target.repo, ci.build_check_runs_endpoint(ref).name), 0):
             # A fine-grained token may read no check runs. The workflow runs are asked for in their place.
             listing = (
@@ -137,11 +125,7 @@ class CiResultPoll:
                 watch.runs_on = ""
 
     async def _poll_list_unless_refused(
-        self,
-        repo_import: RepositoryImport,
-        poll: RepositoryPoll,
-        target: PolledCommit,
-        kind: ListEndpoint[T],
+        self, repo_import: RepositoryImport, poll: RepositoryPoll, target: PolledCommit, kind: ListEndpoint[T]
     ) -> list[T] | None:
         """Read one list of CI results, log them, and return its entries.
 
@@ -159,11 +143,7 @@ class CiResultPoll:
             return None
 
     async def _read_and_log_pages(
-        self,
-        repo_import: RepositoryImport,
-        poll: RepositoryPoll,
-        target: PolledCommit,
-        kind: ListEndpoint[Any],
+        self, repo_import: RepositoryImport, poll: RepositoryPoll, target: PolledCommit, kind: ListEndpoint[Any]
     ) -> list[Any] | None:
         """Fetch the pages of a list of CI results, log them, and return the entries, or ``None`` if there is
         nothing new.
@@ -186,10 +166,7 @@ class CiResultPoll:
                 return None
             page = kind.parse_page(answer)
             entries += page
-            hooks += (
-                _build_result_webhook(entry, answer, branch)
-                for entry in _select_finished_results(page)
-            )
+            hooks += (_build_result_webhook(entry, answer, branch) for entry in _select_finished_results(page))
             etags.append(answer.headers.get("etag", ""))
             call = None if is_endless else reader.build_next_page_call(first_call, answer)
         await poll.log_webhooks(repo_import, hooks)
@@ -205,16 +182,8 @@ def _list_commits_to_poll(
     """Yield each commit whose CI results matter, with the time of its last change and whether it is an agent's."""
     for pull, commit in state.heads.items():
         if pull.repo in polls and pull in state.links_of and pull in state.items:
-            yield (
-                PolledCommit(pull.repo, commit),
-                state.items[pull].updated_at,
-                is_agent_pull(pull, state),
-            )
-    links = (
-        (link, master)
-        for master in find_master_issues(state)
-        for link in state.links_of.get(master, ())
-    )
+            yield (PolledCommit(pull.repo, commit), state.items[pull].updated_at, is_agent_pull(pull, state))
+    links = ((link, master) for master in find_master_issues(state) for link in state.links_of.get(master, ()))
     repos = {get_other_end(*pair).repo for pair in links}
     repos.update(pull.repo for pull in REPAIRS.of(state) if is_agent_pull(pull, state))
     for repo in sorted(repos & polls.keys()):
@@ -237,9 +206,7 @@ def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEn
                 decided_workflows.add((result.workflow_id, result.event))
 
 
-def _build_result_webhook(
-    entry: ListEntry[CiResult], page: GitHubAnswer, branch: str
-) -> PolledWebhook:
+def _build_result_webhook(entry: ListEntry[CiResult], page: GitHubAnswer, branch: str) -> PolledWebhook:
     """Build the webhook that GitHub would have sent for a commit status, a check run or a workflow run.
 
     ``branch`` is the name of the default branch if the result is of its newest commit, and otherwise empty.
@@ -253,12 +220,8 @@ def _build_result_webhook(
         commit = {"sha": page.body.get("sha")}
         branches = [{"name": branch, "commit": commit}] if branch else []
         payload = entry.json | commit | {"branches": branches, "sender": None}
-        return PolledWebhook(
-            f"status/{result.id}{name_suffix}", to_instant(result.updated_at), "status", payload
-        )
+        return PolledWebhook(f"status/{result.id}{name_suffix}", to_instant(result.updated_at), "status", payload)
     completed_at = to_instant(result.completed_at) if result.completed_at else Instant(0)
     check = entry.json | {"check_suite": {"head_branch": branch or None}}
     name = f"check/{result.id}@{completed_at}/{result.conclusion}{name_suffix}"
-    return PolledWebhook(
-        name, completed_at, "check_run", {"action": "completed", "check_run": check}
-    )
+    return PolledWebhook(name, completed_at, "check_run", {"action": "completed", "check_run": check})

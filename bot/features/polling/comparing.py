@@ -40,9 +40,7 @@ async def compare_relations(repo_import: RepositoryImport, pages: PageCache) -> 
 
     Only those pages of issues are compared that have changed since they were put into ``pages``.
     """
-    first_call = listing.build_items_call(
-        repo_import.installation, repo_import.repository.snapshot.name, "open"
-    )
+    first_call = listing.build_items_call(repo_import.installation, repo_import.repository.snapshot.name, "open")
     call: Call | None = first_call
     while call is not None:
         etag, next_call = pages.get(call, ("", None))
@@ -52,9 +50,7 @@ async def compare_relations(repo_import: RepositoryImport, pages: PageCache) -> 
             await RelationImporter(repo_import, _is_made_by_bot).sync_changed_issues(items, FOREVER)
             assert isinstance(outcome, GitHubAnswer), "it was read"
             next_call = reader.build_next_page_call(first_call, outcome)
-            may_grow = (
-                next_call is None and len(items) == PAGE_SIZE
-            )  # an ETag does not cover `Link`
+            may_grow = next_call is None and len(items) == PAGE_SIZE  # an ETag does not cover `Link`
             pages[call] = "" if may_grow else outcome.headers.get("etag", ""), next_call
         call = next_call
 
@@ -65,27 +61,18 @@ async def detect_deletions(repo_import: RepositoryImport) -> None:
     items = await listing.fetch_all_pages(
         repo_import.send_request, listing.build_items_call(*call_args), listing.read_items
     )
-    await log_removed_items_and_comments(
-        repo_import, FOREVER, {item.number: item for item in items}
-    )
+    await log_removed_items_and_comments(repo_import, FOREVER, {item.number: item for item in items})
     await RelationImporter(repo_import, _is_made_by_bot).sync_changed_issues(items, Instant(0))
     stored_comments = {
-        item.number: list_comments_to_check(repo_import, IssueId(repo_import.repo, item.number))
-        for item in items
+        item.number: list_comments_to_check(repo_import, IssueId(repo_import.repo, item.number)) for item in items
     }
-    kinds = {
-        split_comment_id(comment)[0]
-        for comments in stored_comments.values()
-        for comment in comments
-    }
+    kinds = {split_comment_id(comment)[0] for comments in stored_comments.values() for comment in comments}
     existing_ids: set[CommentId] = set()
     if CommentKind.COMMENT in kinds:
         parse_ids = partial(_parse_comment_ids, listing.read_comments)
         existing_ids.update(
             await listing.fetch_all_pages(
-                repo_import.send_request,
-                listing.build_repository_comments_call(*call_args),
-                parse_ids,
+                repo_import.send_request, listing.build_repository_comments_call(*call_args), parse_ids
             )
         )
     if CommentKind.REVIEW_COMMENT in kinds:
@@ -96,9 +83,7 @@ async def detect_deletions(repo_import: RepositoryImport) -> None:
             )
         )
     for number, comments in stored_comments.items():
-        await confirm_deleted_comments(
-            repo_import, IssueId(repo_import.repo, number), comments - existing_ids
-        )
+        await confirm_deleted_comments(repo_import, IssueId(repo_import.repo, number), comments - existing_ids)
 
 
 async def check_missing_item(repo_import: RepositoryImport, number: int) -> None:
@@ -116,18 +101,10 @@ async def detect_transfer(repo_import: RepositoryImport, arrived: FetchedItem) -
     origin = (arrived.created_at, arrived.author.id)
     items = repo_import.state.items.values()
     has_left = False
-    for item in sorted(
-        snapshot.id for snapshot in items if (snapshot.created_at, snapshot.author.id) == origin
-    ):
+    for item in sorted(snapshot.id for snapshot in items if (snapshot.created_at, snapshot.author.id) == origin):
         repository = repo_import.state.repositories.get(item.repo)
-        if (
-            repository is not None
-            and repository.installation is not None
-            and item.repo != repo_import.repo
-        ):
-            has_left |= (
-                await fetch_item_or_log_removal(replace(repo_import, repo=item.repo), item) is None
-            )
+        if repository is not None and repository.installation is not None and item.repo != repo_import.repo:
+            has_left |= await fetch_item_or_log_removal(replace(repo_import, repo=item.repo), item) is None
     return has_left
 
 
@@ -139,15 +116,11 @@ async def _is_made_by_bot(repo_import: RepositoryImport, link: Link, other: Issu
     is_inward = other == link.source
     field = _OTHER_END_FIELDS[link.relation, is_inward]
     call = changes.build_issue_events_call(
-        repo_import.installation,
-        repo_import.build_issue_ref((link.target if is_inward else link.source).number),
+        repo_import.installation, repo_import.build_issue_ref((link.target if is_inward else link.source).number)
     )
     parse_events = partial(changes.parse_entries, shape=changes.IssueEvent, subject="issue events")
     try:
-        events = [
-            event.read
-            for event in await listing.fetch_all_pages(repo_import.send_request, call, parse_events)
-        ]
+        events = [event.read for event in await listing.fetch_all_pages(repo_import.send_request, call, parse_events)]
     except reader.NotOffered:
         return False
     makers = [

@@ -39,9 +39,7 @@ class ListChanges(Generic[T]):
 class ListReader(Generic[T]):
     """Reads one list of a repository again and again, and returns the entries that changed in between."""
 
-    def __init__(
-        self, kind: ListEndpoint[T], get_entry_time: Callable[[T], Instant], since: Instant
-    ) -> None:
+    def __init__(self, kind: ListEndpoint[T], get_entry_time: Callable[[T], Instant], since: Instant) -> None:
         """Create a reader. ``get_entry_time`` returns the time by which an entry is sorted."""
         self.kind = kind
         self.since = since
@@ -60,9 +58,7 @@ class ListReader(Generic[T]):
         self._total_count: int | None = None
         """The number of all entries, if the list reports it."""
 
-    async def read_changes(
-        self, send: Send, call: Call, pace: PollingSettings, now: Instant
-    ) -> ListChanges[T]:
+    async def read_changes(self, send: Send, call: Call, pace: PollingSettings, now: Instant) -> ListChanges[T]:
         """Fetch the list as far back as it has changed, and return the entries not seen before. Raises Outage.
 
         Beside webhooks, very recent entries are left for a later read, since their webhooks may still come.
@@ -81,14 +77,8 @@ class ListReader(Generic[T]):
             next_call = reader.build_next_page_call(call, outcome)
             entries = entries + page
         until = now - pace.wait if pace.is_beside_webhooks else FOREVER
-        recent = [
-            entry for entry in reversed(entries) if self._get_entry_time(entry.read) >= self.since
-        ]
-        due_entries = {
-            _hash_entry(entry): entry
-            for entry in recent
-            if self._get_entry_time(entry.read) <= until
-        }
+        recent = [entry for entry in reversed(entries) if self._get_entry_time(entry.read) >= self.since]
+        due_entries = {_hash_entry(entry): entry for entry in recent if self._get_entry_time(entry.read) <= until}
 
         def save_progress() -> None:
             has_deferred_entries = any(self._get_entry_time(entry.read) > until for entry in recent)
@@ -98,9 +88,7 @@ class ListReader(Generic[T]):
             self.mark_up_to_date(pace, now)
             self.since = self.complete_until
 
-        new_entries = [
-            entry for version, entry in due_entries.items() if version not in self._seen_versions
-        ]
+        new_entries = [entry for version, entry in due_entries.items() if version not in self._seen_versions]
         return ListChanges(new_entries, first_page, is_single_page, save_progress)
 
     def _needs_next_page(self, entries: list[ListEntry[T]], count: int | None) -> bool:
@@ -112,10 +100,7 @@ class ListReader(Generic[T]):
         if count is None or self._total_count is None or len(entries) >= MAX_SEARCHED_ENTRIES:
             return False
         recent = (entry for entry in entries if self._get_entry_time(entry.read) >= self.since)
-        return (
-            sum(_hash_entry(entry) not in self._seen_versions for entry in recent)
-            < count - self._total_count
-        )
+        return sum(_hash_entry(entry) not in self._seen_versions for entry in recent) < count - self._total_count
 
     def mark_up_to_date(self, pace: PollingSettings, now: Instant) -> None:
         """Record that the list has nothing more to read at the time ``now``."""

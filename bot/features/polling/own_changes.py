@@ -20,11 +20,7 @@ def find_repository_of_item_change(call: Call) -> RepoName | None:
     if path is None:
         return None
     match call.method, path["rest"].split("/"), call.body:
-        case (
-            ("POST", ["issues"], _)
-            | ("PATCH", ["issues", _], {"state": _})
-            | ("PUT", ["pulls", _, "merge"], _)
-        ):
+        case ("POST", ["issues"], _) | ("PATCH", ["issues", _], {"state": _}) | ("PUT", ["pulls", _, "merge"], _):
             return RepoName(path["owner"], path["name"])
         case _:
             return None

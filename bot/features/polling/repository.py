@@ -101,9 +101,7 @@ class RepositoryPoll:
     @property
     def complete_until(self) -> Instant:
         """The time before which all changes of the repository are in the log."""
-        return min(
-            list_reader.complete_until for list_reader in (self._item_list, *self._other_lists)
-        )
+        return min(list_reader.complete_until for list_reader in (self._item_list, *self._other_lists))
 
     @property
     def items_polled_at(self) -> Instant:
@@ -129,30 +127,20 @@ class RepositoryPoll:
         self._follow_affected_lists(items, repo_import.context.now)
         due_lists = self._select_due_lists(turns, repo_import.context.now)
         comments = await self._read_list_if_due(repo_import, self._comment_list, due_lists)
-        line_comments = await self._read_list_if_due(
-            repo_import, self._line_comment_list, due_lists
-        )
+        line_comments = await self._read_list_if_due(repo_import, self._line_comment_list, due_lists)
         events = await self._read_list_if_due(repo_import, self._event_list, due_lists)
         runs = await self._read_list_if_due(repo_import, self._workflow_run_list, due_lists)
         changed_threads = ChangedThreads(repo_import, items.new)
         await changed_threads.add_comments(CommentKind.COMMENT, comments.new)
         await changed_threads.add_comments(CommentKind.REVIEW_COMMENT, line_comments.new)
         await changed_threads.add_events(events.new)
-        hooks = (
-            await self._build_webhooks(repo_import, changed_threads, since)
-            if changed_threads.by_number
-            else []
-        )
-        await self.log_webhooks(
-            repo_import, [*hooks, *map(webhooks.build_workflow_run_webhook, runs.new)]
-        )
+        hooks = await self._build_webhooks(repo_import, changed_threads, since) if changed_threads.by_number else []
+        await self.log_webhooks(repo_import, [*hooks, *map(webhooks.build_workflow_run_webhook, runs.new)])
         await self._detect_deletions(repo_import, items, changed_threads)
         for list_changes in (items, comments, line_comments, events, runs):
             list_changes.keep()
 
-    async def log_webhooks(
-        self, repo_import: RepositoryImport, hooks: Iterable[PolledWebhook]
-    ) -> None:
+    async def log_webhooks(self, repo_import: RepositoryImport, hooks: Iterable[PolledWebhook]) -> None:
         """Translate ``hooks`` as the webhook endpoint does, and append those to the log that are not in it yet."""
         context = repo_import.context
         batch = list[Proposal]()
@@ -164,9 +152,7 @@ class RepositoryPoll:
         for hook in hooks:
             if _is_change_logged(repo_import, hook.name):
                 continue
-            cause = _build_cause(
-                repo_import, hook.name or f"change/{repo_import.around.salt().hex()}"
-            )
+            cause = _build_cause(repo_import, hook.name or f"change/{repo_import.around.salt().hex()}")
             envelope = webhooks.build_payload_envelope(
                 repo_import.repository.snapshot, repo_import.installation, self.default_branch
             )
@@ -177,34 +163,21 @@ class RepositoryPoll:
             except Malformed as mistake:
                 context.warn(f"{cause} is left out: {mistake}")
                 continue
-            if isinstance(translation, TranslatedDelivery) and is_admitted(
-                translation.inbound, context.state
-            ):
+            if isinstance(translation, TranslatedDelivery) and is_admitted(translation.inbound, context.state):
                 inbound = translation.inbound
                 if hook.listed and isinstance(inbound, CommentWritten):
                     inbound = replace(inbound, imported=True)
                 context.words.add_texts(translation.texts)
-                batch.append(
-                    context.payload_cache.encode(Received(inbound), cause, translation.texts)
-                )
+                batch.append(context.payload_cache.encode(Received(inbound), cause, translation.texts))
         if batch:
             await context.commit(*batch)
 
-    async def _read_list(
-        self, repo_import: RepositoryImport, list_reader: ListReader[T]
-    ) -> ListChanges[T]:
-        call = list_reader.kind.build_call(
-            repo_import.installation, repo_import.repository.snapshot.name
-        )
-        return await list_reader.read_changes(
-            repo_import.send_request, call, self._pace, repo_import.context.now
-        )
+    async def _read_list(self, repo_import: RepositoryImport, list_reader: ListReader[T]) -> ListChanges[T]:
+        call = list_reader.kind.build_call(repo_import.installation, repo_import.repository.snapshot.name)
+        return await list_reader.read_changes(repo_import.send_request, call, self._pace, repo_import.context.now)
 
     async def _read_list_if_due(
-        self,
-        repo_import: RepositoryImport,
-        list_reader: ListReader[T],
-        due_lists: list[ListReader[Any]],
+        self, repo_import: RepositoryImport, list_reader: ListReader[T], due_lists: list[ListReader[Any]]
     ) -> ListChanges[T]:
         """Read a list if it is among ``due_lists``. If GitHub refuses it, note that, and do not ask for it
         for a day.
@@ -226,16 +199,12 @@ class RepositoryPoll:
         """
         if items.first is not None:
             self._item_kinds = {*map(_get_item_kind, items.first)} if items.whole else {*ItemKind}
-            self.changed_at = max(
-                (self.changed_at, *(_get_update_time(item.read) for item in items.first))
-            )
+            self.changed_at = max((self.changed_at, *(_get_update_time(item.read) for item in items.first)))
         for item in items.new:
             summary = _ItemSummary.from_item(item.read)
             is_pull = _get_item_kind(item) is ItemKind.PULL_REQUEST
             before = self._first_page.get(item.read.number)
-            is_untouched = _get_creation_time(item.read) == summary.at and not (
-                item.read.labels or item.read.assignees
-            )
+            is_untouched = _get_creation_time(item.read) == summary.at and not (item.read.labels or item.read.assignees)
             for list_reader, may_have_changed in (
                 (self._comment_list, summary.comments > 0),
                 (self._line_comment_list, is_pull),
@@ -243,9 +212,7 @@ class RepositoryPoll:
                 (self._workflow_run_list, is_pull and item.read.state == "open"),
             ):
                 if may_have_changed:
-                    self._follow_until[list_reader] = Instant(
-                        now + FOLLOW_UP_INTERVALS * self._pace.active
-                    )
+                    self._follow_until[list_reader] = Instant(now + FOLLOW_UP_INTERVALS * self._pace.active)
 
     def _select_due_lists(self, turns: PollSchedule, now: Instant) -> list[ListReader[Any]]:
         """Return the lists, other than that of the issues, that this poll has to read.
@@ -255,9 +222,7 @@ class RepositoryPoll:
         """
         due = []
         for list_reader in self._other_lists:
-            relevant_kinds = (
-                {ItemKind.PULL_REQUEST} if list_reader is self._line_comment_list else {*ItemKind}
-            )
+            relevant_kinds = {ItemKind.PULL_REQUEST} if list_reader is self._line_comment_list else {*ItemKind}
             next_read_at = turns.compute_next_other_lists_poll(
                 Instant(max(list_reader.polled_at, now - turns.items * 3 // 2))
             )
@@ -274,9 +239,7 @@ class RepositoryPoll:
         of time.
         """
         self._last_activity_at = {
-            number: active_at
-            for number, active_at in self._last_activity_at.items()
-            if active_at >= since
+            number: active_at for number, active_at in self._last_activity_at.items() if active_at >= since
         }
         for number, thread in changed_threads.by_number.items():
             thread.arrived = self._transferred_at.get(number, Instant(0))
@@ -284,9 +247,7 @@ class RepositoryPoll:
             if thread.arrived:
                 self._transferred_at[number] = thread.arrived
             thread.new = thread.new and not _is_change_logged(repo_import, f"{number}/opened")
-            thread.explained = max(
-                self._last_activity_at.get(number, since), thread.last_activity_at
-            )
+            thread.explained = max(self._last_activity_at.get(number, since), thread.last_activity_at)
             self._last_activity_at[number] = thread.explained
             if self._pace.is_beside_webhooks:
                 threads.drop_known_changes(repo_import, thread)
@@ -301,16 +262,11 @@ class RepositoryPoll:
             )
             hooks = [hook for hook in hooks if not _is_change_logged(repo_import, hook.name)]
             hooks += [*webhooks.build_catch_up_webhook(thread, hooks, window)]
-            hooks_by_thread.append(
-                hooks + await threads.build_relation_webhooks(repo_import, thread, window.me)
-            )
+            hooks_by_thread.append(hooks + await threads.build_relation_webhooks(repo_import, thread, window.me))
         return webhooks.merge_webhooks_by_time(hooks_by_thread)
 
     async def _detect_deletions(
-        self,
-        repo_import: RepositoryImport,
-        items: ListChanges[ChangedItem],
-        changed_threads: ChangedThreads,
+        self, repo_import: RepositoryImport, items: ListChanges[ChangedItem], changed_threads: ChangedThreads
     ) -> None:
         """Check for items that vanished from the first page of issues, and for deleted comments of the changed items.
 
@@ -322,17 +278,12 @@ class RepositoryPoll:
         page = {item.read.number: _ItemSummary.from_item(item.read) for item in items.first}
         oldest = 0 if items.whole else min((summary.at for summary in page.values()), default=0)
         for number, summary in sorted(self._first_page.items()):
-            if (
-                number not in page
-                and summary.at > oldest
-                and number not in changed_threads.by_number
-            ):
+            if number not in page and summary.at > oldest and number not in changed_threads.by_number:
                 await comparing.check_missing_item(repo_import, number)
         for number, thread in changed_threads.by_number.items():
             before = self._first_page.get(number, _ItemSummary(FOREVER, 0, ""))
             expected_comments = before.comments + sum(
-                comment.kind is CommentKind.COMMENT and comment.created_at > before.at
-                for comment in thread.comments
+                comment.kind is CommentKind.COMMENT and comment.created_at > before.at for comment in thread.comments
             )
             if thread.has_unexplained_update or thread.item.read.comments < expected_comments:
                 await log_deleted_comments(repo_import, thread.read)
@@ -357,6 +308,4 @@ def _build_cause(repo_import: RepositoryImport, name: str) -> str:
 
 
 def _is_change_logged(repo_import: RepositoryImport, name: str | None) -> bool:
-    return name is not None and bool(
-        repo_import.context.history.find_entries_by_key(_build_cause(repo_import, name))
-    )
+    return name is not None and bool(repo_import.context.history.find_entries_by_key(_build_cause(repo_import, name)))

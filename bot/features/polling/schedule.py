@@ -49,11 +49,7 @@ class PollSchedule:
 
 
 def plan_poll_schedules(
-    changed_at: Mapping[RepoId, Instant],
-    pace: PollingSettings,
-    now: Instant,
-    *,
-    is_saving_requests: bool = False,
+    changed_at: Mapping[RepoId, Instant], pace: PollingSettings, now: Instant, *, is_saving_requests: bool = False
 ) -> dict[RepoId, PollSchedule]:
     """Return a schedule for each repository: a fast one if it is active, and otherwise a slow one.
 
@@ -65,20 +61,14 @@ def plan_poll_schedules(
     stretch = max(1.0, quiet_rate / (pace.per_minute * MAX_QUIET_REQUEST_SHARE))
     slow_intervals = Duration(int(pace.quiet * stretch)), Duration(int(pace.quiet_others * stretch))
     fast_intervals = pace.active, pace.active_others
-    extra_rate = _compute_requests_per_minute(*fast_intervals) - _compute_requests_per_minute(
-        *slow_intervals
-    )
+    extra_rate = _compute_requests_per_minute(*fast_intervals) - _compute_requests_per_minute(*slow_intervals)
     max_active = (
-        0
-        if is_saving_requests or extra_rate <= 0
-        else int((pace.per_minute - quiet_rate / stretch) / extra_rate)
+        0 if is_saving_requests or extra_rate <= 0 else int((pace.per_minute - quiet_rate / stretch) / extra_rate)
     )
     latest = sorted(changed_at, key=lambda repo: (-changed_at[repo], repo))[:max_active]
     active = {repo for repo in latest if changed_at[repo] > now - DAY}
     return {
-        repo: PollSchedule(
-            *(fast_intervals if repo in active else slow_intervals), place, len(changed_at)
-        )
+        repo: PollSchedule(*(fast_intervals if repo in active else slow_intervals), place, len(changed_at))
         for place, repo in enumerate(sorted(changed_at))
     }
 

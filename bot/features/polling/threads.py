@@ -6,12 +6,7 @@ Its functions raise Outage.
 from functools import partial
 
 from bot.features.polling import comparing, webhooks
-from bot.features.polling.webhooks import (
-    ChangedThread,
-    ItemDifferences,
-    PolledComment,
-    PolledWebhook,
-)
+from bot.features.polling.webhooks import ChangedThread, ItemDifferences, PolledComment, PolledWebhook
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json, LastEdit, ListEntry
 from bot.github.objects import Pull, parse_shape, to_instant
@@ -34,33 +29,22 @@ class ChangedThreads:
         self._import = repo_import
         self.by_number = {item.read.number: _create_thread(item) for item in items}
 
-    async def add_comments(
-        self, kind: CommentKind, comments: list[ListEntry[ChangedComment]]
-    ) -> None:
+    async def add_comments(self, kind: CommentKind, comments: list[ListEntry[ChangedComment]]) -> None:
         for comment in comments:
-            number = reader.parse_item_number(
-                comment.read.issue_url or comment.read.pull_request_url
-            )
+            number = reader.parse_item_number(comment.read.issue_url or comment.read.pull_request_url)
             if thread := await self._get_or_fetch_thread(number):
                 thread.comments.append(PolledComment.from_comment(kind, comment))
 
     async def add_events(self, events: list[ListEntry[IssueEvent]]) -> None:
         for event in events:
-            if event.read.issue and (
-                thread := await self._get_or_fetch_thread(event.read.issue.number)
-            ):
+            if event.read.issue and (thread := await self._get_or_fetch_thread(event.read.issue.number)):
                 thread.events.append(event)
 
     async def fetch_last_edits(self) -> dict[str, LastEdit | None]:
         """Ask GitHub who last edited each text that may have been edited, and return the edits by node id."""
         repo_import = self._import
         edits = dict[str, LastEdit | None]()
-        nodes = [
-            node
-            for thread in self.by_number.values()
-            for node in thread.list_possibly_edited_nodes()
-            if node
-        ]
+        nodes = [node for thread in self.by_number.values() for node in thread.list_possibly_edited_nodes() if node]
         for start in range(0, len(nodes), changes.MAX_NODES_PER_QUERY):
             call = changes.build_editors_call(
                 repo_import.installation, nodes[start : start + changes.MAX_NODES_PER_QUERY]
@@ -74,16 +58,12 @@ class ChangedThreads:
         The list of issues may not show a change that another list does.
         """
         is_missing = number and number not in self.by_number
-        if is_missing and (
-            item := await _fetch_item(self._import, self._import.build_issue_ref(number))
-        ):
+        if is_missing and (item := await _fetch_item(self._import, self._import.build_issue_ref(number))):
             self.by_number[number] = _create_thread(item)
         return self.by_number.get(number)
 
 
-async def complete_thread(
-    repo_import: RepositoryImport, thread: ChangedThread, since: Instant
-) -> None:
+async def complete_thread(repo_import: RepositoryImport, thread: ChangedThread, since: Instant) -> None:
     """Fill in ``thread`` with what only the API of pull requests shows, and with how it differs from the state.
 
     This also finds out whether the item is new or was transferred here.
@@ -92,22 +72,12 @@ async def complete_thread(
     item = IssueId(repo_import.repo, thread.read.number)
     if parsed_item.kind is ItemKind.PULL_REQUEST:
         outcome = await repo_import.send_request(
-            changes.build_pull_call(
-                repo_import.installation, repo_import.build_issue_ref(parsed_item.number)
-            )
+            changes.build_pull_call(repo_import.installation, repo_import.build_issue_ref(parsed_item.number))
         )
         thread.pull = reader.parse_if_present(outcome, Json, "a pull request")
-        thread.comments += (
-            await _fetch_changed_reviews(repo_import, thread, since) if thread.pull else ()
-        )
-    transfer_times = [
-        to_instant(event.read.created_at)
-        for event in thread.events
-        if event.read.event == "transferred"
-    ]
-    is_unknown = item not in repo_import.state.items and parsed_item.created_at < max(
-        since, parsed_item.updated_at
-    )
+        thread.comments += await _fetch_changed_reviews(repo_import, thread, since) if thread.pull else ()
+    transfer_times = [to_instant(event.read.created_at) for event in thread.events if event.read.event == "transferred"]
+    is_unknown = item not in repo_import.state.items and parsed_item.created_at < max(since, parsed_item.updated_at)
     if (transfer_times or is_unknown) and await comparing.detect_transfer(repo_import, parsed_item):
         transfer_times = transfer_times or [parsed_item.updated_at]
     thread.arrived = max((thread.arrived, *transfer_times))
@@ -123,9 +93,7 @@ def _drop_transferred_comments(repo_import: RepositoryImport, thread: ChangedThr
 
     In them, `#8` meant an issue of the former repository.
     """
-    read_times = {
-        origin.comment: statement.at for origin, statement in repo_import.state.statements.items()
-    }
+    read_times = {origin.comment: statement.at for origin, statement in repo_import.state.statements.items()}
     thread.comments = [
         comment
         for comment in thread.comments
@@ -145,9 +113,7 @@ def drop_known_changes(repo_import: RepositoryImport, thread: ChangedThread) -> 
         statement = state.statements.get(Origin(item, comment.id))
         if statement is not None and statement.text is not None:
             return repo_import.context.words(statement.text) == comment.json.get("body")
-        return (
-            comment.id in stored_comments or (comment.json.get("user") or {}).get("type") == "Bot"
-        )
+        return comment.id in stored_comments or (comment.json.get("user") or {}).get("type") == "Bot"
 
     thread.new = thread.new and item not in state.items
     thread.comments = [comment for comment in thread.comments if not is_known(comment)]
@@ -170,9 +136,7 @@ async def build_relation_webhooks(
             continue
         name = RepoName(other.repository.owner.login, other.repository.name)
         if other_item := await _fetch_item(repo_import, IssueRef(name, other.number)):
-            hooks.append(
-                webhooks.build_relation_webhook(event, field, thread.item.json, other_item.json)
-            )
+            hooks.append(webhooks.build_relation_webhook(event, field, thread.item.json, other_item.json))
     return hooks
 
 
@@ -180,14 +144,10 @@ def _create_thread(item: ListEntry[ChangedItem]) -> ChangedThread:
     return ChangedThread(item, reader.convert_issue(item.read))
 
 
-async def _fetch_item(
-    repo_import: RepositoryImport, ref: IssueRef
-) -> ListEntry[ChangedItem] | None:
+async def _fetch_item(repo_import: RepositoryImport, ref: IssueRef) -> ListEntry[ChangedItem] | None:
     """Fetch the item at ``ref``. Return ``None`` if it is gone or has moved elsewhere."""
     item_json = reader.parse_if_present(
-        await repo_import.send_request(reader.build_item_call(repo_import.installation, ref)),
-        Json,
-        "an item",
+        await repo_import.send_request(reader.build_item_call(repo_import.installation, ref)), Json, "an item"
     )
     if item_json is None:
         return None
@@ -203,9 +163,7 @@ async def _fetch_changed_reviews(
     Dismissed requests for changes are added to ``thread.dismissed``.
     """
     pull = IssueId(repo_import.repo, thread.read.number)
-    call = changes.build_reviews_call(
-        repo_import.installation, repo_import.build_issue_ref(pull.number)
-    )
+    call = changes.build_reviews_call(repo_import.installation, repo_import.build_issue_ref(pull.number))
     parse_reviews = partial(changes.parse_entries, shape=changes.Review, subject="reviews")
     try:
         reviews = await listing.fetch_all_pages(repo_import.send_request, call, parse_reviews)
@@ -218,31 +176,20 @@ async def _fetch_changed_reviews(
             continue
         review = PolledComment.from_review(listed, to_instant(listed.read.submitted_at))
         statement = repo_import.state.statements.get(Origin(pull, review.id))
-        stored_text = (
-            repo_import.context.words(statement.text) if statement and statement.text else None
-        )
-        if listed.read.verdict is Verdict.DISMISSED and _is_recorded_change_request(
-            repo_import, pull, review
-        ):
+        stored_text = repo_import.context.words(statement.text) if statement and statement.text else None
+        if listed.read.verdict is Verdict.DISMISSED and _is_recorded_change_request(repo_import, pull, review):
             dismissed.append(review)
         if review.created_at >= since or stored_text not in (None, listed.read.body):
             changed_reviews.append(review)
     return changed_reviews
 
 
-def _is_recorded_change_request(
-    repo_import: RepositoryImport, pull: IssueId, review: PolledComment
-) -> bool:
+def _is_recorded_change_request(repo_import: RepositoryImport, pull: IssueId, review: PolledComment) -> bool:
     """Return whether the state has ``review`` as a request for changes to ``pull``."""
-    return any(
-        request.review == review.id
-        for request in get_repair_state(pull, repo_import.state).requests
-    )
+    return any(request.review == review.id for request in get_repair_state(pull, repo_import.state).requests)
 
 
-def _compare_item_with_state(
-    repo_import: RepositoryImport, thread: ChangedThread
-) -> ItemDifferences:
+def _compare_item_with_state(repo_import: RepositoryImport, thread: ChangedThread) -> ItemDifferences:
     """Return in which respects the item on GitHub differs from the item in the state."""
     state = repo_import.state
     words = repo_import.context.words
@@ -254,10 +201,7 @@ def _compare_item_with_state(
     if snapshot.updated_at > parsed_item.updated_at:
         return ItemDifferences()
     if thread.pull is None:
-        marks_differ = (
-            parsed_item.kind is ItemKind.ISSUE
-            and parsed_item.marks != get_stored_marks(item, state).marks
-        )
+        marks_differ = parsed_item.kind is ItemKind.ISSUE and parsed_item.marks != get_stored_marks(item, state).marks
     else:
         pull = parse_shape(thread.pull, Pull, "a pull request")
         fetched = pull.head.sha if pull.head else None, pull.extract_branches()

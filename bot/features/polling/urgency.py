@@ -21,10 +21,7 @@ def rank_repositories(state: State) -> dict[RepoId, int]:
     claims = CLAIMS.of(state)
     running = sorted(claims, key=lambda item: (claims[item].expires_at is None, item))
     backlog = group_by_status(find_open_items(work), work)
-    waiting = [
-        *(rank.item for rank in backlog.ready),
-        *sorted(backlog.list_with_status(Status.BLOCKED)),
-    ]
+    waiting = [*(rank.item for rank in backlog.ready), *sorted(backlog.list_with_status(Status.BLOCKED))]
     waiting.sort(key=lambda item: lacks_required_label(item, state))
     ranks: dict[RepoId, int] = {}
     for item in (*running, *waiting):

@@ -6,15 +6,7 @@ Each payload has the item as it is now, like a webhook that comes late.
 from collections.abc import Iterator, Mapping
 
 from bot.frozen import dataclass, field, replace
-from bot.github.changes import (
-    ChangedComment,
-    ChangedItem,
-    IssueEvent,
-    Json,
-    LastEdit,
-    ListEntry,
-    Review,
-)
+from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json, LastEdit, ListEntry, Review
 from bot.github.ci import WorkflowRun
 from bot.github.objects import FetchedItem, to_instant
 from bot.record.comment import CommentKind, make_comment_id
@@ -78,9 +70,7 @@ class PolledComment:
 
     @classmethod
     def from_review(cls, review: ListEntry[Review], submitted_at: Instant) -> "PolledComment":
-        return cls(
-            CommentKind.REVIEW, review.json, review.read.id, review.read.node_id, submitted_at, None
-        )
+        return cls(CommentKind.REVIEW, review.json, review.read.id, review.read.node_id, submitted_at, None)
 
     @property
     def id(self) -> CommentId:
@@ -128,9 +118,7 @@ class ChangedThread:
     @property
     def has_unexplained_update(self) -> bool:
         """Whether the item was updated without a comment or event that explains it. A comment may have been deleted."""
-        return (
-            self.differs.time and self.read.updated_at > self.explained + SAME_ACTION_TOLERANCE_MS
-        )
+        return self.differs.time and self.read.updated_at > self.explained + SAME_ACTION_TOLERANCE_MS
 
     @property
     def last_activity_at(self) -> Instant:
@@ -186,26 +174,16 @@ def build_catch_up_webhook(
     """
     differs = thread.differs
     edit = window.edits.get(thread.item.read.node_id)
-    updates_item = any(
-        _get_account_id(hook.payload.get("sender")) != window.me
-        for hook in hooks
-        if not hook.listed
-    )
+    updates_item = any(_get_account_id(hook.payload.get("sender")) != window.me for hook in hooks if not hook.listed)
     updates_marks = any(hook.event in ("issues", "pull_request") for hook in hooks)
     is_own_edit = (
-        edit
-        and _get_account_id(edit.by) == window.me
-        and edit.at + SAME_ACTION_TOLERANCE_MS >= thread.read.updated_at
+        edit and _get_account_id(edit.by) == window.me and edit.at + SAME_ACTION_TOLERANCE_MS >= thread.read.updated_at
     )
-    has_changed = (
-        differs.body or differs.other or (thread.has_unexplained_update and not is_own_edit)
-    )
+    has_changed = differs.body or differs.other or (thread.has_unexplained_update and not is_own_edit)
     if (has_changed and not updates_item) or (differs.marks and not updates_marks):
         # GitHub does not say who pushed to a pull request
         sender = thread.item.json.get("user") if thread.pull and differs.marks else None
-        yield _build_item_webhook(
-            thread, None, thread.read.updated_at, {"action": "changed", "sender": sender}
-        )
+        yield _build_item_webhook(thread, None, thread.read.updated_at, {"action": "changed", "sender": sender})
 
 
 def build_relation_webhook(
@@ -229,11 +207,7 @@ def build_relation_webhook(
 
 
 def build_workflow_run_webhook(finished_run: ListEntry[WorkflowRun]) -> PolledWebhook:
-    payload = {
-        "action": "completed",
-        "workflow_run": finished_run.json,
-        "sender": finished_run.json.get("actor"),
-    }
+    payload = {"action": "completed", "workflow_run": finished_run.json, "sender": finished_run.json.get("actor")}
     name = f"run/{finished_run.read.id}/{finished_run.read.run_attempt}"
     return PolledWebhook(name, to_instant(finished_run.read.updated_at), "workflow_run", payload)
 
@@ -257,9 +231,7 @@ def merge_webhooks_by_time(hook_lists: list[list[PolledWebhook]]) -> list[Polled
     return [hook for *_, hook in sorted(dated, key=lambda entry: entry[:2])]
 
 
-def build_payload_envelope(
-    snapshot: RepositorySnapshot, installation: int, default_branch: str
-) -> Json:
+def build_payload_envelope(snapshot: RepositorySnapshot, installation: int, default_branch: str) -> Json:
     """Build the fields that all webhook payloads of a repository share."""
     repository = {
         "id": snapshot.id,
@@ -271,11 +243,7 @@ def build_payload_envelope(
         "default_branch": default_branch,
     }
     enterprise = {"id": snapshot.enterprise} if snapshot.enterprise else None
-    return {
-        "repository": repository,
-        "installation": {"id": installation},
-        "enterprise": enterprise,
-    }
+    return {"repository": repository, "installation": {"id": installation}, "enterprise": enterprise}
 
 
 def _build_body_webhooks(thread: ChangedThread, window: PollWindow) -> Iterator[PolledWebhook]:
@@ -291,9 +259,7 @@ def _build_body_webhooks(thread: ChangedThread, window: PollWindow) -> Iterator[
     editor = edit.by if edit is not None and _get_account_id(edit.by) != window.me else None
     edit_payload: Json = {"action": "edited", "sender": editor or author, "changes": {"body": {}}}
     if thread.new:
-        is_unedited = parsed_item.updated_at == parsed_item.created_at or (
-            node in window.edits and edit is None
-        )
+        is_unedited = parsed_item.updated_at == parsed_item.created_at or (node in window.edits and edit is None)
         may_run_commands = is_unedited and parsed_item.created_at >= window.commands
         payload = {"action": "opened", "sender": author} if may_run_commands else edit_payload
         hook = _build_item_webhook(thread, "opened", parsed_item.created_at, payload)
@@ -312,30 +278,17 @@ def _build_rename_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook]:
         if event.read.event == "renamed":
             actor = event.json.get("actor") or {}
             is_ambiguous = (thread.new or thread.differs.body) and actor.get("type") != "Bot"
-            payload = {
-                "action": "edited",
-                "sender": thread.item.json.get("user") if is_ambiguous else actor or None,
-            }
-            yield _build_item_webhook(
-                thread, f"event/{event.read.id}", to_instant(event.read.created_at), payload
-            )
+            payload = {"action": "edited", "sender": thread.item.json.get("user") if is_ambiguous else actor or None}
+            yield _build_item_webhook(thread, f"event/{event.read.id}", to_instant(event.read.created_at), payload)
 
 
 def _build_close_webhooks(thread: ChangedThread, window: PollWindow) -> Iterator[PolledWebhook]:
     """Yield the webhook for the closing of the item, if it was closed within the window."""
     closed_at = thread.read.closed_at
-    if (
-        thread.read.state is not ItemState.OPEN
-        and closed_at is not None
-        and closed_at >= window.since
-    ):
+    if thread.read.state is not ItemState.OPEN and closed_at is not None and closed_at >= window.since:
         close_events = [event.json for event in thread.events if event.read.event == "closed"]
-        sender = (
-            close_events[-1].get("actor") if close_events else thread.item.json.get("closed_by")
-        )
-        yield _build_item_webhook(
-            thread, f"closed@{closed_at}", closed_at, {"action": "closed", "sender": sender}
-        )
+        sender = close_events[-1].get("actor") if close_events else thread.item.json.get("closed_by")
+        yield _build_item_webhook(thread, f"closed@{closed_at}", closed_at, {"action": "closed", "sender": sender})
 
 
 def _build_issue_event_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook]:
@@ -356,9 +309,7 @@ def _build_issue_event_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook
         sender = event.json.get("assigner") or event.json.get("actor")
         subjects = {name: event.json.get(name) for name in ("label", "assignee")}
         payload = {"action": event.read.event, "sender": sender, **subjects}
-        yield _build_item_webhook(
-            thread, f"event/{event.read.id}", to_instant(event.read.created_at), payload
-        )
+        yield _build_item_webhook(thread, f"event/{event.read.id}", to_instant(event.read.created_at), payload)
 
 
 def _build_dismissal_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook]:
@@ -367,14 +318,10 @@ def _build_dismissal_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook]:
     """
     for review in thread.dismissed:
         payload = {"action": "dismissed", "pull_request": thread.item.json, "review": review.json}
-        yield PolledWebhook(
-            f"dismissed/{review.id}", thread.read.updated_at, "pull_request_review", payload
-        )
+        yield PolledWebhook(f"dismissed/{review.id}", thread.read.updated_at, "pull_request_review", payload)
 
 
-def _build_comment_webhook(
-    thread: ChangedThread, comment: PolledComment, window: PollWindow
-) -> PolledWebhook:
+def _build_comment_webhook(thread: ChangedThread, comment: PolledComment, window: PollWindow) -> PolledWebhook:
     """Build the webhook for a new or edited comment or review.
 
     The payload of an edit has no earlier text, so none of its commands run.
@@ -401,18 +348,11 @@ def _build_comment_webhook(
     listed = is_old and not is_edited
     unread = is_edited and not is_old
     return PolledWebhook(
-        name=name,
-        at=edited_at or comment.created_at,
-        event=event,
-        payload=payload,
-        listed=listed,
-        unread=unread,
+        name=name, at=edited_at or comment.created_at, event=event, payload=payload, listed=listed, unread=unread
     )
 
 
-def _build_item_webhook(
-    thread: ChangedThread, name: str | None, at: Instant, payload: Json
-) -> PolledWebhook:
+def _build_item_webhook(thread: ChangedThread, name: str | None, at: Instant, payload: Json) -> PolledWebhook:
     """Build an ``issues`` or ``pull_request`` webhook from ``payload`` and the item as it is now."""
     full_name = name and f"{thread.read.number}/{name}"
     if thread.pull is not None:

@@ -26,10 +26,7 @@ from bot.github.objects import to_instant
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.admission import (
-    filter_ecosystem_installations,
-    get_repository_selection,
-)
+from bot.orchestrator.inputs.admission import filter_ecosystem_installations, get_repository_selection
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.freshness import can_repo_change
@@ -107,10 +104,7 @@ class Poller(FeatureWorker):
         """
         polls = [served.poll for repo, served in self._repositories.items() if self._can_poll(repo)]
         issues_read_since = min((self._listed_at, *(poll.items_polled_at for poll in polls)))
-        other_poll_times = (
-            *(poll.other_lists_polled_at for poll in polls),
-            *self._ci_poll.list_poll_times(),
-        )
+        other_poll_times = (*(poll.other_lists_polled_at for poll in polls), *self._ci_poll.list_poll_times())
         return issues_read_since, min((issues_read_since, *other_poll_times))
 
     async def run(self) -> None:
@@ -149,32 +143,20 @@ class Poller(FeatureWorker):
         began = min(began, context.now)
         self._polling_began_at = Instant(began - began % 1_000)  # GitHub's times are whole seconds
         logged_until = context.state.reconciled
-        logged_until = (
-            self._polling_began_at
-            if is_beyond_clock_skew(logged_until, context.now)
-            else logged_until
-        )
+        logged_until = self._polling_began_at if is_beyond_clock_skew(logged_until, context.now) else logged_until
         self._resume_from = Instant(logged_until - pace.overlap)
         if pace.is_beside_webhooks:
-            self._resume_from = Instant(
-                max(self._polling_began_at, min(logged_until, context.now - pace.deletions))
-            )
+            self._resume_from = Instant(max(self._polling_began_at, min(logged_until, context.now - pace.deletions)))
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
         else:  # This entry tells `ecos doctor` that ecos last ran by polling.
-            await context.propose(
-                WebhookDeliveriesReconciled(context.state.reconciled), POLLING_PROGRESS_KEY
-            )
+            await context.propose(WebhookDeliveriesReconciled(context.state.reconciled), POLLING_PROGRESS_KEY)
         for repo in sorted(self._list_served_repositories()):
             self._add_repository(repo, self._resume_from)
         context.contact.request_check = self._request_outage_check
         context.contact.get_poll_times = self._get_poll_times
         context.watch_state(lambda state: state.repositories, self._relist_signal)
-        context.scheduler.start(
-            self._run_comparison_loop("relations", pace.relations, self._compare_relations)
-        )
-        context.scheduler.start(
-            self._run_comparison_loop("deletions", pace.deletions, self._detect_deletions)
-        )
+        context.scheduler.start(self._run_comparison_loop("relations", pace.relations, self._compare_relations))
+        context.scheduler.start(self._run_comparison_loop("deletions", pace.deletions, self._detect_deletions))
         if not pace.is_beside_webhooks:
             context.contact.is_paused = lambda: not self._may_send_requests()
             context.contact.on_write = self._activate_written_repository
@@ -210,18 +192,11 @@ class Poller(FeatureWorker):
                 for repository in reachable
                 if is_selected(selection, repository.to_candidate())
             }
-        summary = (
-            installations,
-            {repo: repository.to_snapshot() for repo, repository in listed.items()},
-        )
-        differs = missing.keys() - listed.keys() or not all(
-            map(self._matches_state, listed.values())
-        )
+        summary = (installations, {repo: repository.to_snapshot() for repo, repository in listed.items()})
+        differs = missing.keys() - listed.keys() or not all(map(self._matches_state, listed.values()))
         # A difference does not count right after a change of the state, since the list may lag behind that.
         is_regular_check = context.now >= self._listed_at + self._pace.repositories
-        if self._last_listing not in (None, summary) or (
-            differs and is_regular_check and context.has_surveyed
-        ):
+        if self._last_listing not in (None, summary) or (differs and is_regular_check and context.has_surveyed):
             context.request_survey()
         was_paused = not self._may_send_requests()
         self._last_listing = summary
@@ -266,26 +241,18 @@ class Poller(FeatureWorker):
     def _get_poll_times(self) -> dict[RepoId, Instant]:
         """Return when the issues of each polled repository were last read."""
         return {
-            repo: served.poll.items_polled_at
-            for repo, served in self._repositories.items()
-            if self._can_poll(repo)
+            repo: served.poll.items_polled_at for repo, served in self._repositories.items() if self._can_poll(repo)
         }
 
     def _add_repository(self, repo: RepoId, since: Instant) -> _PolledRepository:
         """Start polling ``repo`` for the changes from ``since`` on."""
-        poll = RepositoryPoll(
-            partial(self._make_import, repo), self._pace, since, self._polling_began_at
-        )
+        poll = RepositoryPoll(partial(self._make_import, repo), self._pace, since, self._polling_began_at)
         turns = schedule.PollSchedule(self._pace.quiet, self._pace.quiet_others)
-        served = self._repositories[repo] = _PolledRepository(
-            poll, WakeSignal(self._context.scheduler), turns
-        )
+        served = self._repositories[repo] = _PolledRepository(poll, WakeSignal(self._context.scheduler), turns)
         self._context.scheduler.start(self._run_poll_loop(repo, served))
         return served
 
-    async def _apply_repository_list(
-        self, listed: dict[RepoId, PushedRepository], *, is_first: bool
-    ) -> None:
+    async def _apply_repository_list(self, listed: dict[RepoId, PushedRepository], *, is_first: bool) -> None:
         """Start and stop polling repositories according to GitHub's list, and log the pushes that the list shows.
 
         A repository that is not listed keeps how far it was read, until the survey has removed it.
@@ -314,16 +281,11 @@ class Poller(FeatureWorker):
             if listed_repository.archived:
                 context.contact.poll_failures.pop(repo, None)
             if listed_repository.pushed_at is not None:
-                served.poll.changed_at = max(
-                    served.poll.changed_at, to_instant(listed_repository.pushed_at)
-                )
-            was_pushed = (
-                not is_first if before is None else before.pushed_at != listed_repository.pushed_at
-            )
+                served.poll.changed_at = max(served.poll.changed_at, to_instant(listed_repository.pushed_at))
+            was_pushed = not is_first if before is None else before.pushed_at != listed_repository.pushed_at
             if was_pushed and self._can_poll(repo) and not self._pace.is_beside_webhooks:
                 await served.poll.log_webhooks(
-                    self._make_import(repo),
-                    [build_push_webhook(listed_repository.default_branch, context.now)],
+                    self._make_import(repo), [build_push_webhook(listed_repository.default_branch, context.now)]
                 )
 
     def _reschedule_polls(self, *, wake: bool = False) -> None:
@@ -331,9 +293,7 @@ class Poller(FeatureWorker):
         repositories.
         """
         changed_at = {
-            repo: served.poll.changed_at
-            for repo, served in self._repositories.items()
-            if self._can_poll(repo)
+            repo: served.poll.changed_at for repo, served in self._repositories.items() if self._can_poll(repo)
         }
         affordable = self._context.count_affordable_reads(self._pace.per_minute)
         pace = schedule.limit_request_rate(self._pace, affordable)
@@ -387,10 +347,7 @@ class Poller(FeatureWorker):
         failures = 0
         while self._repositories.get(repo) is served:
             is_behind = served.is_outdated or self._needs_catch_up(repo)
-            due_at = max(
-                Instant(0) if is_behind else served.poll.compute_next_poll_time(served.turns),
-                served.again,
-            )
+            due_at = max(Instant(0) if is_behind else served.poll.compute_next_poll_time(served.turns), served.again)
             if not (self._may_send_requests() and self._can_poll(repo)):
                 await served.wake.wait()
             elif context.now < due_at:
@@ -419,18 +376,13 @@ class Poller(FeatureWorker):
                 started_at = self._context.now
                 served.is_outdated = False
                 await served.poll.poll(served.turns)
-                if (
-                    served.poll.changed_at > changed_before
-                    and served.turns.items != self._pace.active
-                ):
+                if served.poll.changed_at > changed_before and served.turns.items != self._pace.active:
                     self._reschedule_polls()
                 if not self._pace.is_beside_webhooks:
                     self._context.freshness.note_read(repo, started_at)
         finally:
             if self._waiting_polls:
-                next_poll = min(
-                    self._waiting_polls, key=lambda waiting: self._get_poll_rank(waiting[0])
-                )
+                next_poll = min(self._waiting_polls, key=lambda waiting: self._get_poll_rank(waiting[0]))
                 self._waiting_polls.remove(next_poll)
                 next_poll[1].set()
             else:
@@ -471,11 +423,7 @@ class Poller(FeatureWorker):
             return self._repositories[repo].compared.get(comparison_name, Instant(0)), shuffled
 
         while True:
-            repos = [
-                repo
-                for repo in self._repositories
-                if self._can_poll(repo) and repo not in context.state.imports
-            ]
+            repos = [repo for repo in self._repositories if self._can_poll(repo) and repo not in context.state.imports]
             gap = min(interval, HOUR) // max(len(repos), 1) if repos else self._pace.repositories
             await context.scheduler.sleep_until(Instant(context.now + gap))
             repo = min(filter(self._can_poll, repos), key=get_sort_key, default=None)
@@ -511,9 +459,7 @@ class Poller(FeatureWorker):
             await changed.wait()
             before = own_changes
             own_changes = list_own_changes(context.state)
-            for repo in sorted(
-                {pull.repo for pull, _ in own_changes - before} & self._repositories.keys()
-            ):
+            for repo in sorted({pull.repo for pull, _ in own_changes - before} & self._repositories.keys()):
                 self._repositories[repo].is_outdated = True
                 self._repositories[repo].wake.set()
 
@@ -523,21 +469,11 @@ class Poller(FeatureWorker):
         ci_poll = self._ci_poll
         while True:
             await context.scheduler.sleep_until(Instant(context.now + self._pace.active))
-            if (
-                not context.state.links_of
-                or not self._may_send_requests()
-                or self._is_request_budget_spent()
-            ):
+            if not context.state.links_of or not self._may_send_requests() or self._is_request_budget_spent():
                 continue
-            polls = {
-                repo: served.poll
-                for repo, served in self._repositories.items()
-                if self._can_poll(repo)
-            }
+            polls = {repo: served.poll for repo, served in self._repositories.items() if self._can_poll(repo)}
             if target := ci_poll.pick_next_commit(context.state, polls, self._pace, context.now):
-                job = partial(
-                    ci_poll.poll_commit, self._make_import(target.repo), polls[target.repo], target
-                )
+                job = partial(ci_poll.poll_commit, self._make_import(target.repo), polls[target.repo], target)
                 await self._try_job(target.repo, job)
 
     async def _compare_relations(self, repo: RepoId) -> None:
@@ -570,10 +506,7 @@ class Poller(FeatureWorker):
 
     def _is_request_budget_spent(self) -> bool:
         """Return whether polling has used its share of the rate limit within the last hour."""
-        while (
-            self._counted_request_times
-            and self._counted_request_times[0] <= self._context.now - HOUR
-        ):
+        while self._counted_request_times and self._counted_request_times[0] <= self._context.now - HOUR:
             self._counted_request_times.popleft()
         return len(self._counted_request_times) >= MAX_COUNTED_REQUESTS_PER_HOUR
 
@@ -593,11 +526,7 @@ class Poller(FeatureWorker):
     async def send(self, call: Call) -> Outcome:
         """Send ``call`` in the background, and record it if it counts against the rate limit."""
         outcome = await self._context.send(call, background=True)
-        if (
-            isinstance(outcome, GitHubAnswer)
-            and outcome.is_counted_by_rate_limit
-            and call.installation is not None
-        ):
+        if isinstance(outcome, GitHubAnswer) and outcome.is_counted_by_rate_limit and call.installation is not None:
             self._counted_request_times.append(self._context.now)
         return outcome
 
@@ -608,9 +537,7 @@ class Poller(FeatureWorker):
         for job in jobs:
             await job()
 
-    async def prefetch_named_repositories(
-        self, home: RepositorySnapshot, texts: Iterable[str]
-    ) -> None:
+    async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Do nothing, since the survey has found all repositories that ``texts`` may name."""
 
     def should_skip_refused_list(self, what: str) -> bool:

@@ -33,9 +33,7 @@ async def check_token_scopes(send: Send) -> list[PreflightFinding]:
     return [] if scopes is None else find_missing_scopes(scopes)
 
 
-async def check_app_permissions(
-    send: Send, installation: InstallationId, owner: str
-) -> list[PreflightFinding]:
+async def check_app_permissions(send: Send, installation: InstallationId, owner: str) -> list[PreflightFinding]:
     """Check that ``owner`` has granted the App what a merge needs."""
     outcome = await send(Call(None, "GET", f"{INSTALLATIONS_PATH}/{installation}"))
     granted = reader.parse_answer(outcome, _GrantedPermissions, "an installation").permissions

@@ -1,13 +1,6 @@
 """Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
 
-from bot.features.preflight.report import (
-    BaseTest,
-    CommandOffer,
-    PlannedAgent,
-    Preflight,
-    PreflightFinding,
-    Problem,
-)
+from bot.features.preflight.report import BaseTest, CommandOffer, PlannedAgent, Preflight, PreflightFinding, Problem
 from bot.record.plain import to_plain
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
@@ -24,14 +17,10 @@ def _render(macro: str, language: Language, **values: str) -> str:
 def describe_finding(finding: PreflightFinding, language: Language = Language.ENGLISH) -> str:
     """Say what was found, and what to do about it."""
     detail = " ".join(finding.detail.split()).removesuffix(".")
-    return _render(
-        "finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail
-    )
+    return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
 
 
-def describe_command_offer(
-    finding: PreflightFinding, offer: CommandOffer | None, language: Language
-) -> str | None:
+def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None, language: Language) -> str | None:
     """Say what ``offer`` proposes for a repository without tests, or return None if it is not about ``finding``."""
     name = finding.subject
     if offer is None or finding.problem is not Problem.NO_TESTS:

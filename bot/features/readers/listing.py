@@ -24,27 +24,21 @@ async def fetch_reader_change(repository: Repository, send: Send) -> RepositoryC
         collaborators = await _fetch_collaborators(repository, send)
     except reader.NotOffered:
         assert repository.installation is not None, "only served repositories are asked"
-        if repository.readers and await may_be_out_of_reach(
-            send, repository.installation, repository.snapshot.name
-        ):
+        if repository.readers and await may_be_out_of_reach(send, repository.installation, repository.snapshot.name):
             raise  # the survey decides
         collaborators = set()
     # Only a personal account is in its own list. That of an organization may lack members.
     readers = tuple(sorted(collaborators)) if repository.snapshot.owner in collaborators else ()
     if readers == repository.readers:
         return None
-    return RepositoryChanged(
-        build_import_source(repository, NOBODY), RepositoryChange.CHANGED, readers=readers
-    )
+    return RepositoryChanged(build_import_source(repository, NOBODY), RepositoryChange.CHANGED, readers=readers)
 
 
 async def _fetch_collaborators(repository: Repository, send: Send) -> set[UserId]:
     """Fetch all pages of the repository's collaborators. The client makes each request conditional."""
     assert repository.installation is not None, "only served repositories are asked"
     collaborators: set[UserId] = set()
-    call: Call | None = reader.build_collaborators_call(
-        repository.installation, repository.snapshot.name
-    )
+    call: Call | None = reader.build_collaborators_call(repository.installation, repository.snapshot.name)
     while call is not None:
         outcome = await send(call)
         is_cached = isinstance(outcome, GitHubAnswer) and not outcome.is_counted_by_rate_limit

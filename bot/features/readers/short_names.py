@@ -6,11 +6,7 @@ from collections.abc import Iterator
 from bot.frozen import replace
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs.name_lookup import build_name_resolver
-from bot.orchestrator.inputs.texts_to_reread import (
-    ENTRIES_PER_SEARCH,
-    REVEALED_DELIVERY,
-    build_reread_from_entry,
-)
+from bot.orchestrator.inputs.texts_to_reread import ENTRIES_PER_SEARCH, REVEALED_DELIVERY, build_reread_from_entry
 from bot.record import codec
 from bot.record.inbound import TextRereadDue
 from bot.record.link import Origin
@@ -27,9 +23,7 @@ _SHORT_NAME = re.compile(r"(?<![\w./-])([\w.-]{1,100})[`* \u00a0\u202f]{0,4}#([1
 
 def find_short_name_references(text: str, written_in: RepoId, state: State) -> set[IssueId]:
     """Find the items of other, non-public repositories to which ``text`` refers by a short name such as ``vault#7``."""
-    all_names = replace(
-        build_name_resolver(state.repositories[written_in].snapshot, state), where=None
-    )
+    all_names = replace(build_name_resolver(state.repositories[written_in].snapshot, state), where=None)
     items = set()
     for word, number in _SHORT_NAME.findall(text):
         name = all_names.resolve_name(word.casefold())
@@ -72,10 +66,7 @@ def find_revealed_texts(
             )
             if revealed:
                 source = replace(text_due.source, delivery=REVEALED_DELIVERY)
-                yield (
-                    f"{REVEALED_DELIVERY}:{text_id}:{revealed[0]}",
-                    replace(text_due, source=source),
-                )
+                yield (f"{REVEALED_DELIVERY}:{text_id}:{revealed[0]}", replace(text_due, source=source))
 
 
 def is_policy_inherited(state: State, history: HistoryReader) -> bool:

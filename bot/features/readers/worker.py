@@ -128,11 +128,7 @@ class ReaderWatcher(FeatureWorker):
         """Return whether ``repo`` is private, served and not cut off, and the policy has ``trust_same_readers``."""
         state = self._context.state
         repository = state.repositories.get(repo)
-        if (
-            not state.policy.trust_same_readers
-            or repository is None
-            or repository.installation is None
-        ):
+        if not state.policy.trust_same_readers or repository is None or repository.installation is None:
             return False
         is_private = repository.snapshot.visibility is Visibility.PRIVATE
         return is_private and not state.is_inaccessible(repository)
@@ -145,16 +141,10 @@ class ReaderWatcher(FeatureWorker):
         context = self._context
         started_at = context.now
         self._update_watched_repositories()
-        due = [
-            repo
-            for repo in sorted(written_in & self._fetch_times.keys())
-            if not self._is_list_fresh(repo)
-        ]
+        due = [repo for repo in sorted(written_in & self._fetch_times.keys()) if not self._is_list_fresh(repo)]
         # The rotation lets writes go first, or the number of hidden repositories would affect their order.
         if self._fetch_times and self._next_rotation_at <= started_at and not written_in:
-            self._next_rotation_at = Instant(
-                started_at + self._rotation_period_ms // len(self._fetch_times)
-            )
+            self._next_rotation_at = Instant(started_at + self._rotation_period_ms // len(self._fetch_times))
             due.append(min(self._fetch_times, key=lambda repo: self._fetch_times[repo].asked_at))
         requested: set[RepoId] = set()
         while not context.contact.is_offline:
@@ -164,9 +154,7 @@ class ReaderWatcher(FeatureWorker):
                 return
             requested.update(batch)
             reads = [self._refresh_list(repo, started_at) for repo in batch]
-            if (await context.scheduler.run_concurrently(reads)).count(
-                False
-            ) == MAX_CONCURRENT_FETCHES:
+            if (await context.scheduler.run_concurrently(reads)).count(False) == MAX_CONCURRENT_FETCHES:
                 return
 
     @property
@@ -190,9 +178,7 @@ class ReaderWatcher(FeatureWorker):
         for too long.
         """
         now = self._context.now
-        valid_from = max(
-            self._context.active_since, self._changed_at, now - 2 * self._rotation_period_ms
-        )
+        valid_from = max(self._context.active_since, self._changed_at, now - 2 * self._rotation_period_ms)
         return [
             repo
             for repo, times in self._fetch_times.items()

@@ -13,9 +13,7 @@ from bot.vocabulary import IssueId
 
 def shows_repository_of(item: IssueId, state: State, master: IssueId) -> bool:
     """Return whether the roll-up of ``master`` may show the repository of ``item``, since work there is linked."""
-    return any(
-        get_other_end(link, master).repo == item.repo for link in state.links_of.get(master, ())
-    )
+    return any(get_other_end(link, master).repo == item.repo for link in state.links_of.get(master, ()))
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

@@ -19,9 +19,7 @@ async def write_roll_up(task: WriteTask) -> WriteResult:
     return await update_maintained_comment(task, _pin_after_write)
 
 
-async def _pin_after_write(
-    task: WriteTask, result: WriteResult, own_comments: Found
-) -> WriteResult:
+async def _pin_after_write(task: WriteTask, result: WriteResult, own_comments: Found) -> WriteResult:
     """Pin the comment that was just written, and add the outcome of that to ``result``.
 
     If pinning must wait, the retry finds the comment before it writes.

@@ -43,44 +43,30 @@ class PlanSummary:
         self.open_tasks = list_unticked_tasks_by_plan(item, work)
         by_status = group_by_status(find_remaining_items(item, work), work)
         blocked = [
-            _build_blocked_item(blocked_item, audience)
-            for blocked_item in by_status.list_with_status(Status.BLOCKED)
+            _build_blocked_item(blocked_item, audience) for blocked_item in by_status.list_with_status(Status.BLOCKED)
         ]
-        self.waits = tuple(
-            sorted(blocked, key=lambda blocked_item: (blocked_item.since, blocked_item.item))
-        )
+        self.waits = tuple(sorted(blocked, key=lambda blocked_item: (blocked_item.since, blocked_item.item)))
         """The blocked items, with the one that has waited longest first."""
         self.in_progress = tuple(sorted(by_status.list_with_status(*TAKEN_STATUSES)))
         """The items that are in progress or in review."""
         self.on_hold = tuple(sorted(by_status.list_with_status(Status.ON_HOLD)))
         self.ready = tuple(rank.item for rank in by_status.ready)
         """The items that are ready to be worked on, the best first."""
-        direct_dependents = Counter(
-            blocker for blocked_item in blocked for blocker in blocked_item.blockers
-        )
-        self.awaited = direct_dependents | Counter(
-            {rank.item: rank.frees for rank in by_status.ready}
-        )
+        direct_dependents = Counter(blocker for blocked_item in blocked for blocker in blocked_item.blockers)
+        self.awaited = direct_dependents | Counter({rank.item: rank.frees for rank in by_status.ready})
         """For each item, how many items wait for it."""
 
     @property
     def open(self) -> tuple[IssueId, ...]:
         """All open items: the blocked ones, those in progress, those on hold, and the ready ones."""
-        return (
-            *(blocked_item.item for blocked_item in self.waits),
-            *self.in_progress,
-            *self.on_hold,
-            *self.ready,
-        )
+        return (*(blocked_item.item for blocked_item in self.waits), *self.in_progress, *self.on_hold, *self.ready)
 
     @property
     def indirect(self) -> bool:
         """Whether the lists show more than the plan's own open pieces: blockers, or the work of inner plans."""
         if any(tasks for plan, tasks in self.open_tasks.items() if plan != self.item):
             return True
-        return len(self.open) > sum(
-            bool(piece.items) for piece in self.progress.list_pieces_with_status(None)
-        )
+        return len(self.open) > sum(bool(piece.items) for piece in self.progress.list_pieces_with_status(None))
 
     def count_by_status(self) -> dict[str, int]:
         """Return the numbers for the heading of a roll-up, by name.
@@ -107,9 +93,7 @@ class PlanSummary:
         and all unticked ones.
         """
         ticked = [task for task in self.progress.counted_tasks if task.ticked]
-        unticked = (
-            audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items()
-        )
+        unticked = (audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items())
         return audience.get_entry_texts(self.item, ticked), [*chain.from_iterable(unticked)]
 
     def list_ended_pieces(self, end: Status) -> Pieces:
@@ -134,29 +118,21 @@ class RollupData(PlanSummary):
         links = audience.list_visible_links(item)
         counted_items = self.progress.items
         links_by_item = {get_other_end(link, item): link for link in reversed(links)}
-        mentions = {
-            get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)
-        }
+        mentions = {get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)}
         listed_items = counted_items.union(self.open)
         relation_counts = _count_mirrorable_links(item, links)
         self.related = {
-            linked_item: link
-            for linked_item, link in links_by_item.items()
-            if linked_item not in listed_items
+            linked_item: link for linked_item, link in links_by_item.items() if linked_item not in listed_items
         }
         """The linked items that are not shown as the plan's work, each with its link."""
         self.mentions = tuple(sorted(mentions - links_by_item.keys()))
         """The items that only unconfirmed links join to the plan."""
-        self.failing = _find_failed_runs(
-            counted_items & links_by_item.keys(), links_by_item, audience
-        )
+        self.failing = _find_failed_runs(counted_items & links_by_item.keys(), links_by_item, audience)
         """The linked pull requests and the default branches (number 0) where workflows fail, each with the
         failed runs.
         """
         self.crowded = {
-            relation: count
-            for relation, count in relation_counts.items()
-            if count > MAX_RELATIONS_PER_ISSUE[relation]
+            relation: count for relation, count in relation_counts.items() if count > MAX_RELATIONS_PER_ISSUE[relation]
         }
         """For each relation of which the plan has more links than GitHub allows, the number of those links."""
 
@@ -168,13 +144,8 @@ class RollupData(PlanSummary):
 
 def _count_mirrorable_links(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:
     """Count the parts and the dependencies of ``item`` that GitHub could show as native relations."""
-    mirrorable = {
-        (Relation.PART_OF, False),
-        (Relation.DEPENDS_ON, True),
-    }  # and whether it is the source
-    return Counter(
-        link.relation for link in links if (link.relation, link.source == item) in mirrorable
-    )
+    mirrorable = {(Relation.PART_OF, False), (Relation.DEPENDS_ON, True)}  # and whether it is the source
+    return Counter(link.relation for link in links if (link.relation, link.source == item) in mirrorable)
 
 
 def _find_failed_runs(
@@ -186,9 +157,7 @@ def _find_failed_runs(
         (
             item,
             tuple(
-                run
-                for run in list_latest_failed_runs(audience.state, item)
-                if not _is_dependabot_run(run, audience)
+                run for run in list_latest_failed_runs(audience.state, item) if not _is_dependabot_run(run, audience)
             ),
         )
         for item in sorted({*branches, *linked})
@@ -206,15 +175,8 @@ def _build_blocked_item(item: IssueId, audience: Audience) -> Wait:
     """Return the blocked ``item`` with its blockers and the time since which it has been waiting."""
     blockers = sorted(audience.work.find_blockers(item), key=lambda blocker: blocker.item)
     links = audience.state.links
-    times = [
-        max(links[blocker.link].began_at, audience.get_state_change_time(blocker.item))
-        for blocker in blockers
-    ]
+    times = [max(links[blocker.link].began_at, audience.get_state_change_time(blocker.item)) for blocker in blockers]
     unresolved = audience.work.list_unresolved_blocker_references(item)
     times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
-    return Wait(
-        item,
-        tuple(blocker.item for blocker in blockers),
-        max(since, audience.get_state_change_time(item)),
-    )
+    return Wait(item, tuple(blocker.item for blocker in blockers), max(since, audience.get_state_change_time(item)))

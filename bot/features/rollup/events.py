@@ -8,12 +8,7 @@ from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import compute_work_transition
-from bot.work.plan import (
-    PlanProgress,
-    compute_progress,
-    find_items_that_pull_solves_or_mentions,
-    is_pull_request,
-)
+from bot.work.plan import PlanProgress, compute_progress, find_items_that_pull_solves_or_mentions, is_pull_request
 from bot.work.reasons import Status
 from bot.work.status import WorkModel
 
@@ -55,21 +50,12 @@ def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
         for position in range(len(repos) + 1):
             seen = frozenset(repos[position : position + 1])
             yield from _list_changes_for_readers(
-                item,
-                before.get_sums(seen),
-                after.get_sums(seen),
-                seen=seen,
-                unseen=frozenset(repos[:position]),
+                item, before.get_sums(seen), after.get_sums(seen), seen=seen, unseen=frozenset(repos[:position])
             )
 
 
 def _list_changes_for_readers(
-    plan: IssueId,
-    before: _Sums,
-    after: _Sums,
-    *,
-    seen: frozenset[RepoId],
-    unseen: frozenset[RepoId],
+    plan: IssueId, before: _Sums, after: _Sums, *, seen: frozenset[RepoId], unseen: frozenset[RepoId]
 ) -> Iterator[Change]:
     """Yield the progress events for the readers who see all repositories in ``seen`` and none in ``unseen``."""
     changed_repos = [
@@ -92,11 +78,7 @@ def _find_affected_plans(items: Collection[IssueId], work: WorkModel) -> list[Is
     """Return the master issues among ``items``, and those in which a pull request may now solve another piece."""
     pulls = (item for item in items if find_items_that_pull_solves_or_mentions(item, work))
     candidates = {*items}.union(*map(work.find_containing_items, pulls))
-    return (
-        sorted(item for item in candidates & work.masters if item in work.state.items)
-        if candidates
-        else []
-    )
+    return sorted(item for item in candidates & work.masters if item in work.state.items) if candidates else []
 
 
 def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
@@ -109,17 +91,12 @@ def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
     seen_progress = compute_progress(plan, work)
     known_repos = {item.repo for item in work.items_read_so_far} & {*state.repositories}
     other_repos = (state.repositories[repo].snapshot for repo in known_repos - {plan.repo})
-    hidden_repos = {
-        snapshot.id for snapshot in other_repos if snapshot.visibility is not Visibility.PUBLIC
-    }
+    hidden_repos = {snapshot.id for snapshot in other_repos if snapshot.visibility is not Visibility.PUBLIC}
 
     def compute_progress_seeing(*extra_repos: RepoId) -> PlanProgress:
         """Compute the progress as a reader who sees the public repositories, the plan's own, and ``extra_repos``."""
         return compute_progress(
-            plan,
-            WorkModel(
-                state, (known_repos - hidden_repos).union(extra_repos, (plan.repo,)).__contains__
-            ),
+            plan, WorkModel(state, (known_repos - hidden_repos).union(extra_repos, (plan.repo,)).__contains__)
         )
 
     are_independent = not hidden_repos or _are_pieces_independent(plan, work)
@@ -143,9 +120,7 @@ def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
     without_checkboxes = {"done": done.copy(), "total": total.copy()}
     without_checkboxes["done"][plan.repo] -= checkboxes.done
     without_checkboxes["total"][plan.repo] -= checkboxes.total
-    return _PieceCounts(
-        {"done": done, "total": total}, without_checkboxes, frozenset(sub_issue_repos)
-    )
+    return _PieceCounts({"done": done, "total": total}, without_checkboxes, frozenset(sub_issue_repos))
 
 
 def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:
@@ -162,10 +137,7 @@ def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:
     return all(
         other.repo == item.repo
         for item in dropped_or_pulls
-        for other in (
-            *work.get_neighbours(item).originals,
-            *find_items_that_pull_solves_or_mentions(item, work),
-        )
+        for other in (*work.get_neighbours(item).originals, *find_items_that_pull_solves_or_mentions(item, work))
     )
 
 

@@ -13,12 +13,7 @@ from bot.features.rollup.write_planning import (
     render_roll_up_preview,
 )
 from bot.github.writes.maintained_comment import settle_maintained_comment
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import RefreshItemAspect
@@ -36,15 +31,11 @@ ROLLUP = Feature(
             settle=settle_maintained_comment,
             describe=lambda action, log: f"update the roll-up of {log.format_item(action.item)}",
             worded=prepare_roll_up_task,
-            shown=lambda action, audience: (
-                layout.render_roll_up(action.item, audience) or "(no link to show)"
-            ),
+            shown=lambda action, audience: layout.render_roll_up(action.item, audience) or "(no link to show)",
             rested=compute_earliest_write_time,
         ),
     ),
-    maintained_aspects=(
-        MaintainedAspect(ROLL_UP_ASPECT, lambda done: done.comment is not None, comment=True),
-    ),
+    maintained_aspects=(MaintainedAspect(ROLL_UP_ASPECT, lambda done: done.comment is not None, comment=True),),
     decision_inputs=(NEEDS,),
     final_rules=(list_roll_up_refreshes,),
     follow_ups=(FollowUp(detect_outdated_roll_up, ROLL_UP_ASPECT),),

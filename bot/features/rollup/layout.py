@@ -23,11 +23,7 @@ from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.work.endings import is_dropped
-from bot.work.plan import (
-    compute_progress,
-    is_plan_open_with_all_work_done,
-    list_entries_keeping_plan_open,
-)
+from bot.work.plan import compute_progress, is_plan_open_with_all_work_done, list_entries_keeping_plan_open
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.texts import render_reason, render_reasons, render_status, render_who_took_issue
 
@@ -53,10 +49,7 @@ PROGRESS_BAR_WIDTH = 12
 
 
 def render_roll_up(
-    item: IssueId,
-    audience: Audience,
-    changed_at: Instant | None = None,
-    proposal: str | None = None,
+    item: IssueId, audience: Audience, changed_at: Instant | None = None, proposal: str | None = None
 ) -> str | None:
     """Render the roll-up comment of ``item``, dated ``changed_at`` or now. Return ``None`` if there is nothing to show.
 
@@ -66,16 +59,12 @@ def render_roll_up(
     if data.is_empty:
         return proposal
     texts = TEXTS[audience.language]
-    ticked = audience.get_entry_texts(
-        item, [task for task in data.progress.counted_tasks if task.ticked]
-    )
+    ticked = audience.get_entry_texts(item, [task for task in data.progress.counted_tasks if task.ticked])
     ticked_uncounted = audience.get_entry_texts(item, data.progress.ticked_uncounted_tasks)
     done = data.progress.done
     dropped = data.progress.dropped
     parts = (
-        _render_heading(
-            data, audience, texts, changed_at or audience.now or audience.state.recorded_at
-        ),
+        _render_heading(data, audience, texts, changed_at or audience.now or audience.state.recorded_at),
         _render_master_status(item, audience, texts),
         _render_items_with_remarks(texts.in_progress(), data.in_progress, audience, texts),
         _render_blocked_table(data, audience, texts),
@@ -84,10 +73,7 @@ def render_roll_up(
         _render_cycles(data, audience, texts),
         _render_ready_items(data, audience, texts),
         _render_titled_list(
-            texts.tasks(),
-            _render_open_task_rows(data, audience, texts),
-            data.count_by_status()["tasks"],
-            texts,
+            texts.tasks(), _render_open_task_rows(data, audience, texts), data.count_by_status()["tasks"], texts
         ),
         _render_collapsed_section(
             texts.done(count=done),
@@ -101,9 +87,7 @@ def render_roll_up(
             len(ticked_uncounted),
             texts,
         ),
-        _render_collapsed_section(
-            texts.dropped(count=dropped), _render_dropped_rows(data, audience), dropped, texts
-        ),
+        _render_collapsed_section(texts.dropped(count=dropped), _render_dropped_rows(data, audience), dropped, texts),
         _render_collapsed_section(
             texts.related(count=len(data.related)),
             _render_related_rows(data, audience, texts),
@@ -112,9 +96,7 @@ def render_roll_up(
         ),
         _render_mentions(data, audience, texts),
         *(
-            texts.crowded(
-                relation=relation.value, most=MAX_RELATIONS_PER_ISSUE[relation], count=count
-            )
+            texts.crowded(relation=relation.value, most=MAX_RELATIONS_PER_ISSUE[relation], count=count)
             for relation, count in data.crowded.items()
         ),
         _render_dependency_graph(data, audience, texts),
@@ -123,9 +105,7 @@ def render_roll_up(
     return "\n\n".join(part for part in parts if part)
 
 
-def _render_heading(
-    data: RollupData, audience: Audience, texts: TemplateMacros, changed_at: Instant
-) -> str:
+def _render_heading(data: RollupData, audience: Audience, texts: TemplateMacros, changed_at: Instant) -> str:
     """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date."""
     counts = data.count_by_status()
     filled = counts["done"] * PROGRESS_BAR_WIDTH // max(1, counts["total"])
@@ -153,15 +133,9 @@ def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacr
             for entry, words in zip(entries, audience.get_entry_texts(item, entries), strict=True)
         )
         return _render_titled_list(texts.loose_ends(), rows, len(entries), texts)
-    reasons = [
-        reason
-        for reason in work.explain_status(item).reasons
-        if STATUS_BY_REASON[reason.why] is Status.BLOCKED
-    ]
+    reasons = [reason for reason in work.explain_status(item).reasons if STATUS_BY_REASON[reason.why] is Status.BLOCKED]
     if reasons:
-        return texts.blocked(
-            reasons=render_reasons(reasons, audience.render_item_link, audience.language)
-        )
+        return texts.blocked(reasons=render_reasons(reasons, audience.render_item_link, audience.language))
     return ""
 
 
@@ -177,14 +151,10 @@ def _render_blocked_table(data: RollupData, audience: Audience, texts: TemplateM
 
 def _render_blocked_row(blocked_item: Wait, audience: Audience, texts: TemplateMacros) -> str:
     names = [
-        texts.blocker(
-            name=audience.render_item_link(blocker), dropped=is_dropped(blocker, audience.state)
-        )
+        texts.blocker(name=audience.render_item_link(blocker), dropped=is_dropped(blocker, audience.state))
         for blocker in blocked_item.blockers[:MAX_NAMES_PER_ROW]
     ]
-    causes = texts.some(
-        names=Markdown(", ").join(names), more=len(blocked_item.blockers) - len(names)
-    )
+    causes = texts.some(names=Markdown(", ").join(names), more=len(blocked_item.blockers) - len(names))
     item = _render_item(blocked_item.item, audience, MAX_TABLE_TITLE_LENGTH) + _render_remarks(
         blocked_item.item, audience, texts
     )
@@ -216,9 +186,7 @@ def _render_failing_workflows(data: RollupData, audience: Audience, texts: Templ
 def _render_workflow_link(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
     """Render the name of the workflow, with a link to the workflow run."""
     words = audience.words(run.name) if run.name else None
-    name = TEXTS[audience.language].workflow(
-        name=truncate_line((words or "").strip(), MAX_WORKFLOW_NAME_LENGTH)
-    )
+    name = TEXTS[audience.language].workflow(name=truncate_line((words or "").strip(), MAX_WORKFLOW_NAME_LENGTH))
     if audience.where is None:
         return name
     repo_name = audience.state.repositories[repo].snapshot.name
@@ -239,20 +207,11 @@ def _render_cycles(data: RollupData, audience: Audience, texts: TemplateMacros) 
 
     paths = [
         path
-        for successors in (
-            lambda item: (blocker.item for blocker in work.find_blockers(item)),
-            work.find_parents,
-        )
-        for path in find_cycles(
-            shown_items, partial(_list_successors_within, successors, shown_items)
-        )
+        for successors in (lambda item: (blocker.item for blocker in work.find_blockers(item)), work.find_parents)
+        for path in find_cycles(shown_items, partial(_list_successors_within, successors, shown_items))
     ]
     rows = (f"- {render_path(path)}" for path in paths)
-    return (
-        f"{texts.circles()}\n\n{_render_rows_with_overflow(rows, len(paths), texts)}"
-        if paths
-        else ""
-    )
+    return f"{texts.circles()}\n\n{_render_rows_with_overflow(rows, len(paths), texts)}" if paths else ""
 
 
 def _list_successors_within(
@@ -262,13 +221,8 @@ def _list_successors_within(
     return (successor for successor in sorted(successors(item)) if successor in allowed_items)
 
 
-def _render_items_with_remarks(
-    title: str, items: Sequence[IssueId], audience: Audience, texts: TemplateMacros
-) -> str:
-    rows = (
-        f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}"
-        for item in items
-    )
+def _render_items_with_remarks(title: str, items: Sequence[IssueId], audience: Audience, texts: TemplateMacros) -> str:
+    rows = (f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}" for item in items)
     return _render_titled_list(title, rows, len(items), texts)
 
 
@@ -291,11 +245,7 @@ def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) ->
             remarks.append(render_status(Status.IN_REVIEW, audience.language))
         elif reason.why is ReasonKind.ORDER and reason.plan:
             remarks.append(texts.by_order(plan=audience.render_item_link(reason.plan)))
-        elif reason.why not in (
-            ReasonKind.WAITS,
-            ReasonKind.WAITS_FOR_DROPPED,
-            ReasonKind.OPEN_PARTS,
-        ):
+        elif reason.why not in (ReasonKind.WAITS, ReasonKind.WAITS_FOR_DROPPED, ReasonKind.OPEN_PARTS):
             remarks.append(render_reason(reason, audience.render_item_link, audience.language))
     return Markdown("").join(Markdown(" · ") + remark for remark in remarks)
 
@@ -329,16 +279,11 @@ def _render_dropped_rows(data: RollupData, audience: Audience) -> Iterator[str]:
 
 def _render_piece(items: Sequence[IssueId], audience: Audience, texts: TemplateMacros) -> str:
     """Render the items of one piece of work: the first with its title, and a few more by name."""
-    names = [
-        _render_item(items[0], audience),
-        *map(audience.render_item_link, items[1:MAX_NAMES_PER_ROW]),
-    ]
+    names = [_render_item(items[0], audience), *map(audience.render_item_link, items[1:MAX_NAMES_PER_ROW])]
     return texts.some(names=Markdown(", ").join(names), more=len(items) - len(names))
 
 
-def _render_open_task_rows(
-    data: RollupData, audience: Audience, texts: TemplateMacros
-) -> Iterator[str]:
+def _render_open_task_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
     for plan, tasks in data.open_tasks.items():
         for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
             render_task = texts.not_found if task.unresolved else texts.task
@@ -350,17 +295,11 @@ def _render_task_rows(tasks: Iterable[str], texts: TemplateMacros) -> Iterator[s
     return (f"- {texts.task(words=truncate_line(words, MAX_TITLE_LENGTH))}" for words in tasks)
 
 
-def _render_related_rows(
-    data: RollupData, audience: Audience, texts: TemplateMacros
-) -> Iterator[str]:
-    for related_item, link in sorted(
-        data.related.items(), key=lambda pair: (pair[1].relation, pair[0])
-    ):
+def _render_related_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
+    for related_item, link in sorted(data.related.items(), key=lambda pair: (pair[1].relation, pair[0])):
         item_state = audience.get_item_state(related_item)
         suffix = f" · {CORE[audience.language].state(value=item_state.value)}" if item_state else ""
-        title = truncate_line(
-            (audience.get_title_text(related_item) or "").strip(), MAX_TITLE_LENGTH
-        )
+        title = truncate_line((audience.get_title_text(related_item) or "").strip(), MAX_TITLE_LENGTH)
         yield f"- {texts.item(name=render_link_phrase(data.item, link, audience), title=title)}{suffix}"
 
 
@@ -380,22 +319,14 @@ def _render_dependency_graph(data: RollupData, audience: Audience, texts: Templa
     nodes: dict[IssueId, None] = {}
     drawn_count = 0
     for blocked_item in data.waits:
-        extended_nodes = {
-            **nodes,
-            blocked_item.item: None,
-            **dict.fromkeys(blocked_item.blockers[:MAX_NAMES_PER_ROW]),
-        }
+        extended_nodes = {**nodes, blocked_item.item: None, **dict.fromkeys(blocked_item.blockers[:MAX_NAMES_PER_ROW])}
         if len(extended_nodes) > MAX_GRAPH_NODES:
             break
         nodes = extended_nodes
         drawn_count = drawn_count + 1
     if not nodes:
         return ""
-    edges = (
-        (item, dependency.item)
-        for item in nodes
-        for dependency in audience.work.find_blockers(item)
-    )
+    edges = ((item, dependency.item) for item in nodes for dependency in audience.work.find_blockers(item))
     links = [Link(item, Relation.DEPENDS_ON, blocker) for item, blocker in edges]
     block = mermaid.render_item_flowchart([*nodes], links, audience)
     left_out = len(data.waits) - drawn_count
@@ -403,9 +334,7 @@ def _render_dependency_graph(data: RollupData, audience: Audience, texts: Templa
     return f"<details><summary>{texts.graph()}</summary>\n\n{block}{more_waits}\n\n</details>"
 
 
-def _render_item(
-    item: IssueId, audience: Audience, max_title_length: int = MAX_TITLE_LENGTH
-) -> Markdown:
+def _render_item(item: IssueId, audience: Audience, max_title_length: int = MAX_TITLE_LENGTH) -> Markdown:
     """Render the name of ``item`` with its title. The title is missing once it is erased."""
     title = truncate_line((audience.get_title_text(item) or "").strip(), max_title_length)
     return TEXTS[audience.language].item(name=audience.render_item_link(item), title=title)
@@ -416,20 +345,14 @@ def _render_titled_list(title: str, rows: Iterator[str], count: int, texts: Temp
     return f"{title}\n\n{_render_rows_with_overflow(rows, count, texts)}" if count else ""
 
 
-def _render_rows_with_overflow(
-    rows: Iterator[str], count: int, texts: TemplateMacros, table_header: str = ""
-) -> str:
+def _render_rows_with_overflow(rows: Iterator[str], count: int, texts: TemplateMacros, table_header: str = "") -> str:
     """Render the first of the ``count`` rows, and the others in a collapsed section below them."""
     visible_rows = [*islice(rows, MAX_VISIBLE_ROWS)]
     if not visible_rows:
         return ""
     remaining_count = count - len(visible_rows)
-    collapsed = _render_collapsed_section(
-        texts.more(count=remaining_count), rows, remaining_count, texts, table_header
-    )
-    return "\n".join(filter(None, (table_header, *visible_rows))) + (
-        f"\n\n{collapsed}" if collapsed else ""
-    )
+    collapsed = _render_collapsed_section(texts.more(count=remaining_count), rows, remaining_count, texts, table_header)
+    return "\n".join(filter(None, (table_header, *visible_rows))) + (f"\n\n{collapsed}" if collapsed else "")
 
 
 def _render_collapsed_section(

@@ -15,12 +15,7 @@ from bot.frozen import dataclass
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, send_and_classify
-from bot.github.writes.own_comments import (
-    FetchedComment,
-    Found,
-    build_comment_path,
-    build_thread_path,
-)
+from bot.github.writes.own_comments import FetchedComment, Found, build_comment_path, build_thread_path
 from bot.github.writes.task import WriteTask
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import kind
@@ -66,9 +61,7 @@ class PinOutcome:
 _PIN_UNCHANGED = PinOutcome()
 
 
-async def pin_comment_if_needed(
-    task: WriteTask, comment: CommentId, own_comments: Found
-) -> PinOutcome | RetryLater:
+async def pin_comment_if_needed(task: WriteTask, comment: CommentId, own_comments: Found) -> PinOutcome | RetryLater:
     """Pin the up-to-date ``comment``, if the task asks for that and no earlier result stands against it.
 
     ``own_comments`` holds ecos's comments as they were before this one was written.
@@ -93,16 +86,10 @@ def _replaces_pinned_comment(plan: PinPlan, task: WriteTask, comment: CommentId)
 
 def _was_unpinned(task: WriteTask, comments_before: Mapping[CommentId, FetchedComment]) -> bool:
     """Return whether somebody unpinned the previous roll-up comment before it was deleted."""
-    return (
-        task.comment is not None
-        and task.comment in comments_before
-        and not comments_before[task.comment].pinned
-    )
+    return task.comment is not None and task.comment in comments_before and not comments_before[task.comment].pinned
 
 
-async def _pin_unless_another_is_pinned(
-    task: WriteTask, comment: CommentId
-) -> PinOutcome | RetryLater:
+async def _pin_unless_another_is_pinned(task: WriteTask, comment: CommentId) -> PinOutcome | RetryLater:
     """Pin ``comment`` on GitHub, after checking that no other comment is pinned.
 
     GitHub pins only one comment of an issue, and ecos must not replace a person's pin.

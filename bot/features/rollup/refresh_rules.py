@@ -9,19 +9,11 @@ from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, RefreshItemAspect
-from bot.record.inbound import (
-    CommentWritten,
-    Inbound,
-    InstallationChanged,
-    ItemTransferred,
-    RepositoryChanged,
-)
+from bot.record.inbound import CommentWritten, Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state import repo_settings, table
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
 from bot.state.feature_tables.holds import HOLD_TABLES
@@ -34,18 +26,14 @@ from bot.vocabulary import IssueId, Relation, TextId
 from bot.work.stops import has_own_stop
 
 
-def list_roll_up_refreshes(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_roll_up_refreshes(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an action to refresh each roll-up that a decision may have changed, in the order of the items."""
     after = changes.after
     masters = repo_settings.find_master_issues(after) if changes.again else frozenset()
     for item in changes.again:
         if item in masters or (item, ROLL_UP_ASPECT) in after.own:
             yield RefreshItemAspect(item, ROLL_UP_ASPECT)
-    for item in sorted(
-        {*_find_affected_masters(inbound, before, changes)} | _find_affected_proposal_items(changes)
-    ):
+    for item in sorted({*_find_affected_masters(inbound, before, changes)} | _find_affected_proposal_items(changes)):
         yield RefreshItemAspect(item, ROLL_UP_ASPECT)
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         yield from _refresh_leaking_roll_ups(after)
@@ -54,40 +42,29 @@ def list_roll_up_refreshes(
 def _refresh_leaking_roll_ups(state: State) -> Iterator[RefreshItemAspect]:
     """Yield a refresh for each roll-up that names a repository which its readers may no longer know of."""
     for (item, aspect), own_comment in sorted(state.own.items(), key=itemgetter(0)):
-        if aspect == ROLL_UP_ASPECT and not all(
-            may_readers_know(state, repo, item.repo) for repo in own_comment.names
-        ):
+        if aspect == ROLL_UP_ASPECT and not all(may_readers_know(state, repo, item.repo) for repo in own_comment.names):
             yield RefreshItemAspect(item, aspect)
 
 
-def _find_affected_masters(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[IssueId]:
+def _find_affected_masters(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[IssueId]:
     """Yield the master issues whose roll-up may show one of the changes. An issue may be yielded more than once."""
     masters = repo_settings.find_master_issues(changes.after)
     yield from TRACKED_MASTERS.find_changed_keys(changes.before, changes.after)
     if isinstance(inbound, CommentWritten) and _is_roll_up_edited_by_others(inbound, before):
         yield inbound.item.id
     yield from (
-        master
-        for master in masters
-        if _get_body_id(master, changes.before) != _get_body_id(master, changes.after)
+        master for master in masters if _get_body_id(master, changes.before) != _get_body_id(master, changes.after)
     )
     for moved in changes.moved:
         linked_masters = {*_find_linked_masters(changes, moved.item, masters)}
-        dependencies = (
-            changes.list_dependency_links(moved.item) if moved.face or moved.waits else ()
-        )
+        dependencies = changes.list_dependency_links(moved.item) if moved.face or moved.waits else ()
         for link in dependencies:
             if link.target == moved.item:
                 # roll-ups that show the source as blocked, or in a cycle
                 linked_masters |= {*_find_linked_masters(changes, link.source, masters)}
         yield from (master for master in linked_masters if changes.is_visible_at(moved, master))
     yield from _find_masters_with_changed_ci(changes, masters)
-    for item in (
-        *_find_items_with_changed_holder(changes),
-        *_find_stopped_or_resumed_items(changes),
-    ):
+    for item in (*_find_items_with_changed_holder(changes), *_find_stopped_or_resumed_items(changes)):
         yield from _find_linked_masters(changes, item, masters)
 
 
@@ -98,11 +75,7 @@ def _find_items_with_changed_holder(changes: DecisionChanges) -> Iterator[IssueI
     items = {issue for pull in changes.faces for issue in list_issues_closed_by(pull, after)}
     for holding in (*CLAIM_TABLES, *HOLD_TABLES, REMOVED_WORK):
         items.update(holding.find_changed_keys(before, after))
-    return (
-        issue
-        for issue in items
-        if find_taken_reason(issue, before) != find_taken_reason(issue, after)
-    )
+    return (issue for issue in items if find_taken_reason(issue, before) != find_taken_reason(issue, after))
 
 
 def _find_stopped_or_resumed_items(changes: DecisionChanges) -> Iterator[IssueId]:
@@ -112,14 +85,10 @@ def _find_stopped_or_resumed_items(changes: DecisionChanges) -> Iterator[IssueId
             yield item
 
 
-def _find_masters_with_changed_ci(
-    changes: DecisionChanges, masters: frozenset[IssueId]
-) -> Iterator[IssueId]:
+def _find_masters_with_changed_ci(changes: DecisionChanges, masters: frozenset[IssueId]) -> Iterator[IssueId]:
     """Yield the master issues that show a pull request or a default branch whose failing workflows changed."""
     for item in CI_RUNS.find_changed_keys(changes.before, changes.after):
-        if list_latest_failed_runs(changes.before, item) == list_latest_failed_runs(
-            changes.after, item
-        ):
+        if list_latest_failed_runs(changes.before, item) == list_latest_failed_runs(changes.after, item):
             continue
         if item.number:
             yield from _find_linked_masters(changes, item, masters)
@@ -143,10 +112,7 @@ def _find_affected_proposal_items(changes: DecisionChanges) -> set[IssueId]:
 
     Any change may affect the proposal's text, and a change of an installation may move it to another item.
     """
-    places = {
-        adoption.find_proposal_issue(changes.after),
-        adoption.find_proposal_issue(changes.before),
-    }
+    places = {adoption.find_proposal_issue(changes.after), adoption.find_proposal_issue(changes.before)}
     return {
         place
         for place in places
@@ -155,10 +121,7 @@ def _find_affected_proposal_items(changes: DecisionChanges) -> set[IssueId]:
             len(places) > 1
             or changes.readers.can_see_event(place.repo)
             or any(changes.is_visible_at(moved, place) for moved in changes.moved)
-            or any(
-                changes.readers.can_see_all((item.repo,), place.repo)
-                for item in _find_reworded_items(changes)
-            )
+            or any(changes.readers.can_see_all((item.repo,), place.repo) for item in _find_reworded_items(changes))
         )
     }
 
@@ -193,14 +156,10 @@ def _is_roll_up_edited_by_others(inbound: CommentWritten, before: Situation) -> 
     return own_comment is not None and own_comment.comment == inbound.comment.id
 
 
-def _find_linked_masters(
-    changes: DecisionChanges, item: IssueId, masters: frozenset[IssueId]
-) -> Iterator[IssueId]:
+def _find_linked_masters(changes: DecisionChanges, item: IssueId, masters: frozenset[IssueId]) -> Iterator[IssueId]:
     """Yield ``item`` if it is a master issue, and the master issues that are linked to it and may know of it."""
     for master in masters:
-        is_linked = any(
-            _are_linked(state, item, master) for state in (changes.before, changes.after)
-        )
+        is_linked = any(_are_linked(state, item, master) for state in (changes.before, changes.after))
         if master == item or (is_linked and changes.readers.can_see_all((item.repo,), master.repo)):
             yield master
 
@@ -211,8 +170,4 @@ def _are_linked(state: State, item: IssueId, master: IssueId) -> bool:
     if len(links) <= len(Relation):
         return any(master in (link.source, link.target) for link in links)
     directions = ((master, item), (item, master))
-    return any(
-        Link(source, relation, target) in state.links
-        for relation in Relation
-        for source, target in directions
-    )
+    return any(Link(source, relation, target) in state.links for relation in Relation for source, target in directions)

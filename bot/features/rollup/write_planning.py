@@ -41,29 +41,21 @@ RollUpRenderer = Callable[[Instant | None], str | None]
 """A function that renders the text of a roll-up, dated with the given time or now."""
 
 
-def prepare_roll_up_task(
-    task: WriteTask, action: RefreshItemAspect, audience: Audience
-) -> WriteTask:
+def prepare_roll_up_task(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` completed with the text of the roll-up and with whether to pin it.
 
     The task's ``anew`` is set if the comment named something that is hidden today.
     """
     own_comment = audience.state.own.get((action.item, action.aspect))
     render = choose_roll_up_renderer(action.item, audience)
-    text = (
-        (_render_if_unchanged(action.item, audience.state, render) or render(None))
-        if render
-        else None
-    )
+    text = (_render_if_unchanged(action.item, audience.state, render) or render(None)) if render else None
     named_repos = {*task.names, *(own_comment.names if own_comment else ())}
     last_pin = own_comment.details.get(PinEnded) if own_comment else None
     return replace(
         task,
         text=text,
         comment=own_comment.comment if own_comment else None,
-        anew=not all(
-            _may_stay_in_edit_history(repo, action.item, audience) for repo in named_repos
-        ),
+        anew=not all(_may_stay_in_edit_history(repo, action.item, audience) for repo in named_repos),
         plan=PinPlan(_should_pin(action.item, audience.state), last_pin.end if last_pin else None),
     )
 
@@ -84,10 +76,7 @@ def _may_stay_in_edit_history(repo: RepoId, item: IssueId, audience: Audience) -
 def detect_outdated_roll_up(item: IssueId, audience: Audience) -> ItemRefreshSweepDue | None:
     """Return the inbound that has the roll-up of ``item`` refreshed, if that comment is missing or out of date."""
     state = audience.state
-    if (
-        item not in audience.work.masters
-        or (render := choose_roll_up_renderer(item, audience)) is None
-    ):
+    if item not in audience.work.masters or (render := choose_roll_up_renderer(item, audience)) is None:
         return None
     if (item, ROLL_UP_ASPECT) in state.own:
         return None if _render_if_unchanged(item, state, render) else ItemRefreshSweepDue((item,))
@@ -103,10 +92,7 @@ def compute_earliest_write_time(action: RefreshItemAspect, context: WorkerContex
     rendered_at = context.rendered_at.get(action)
     if own_comment is None and _must_wait_for_import(action.item, context):
         return Instant(context.now + IMPORT_CHECK_INTERVAL)
-    gaps = (
-        (own_comment.at if own_comment else None, context.limits.roll_up_gap),
-        (rendered_at, GAP_AFTER_SLOW_RENDER),
-    )
+    gaps = ((own_comment.at if own_comment else None, context.limits.roll_up_gap), (rendered_at, GAP_AFTER_SLOW_RENDER))
     gap_ends = (
         started_at + gap
         for started_at, gap in gaps
@@ -137,13 +123,9 @@ def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:
     if not any(may_readers_know(state, repo, item.repo) for repo in importing_repos):
         return False
     page_times = (
-        import_progress.at
-        for repo in importing_repos
-        if (import_progress := imports.get_import_progress(state, repo))
+        import_progress.at for repo in importing_repos if (import_progress := imports.get_import_progress(state, repo))
     )
-    started_at = get_entry_time(
-        context.history, max(state.imports[repo] for repo in importing_repos)
-    )
+    started_at = get_entry_time(context.history, max(state.imports[repo] for repo in importing_repos))
     return any(
         is_recent(activity_at, now, IMPORT_STALL_TIMEOUT)
         for activity_at in (started_at, context.active_since, *page_times)
@@ -165,27 +147,17 @@ def choose_roll_up_renderer(item: IssueId, audience: Audience) -> RollUpRenderer
     """
     state = audience.state
     if adoption.is_adopted(item.repo, state):
-        return (
-            partial(render_roll_up, item, audience)
-            if item in repo_settings.find_master_issues(state)
-            else None
-        )
+        return partial(render_roll_up, item, audience) if item in repo_settings.find_master_issues(state) else None
     if item != adoption.find_proposal_issue(state):
         return None
-    return partial(
-        render_roll_up, item, audience, proposal=render_adoption_proposal(item, audience)
-    )
+    return partial(render_roll_up, item, audience, proposal=render_adoption_proposal(item, audience))
 
 
 def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) -> str | None:
     """Return the text of the last write, with its old date, if nothing else has changed. Otherwise return ``None``."""
     own_comment = state.own.get((item, ROLL_UP_ASPECT))
     text = render(own_comment.at) if own_comment is not None else None
-    return (
-        text
-        if own_comment is not None and text is not None and hash_text(text) == own_comment.text
-        else None
-    )
+    return text if own_comment is not None and text is not None and hash_text(text) == own_comment.text else None
 
 
 def render_roll_up_preview(reach: AdoptionScope) -> Markdown:
@@ -196,8 +168,6 @@ def render_roll_up_preview(reach: AdoptionScope) -> Markdown:
         for master in repo_settings.list_masters_in_order(audience.state)
         if any(reach.shows(master, link) for link in audience.state.list_links_in_effect(master))
     ]
-    names = Markdown(", ").join(
-        audience.render_item_link(master) for master in masters[:MAX_MASTERS_IN_PREVIEW]
-    )
+    names = Markdown(", ").join(audience.render_item_link(master) for master in masters[:MAX_MASTERS_IN_PREVIEW])
     more = max(0, len(masters) - MAX_MASTERS_IN_PREVIEW)
     return TEXTS[audience.language].preview(count=len(masters), names=names, more=more)

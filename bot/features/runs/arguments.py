@@ -8,13 +8,7 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
-from bot.features.runs.pin_arguments import (
-    CommandText,
-    CommitId,
-    FailedCommand,
-    PassedTests,
-    ProfileName,
-)
+from bot.features.runs.pin_arguments import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
 from bot.features.runs.verdicts.rule import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof
@@ -373,10 +367,7 @@ class PushedWork(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_u
     branch: Annotated[str, Meta(max_length=255)]
     commit: CommitId
     summary: Annotated[str, Meta(max_length=MAX_SUMMARY_CHARS)] = ""
-    tests: Annotated[
-        tuple[CommandText, ...],
-        Meta(max_length=MAX_TEST_COMMANDS),
-    ] = ()
+    tests: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_TEST_COMMANDS)] = ()
     proof: CommitProof | None = None
     sources: Sources = ()
 
@@ -427,9 +418,7 @@ class ListSiblings(Arguments, frozen=True):
     repository: Annotated[str, Meta(max_length=200)]
     issues: Annotated[tuple[Annotated[int, Meta(ge=0, le=2**31)], ...], Meta(max_length=2_000)] = ()
     """The numbers of the issues whose work is tested. Empty means all that have run."""
-    named: Annotated[
-        tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MAX_NAMED_SIBLINGS)
-    ] = ()
+    named: Annotated[tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MAX_NAMED_SIBLINGS)] = ()
     """The siblings that the profile names."""
 
 

@@ -70,9 +70,7 @@ def _resolve_issue_to_stop(item: IssueId, state: State) -> IssueId:
         return find_issue_for_repair(item, state) or first_member
     agent_runs = AGENT_RUNS.of(state)
     issues = (issue for issue in list_issues_closed_by(item, state) if issue.repo == item.repo)
-    return next(
-        (issue for issue in issues if issue in agent_runs and agent_runs[issue].pull == item), item
-    )
+    return next((issue for issue in issues if issue in agent_runs and agent_runs[issue].pull == item), item)
 
 
 def _handle_stop(command: Stop, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -91,11 +89,7 @@ def _handle_stop(command: Stop, speaker: Speaker, situation: Situation) -> Comma
 
 def _list_read_keys(command: Stop, thread: IssueId | None, state: State) -> Iterator[str]:
     repository = state.repositories.get(thread.repo) if thread else None
-    item = (
-        predict_command_item(command.target, thread, repository.snapshot, state)
-        if thread and repository
-        else None
-    )
+    item = predict_command_item(command.target, thread, repository.snapshot, state) if thread and repository else None
     return map(make_item_key, (item, _resolve_issue_to_stop(item, state)) if item else ())
 
 

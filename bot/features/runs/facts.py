@@ -233,12 +233,7 @@ def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
         return Run(now)
     if run.need is None:
         return run
-    return replace(
-        run,
-        used=Usage(),
-        need=None,
-        pull=None if run.need is InterventionReason.REJECTED else run.pull,
-    )
+    return replace(run, used=Usage(), need=None, pull=None if run.need is InterventionReason.REJECTED else run.pull)
 
 
 def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
@@ -252,15 +247,10 @@ def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: In
     PROFILE_ACCOUNTS.put(branch, attempt.profile, account, index)
 
 
-def _fold_attempt_reported(
-    branch: State, fact: AttemptReported, index: Index, now: Instant
-) -> None:
+def _fold_attempt_reported(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
     account = get_profile_account(fact.profile, branch)
     new_booking = fact.booking
-    running = tuple(
-        new_booking if booking.token == new_booking.token else booking
-        for booking in account.running
-    )
+    running = tuple(new_booking if booking.token == new_booking.token else booking for booking in account.running)
     PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
 
 
@@ -270,9 +260,7 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     account = get_profile_account(fact.profile, branch)
     run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
-    counts_today = (
-        fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
-    )
+    counts_today = fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
     is_opened = fact.pull and run and is_newly_opened(fact.pull, run, branch)
     account = replace(
@@ -296,14 +284,9 @@ def is_newly_opened(pull: IssueId, run: Run, state: State) -> bool:
 
 def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instant) -> Run:
     """Return ``run`` with the attempt of ``fact`` marked as ended, and with its use added to the totals."""
-    counts_against_limit = (
-        fact.ending not in NOT_STARTED_ENDINGS | INTERRUPTIONS and not fact.only_tested
-    )
+    counts_against_limit = fact.ending not in NOT_STARTED_ENDINGS | INTERRUPTIONS and not fact.only_tested
     use = Usage(
-        int(counts_against_limit and not is_repair),
-        int(counts_against_limit and is_repair),
-        fact.time,
-        fact.cost or 0,
+        int(counts_against_limit and not is_repair), int(counts_against_limit and is_repair), fact.time, fact.cost or 0
     )
     attempts = tuple(
         replace(
@@ -335,14 +318,10 @@ def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now
         return
     cost_change = Usage(cost=fact.cost - (old_attempt.cost or 0))
     new_attempt = replace(old_attempt, cost=fact.cost, estimated=False)
-    counts_against_limit = (
-        cost_change.cost > 0 or old_attempt is run.attempts[-1] or run.used == run.total
-    )
+    counts_against_limit = cost_change.cost > 0 or old_attempt is run.attempts[-1] or run.used == run.total
     run = replace(
         run,
-        attempts=tuple(
-            new_attempt if attempt is old_attempt else attempt for attempt in run.attempts
-        ),
+        attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
         total=run.total + cost_change,
         used=run.used + cost_change if counts_against_limit else run.used,
     )
@@ -354,18 +333,14 @@ def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now
         PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
 
 
-def _fold_attempt_given_back(
-    branch: State, fact: AttemptGivenBack, index: Index, now: Instant
-) -> None:
+def _fold_attempt_given_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
         return
     new_attempt = replace(old_attempt, ending=AgentAttemptEnding.AGENT_FAILED, broke_off=False)
     run = replace(
         run,
-        attempts=tuple(
-            new_attempt if attempt is old_attempt else attempt for attempt in run.attempts
-        ),
+        attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
         total=_subtract_attempt(run.total, old_attempt),
         used=_subtract_attempt(run.used, old_attempt),
     )

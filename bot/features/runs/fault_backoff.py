@@ -6,12 +6,7 @@ This module does no IO.
 from bot.backoff import compute_backoff
 from bot.frozen import replace
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AgentAttemptEnding
-from bot.state.feature_tables.attempts import (
-    AttemptBooking,
-    ProfileAccount,
-    ProfilePause,
-    RunnerBackoff,
-)
+from bot.state.feature_tables.attempts import AttemptBooking, ProfileAccount, ProfilePause, RunnerBackoff
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 INITIAL_BACKOFF = Duration(60_000)
@@ -25,11 +20,7 @@ _WORKING_AGENT_ENDINGS = frozenset(
             AgentAttemptEnding.BASE_FAILED,
             AgentAttemptEnding.REFUSED,
         ),
-        *(
-            AgentAttemptEnding.WORKFLOW_FILES,
-            AgentAttemptEnding.FOREIGN_COMMITS,
-            AgentAttemptEnding.ASKED,
-        ),
+        *(AgentAttemptEnding.WORKFLOW_FILES, AgentAttemptEnding.FOREIGN_COMMITS, AgentAttemptEnding.ASKED),
     }
 )
 """The endings of an attempt that show that the agent works again, so that the fault of its profile is over."""
@@ -54,14 +45,8 @@ def update_pause(
     faults = pause.faults if pause else 0
     if is_in_force:
         faults -= 1  # A second issue only confirms the fault.
-    until = (
-        Instant(now + MAX_BACKOFF)
-        if ending is AgentAttemptEnding.QUOTA
-        else compute_next_try(faults, now)
-    )
-    affects_only_this_issue = ending is AgentAttemptEnding.AGENT_FAILED and (
-        pause is None or pause.only == item
-    )
+    until = Instant(now + MAX_BACKOFF) if ending is AgentAttemptEnding.QUOTA else compute_next_try(faults, now)
+    affects_only_this_issue = ending is AgentAttemptEnding.AGENT_FAILED and (pause is None or pause.only == item)
     return ProfilePause(ending, until, faults + 1, only=item if affects_only_this_issue else None)
 
 
@@ -82,9 +67,7 @@ def update_backoffs(
         return other_backoffs
     faults = max((backoff.faults for backoff in own_backoffs), default=0)
     repo = None if ending is AgentAttemptEnding.NO_PROGRAM else booking.item.repo
-    since = min(
-        (backoff.since for backoff in own_backoffs if backoff.cause in BASE_FAULTS), default=now
-    )
+    since = min((backoff.since for backoff in own_backoffs if backoff.cause in BASE_FAULTS), default=now)
     new_backoff = RunnerBackoff(
         runner=booking.runner,
         repo=repo,
@@ -97,11 +80,7 @@ def update_backoffs(
 
 
 def apply_base_result(
-    account: ProfileAccount,
-    runner: str,
-    repo: RepoId,
-    failure: AgentAttemptEnding | None,
-    now: Instant,
+    account: ProfileAccount, runner: str, repo: RepoId, failure: AgentAttemptEnding | None, now: Instant
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after ``runner`` has tried the base of ``repo`` again."""
     backoffs = []

@@ -7,12 +7,7 @@ from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
 from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILE_ACCOUNTS,
-    AgentAttempt,
-    get_profile_account,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AgentAttempt, get_profile_account
 from bot.state.feature_tables.repairs import find_pull_to_repair
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
@@ -62,23 +57,14 @@ def find_runner_faults(
     return faults
 
 
-def _find_latest_occurrences(
-    work: WorkModel, repos: Collection[RepoId]
-) -> dict[FaultKey, FaultOccurrence]:
+def _find_latest_occurrences(work: WorkModel, repos: Collection[RepoId]) -> dict[FaultKey, FaultOccurrence]:
     """Return the latest occurrence of each fault that ended the last attempt at an issue that is still to do."""
     newest: dict[FaultKey, FaultOccurrence] = {}
     for item, agent_run in AGENT_RUNS.of(work.state).items():
         ended_attempts = [attempt for attempt in agent_run.attempts[-2:] if attempt.ending]
-        if (
-            not ended_attempts
-            or ended_attempts[-1].ending not in NOT_STARTED_ENDINGS
-            or item.repo not in repos
-        ):
+        if not ended_attempts or ended_attempts[-1].ending not in NOT_STARTED_ENDINGS or item.repo not in repos:
             continue
-        if (
-            not is_open_issue_in_served_repo(item, work.state)
-            or work.get_status(item) is Status.ON_HOLD
-        ):
+        if not is_open_issue_in_served_repo(item, work.state) or work.get_status(item) is Status.ON_HOLD:
             continue
         attempt = ended_attempts[-1]
         fault = _find_active_fault(item, attempt, work.state)
@@ -98,9 +84,7 @@ def _find_active_fault(item: IssueId, attempt: AgentAttempt, state: State) -> Fa
     return None
 
 
-def _list_failing_bases(
-    state: State, now: Instant
-) -> Iterator[tuple[str, AgentAttemptEnding, RepoId]]:
+def _list_failing_bases(state: State, now: Instant) -> Iterator[tuple[str, AgentAttemptEnding, RepoId]]:
     """Yield the profile, cause and repository of each active backoff that is due to a failing base branch."""
     for profile in sorted(PROFILE_ACCOUNTS.of(state)):
         for backoff in get_profile_account(profile, state).backoffs:
@@ -126,16 +110,12 @@ def _find_last_base_failure(profile: str, repo: RepoId, state: State) -> FaultOc
 def _find_waiting_issue(profile: str, repo: RepoId, work: WorkModel) -> IssueId | None:
     """Find the oldest issue of ``repo`` that ``profile`` could start or repair."""
     state = work.state
-    for item in sorted(
-        snapshot.id for snapshot in work.open_items_including_hidden if snapshot.id.repo == repo
-    ):
+    for item in sorted(snapshot.id for snapshot in work.open_items_including_hidden if snapshot.id.repo == repo):
         if not is_in_backlog(item, work):
             continue
         if lacks_required_label(item, state) and not is_run_requested(item, profile, state):
             continue
         status = work.get_status(item)
-        if status is Status.READY or (
-            status is Status.IN_REVIEW and find_pull_to_repair(item, state)
-        ):
+        if status is Status.READY or (status is Status.IN_REVIEW and find_pull_to_repair(item, state)):
             return item
     return None

@@ -8,12 +8,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    JOINT_RUNS,
-    JointRun,
-    JointRunMember,
-)
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, JointRun, JointRunMember
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -113,16 +108,11 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
     kept = tuple(
         row
         for row in deliveries
-        if any(row is other for other in kept)
-        or row.fails_earlier_tests
-        or row.restored_commits
-        or row.starts_over
+        if any(row is other for other in kept) or row.fails_earlier_tests or row.restored_commits or row.starts_over
     )
     RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
     if reading := BRANCH_READINGS.of(branch).get(fact.delivery.pull):
-        BRANCH_READINGS.put(
-            branch, fact.delivery.pull, BranchReading(unreported=reading.unreported), index
-        )
+        BRANCH_READINGS.put(branch, fact.delivery.pull, BranchReading(unreported=reading.unreported), index)
 
 
 FOLDS = (
@@ -133,31 +123,15 @@ FOLDS = (
     FactFold(WorkDelivered, _fold_work_delivered),
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        TogetherCalled,
-        lambda call, log: f"{call.by.login} chose how {log.format_item(call.item)} runs",
-    ),
+    LogDescription(TogetherCalled, lambda call, log: f"{call.by.login} chose how {log.format_item(call.item)} runs"),
     LogDescription(
         TogetherChosen,
-        lambda fact, log: (
-            f"the issues of {log.format_item(fact.item)} run {'together' if fact.together else 'apart'}"
-        ),
+        lambda fact, log: f"the issues of {log.format_item(fact.item)} run {'together' if fact.together else 'apart'}",
     ),
     LogDescription(
-        MemberBegun,
-        lambda fact, log: (
-            f"{log.format_item(fact.item)} begins in the run of {log.format_item(fact.plan)}"
-        ),
+        MemberBegun, lambda fact, log: f"{log.format_item(fact.item)} begins in the run of {log.format_item(fact.plan)}"
     ),
-    LogDescription(
-        MemberChanged,
-        lambda fact, log: f"{log.format_item(fact.item)} has its place in a joint run",
-    ),
-    LogDescription(
-        MemberLeft, lambda fact, log: f"{log.format_item(fact.item)} left its joint run"
-    ),
-    LogDescription(
-        WorkDelivered,
-        lambda fact, log: f"a runner pushed a commit for {log.format_item(fact.item)}",
-    ),
+    LogDescription(MemberChanged, lambda fact, log: f"{log.format_item(fact.item)} has its place in a joint run"),
+    LogDescription(MemberLeft, lambda fact, log: f"{log.format_item(fact.item)} left its joint run"),
+    LogDescription(WorkDelivered, lambda fact, log: f"a runner pushed a commit for {log.format_item(fact.item)}"),
 )

@@ -4,10 +4,7 @@ from functools import cached_property
 
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.vocabulary import IssueId
-from bot.work.joint import (
-    can_begin_in_joint_run,
-    map_issues_to_joint_plans,
-)
+from bot.work.joint import can_begin_in_joint_run, map_issues_to_joint_plans
 from bot.work.reasons import Status
 from bot.work.status import WorkModel
 

@@ -41,10 +41,7 @@ from bot.state.feature_tables.repairs import RepairReason, Request, get_repair_s
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.work.graph import find_reachable
-from bot.work.joint import (
-    list_unmerged_prerequisites,
-    map_issues_to_joint_plans,
-)
+from bot.work.joint import list_unmerged_prerequisites, map_issues_to_joint_plans
 from bot.work.status import build_work_for_readers
 from bot.work.status_inputs import find_items_to_read_for_status
 
@@ -57,9 +54,7 @@ def decide_together(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((fact, TerminalCommandAnswered(())))
 
 
-def find_joint_wait_reason(
-    issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
-) -> TurnCause | None:
+def find_joint_wait_reason(issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State) -> TurnCause | None:
     """Return why ``issue`` must not begin in the joint run of ``plan`` now, or None if it may.
 
     ``basis`` lists the issues that ``issue`` builds on.
@@ -79,9 +74,7 @@ def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | Non
     """Return the joint run's pull request in ``repo`` that was closed unmerged and still has open issues, if any."""
     pulls = {member.pull for member in list_run_members(plan, state).values() if member.pull}
     closed_pulls = (pull for pull in pulls if has_state(pull, ItemState.CLOSED, state))
-    pulls_in_repo = (
-        pull for pull in closed_pulls if pull.repo == repo and find_first_member(pull, state)
-    )
+    pulls_in_repo = (pull for pull in closed_pulls if pull.repo == repo and find_first_member(pull, state))
     return min(pulls_in_repo, default=None)
 
 
@@ -102,9 +95,7 @@ def map_needed_repositories(plan: IssueId, state: State) -> defaultdict[RepoId, 
     for issue, member in list_run_members(plan, state).items():
         if _is_member_in_progress(member, state):
             unmerged = (
-                needed_pull
-                for needed_pull in member.needs
-                if not has_state(needed_pull, ItemState.MERGED, state)
+                needed_pull for needed_pull in member.needs if not has_state(needed_pull, ItemState.MERGED, state)
             )
             graph[issue.repo].update(needed_pull.repo for needed_pull in unmerged)
     return graph
@@ -131,18 +122,14 @@ def _is_member_in_progress(member: JointRunMember, state: State) -> bool:
     return pull_snapshot is None or pull_snapshot.is_open_pull
 
 
-def _list_unmerged_basis_pulls(
-    issue: IssueId, basis: Iterable[IssueId], state: State
-) -> tuple[IssueId, ...]:
+def _list_unmerged_basis_pulls(issue: IssueId, basis: Iterable[IssueId], state: State) -> tuple[IssueId, ...]:
     """Return the unmerged pull requests in other repositories that contain the work of the ``basis`` issues."""
     pulls = (find_joined_pull(blocker, state) for blocker in basis if blocker.repo != issue.repo)
     unmerged = {pull for pull in pulls if pull and not has_state(pull, ItemState.MERGED, state)}
     return tuple(sorted(unmerged))
 
 
-def is_start_in_chosen_run(
-    issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State
-) -> bool:
+def is_start_in_chosen_run(issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State) -> bool:
     """Return whether ``issue`` is to begin in the joint run of ``plan`` on top of ``basis``, or alone if that is None.
 
     This checks again, against the state of the log, what the service saw when it chose ``issue``.
@@ -164,11 +151,7 @@ def decide_member_start(
     is None.
     """
     earlier_member = JOINT_RUN_MEMBERS.of(state).get(issue)
-    if (
-        earlier_member
-        and earlier_member.pull
-        and has_state(earlier_member.pull, ItemState.CLOSED, state)
-    ):
+    if earlier_member and earlier_member.pull and has_state(earlier_member.pull, ItemState.CLOSED, state):
         # A person has answered the question about the closed pull request, and that holds for all of its issues.
         yield from map(MemberLeft, list_pull_members(earlier_member.pull, state))
     elif earlier_member:
@@ -215,9 +198,7 @@ def request_tests_of_dependents(
     # No pull request may come to need one that needs it.
     own_repos = {pushed_pull.repo, *find_reachable(pushed_pull.repo, graph.__getitem__)}
     went_ahead = [
-        issue
-        for issue in _list_members_that_went_ahead(pushed_issue, plan, state)
-        if issue.repo not in own_repos
+        issue for issue in _list_members_that_went_ahead(pushed_issue, plan, state) if issue.repo not in own_repos
     ]
     for issue in went_ahead:
         graph[issue.repo].add(pushed_pull.repo)
@@ -251,23 +232,15 @@ def _list_members_that_went_ahead(issue: IssueId, plan: IssueId, state: State) -
     return [member for member in members if issue in list_unmerged_prerequisites(member, work)]
 
 
-def _replace_closed_dependencies(
-    member: JointRunMember, pull: IssueId, state: State
-) -> JointRunMember:
+def _replace_closed_dependencies(member: JointRunMember, pull: IssueId, state: State) -> JointRunMember:
     """Return ``member`` with ``pull`` in place of the closed pull requests of that repository that it builds on.
 
     The work of those closed pull requests is done again in ``pull``.
     """
     same_repo_pulls = (
-        needed_pull
-        for needed_pull in member.needs
-        if needed_pull.repo == pull.repo and needed_pull != pull
+        needed_pull for needed_pull in member.needs if needed_pull.repo == pull.repo and needed_pull != pull
     )
-    closed_pulls = {
-        needed_pull
-        for needed_pull in same_repo_pulls
-        if has_state(needed_pull, ItemState.CLOSED, state)
-    }
+    closed_pulls = {needed_pull for needed_pull in same_repo_pulls if has_state(needed_pull, ItemState.CLOSED, state)}
     if not closed_pulls:
         return member
     return replace(member, needs=tuple(sorted({*member.needs, pull} - closed_pulls)))

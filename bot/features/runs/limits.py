@@ -72,10 +72,7 @@ class ProfileBudget:
     @property
     def used_today(self) -> Usage:
         """What the profile has used today, with its running reviews but without its running attempts."""
-        return sum(
-            (review.usage for review in self.running_reviews),
-            get_usage_today(self.account, self.now),
-        )
+        return sum((review.usage for review in self.running_reviews), get_usage_today(self.account, self.now))
 
     @property
     def is_busy(self) -> bool:
@@ -119,17 +116,12 @@ class ProfileBudget:
         divisor = MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.is_busy else MIN_ALLOWANCE_DIVISOR
         for limit_name in ("minutes", "dollars"):
             if (remaining := self._compute_remaining_today(limit_name, None)) is not None:
-                full_allowance = min(
-                    self._compute_limit_per_issue(limit_name) or 0,
-                    self.limits[f"daily_{limit_name}"],
-                )
+                full_allowance = min(self._compute_limit_per_issue(limit_name) or 0, self.limits[f"daily_{limit_name}"])
                 if remaining < max(1, full_allowance // divisor):
                     return TurnCause(f"daily_{limit_name}")
         return None
 
-    def find_issue_obstacle(
-        self, runner: str, item: IssueId, *, is_named: bool
-    ) -> TurnCause | None:
+    def find_issue_obstacle(self, runner: str, item: IssueId, *, is_named: bool) -> TurnCause | None:
         """Return the pause or backoff after a fault that keeps ``runner`` from starting ``item``, or None.
 
         ``is_named`` is true if a person started the runner for this very issue.
@@ -151,30 +143,22 @@ class ProfileBudget:
         if pull is None:
             return False
         attempts = AGENT_RUNS.of(self.state).get(item, Run(self.now)).attempts
-        last_base_failure = max(
-            (attempt.began for attempt in attempts if attempt.ending in BASE_FAULTS), default=0
-        )
+        last_base_failure = max((attempt.began for attempt in attempts if attempt.ending in BASE_FAULTS), default=0)
         return any(
             cause.flaw is RepairReason.ASKED and cause.at > last_base_failure
             for cause in list_repair_causes(pull, self.state)
         )
 
-    def find_repository_obstacle(
-        self, repo: RepoId, closed_pull_count: int | None
-    ) -> TurnCause | None:
+    def find_repository_obstacle(self, repo: RepoId, closed_pull_count: int | None) -> TurnCause | None:
         """Return the limit on slots or on open pull requests that forbids another attempt in ``repo``, or None.
 
         ``closed_pull_count`` is the number of the profile's pull requests that are closed, as in
         ``StartCalled.closed``. It is None for an attempt that opens no pull request.
         """
-        attempts_in_repo = sum(
-            booking.item.repo == repo for booking in list_running_bookings(self.state)
-        )
+        attempts_in_repo = sum(booking.item.repo == repo for booking in list_running_bookings(self.state))
         if self._is_limit_reached("slots_per_repository", attempts_in_repo):
             return TurnCause.SLOTS_PER_REPOSITORY
-        upcoming_pull_count = sum(
-            not (booking.turn or booking.shares_pull) for booking in self.account.running
-        )
+        upcoming_pull_count = sum(not (booking.turn or booking.shares_pull) for booking in self.account.running)
         if closed_pull_count is not None and self._is_limit_reached(
             "open_pull_requests", self.account.opened - closed_pull_count + upcoming_pull_count
         ):
@@ -194,15 +178,9 @@ class ProfileBudget:
             return None
         if self._is_limit_nearly_reached("minutes", run.used.time):
             return InterventionReason.MINUTES
-        return (
-            InterventionReason.DOLLARS
-            if self._is_limit_nearly_reached("dollars", run.used.cost)
-            else None
-        )
+        return InterventionReason.DOLLARS if self._is_limit_nearly_reached("dollars", run.used.cost) else None
 
-    def compute_allowance(
-        self, run: Run, own_booking: AttemptBooking | None = None
-    ) -> tuple[int | None, int | None]:
+    def compute_allowance(self, run: Run, own_booking: AttemptBooking | None = None) -> tuple[int | None, int | None]:
         """Return the maximum time and the maximum cost of an attempt of ``run``. Each is None if it has no limit.
 
         The attempt is a new one, or the running attempt ``own_booking`` if that is given.
@@ -210,9 +188,7 @@ class ProfileBudget:
         time = self._compute_allowance_for_limit("minutes", run.used.time, own_booking)
         return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
 
-    def compute_left_for_review(
-        self, limit_name: str, author: "ProfileBudget", booking: AttemptBooking
-    ) -> int | None:
+    def compute_left_for_review(self, limit_name: str, author: "ProfileBudget", booking: AttemptBooking) -> int | None:
         """Return what a review by this profile may use of ``minutes`` or ``dollars``, or None without a limit.
 
         ``booking`` is the attempt of ``author`` whose work is reviewed.
@@ -239,18 +215,13 @@ class ProfileBudget:
         A running attempt keeps its share of the daily limit when the number of slots changes, because its
         agent was told that it may use that much.
         """
-        granted = own_booking and (
-            own_booking.most_time if limit_name == "minutes" else own_booking.most_cost
-        )
+        granted = own_booking and (own_booking.most_time if limit_name == "minutes" else own_booking.most_cost)
         share = self._compute_limit_per_issue(limit_name)
         share = share and max(share, granted or 0)
         left_for_issue = self.limits[limit_name] - used if limit_name in self.limits else share
         remainders = [
             remainder
-            for remainder in (
-                left_for_issue,
-                self._compute_remaining_today(limit_name, own_booking),
-            )
+            for remainder in (left_for_issue, self._compute_remaining_today(limit_name, own_booking))
             if remainder is not None
         ]
         return max(0, min(remainders)) if remainders else None
@@ -262,14 +233,10 @@ class ProfileBudget:
         is None.
         """
         daily_limit = self.limits.get(f"daily_{limit_name}")
-        share_per_slot = (
-            None if daily_limit is None else -(-daily_limit // max(1, self.limits["slots"]))
-        )
+        share_per_slot = None if daily_limit is None else -(-daily_limit // max(1, self.limits["slots"]))
         return self.limits.get(limit_name, share_per_slot)
 
-    def _compute_remaining_today(
-        self, limit_name: str, own_booking: AttemptBooking | None
-    ) -> int | None:
+    def _compute_remaining_today(self, limit_name: str, own_booking: AttemptBooking | None) -> int | None:
         """Return what is left of the daily limit after today's use and the reservations of other running attempts.
 
         The result is None if there is no such daily limit.
@@ -303,9 +270,7 @@ class ProfileBudget:
 
     def _is_limit_nearly_reached(self, limit_name: str, used: int) -> bool:
         """Return whether too little of the limit is left for another attempt."""
-        return self._is_limit_reached(
-            limit_name, used + self.limits.get(limit_name, 0) // MIN_ALLOWANCE_DIVISOR
-        )
+        return self._is_limit_reached(limit_name, used + self.limits.get(limit_name, 0) // MIN_ALLOWANCE_DIVISOR)
 
     def find_backoff(self, runner: str, repo: RepoId | None) -> RunnerBackoff | None:
         """Return the backoff that applies to ``runner`` in ``repo`` now. With None, find one for all repositories."""
@@ -320,9 +285,7 @@ def _assume_cost(booking: AttemptBooking) -> int:
     return (booking.largest_allowance or 0) if booking.cost is None else booking.cost
 
 
-def build_budget(
-    profile: str, state: State, now: Instant, declared: LimitSettings | None = None
-) -> ProfileBudget:
+def build_budget(profile: str, state: State, now: Instant, declared: LimitSettings | None = None) -> ProfileBudget:
     """Return the limits of ``profile`` together with what it has used.
 
     ``declared`` holds the limits in the profile's file on one machine. It defaults to those of the profile's
@@ -330,9 +293,7 @@ def build_budget(
     """
     account = get_profile_account(profile, state)
     declared = account.declared if declared is None else declared
-    return ProfileBudget(
-        profile, account, DEFAULT_LIMITS | dict(declared) | dict(account.chosen), state, now
-    )
+    return ProfileBudget(profile, account, DEFAULT_LIMITS | dict(declared) | dict(account.chosen), state, now)
 
 
 def is_requested_despite_failing_base(item: IssueId, state: State) -> bool:
@@ -349,19 +310,13 @@ def is_base_failing(repo: RepoId, state: State) -> bool:
 
 
 def _list_base_failures(repo: RepoId, state: State) -> list[RunnerBackoff]:
-    backoffs = (
-        backoff for account in PROFILE_ACCOUNTS.of(state).values() for backoff in account.backoffs
-    )
-    return [
-        backoff for backoff in backoffs if backoff.repo == repo and backoff.cause in BASE_FAULTS
-    ]
+    backoffs = (backoff for account in PROFILE_ACCOUNTS.of(state).values() for backoff in account.backoffs)
+    return [backoff for backoff in backoffs if backoff.repo == repo and backoff.cause in BASE_FAULTS]
 
 
 def list_running_bookings(state: State) -> list[AttemptBooking]:
     """Return the running attempts of all profiles."""
-    return [
-        booking for account in PROFILE_ACCOUNTS.of(state).values() for booking in account.running
-    ]
+    return [booking for account in PROFILE_ACCOUNTS.of(state).values() for booking in account.running]
 
 
 def has_running_attempt(item: IssueId, state: State) -> bool:

@@ -21,7 +21,5 @@ def would_push_to_held_pull(item: IssueId, work: WorkModel) -> bool:
         return False
     if any(is_awaiting_merge(pull, state) for pull in find_closing_items(item, state)):
         return True
-    plans = {
-        member.plan for pull in held_pulls for member in list_pull_members(pull, state).values()
-    }
+    plans = {member.plan for pull in held_pulls for member in list_pull_members(pull, state).values()}
     return any(item in find_contained_work(plan, work) for plan in plans)

@@ -96,24 +96,14 @@ def _store_offer(branch: State, fact: MergeTestOfferChanged, index: Index, now: 
 NEEDS = DecisionNeeds(_list_read_keys)
 FOLDS = (FactFold(MergeTested, _store_test), FactFold(MergeTestOfferChanged, _store_offer))
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        MergeTestCalled,
-        lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}",
-    ),
+    LogDescription(MergeTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
     LogDescription(
         MergeTested,
-        lambda fact, log: (
-            f"the test of the merge of {log.format_item(fact.item)} has ended: {fact.test.outcome}"
-        ),
+        lambda fact, log: f"the test of the merge of {log.format_item(fact.item)} has ended: {fact.test.outcome}",
     ),
-    LogDescription(
-        MergeTestOfferCalled,
-        lambda call, log: f"the runner {call.runner} said which merges it can test",
-    ),
+    LogDescription(MergeTestOfferCalled, lambda call, log: f"the runner {call.runner} said which merges it can test"),
     LogDescription(
         MergeTestOfferChanged,
-        lambda fact, log: (
-            f"the runner {fact.runner} {'tests' if fact.offer else 'no longer tests'} merges"
-        ),
+        lambda fact, log: f"the runner {fact.runner} {'tests' if fact.offer else 'no longer tests'} merges",
     ),
 )

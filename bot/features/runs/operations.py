@@ -4,12 +4,7 @@ from typing import TYPE_CHECKING
 
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
-from bot.features.runs import (
-    chore_arguments,
-    merge_test_arguments,
-    pin_arguments,
-    reading_arguments,
-)
+from bot.features.runs import chore_arguments, merge_test_arguments, pin_arguments, reading_arguments
 from bot.features.runs import drop_arguments as drops
 from bot.features.runs.plan_review import arguments as plan_reviews
 
@@ -27,9 +22,7 @@ READS = OperationEffect.READS
 IDEMPOTENT = OperationEffect.IDEMPOTENT
 RUNNER = CallerRight.RUNNER
 
-ENROLL = Operation(
-    "runs.enroll", types.Enroll, str, lambda bot: _get_run_service(bot).enroll_profile, IDEMPOTENT
-)
+ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _get_run_service(bot).enroll_profile, IDEMPOTENT)
 IS_PLAN = Operation(
     name="runs.is_plan",
     params=types.IsPlan,
@@ -47,15 +40,9 @@ INSPECT = Operation(
     READS,
     slow=True,
 )
-REQUEST = Operation(
-    "runs.request", types.Request, str, lambda bot: _get_run_service(bot).request_run, IDEMPOTENT
-)
+REQUEST = Operation("runs.request", types.Request, str, lambda bot: _get_run_service(bot).request_run, IDEMPOTENT)
 TOGETHER = Operation(
-    "runs.together",
-    types.Together,
-    str,
-    lambda bot: _get_run_service(bot).set_run_together,
-    IDEMPOTENT,
+    "runs.together", types.Together, str, lambda bot: _get_run_service(bot).set_run_together, IDEMPOTENT
 )
 NEXT = Operation(
     name="runs.next",

@@ -90,18 +90,14 @@ def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
             return Decision((UndeliveredResultChanged(issue, result), TerminalCommandAnswered(())))
         case AnnouncedPushFound(issue, pull) if found := UNDELIVERED_RESULTS.of(state).get(issue):
             return Decision(tuple(deliver_result(issue, pull, found, state)))
-        case MergeStepDue(item, at, pull, merges_base=True) if pinned := find_pinned_pull(
-            item, at, pull, state
-        ):
+        case MergeStepDue(item, at, pull, merges_base=True) if pinned := find_pinned_pull(item, at, pull, state):
             parent = inbound.old_head or pinned.head
             return Decision(tuple(_keep_requests_open(pull, parent, inbound.new_head, state)))
         case _:
             return EMPTY_DECISION
 
 
-def deliver_result(
-    issue: IssueId, pull: IssueId, result: CommitResult, state: State
-) -> Iterator[Fact]:
+def deliver_result(issue: IssueId, pull: IssueId, result: CommitResult, state: State) -> Iterator[Fact]:
     """Yield the facts that store the result of the work on ``issue`` with its pull request."""
     yield CommitTested(pull, result)
     if issue in UNDELIVERED_RESULTS.of(state):
@@ -113,9 +109,7 @@ def _decide_pin_report(call: PinsCalled, situation: Situation) -> Iterator[Fact]
     pull = call.item
     if call.result:
         yield CommitTested(pull, call.result)
-        yield from _keep_requests_open(
-            pull, call.result.moved_from, call.result.commit, situation.known
-        )
+        yield from _keep_requests_open(pull, call.result.moved_from, call.result.commit, situation.known)
     if call.obstacle:
         yield PinsHeldUp(pull, call.obstacle)
     if call.obstacle and call.obstacle.stage is PinStage.FAILS:
@@ -136,9 +130,7 @@ def _keep_requests_open(pull: IssueId, parent: str, commit: str, state: State) -
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PinsCalled | PushAnnounced | AnnouncedPushFound):
         yield make_item_key(inbound.item)
-    if isinstance(inbound, AnnouncedPushFound) or (
-        isinstance(inbound, MergeStepDue) and inbound.merges_base
-    ):
+    if isinstance(inbound, AnnouncedPushFound) or (isinstance(inbound, MergeStepDue) and inbound.merges_base):
         yield make_item_key(inbound.pull)
 
 
@@ -167,9 +159,7 @@ def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[Co
     return tuple(results)
 
 
-def _fold_undelivered_result(
-    branch: State, fact: UndeliveredResultChanged, index: Index, now: Instant
-) -> None:
+def _fold_undelivered_result(branch: State, fact: UndeliveredResultChanged, index: Index, now: Instant) -> None:
     if fact.result:
         UNDELIVERED_RESULTS.put(branch, fact.item, fact.result, index)
     else:
@@ -194,21 +184,14 @@ FOLDS = (
     FactFold(UndeliveredResultChanged, _fold_undelivered_result),
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        PinsCalled,
-        lambda call, log: f"a runner tested {log.format_item(call.item)} without stand-ins",
-    ),
+    LogDescription(PinsCalled, lambda call, log: f"a runner tested {log.format_item(call.item)} without stand-ins"),
     LogDescription(
         PushAnnounced,
-        lambda call, log: (
-            f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}"
-        ),
+        lambda call, log: f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}",
     ),
     LogDescription(
         AnnouncedPushFound,
-        lambda found, log: (
-            f"{log.format_item(found.pull)} has the commit for {log.format_item(found.item)}"
-        ),
+        lambda found, log: f"{log.format_item(found.pull)} has the commit for {log.format_item(found.item)}",
     ),
     LogDescription(
         UndeliveredResultChanged,
@@ -218,9 +201,6 @@ LOG_DESCRIPTIONS = (
     ),
     LogDescription(CommitTested, _describe_result),
     LogDescription(
-        PinsHeldUp,
-        lambda fact, log: (
-            f"the pins of {log.format_item(fact.item)} are held up: {fact.obstacle.stage}"
-        ),
+        PinsHeldUp, lambda fact, log: f"the pins of {log.format_item(fact.item)} are held up: {fact.obstacle.stage}"
     ),
 )

@@ -94,9 +94,7 @@ def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: 
         today=get_usage_today(account, now) + Usage(attempts=int(was_uncounted_today)),
         opened=account.opened + is_newly_opened(fact.pull, run, branch),
         backoffs=tuple(
-            backoff
-            for backoff in account.backoffs
-            if (backoff.runner, backoff.repo, backoff.cause) != ended_fault
+            backoff for backoff in account.backoffs if (backoff.runner, backoff.repo, backoff.cause) != ended_fault
         ),
     )
     PROFILE_ACCOUNTS.put(branch, push.profile, account, index)
@@ -113,35 +111,22 @@ def _count_as_success(run: Run, attempt: AgentAttempt, push: PendingPush) -> Run
     return replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
 
 
-FOLDS = (
-    FactFold(PendingPushChanged, _fold_pending_push),
-    FactFold(PushCompleted, _fold_push_completed),
-)
+FOLDS = (FactFold(PendingPushChanged, _fold_pending_push), FactFold(PushCompleted, _fold_push_completed))
 LOG_DESCRIPTIONS = (
     LogDescription(
         PushCalled,
-        lambda call, log: (
-            f"a runner is about to push {call.delivery.commit[:7]} for {log.format_item(call.item)}"
-        ),
+        lambda call, log: f"a runner is about to push {call.delivery.commit[:7]} for {log.format_item(call.item)}",
     ),
     LogDescription(
         PushedWorkFound,
-        lambda found, log: (
-            f"{log.format_item(found.pull)} has the work on {log.format_item(found.item)}"
-        ),
+        lambda found, log: f"{log.format_item(found.pull)} has the work on {log.format_item(found.item)}",
     ),
-    LogDescription(
-        PushAbandoned,
-        lambda call, log: f"{log.format_item(call.item)} ended before its push was reported",
-    ),
+    LogDescription(PushAbandoned, lambda call, log: f"{log.format_item(call.item)} ended before its push was reported"),
     LogDescription(
         PendingPushChanged,
-        lambda fact, log: (
-            f"the push for {log.format_item(fact.item)} is {'pending' if fact.push else 'settled'}"
-        ),
+        lambda fact, log: f"the push for {log.format_item(fact.item)} is {'pending' if fact.push else 'settled'}",
     ),
     LogDescription(
-        PushCompleted,
-        lambda fact, log: f"the attempt at {log.format_item(fact.item)} has succeeded after all",
+        PushCompleted, lambda fact, log: f"the attempt at {log.format_item(fact.item)} has succeeded after all"
     ),
 )

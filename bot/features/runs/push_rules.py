@@ -14,13 +14,7 @@ from bot.features.runs.facts import EndCalled
 from bot.features.runs.joint_facts import MemberChanged
 from bot.features.runs.limits import has_running_attempt
 from bot.features.runs.pin_facts import UndeliveredResultChanged, deliver_result
-from bot.features.runs.push_facts import (
-    PendingPushChanged,
-    PushAbandoned,
-    PushCalled,
-    PushCompleted,
-    PushedWorkFound,
-)
+from bot.features.runs.push_facts import PendingPushChanged, PushAbandoned, PushCalled, PushCompleted, PushedWorkFound
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -28,13 +22,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.clients import AgentAttemptEnding
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILES_PLACEHOLDER_ITEM,
-    AttemptBooking,
-    Run,
-    find_booking,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILES_PLACEHOLDER_ITEM, AttemptBooking, Run, find_booking
 from bot.state.feature_tables.claims import CLAIMS, find_closing_pull
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_run_members
@@ -61,9 +49,7 @@ def find_pull_for_pending_push(issue: IssueId, state: State) -> IssueId | None:
         # The plan's pull request may have been merged before its description named the issue.
         pulls = (member.pull for member in list_run_members(push.member.plan, state).values())
         in_repo = (other for other in pulls if other and other.repo == issue.repo)
-        return max(
-            (other for other in in_repo if has_state(other, ItemState.MERGED, state)), default=None
-        )
+        return max((other for other in in_repo if has_state(other, ItemState.MERGED, state)), default=None)
     return pull.id if pull and pull.id.repo == issue.repo else None
 
 
@@ -81,9 +67,7 @@ def decide_push(inbound: Inbound, situation: Situation) -> Decision:
         case PushedWorkFound():
             return Decision(_decide_completion(inbound, situation))
         case PushAbandoned(issue) if is_push_abandoned(issue, state):
-            return Decision(
-                (PendingPushChanged(issue, None), UndeliveredResultChanged(issue, None))
-            )
+            return Decision((PendingPushChanged(issue, None), UndeliveredResultChanged(issue, None)))
         case _:
             return EMPTY_DECISION
 
@@ -97,9 +81,7 @@ def _decide_announcement(call: PushCalled, state: State) -> Iterator[Fact]:
         yield UndeliveredResultChanged(call.item, call.result)
 
 
-def _build_push(
-    profile: str, booking: AttemptBooking, delivery: Delivery | None, state: State
-) -> PendingPush:
+def _build_push(profile: str, booking: AttemptBooking, delivery: Delivery | None, state: State) -> PendingPush:
     claim = CLAIMS.of(state).get(booking.item)
     repaired_pull = claim.pull if claim and booking.turn else None
     return PendingPush(
@@ -118,9 +100,7 @@ def has_announced_push(booking: AttemptBooking, state: State) -> bool:
     return push is not None and push.token == booking.token
 
 
-def decide_push_at_attempt_end(
-    call: EndCalled, booking: AttemptBooking, state: State
-) -> Iterator[Fact]:
+def decide_push_at_attempt_end(call: EndCalled, booking: AttemptBooking, state: State) -> Iterator[Fact]:
     """Yield the fact that forgets the push of an attempt that has succeeded, or notes one that was not announced."""
     issue = booking.item
     if issue in PENDING_PUSHES.of(state):
@@ -137,19 +117,14 @@ def _decide_completion(found: PushedWorkFound, situation: Situation) -> tuple[Fa
     push = PENDING_PUSHES.of(state).get(issue)
     if push is None or push.token != found.token or has_running_attempt(issue, state):
         return ()
-    facts: tuple[Fact, ...] = (
-        PushCompleted(issue, push, found.pull),
-        PendingPushChanged(issue, None),
-    )
+    facts: tuple[Fact, ...] = (PushCompleted(issue, push, found.pull), PendingPushChanged(issue, None))
     # Each step may write the repair record of the pull request, so each must see the one before.
     for decide_step in (_resolve_repair, _record_maker, _restore_membership, _deliver_work):
         facts += tuple(decide_step(found, push, situation.with_facts_applied(facts)))
     return facts
 
 
-def _resolve_repair(
-    found: PushedWorkFound, push: PendingPush, situation: Situation
-) -> Iterator[Fact]:
+def _resolve_repair(found: PushedWorkFound, push: PendingPush, situation: Situation) -> Iterator[Fact]:
     if not (push.repaired_pull and has_state(found.pull, ItemState.OPEN, situation.known)):
         return
     repair = get_repair_state(found.pull, situation.known)
@@ -162,15 +137,11 @@ def _resolve_repair(
     yield repairs.resolve_handed_causes(found.pull, situation.with_facts_applied(facts).known)
 
 
-def _record_maker(
-    found: PushedWorkFound, push: PendingPush, situation: Situation
-) -> Iterator[Fact]:
+def _record_maker(found: PushedWorkFound, push: PendingPush, situation: Situation) -> Iterator[Fact]:
     return record_pull_maker(found.pull, situation.known)
 
 
-def _restore_membership(
-    found: PushedWorkFound, push: PendingPush, situation: Situation
-) -> Iterator[Fact]:
+def _restore_membership(found: PushedWorkFound, push: PendingPush, situation: Situation) -> Iterator[Fact]:
     """Yield the fact that puts the issue back into its joint run, as one whose attempt is about to end."""
     member = push.member
     if member is None or push.repaired_pull:
@@ -181,9 +152,7 @@ def _restore_membership(
     yield MemberChanged(found.item, replace(member, needs_retest=needs_retest))
 
 
-def _deliver_work(
-    found: PushedWorkFound, push: PendingPush, situation: Situation
-) -> Iterator[Fact]:
+def _deliver_work(found: PushedWorkFound, push: PendingPush, situation: Situation) -> Iterator[Fact]:
     """Yield the facts that store the summary and the test result, and let the issue join its plan's pull request."""
     state = situation.known
     delivery = push.delivery if found.has_commit else None
@@ -209,9 +178,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PushedWorkFound):
         items.add(inbound.pull)
         if (push := PENDING_PUSHES.of(state).get(inbound.item)) and push.member:
-            items.update(
-                push.member.needs, joint_rules.list_joint_run_items(push.member.plan, state)
-            )
+            items.update(push.member.needs, joint_rules.list_joint_run_items(push.member.plan, state))
     yield from map(make_item_key, sorted(items))
 
 

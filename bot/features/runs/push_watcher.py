@@ -51,15 +51,11 @@ class PushWatcher(FeatureWorker):
         # A result with stand-ins holds a merge, so it must not wait for the end of its attempt.
         for found in _find_announced_heads(context.state):
             await self._propose(found)
-        due_times = {
-            look: earlier_times.get(look, Instant(0)) for look in _list_looks(context.state)
-        }
+        due_times = {look: earlier_times.get(look, Instant(0)) for look in _list_looks(context.state)}
         for look, due_at in due_times.items():
             if due_at <= context.now:
                 due_times[look] = await self._complete_push(look)
-        for issue in sorted(
-            {*PENDING_PUSHES.of(context.state), *UNDELIVERED_RESULTS.of(context.state)}
-        ):
+        for issue in sorted({*PENDING_PUSHES.of(context.state), *UNDELIVERED_RESULTS.of(context.state)}):
             if is_push_abandoned(issue, context.state):
                 await self._propose(PushAbandoned(issue))
         return due_times
@@ -74,9 +70,7 @@ class PushWatcher(FeatureWorker):
             await self._propose(found)
         return Instant(self._context.now + RETRY_DELAY)
 
-    async def _find_pushed_work(
-        self, issue: IssueId, push: PendingPush, pull: IssueId
-    ) -> PushedWorkFound | None:
+    async def _find_pushed_work(self, issue: IssueId, push: PendingPush, pull: IssueId) -> PushedWorkFound | None:
         """Ask GitHub whether the branch of ``pull`` has the work of ``push``. Raises Outage."""
         fetched = await fetch_pull_from_github(self._context.send, pull, self._context.state)
         if fetched is None or fetched.head is None:
@@ -99,9 +93,7 @@ class PushWatcher(FeatureWorker):
         repository = self._context.state.repositories.get(pull.repo)
         if head == commit or repository is None:
             return head == commit
-        call = build_containment_call(
-            repository.installation, repository.snapshot.name, head, commit
-        )
+        call = build_containment_call(repository.installation, repository.snapshot.name, head, commit)
         return read_containment(await self._context.send(call))
 
     async def _propose(self, finding: _Finding) -> None:

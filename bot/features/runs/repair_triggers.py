@@ -21,9 +21,7 @@ def list_repair_triggers(pull: IssueId, issue: IssueId, state: State) -> tuple[R
     return tuple(
         build_request_trigger(requests[cause.key])
         if cause.key in requests
-        else RepairTrigger(
-            cause.flaw.value, cause.at, text=check_names.get(cause.key.partition(":")[2])
-        )
+        else RepairTrigger(cause.flaw.value, cause.at, text=check_names.get(cause.key.partition(":")[2]))
         for cause in list_repair_causes(pull, state)
         if cause.key not in postponed
     )

@@ -63,9 +63,7 @@ def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
         return Decision(facts)
     issue = state.items[item]
     if inbound.approved != ShownText(issue.title, issue.body):
-        return Decision(
-            (TerminalCommandAnswered((WorkRefused(item, WorkRefusalReason.NOT_READY),)),)
-        )
+        return Decision((TerminalCommandAnswered((WorkRefused(item, WorkRefusalReason.NOT_READY),)),))
     # The approval has the time of the text, so that an edit that ecos has not read yet withdraws it.
     approval = AgentWorkApproval(inbound.request.by, issue.updated_at)
     return Decision((TextApproved(item, approval), *facts))
@@ -85,12 +83,6 @@ def _fold_run_requested(branch: State, fact: RunRequested, index: Index, now: In
 NEEDS = DecisionNeeds(_list_read_keys)
 FOLD = FactFold(RunRequested, _fold_run_requested)
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        RunCalled,
-        lambda call, log: f"{call.request.by.login} asked to run {log.format_item(call.item)}",
-    ),
-    LogDescription(
-        RunRequested,
-        lambda fact, log: f"agents may take {log.format_item(fact.item)} without a label",
-    ),
+    LogDescription(RunCalled, lambda call, log: f"{call.request.by.login} asked to run {log.format_item(call.item)}"),
+    LogDescription(RunRequested, lambda fact, log: f"agents may take {log.format_item(fact.item)} without a label"),
 )

@@ -60,11 +60,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    list_flaw_names,
-    list_open_repair_requests,
-)
+from bot.state.feature_tables.repairs import RepairReason, list_flaw_names, list_open_repair_requests
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
@@ -143,9 +139,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     guard = StartGuard(budget, call.runner, call.closed, named_issue=call.plan)
     if guard.find_obstacle(item, call.joint, call.basis, is_repair=is_repair):
         return EMPTY_DECISION
-    if not is_repair and not joint_rules.is_start_in_chosen_run(
-        item, call.joint, call.basis, state
-    ):
+    if not is_repair and not joint_rules.is_start_in_chosen_run(item, call.joint, call.basis, state):
         return EMPTY_DECISION
     shares_pull = not joint_rules.needs_new_pull(item, call.joint, state)
     claim_call = WorkCalled(item, WorkCallVerb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
@@ -180,15 +174,9 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
     booking = replace(booking, shares_pull=shares_pull)
     begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
-    membership_facts = (
-        () if is_repair else joint_rules.decide_member_start(item, call.joint, call.basis, state)
-    )
+    membership_facts = () if is_repair else joint_rules.decide_member_start(item, call.joint, call.basis, state)
     return Decision(
-        (
-            *(_adapt_repair_fact_to_runner(fact, run, state) for fact in claim_facts),
-            begun,
-            *membership_facts,
-        )
+        (*(_adapt_repair_fact_to_runner(fact, run, state) for fact in claim_facts), begun, *membership_facts)
     )
 
 
@@ -232,9 +220,7 @@ def _decide_question(
     return Decision(facts, (Reply(item, (QuestionPosted(by, call.question),)),))
 
 
-def apply_heartbeat(
-    call: BeatCalled, booking: AttemptBooking, state: State, now: Instant
-) -> AttemptBooking:
+def apply_heartbeat(call: BeatCalled, booking: AttemptBooking, state: State, now: Instant) -> AttemptBooking:
     """Return ``booking`` updated with the heartbeat's time and cost, and with what the limits allow now.
 
     The time and the cost never shrink.
@@ -280,12 +266,7 @@ def build_attempt_ended(call: EndCalled, booking: AttemptBooking) -> AttemptEnde
     time = max(call.time, booking.time)
     cost = pick_larger_cost(call.cost, booking.cost)
     was_refused_by_provider = call.ending in (AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA)
-    estimated = (
-        cost is None
-        and time > 0
-        and not was_refused_by_provider
-        and booking.largest_allowance is not None
-    )
+    estimated = cost is None and time > 0 and not was_refused_by_provider and booking.largest_allowance is not None
     cost = booking.largest_allowance if estimated else cost
     pull = call.pull if call.ending is AgentAttemptEnding.PULL_REQUEST else None
     broke_off = call.broke_off and pull is not None
@@ -327,9 +308,7 @@ def find_need_after_attempt(
         return None
     budget = build_budget(ended.profile, state, now, booking.declared)
     run = apply_attempt_end(run, ended, booking.turn, now)
-    return _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(
-        run, is_repair=booking.turn
-    )
+    return _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(run, is_repair=booking.turn)
 
 
 def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
@@ -349,12 +328,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     # Settling the claim and updating the joint run may both write the repair record of the pull request.
     if item in JOINT_RUN_MEMBERS.of(state):
         state = situation.with_facts_applied(claim_decision.facts).known
-    membership_facts = tuple(
-        joint_rules.decide_member_end(call, item, ended.pull, state, situation.now)
-    )
-    test_facts = (
-        deliver_result(item, ended.pull, call.result, state) if ended.pull and call.result else ()
-    )
+    membership_facts = tuple(joint_rules.decide_member_end(call, item, ended.pull, state, situation.now))
+    test_facts = deliver_result(item, ended.pull, call.result, state) if ended.pull and call.result else ()
     push_facts = push_rules.decide_push_at_attempt_end(call, booking, situation.known)
     return claim_decision + Decision((*membership_facts, *test_facts, *push_facts))
 
@@ -365,9 +340,7 @@ def _is_retest_attempt(booking: AttemptBooking, profile: str, state: State) -> b
     return attempt is not None and attempt.repairs == (RepairReason.DEPENDENCY_CHANGED,)
 
 
-def _settle_claim(
-    call: EndCalled, ended: AttemptEnded, booking: AttemptBooking, situation: Situation
-) -> Decision:
+def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking, situation: Situation) -> Decision:
     """End the attempt, and put its claim into review or release it."""
     state = situation.known
     item = booking.item
@@ -378,16 +351,11 @@ def _settle_claim(
             facts += repairs.uncount_postponed_repair(item, state)
         if call.broke_off and booking.turn:
             facts += repairs.keep_requests_open(ended.pull, state)
-        delivery_facts = _decide_pull_delivered(
-            ended.pull, item, claim, situation.with_facts_applied(facts).known
-        )
+        delivery_facts = _decide_pull_delivered(ended.pull, item, claim, situation.with_facts_applied(facts).known)
         return Decision((*facts, *delivery_facts))
     if claim is None:
         return Decision((ended,))
-    release_facts = (
-        *repairs.uncount_postponed_repair(item, state),
-        ClaimEnded(item, End.RELEASED, waits=True),
-    )
+    release_facts = (*repairs.uncount_postponed_repair(item, state), ClaimEnded(item, End.RELEASED, waits=True))
     need = find_need_after_attempt(ended, booking, state, situation.now)
     return Decision((ended, *release_facts)) + (
         _decide_question(call, need, claim.holder, item) if need else EMPTY_DECISION
@@ -412,9 +380,7 @@ def _may_have_ended_by_outage(attempt: AgentAttempt) -> bool:
     return attempt.ending in _POSSIBLE_OUTAGE_ENDINGS or is_unfinished_repair
 
 
-def _decide_pull_delivered(
-    pull: IssueId, item: IssueId, claim: Claim | None, state: State
-) -> Iterator[Fact]:
+def _decide_pull_delivered(pull: IssueId, item: IssueId, claim: Claim | None, state: State) -> Iterator[Fact]:
     """Yield the facts that finish and extend the claim, and record who made ``pull``, after a successful attempt.
 
     The claim goes into review only when ecos sees the pull request, which may take a while with polling.
@@ -436,11 +402,7 @@ def decide_limits_change(call: LimitsCalled, state: State, now: Instant) -> tupl
     if call.by_agent and (raises_limit or ends_persons_pause or call.unset):
         return ()
     kept_limits = {name: value for name, value in budget.account.chosen if name not in call.unset}
-    return (
-        LimitsChosen(
-            call.profile, tuple(sorted((kept_limits | dict(call.limits)).items())), call.paused
-        ),
-    )
+    return (LimitsChosen(call.profile, tuple(sorted((kept_limits | dict(call.limits)).items())), call.paused),)
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -456,8 +418,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     run = AGENT_RUNS.of(state).get(item)
     pulls = (run and run.pull, None if isinstance(inbound, BeatCalled) else inbound.pull)
     yield from map(
-        make_item_key,
-        (PROFILES_PLACEHOLDER_ITEM, item, *find_closing_items(item, state), *filter(None, pulls)),
+        make_item_key, (PROFILES_PLACEHOLDER_ITEM, item, *find_closing_items(item, state), *filter(None, pulls))
     )
     if isinstance(inbound, StartCalled):
         # Each plan that contains the issue may be stopped, or run together.

@@ -24,41 +24,29 @@ def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
 MESSAGE_RENDERER = MessageRenderer(RunStopped, _render_run_stopped)
 LOG_DESCRIPTIONS = (
     LogDescription(
-        facts.StartCalled,
-        lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}",
+        facts.StartCalled, lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}"
     ),
     LogDescription(
-        facts.BeatCalled,
-        lambda call, log: f"a runner of {call.profile} still works on {log.format_item(call.item)}",
+        facts.BeatCalled, lambda call, log: f"a runner of {call.profile} still works on {log.format_item(call.item)}"
     ),
     LogDescription(
-        facts.EndCalled,
-        lambda call, log: f"the attempt of {call.profile} at {log.format_item(call.item)} is over",
+        facts.EndCalled, lambda call, log: f"the attempt of {call.profile} at {log.format_item(call.item)} is over"
     ),
-    LogDescription(
-        facts.LimitsCalled, lambda call, _: f"somebody asked to change the limits of {call.profile}"
-    ),
+    LogDescription(facts.LimitsCalled, lambda call, _: f"somebody asked to change the limits of {call.profile}"),
     LogDescription(
         facts.AttemptBegun,
-        lambda fact, log: (
-            f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.format_item(fact.item)}"
-        ),
+        lambda fact, log: f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.format_item(fact.item)}",
     ),
     LogDescription(
         facts.AttemptReported,
-        lambda fact, log: (
-            f"the agent at {log.format_item(fact.item)} ran for {fact.booking.time // 1000} s"
-        ),
+        lambda fact, log: f"the agent at {log.format_item(fact.item)} ran for {fact.booking.time // 1000} s",
     ),
     LogDescription(
-        facts.AttemptEnded,
-        lambda fact, log: f"the attempt at {log.format_item(fact.item)} ended: {fact.ending.value}",
+        facts.AttemptEnded, lambda fact, log: f"the attempt at {log.format_item(fact.item)} ended: {fact.ending.value}"
     ),
     LogDescription(
         facts.AttemptCharged,
-        lambda fact, log: (
-            f"the cost of an attempt at {log.format_item(fact.item)} came after its end"
-        ),
+        lambda fact, log: f"the cost of an attempt at {log.format_item(fact.item)} came after its end",
     ),
     LogDescription(
         facts.AttemptGivenBack,
@@ -66,20 +54,12 @@ LOG_DESCRIPTIONS = (
             f"an attempt at {log.format_item(fact.item)} does not count, since {fact.profile} fails on any task"
         ),
     ),
+    LogDescription(facts.BaseCalled, lambda call, _: f"a runner of {call.profile} tried a base branch again"),
     LogDescription(
-        facts.BaseCalled, lambda call, _: f"a runner of {call.profile} tried a base branch again"
+        facts.BaseTried, lambda fact, _: f"the base branch {'still fails' if fact.failure else 'passes again'}"
     ),
     LogDescription(
-        facts.BaseTried,
-        lambda fact, _: f"the base branch {'still fails' if fact.failure else 'passes again'}",
+        facts.RunHeld, lambda fact, log: f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}"
     ),
-    LogDescription(
-        facts.RunHeld,
-        lambda fact, log: (
-            f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}"
-        ),
-    ),
-    LogDescription(
-        facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"
-    ),
+    LogDescription(facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"),
 )

@@ -2,10 +2,7 @@
 
 from bot.features.claims.expiry import MIN_SCAN_INTERVAL, STARTUP_GRACE_PERIOD
 from bot.features.claims.pull_lookup import fetch_pull_from_github
-from bot.features.runs.branches import (
-    get_head_branch_name,
-    is_runner_branch,
-)
+from bot.features.runs.branches import get_head_branch_name, is_runner_branch
 from bot.features.runs.facts import EndCalled
 from bot.features.runs.push_rules import has_announced_push
 from bot.features.runs.rules import estimate_time_of_lost_attempt, find_booking_claim
@@ -29,9 +26,7 @@ def build_vanished_end_call(profile: str, booking: AttemptBooking, now: Instant)
 
 def _select_state_while_attempts_run(state: State) -> State | None:
     """Return the state while any attempt is running, and None otherwise, so that an idle watcher is not woken."""
-    return (
-        state if any(account.running for account in PROFILE_ACCOUNTS.of(state).values()) else None
-    )
+    return state if any(account.running for account in PROFILE_ACCOUNTS.of(state).values()) else None
 
 
 class LostAttemptWatcher(FeatureWorker):
@@ -51,9 +46,7 @@ class LostAttemptWatcher(FeatureWorker):
             for deadline, profile, booking in deadlines:
                 if deadline <= checked_at:
                     cause = f"{_CAUSE_PREFIX}{booking.token}@{context.state.applied}"
-                    await context.propose(
-                        Received(await self._build_end_call(profile, booking)), cause
-                    )
+                    await context.propose(Received(await self._build_end_call(profile, booking)), cause)
             await change_signal.wait(min((deadline for deadline, *_ in deadlines), default=None))
             await context.scheduler.sleep_until(Instant(checked_at + MIN_SCAN_INTERVAL))
 
@@ -71,9 +64,7 @@ class LostAttemptWatcher(FeatureWorker):
         pull = find_closing_pull(item, context.state)
         if booking.turn or pull is None or pull.id.repo != item.repo:
             return call
-        branch = get_head_branch_name(
-            await fetch_pull_from_github(context.send, pull.id, context.state), pull.id
-        )
+        branch = get_head_branch_name(await fetch_pull_from_github(context.send, pull.id, context.state), pull.id)
         if not branch or not is_runner_branch(branch, item, context.state):
             return call
         return replace(call, ending=AgentAttemptEnding.PULL_REQUEST, pull=pull.id, branch=branch)
@@ -86,14 +77,11 @@ class LostAttemptWatcher(FeatureWorker):
         ending_tokens = {
             call.token
             for cause, call in context.inbounds.items()
-            if isinstance(call, EndCalled)
-            and (cause.startswith(_CAUSE_PREFIX) or state.waiting[cause].parked is None)
+            if isinstance(call, EndCalled) and (cause.startswith(_CAUSE_PREFIX) or state.waiting[cause].parked is None)
         }
         return [
             (
-                Instant(
-                    max(booking.seen + booking.lasting, context.active_since + STARTUP_GRACE_PERIOD)
-                ),
+                Instant(max(booking.seen + booking.lasting, context.active_since + STARTUP_GRACE_PERIOD)),
                 profile,
                 booking,
             )

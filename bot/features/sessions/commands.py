@@ -61,9 +61,7 @@ def _parse_session_command(filling: ArgumentParser) -> Session:
         if command.verb not in _ALLOWED_VERBS_BY_OPTION.get(name, _VERBS):
             raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     if command.verb == RESTORE_VERB and command.timestamp is None:
-        raise filling.build_error(
-            MistakeKind.MISSING_ARGUMENT, words_by_field["verb"], "--timestamp <time>"
-        )
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, words_by_field["verb"], "--timestamp <time>")
     return command
 
 
@@ -85,14 +83,10 @@ def _parse_argument(filling: ArgumentParser, word: CommandWord) -> dict[str, obj
     if _SESSION_ID_PATTERN.fullmatch(name):
         return {"id": name}
     if name not in _OPTION_PLACEHOLDERS:
-        suggestion = suggest_similar_word(
-            name, (*_VERBS, *_VERB_ALIASES, *_OPTION_PLACEHOLDERS, "issue")
-        )
+        suggestion = suggest_similar_word(name, (*_VERBS, *_VERB_ALIASES, *_OPTION_PLACEHOLDERS, "issue"))
         raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, suggestion)
     if filling.at == len(filling.words):
-        raise filling.build_error(
-            MistakeKind.MISSING_ARGUMENT, word, f"--{name} {_OPTION_PLACEHOLDERS[name]}"
-        )
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, word, f"--{name} {_OPTION_PLACEHOLDERS[name]}")
     filling.at += 1
     return {name.replace("-", "_"): filling.words[filling.at - 1].text}
 
@@ -128,11 +122,7 @@ def _is_issue_option(word: CommandWord) -> bool:
 def _format_command_arguments(command: Session) -> CanonicalWords:
     """Return the words with which ``command`` is written after `/ecos session`."""
     issue = format_reference(command.issue) if command.issue else None
-    values = zip(
-        _OPTION_PLACEHOLDERS,
-        (command.replicas, command.sync_strategy, command.timestamp),
-        strict=True,
-    )
+    values = zip(_OPTION_PLACEHOLDERS, (command.replicas, command.sync_strategy, command.timestamp), strict=True)
     options = (f'--{name} "{value}"' for name, value in values if value is not None)
     return (issue, command.id, *options, f"--{command.verb}", *format_remark_argument(command.text))
 

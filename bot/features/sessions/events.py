@@ -24,9 +24,7 @@ def _list_session_events(step: StateTransition) -> Iterator[Change]:
             yield Change(OPENED, fact.item, data=data)
         elif isinstance(fact, SessionClosed):
             yield Change(CLOSED, fact.item, data=data)
-        elif before is None or all(
-            participant.name != data["by"] for participant in before.participants
-        ):
+        elif before is None or all(participant.name != data["by"] for participant in before.participants):
             yield Change(JOINED, fact.item, data=data)
 
 

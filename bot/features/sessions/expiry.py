@@ -11,12 +11,7 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Received, TextsErased
 from bot.record.session import SessionId
-from bot.state.feature_tables.sessions import (
-    SESSION_WARNING_LEAD_TIME,
-    SESSIONS,
-    SessionRecord,
-    list_item_sessions,
-)
+from bot.state.feature_tables.sessions import SESSION_WARNING_LEAD_TIME, SESSIONS, SessionRecord, list_item_sessions
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, TextId
@@ -55,13 +50,9 @@ def _list_unshared_texts(session: SessionRecord, state: State, now: Instant) -> 
 
     The texts of comments, in which a note follows its command, are left out.
     """
-    unexpired_sessions = (
-        other for _, other in list_item_sessions(session.item, state) if not other.is_expired(now)
-    )
+    unexpired_sessions = (other for _, other in list_item_sessions(session.item, state) if not other.is_expired(now))
     shared_texts = {note.words.text for other in unexpired_sessions for note in other.logged}
-    return tuple(
-        sorted({note.words.text for note in session.logged if not note.words.start} - shared_texts)
-    )
+    return tuple(sorted({note.words.text for note in session.logged if not note.words.start} - shared_texts))
 
 
 class AgeWatcher(FeatureWorker):
@@ -76,10 +67,7 @@ class AgeWatcher(FeatureWorker):
             if SESSIONS.of(context.state):
                 await context.scheduler.sleep_until(Instant(context.now + EXPIRY_CHECK_INTERVAL))
             await changed.wait(
-                min(
-                    map(_compute_next_expiry_step_time, SESSIONS.of(context.state).values()),
-                    default=None,
-                )
+                min(map(_compute_next_expiry_step_time, SESSIONS.of(context.state).values()), default=None)
             )
 
     async def _propose_expiry_if_due(self, session_id: SessionId) -> None:
@@ -92,11 +80,7 @@ class AgeWatcher(FeatureWorker):
         state = self._context.state
         now = self._context.now
         session = SESSIONS.of(state).get(session_id)
-        if (
-            session is None
-            or now < _compute_next_expiry_step_time(session)
-            or self._has_pending_decision(session_id)
-        ):
+        if session is None or now < _compute_next_expiry_step_time(session) or self._has_pending_decision(session_id):
             return
         if session.closed is None and context.contact.is_offline:
             return  # The time of a warning would run before anybody can read it.
@@ -109,10 +93,6 @@ class AgeWatcher(FeatureWorker):
         """Return whether a decision on the session's expiry, or on making a copy of it, is pending."""
         return any(
             (isinstance(inbound, SessionDue) and inbound.session == session_id)
-            or (
-                isinstance(inbound, SessionCalled)
-                and inbound.source
-                and inbound.source.session == session_id
-            )
+            or (isinstance(inbound, SessionCalled) and inbound.source and inbound.source.session == session_id)
             for inbound in self._context.inbounds.values()
         )

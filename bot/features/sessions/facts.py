@@ -97,8 +97,7 @@ class SessionDeleted(Fact):
 
 
 SessionUpdateFact = TypeVar(
-    "SessionUpdateFact",
-    bound=SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed,
+    "SessionUpdateFact", bound=SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed
 )
 
 
@@ -114,9 +113,7 @@ def _store_new_session(branch: State, fact: SessionOpened, index: Index, now: In
     session = SessionRecord(fact.item, fact.strategy, fact.replicas, index, now, source=source)
     if source and (original := sessions.get(source.session)):
         logged = tuple(takewhile(lambda note: note.at <= source.at, original.logged))
-        session = replace(
-            session, participants=original.participants, logged=logged, erasures=original.erasures
-        )
+        session = replace(session, participants=original.participants, logged=logged, erasures=original.erasures)
     SESSIONS.put(branch, fact.session, session, index)
 
 
@@ -129,24 +126,20 @@ def _add_participant(session: SessionRecord, fact: SessionJoined, now: Instant) 
 
 
 def _append_note(session: SessionRecord, fact: SessionNoted, now: Instant) -> SessionRecord:
-    return replace(
-        session, logged=(*session.logged, LoggedNote(str(fact.by), now, fact.note_kind, fact.words))
-    )
+    return replace(session, logged=(*session.logged, LoggedNote(str(fact.by), now, fact.note_kind, fact.words)))
 
 
 def _move_notes(branch: State, fact: SessionNotesMoved, index: Index, now: Instant) -> None:
     copies = dict(fact.copies)
     for session_id, session in list_item_sessions(fact.item, branch):
         logged = tuple(
-            note.move_to_copy(copies[note.words]) if note.words in copies else note
-            for note in session.logged
+            note.move_to_copy(copies[note.words]) if note.words in copies else note for note in session.logged
         )
         SESSIONS.put(branch, session_id, replace(session, logged=logged), index)
 
 
 def _make_update_fold(
-    fact_type: type[SessionUpdateFact],
-    update: Callable[[SessionRecord, SessionUpdateFact, Instant], SessionRecord],
+    fact_type: type[SessionUpdateFact], update: Callable[[SessionRecord, SessionUpdateFact, Instant], SessionRecord]
 ) -> FactFold[SessionUpdateFact]:
     """Return a fold that applies ``update`` to the session that a fact names, if that session belongs to the
     fact's item.
@@ -166,14 +159,9 @@ FOLDS = (
     _make_update_fold(SessionNoted, _append_note),
     FactFold(SessionNotesMoved, _move_notes),
     _make_update_fold(
-        SessionErased,
-        lambda session, fact, now: replace(session, erasures=session.erasures + fact.erasures),
+        SessionErased, lambda session, fact, now: replace(session, erasures=session.erasures + fact.erasures)
     ),
     _make_update_fold(SessionWarned, lambda session, fact, now: session.mark_warned(now)),
-    _make_update_fold(
-        SessionClosed, lambda session, fact, now: replace(session, closed=now, closer=fact.by)
-    ),
-    FactFold(
-        SessionDeleted, lambda branch, fact, index, now: SESSIONS.drop(branch, fact.session, index)
-    ),
+    _make_update_fold(SessionClosed, lambda session, fact, now: replace(session, closed=now, closer=fact.by)),
+    FactFold(SessionDeleted, lambda branch, fact, index, now: SESSIONS.drop(branch, fact.session, index)),
 )

@@ -40,9 +40,7 @@ from bot.state.feature_tables.sessions import (
 from bot.vocabulary import IssueId, Permission
 
 
-def _handle_session_command(
-    command: Session, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _handle_session_command(command: Session, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Check the speaker's right on the issue, and carry out the verb of `/ecos session`."""
     if speaker.origin is None:  # `ecos session` calls the tools
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
@@ -51,19 +49,13 @@ def _handle_session_command(
         return CommandAnswer(item)
     permission = Permission.READ if command.verb in READ_ONLY_VERBS else Permission.TRIAGE
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(permission):
-        return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", permission.name.lower())
-        )
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", permission.name.lower()))
     if command.verb == "list":
         return CommandAnswer(SessionsListed(item if command.issue else None))
     if command.verb == CREATE_VERB:
-        return _create_session(
-            command, item, build_claim_holder(speaker, situation.known), situation
-        )
+        return _create_session(command, item, build_claim_holder(speaker, situation.known), situation)
     matching_ids = (
-        session_id
-        for session_id, _ in list_item_sessions(item, situation.known)
-        if command.id in (None, session_id)
+        session_id for session_id, _ in list_item_sessions(item, situation.known) if command.id in (None, session_id)
     )
     if (session_id := next(matching_ids, None)) is None:
         return CommandAnswer(SessionRefused(item, SessionRefusalReason.NO_SESSION))
@@ -72,9 +64,7 @@ def _handle_session_command(
     return _change_session(command, session_id, speaker, situation)
 
 
-def _create_session(
-    command: Session, item: IssueId, holder: ClaimHolder, situation: Situation
-) -> CommandAnswer:
+def _create_session(command: Session, item: IssueId, holder: ClaimHolder, situation: Situation) -> CommandAnswer:
     """Open a session for ``item`` with the command's options, or join the one that is open already."""
     strategy = (command.sync_strategy or NoteConsistencyStrategy.EVENTUAL).lower()
     replicas = command.replicas or "1"
@@ -94,15 +84,11 @@ def _create_session(
         replicas=int(replicas),
     )
     if existing and existing[0][1].closed is None:
-        return _apply_call(
-            call, SessionReply(item, existing[0][0], SessionReplyKind.EXISTS), situation
-        )
+        return _apply_call(call, SessionReply(item, existing[0][0], SessionReplyKind.EXISTS), situation)
     return _apply_call(call, SessionReply(item, session_id, SessionReplyKind.OPENED), situation)
 
 
-def _build_show_message(
-    command: Session, item: IssueId, session_id: SessionId, situation: Situation
-) -> Message:
+def _build_show_message(command: Session, item: IssueId, session_id: SessionId, situation: Situation) -> Message:
     """Return the message that shows a session as it is now or as it was at the command's timestamp, or a refusal.
 
     A timestamp without a zone is UTC. With a timestamp and no id, the command means the newest session that
@@ -112,9 +98,7 @@ def _build_show_message(
         return SessionShown(item, session_id)
     until = parse_iso_time(command.timestamp)
     candidates = (
-        candidate
-        for candidate in list_item_sessions(item, situation.known)
-        if command.id in (None, candidate[0])
+        candidate for candidate in list_item_sessions(item, situation.known) if command.id in (None, candidate[0])
     )
     if (
         until is not None
@@ -125,9 +109,7 @@ def _build_show_message(
     return SessionRefused(item, SessionRefusalReason.BAD_TIME)
 
 
-def _change_session(
-    command: Session, session_id: SessionId, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _change_session(command: Session, session_id: SessionId, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Join a session, close it, or write a note in it. A note gets a reply only if the session is near a limit."""
     session = SESSIONS.of(situation.known)[session_id]
     item = session.item
@@ -140,21 +122,13 @@ def _change_session(
     words = Span(speaker.text, command.text.start, command.text.end) if command.text else None
     needs_warning = find_nearly_reached_limits(session) or is_ending_soon(session, situation.now)
     message = SessionReply(item, session_id, SessionReplyKind.NOTED) if needs_warning else None
-    return _apply_call(
-        replace(call, note_kind=NoteKind(command.verb), words=words), message, situation
-    )
+    return _apply_call(replace(call, note_kind=NoteKind(command.verb), words=words), message, situation)
 
 
-def _apply_call(
-    call: SessionCalled, message: Message | None, situation: Situation
-) -> CommandAnswer:
+def _apply_call(call: SessionCalled, message: Message | None, situation: Situation) -> CommandAnswer:
     """Return the answer with ``message`` and the facts that follow from ``call``, or with its refusal."""
     outcome = evaluate_session_call(call, situation.known, situation.now)
-    return (
-        CommandAnswer(outcome)
-        if isinstance(outcome, SessionRefused)
-        else CommandAnswer(message, outcome)
-    )
+    return CommandAnswer(outcome) if isinstance(outcome, SessionRefused) else CommandAnswer(message, outcome)
 
 
 COMMAND_HANDLER = CommandHandler(

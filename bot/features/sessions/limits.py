@@ -15,9 +15,7 @@ def is_ending_soon(session: SessionRecord, now: Instant) -> bool:
     return session.closed is None and now >= session.ends_at - SESSION_WARNING_LEAD_TIME
 
 
-def find_nearly_reached_limits(
-    session: SessionRecord, used_size_share: float = 0.0
-) -> dict[str, int]:
+def find_nearly_reached_limits(session: SessionRecord, used_size_share: float = 0.0) -> dict[str, int]:
     """Return the limits of an open session that need a warning, each with the percentage that is used.
 
     ``used_size_share`` is the used share of the size limit, as in ``SessionContents``.
@@ -29,8 +27,4 @@ def find_nearly_reached_limits(
         "notes": len(session.logged) / MAX_LOGGED_NOTES,
         "participants": len(session.participants) / MAX_SESSION_PARTICIPANTS,
     }
-    return {
-        limit: int(100 * share)
-        for limit, share in shares.items()
-        if share >= LIMIT_WARNING_FRACTION
-    }
+    return {limit: int(100 * share) for limit, share in shares.items() if share >= LIMIT_WARNING_FRACTION}

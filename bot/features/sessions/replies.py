@@ -121,12 +121,8 @@ def _render_session_contents(message: SessionShown, audience: Audience) -> str:
         "" if is_strong else texts.sync(read=bool(prepared), unheard=contents.unheard),
         texts.participants(names=names[:MAX_LIST_ROWS], more=len(names[MAX_LIST_ROWS:])),
         *_render_note_lists(contents.notes, audience),
-        texts.pad(text=Markdown(quote_as_code(contents.pad, MAX_TEXT_LENGTH)))
-        if contents.pad
-        else "",
-        texts.erased(count=len(logged) - len(unerased_notes))
-        if len(unerased_notes) < len(logged)
-        else "",
+        texts.pad(text=Markdown(quote_as_code(contents.pad, MAX_TEXT_LENGTH))) if contents.pad else "",
+        texts.erased(count=len(logged) - len(unerased_notes)) if len(unerased_notes) < len(logged) else "",
         *_render_warnings(message.session, session, audience, contents.filled),
     )
     return "\n\n".join(filter(None, parts))
@@ -145,8 +141,7 @@ def _render_note_lists(notes: Sequence[Note], audience: Audience) -> Iterator[st
         yield texts.no_notes()
     for name, listed_notes in lists.items():
         rows = take_rows_that_fit(
-            (_render_note_row(note, audience) for note in listed_notes[:MAX_LIST_ROWS]),
-            MAX_LIST_LENGTH,
+            (_render_note_row(note, audience) for note in listed_notes[:MAX_LIST_ROWS]), MAX_LIST_LENGTH
         )
         if left_out := len(listed_notes) - len(rows):
             rows.append(texts.left_out(count=left_out))
@@ -156,9 +151,7 @@ def _render_note_lists(notes: Sequence[Note], audience: Audience) -> Iterator[st
 
 def _render_note_row(note: Note, audience: Audience) -> str:
     text = Markdown(quote_as_code(note.text, MAX_TEXT_LENGTH))
-    return TEXTS[audience.language].row(
-        kind=note.kind.value, text=text, by=note.by, at=format_minute(note.at)
-    )
+    return TEXTS[audience.language].row(kind=note.kind.value, text=text, by=note.by, at=format_minute(note.at))
 
 
 def _render_session_list(message: SessionsListed, audience: Audience) -> str:
@@ -180,9 +173,7 @@ def _render_session_list(message: SessionsListed, audience: Audience) -> str:
 MESSAGE_RENDERERS = (
     MessageRenderer(SessionRefused, _render_refusal_reply),
     MessageRenderer(SessionReply, _render_session_reply),
-    MessageRenderer(
-        SessionShown, _render_session_contents, lambda message: (message.session, message.until)
-    ),
+    MessageRenderer(SessionShown, _render_session_contents, lambda message: (message.session, message.until)),
     MessageRenderer(SessionsListed, _render_session_list),
     MessageRenderer(
         SessionEnding,

@@ -17,11 +17,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.tools.service import commit_session_call
 from bot.features.sessions.yjs.binary import Malformed
-from bot.features.sessions.yjs.editor import (
-    EditorConnection,
-    encode_notice,
-    find_unowned_client_ids,
-)
+from bot.features.sessions.yjs.editor import EditorConnection, encode_notice, find_unowned_client_ids
 from bot.features.sessions.yjs.service import SessionService
 from bot.features.sessions.yjs.warnings import SESSION_CLOSED_MESSAGE
 from bot.messaging.access import RepositoryAccess
@@ -62,21 +58,15 @@ class SessionEndpoint:
         subprotocols = socket.scope.get("subprotocols", [])
         scheme, _, bearer = socket.headers.get("authorization", "").partition(" ")
         token = bearer.strip() if scheme.lower() == "bearer" else socket.query_params.get("token")
-        token = token or next(
-            (subprotocol for subprotocol in subprotocols if subprotocol != SUBPROTOCOL), ""
-        )
+        token = token or next((subprotocol for subprotocol in subprotocols if subprotocol != SUBPROTOCOL), "")
         try:
             is_caught_up = not token or await self.tokens.group.try_catch_up()
             grant = self._admit_client(token)
         except BodyRefused as refused:
-            denial = PlainTextResponse(
-                f"{refused}\n", refused.status, HEADERS_BY_STATUS[refused.status]
-            )
+            denial = PlainTextResponse(f"{refused}\n", refused.status, HEADERS_BY_STATUS[refused.status])
             await socket.send_denial_response(denial)
             return
-        rights = _ConnectionRights(
-            self, SessionId(socket.path_params["session"]), token, grant, is_caught_up
-        )
+        rights = _ConnectionRights(self, SessionId(socket.path_params["session"]), token, grant, is_caught_up)
         self._open_connections[grant.name] += 1
         try:
             with suppress(*DISCONNECT_ERRORS):
@@ -97,8 +87,7 @@ class SessionEndpoint:
             or self._open_connections.total() >= MAX_CONNECTIONS
         ):
             raise BodyRefused(
-                429,
-                f"a replica takes {MAX_CONNECTIONS} editors, {MAX_CONNECTIONS_PER_AGENT} of one agent: close some",
+                429, f"a replica takes {MAX_CONNECTIONS} editors, {MAX_CONNECTIONS_PER_AGENT} of one agent: close some"
             )
         return grant
 
@@ -117,9 +106,7 @@ class SessionEndpoint:
                 async with asyncio.timeout(TIMEOUT_SECONDS):
                     if is_refused := isinstance(error, UserMistake):
                         await socket.send_bytes(encode_notice(str(error)))
-                    await socket.close(
-                        CLOSE_CODE_REFUSED if is_refused else CLOSE_CODE_TRY_AGAIN, reason
-                    )
+                    await socket.close(CLOSE_CODE_REFUSED if is_refused else CLOSE_CODE_TRY_AGAIN, reason)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,13 +138,9 @@ class _ConnectionRights:
         session = SESSIONS.of(caller.state).get(self.session)
         if session is None or session.item.repo not in caller.sees:
             error_type = UserMistake if self.current else Outage
-            raise error_type(
-                "this is no session that you can see: `ecos session --list` shows their ids"
-            )
+            raise error_type("this is no session that you can see: `ecos session --list` shows their ids")
         if session.strategy is NoteConsistencyStrategy.STRONG:
-            raise UserMistake(
-                "a strong session has no Yjs document: use `ecos session` or the tools"
-            )
+            raise UserMistake("a strong session has no Yjs document: use `ecos session` or the tools")
         if session.item.repo not in caller.works:
             return session, "nothing was stored: writing needs triage rights on the session's issue"
         return session, None if session.closed is None else SESSION_CLOSED_MESSAGE

@@ -3,13 +3,7 @@
 The callers (comments, agents and the terminal) check the rights.
 """
 
-from bot.features.sessions.facts import (
-    SessionClosed,
-    SessionErased,
-    SessionJoined,
-    SessionNoted,
-    SessionOpened,
-)
+from bot.features.sessions.facts import SessionClosed, SessionErased, SessionJoined, SessionNoted, SessionOpened
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
 from bot.frozen import replace
@@ -46,18 +40,10 @@ def answer_session_call(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((*outcome, TerminalCommandAnswered(())))
 
 
-def evaluate_session_call(
-    call: SessionCalled, state: State, now: Instant
-) -> tuple[Fact, ...] | SessionRefused:
+def evaluate_session_call(call: SessionCalled, state: State, now: Instant) -> tuple[Fact, ...] | SessionRefused:
     """Return the facts that follow from ``call``, or its refusal. There are no facts if the call changes nothing."""
-    outcome = (
-        _decide_open(call, state, now)
-        if call.verb is SessionVerb.OPEN
-        else _decide_change(call, state)
-    )
-    return (
-        SessionRefused(call.item, outcome) if isinstance(outcome, SessionRefusalReason) else outcome
-    )
+    outcome = _decide_open(call, state, now) if call.verb is SessionVerb.OPEN else _decide_change(call, state)
+    return SessionRefused(call.item, outcome) if isinstance(outcome, SessionRefusalReason) else outcome
 
 
 def _decide_open(call: SessionCalled, state: State, now: Instant) -> FactsOrRefusal:
@@ -76,12 +62,7 @@ def _decide_open(call: SessionCalled, state: State, now: Instant) -> FactsOrRefu
         return SessionRefusalReason.SESSIONS_FULL
     strategy = original.strategy if original else call.strategy
     opened = SessionOpened(
-        item=call.item,
-        session=call.session,
-        by=call.by,
-        strategy=strategy,
-        replicas=call.replicas,
-        source=call.source,
+        item=call.item, session=call.session, by=call.by, strategy=strategy, replicas=call.replicas, source=call.source
     )
     joined = _decide_join(call, original.participants if original else ())
     return joined if isinstance(joined, SessionRefusalReason) else (opened, *joined)
@@ -104,13 +85,9 @@ def _decide_change(call: SessionCalled, state: State) -> FactsOrRefusal:
     return _decide_join(call, session.participants)
 
 
-def _decide_join(
-    call: SessionCalled, participants: tuple[SessionParticipant, ...]
-) -> FactsOrRefusal:
+def _decide_join(call: SessionCalled, participants: tuple[SessionParticipant, ...]) -> FactsOrRefusal:
     """Return the facts that add the caller and its new Yjs client ids to a session, or the reason to refuse."""
-    existing = next(
-        (participant for participant in participants if participant.name == str(call.by)), None
-    )
+    existing = next((participant for participant in participants if participant.name == str(call.by)), None)
     own_editors = existing.editors if existing else ()
     new_editors = {*call.editors}.difference(own_editors)
     if existing and not new_editors:

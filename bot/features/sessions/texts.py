@@ -20,9 +20,7 @@ LIMITS_BY_REASON = {
 
 
 def render_refusal(message: SessionRefused, language: Language = Language.ENGLISH) -> Markdown:
-    return TEXTS[language].refused(
-        reason=message.reason.value, most=LIMITS_BY_REASON.get(message.reason, 0)
-    )
+    return TEXTS[language].refused(reason=message.reason.value, most=LIMITS_BY_REASON.get(message.reason, 0))
 
 
 def _describe_session_opened(fact: facts.SessionOpened, log: LogFormatter) -> str:
@@ -32,36 +30,23 @@ def _describe_session_opened(fact: facts.SessionOpened, log: LogFormatter) -> st
 
 LOG_DESCRIPTIONS = (
     LogDescription(
-        SessionCalled,
-        lambda call, log: f"{call.by} called session {call.verb} for {log.format_item(call.item)}",
+        SessionCalled, lambda call, log: f"{call.by} called session {call.verb} for {log.format_item(call.item)}"
     ),
-    LogDescription(
-        SessionDue, lambda inbound, log: f"session {inbound.session} has reached an age limit"
-    ),
+    LogDescription(SessionDue, lambda inbound, log: f"session {inbound.session} has reached an age limit"),
     LogDescription(
         SessionNotesCopied,
-        lambda inbound, log: (
-            f"session notes of {log.format_item(inbound.item)} were copied after a transfer"
-        ),
+        lambda inbound, log: f"session notes of {log.format_item(inbound.item)} were copied after a transfer",
     ),
     LogDescription(
-        facts.SessionNotesMoved,
-        lambda fact, log: f"the sessions of {log.format_item(fact.item)} keep their notes",
+        facts.SessionNotesMoved, lambda fact, log: f"the sessions of {log.format_item(fact.item)} keep their notes"
     ),
     LogDescription(facts.SessionOpened, _describe_session_opened),
+    LogDescription(facts.SessionJoined, lambda fact, log: f"{fact.by} joined session {fact.session}"),
     LogDescription(
-        facts.SessionJoined, lambda fact, log: f"{fact.by} joined session {fact.session}"
+        facts.SessionNoted, lambda fact, log: f"{fact.by} wrote in session {fact.session}: {fact.note_kind}"
     ),
-    LogDescription(
-        facts.SessionNoted,
-        lambda fact, log: f"{fact.by} wrote in session {fact.session}: {fact.note_kind}",
-    ),
-    LogDescription(
-        facts.SessionErased, lambda fact, log: f"a part of session {fact.session} is erased"
-    ),
+    LogDescription(facts.SessionErased, lambda fact, log: f"a part of session {fact.session} is erased"),
     LogDescription(facts.SessionWarned, lambda fact, log: f"session {fact.session} closes soon"),
-    LogDescription(
-        facts.SessionClosed, lambda fact, log: f"{fact.by or 'ecos'} closed session {fact.session}"
-    ),
+    LogDescription(facts.SessionClosed, lambda fact, log: f"{fact.by or 'ecos'} closed session {fact.session}"),
     LogDescription(facts.SessionDeleted, lambda fact, log: f"session {fact.session} is deleted"),
 )

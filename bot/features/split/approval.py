@@ -11,13 +11,7 @@ from bot.features.drafts.stamps import compute_item_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.split import comment
 from bot.features.split.dependencies.approval import check_ticked_dependencies
-from bot.features.split.facts import (
-    SPLITS,
-    NewDependency,
-    SplitApproved,
-    SplitPart,
-    hide_local_login,
-)
+from bot.features.split.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.lookups import find_filed_lines
@@ -75,9 +69,7 @@ def is_split_stale(draft: Draft, state: State) -> bool:
     Nothing else counts here, since all else is verified at the approval.
     """
     plan_cites = (cited for cited in draft.cites if cited.item == draft.item)
-    return any(
-        compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in plan_cites
-    )
+    return any(compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in plan_cites)
 
 
 def get_last_approved_split_draft(item: IssueId, state: State) -> DraftId | None:
@@ -95,35 +87,24 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     details = situation.observed.details.get_all(SplitRead)
     matching = (
-        detail
-        for detail in details
-        if (detail.draft, detail.body, detail.by) == (draft_id, approved.body, by.by)
+        detail for detail in details if (detail.draft, detail.body, detail.by) == (draft_id, approved.body, by.by)
     )
     if (proposal := next(matching, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
     forbidden_keys = (part.key for part in proposal.parts if part.repo not in proposal.writable)
     mistakes = [*proposal.mistakes, *(SplitMistake(key, "forbidden") for key in forbidden_keys)]
     forbidden_dependencies = (
-        dependency
-        for dependency in proposal.dependencies
-        if dependency.link.source.repo not in proposal.writable
+        dependency for dependency in proposal.dependencies if dependency.link.source.repo not in proposal.writable
     )
-    mistakes += (
-        SplitMistake(dependency.key, "forbidden-dependency")
-        for dependency in forbidden_dependencies
-    )
+    mistakes += (SplitMistake(dependency.key, "forbidden-dependency") for dependency in forbidden_dependencies)
     for part in proposal.parts:
         forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
         mistakes += (SplitMistake(part.key, "forbidden-waiting", item) for item in forbidden_items)
     if not (proposal.parts or proposal.dependencies or mistakes):
         mistakes.append(SplitMistake("", "nothing"))
-    if by.by != OPERATOR and any(
-        edit.invalidates_approval(by.by, approved.at) for edit in draft.edits
-    ):
+    if by.by != OPERATOR and any(edit.invalidates_approval(by.by, approved.at) for edit in draft.edits):
         mistakes.append(SplitMistake("", "just-edited"))
-    if (
-        last_split := SPLITS.of(situation.known).get(draft.item)
-    ) is not None and last_split.underway:
+    if (last_split := SPLITS.of(situation.known).get(draft.item)) is not None and last_split.underway:
         mistakes.append(SplitMistake("", "underway"))
     if mistakes:
         return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
@@ -151,9 +132,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
         if draft is None or draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
             continue
         texts = _list_texts_to_verify(draft, asked.state)
-        contents = (
-            await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))
-        ).contents
+        contents = (await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
         if draft.body in contents:
             parts, mistakes = _parse_and_verify_parts(draft.body, draft.item, asked.state, contents)
             repository = asked.state.repositories[draft.item.repo].snapshot
@@ -161,9 +140,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             ticked = check_ticked_dependencies(contents[draft.body], parts, draft.item, audience)
             parts = ticked.parts
             dependencies = ticked.dependencies
-            repos = {part.repo for part in parts} | {
-                dependency.link.source.repo for dependency in dependencies
-            }
+            repos = {part.repo for part in parts} | {dependency.link.source.repo for dependency in dependencies}
             repos |= {item.repo for part in parts for item in part.holds_up}
             by, writable = await _fetch_writable_repos(sorted(repos), asked, asking)
             mistakes += await _check_issues_enabled(parts, asked, asking)
@@ -182,9 +159,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
     return tuple(details), ()
 
 
-def list_issue_mistakes(
-    draft: Draft, state: State, get_text: TextLookup
-) -> tuple[SplitMistake, ...]:
+def list_issue_mistakes(draft: Draft, state: State, get_text: TextLookup) -> tuple[SplitMistake, ...]:
     """List the mistakes in the ticked issues of ``draft`` that an approval finds without asking GitHub."""
     assert draft.body is not None, "only what is drafted is verified"
     contents = {text: get_text(text) or "" for text in _list_texts_to_verify(draft, state)}
@@ -212,9 +187,7 @@ def _parse_and_verify_parts(
     whole = read_whole_plan(plan, audience)
     about = plan, "", title, repository.visibility, audience.language
     brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=f"{whole.text}\n{whole.description}")
-    verified = verify_proposal(
-        Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False
-    )
+    verified = verify_proposal(Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False)
     starts = _map_line_numbers_to_starts(plan, state, contents)
     issues_by_key = {issue.key: issue for issue in parsed.issues}
 
@@ -223,11 +196,7 @@ def _parse_and_verify_parts(
         offset = comment.find_offset_in_block(value, key, contents[version])
         if offset < 0 and value:  # It is inherited from an unticked issue above.
             offset = contents[version].find(value)
-        return SplitMistake(
-            key,
-            flaw_name,
-            words=Span(version, offset, offset + len(value)) if offset >= 0 else None,
-        )
+        return SplitMistake(key, flaw_name, words=Span(version, offset, offset + len(value)) if offset >= 0 else None)
 
     def list_mistakes_for(problem: ProposalProblem) -> list[SplitMistake]:
         """Return a mistake for each wrong value behind ``problem``, or else one for the problem as a whole."""
@@ -236,11 +205,7 @@ def _parse_and_verify_parts(
         return located or [SplitMistake(problem.key, problem.flaw.value, problem.item)]
 
     mistakes = (
-        *(
-            SplitMistake(key, "unreadable")
-            for key in parsed.unreadable
-            if key not in dict(parsed.strange)
-        ),
+        *(SplitMistake(key, "unreadable") for key in parsed.unreadable if key not in dict(parsed.strange)),
         *(locate_mistake(key, "field", line) for key, line in parsed.strange),
         *(mistake for problem in verified.problems for mistake in list_mistakes_for(problem)),
         *(
@@ -271,9 +236,7 @@ def _parse_and_verify_parts(
     return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
 
 
-def _list_duplicate_mistakes(
-    parts: tuple[SplitPart, ...], plan: IssueId, audience: Audience
-) -> Iterator[SplitMistake]:
+def _list_duplicate_mistakes(parts: tuple[SplitPart, ...], plan: IssueId, audience: Audience) -> Iterator[SplitMistake]:
     """Yield a mistake for each part that is for a line which has its issue already."""
     filed = find_filed_lines(plan, audience)
     for part in parts:
@@ -281,9 +244,7 @@ def _list_duplicate_mistakes(
             yield SplitMistake(part.key, ProposalFlaw.DUPLICATE.value, repeated[0])
 
 
-def _list_wrong_values(
-    problem: ProposalProblem, parsed: comment.Read, audience: Audience
-) -> Iterator[tuple[str, str]]:
+def _list_wrong_values(problem: ProposalProblem, parsed: comment.Read, audience: Audience) -> Iterator[tuple[str, str]]:
     """Yield each value in the proposal that causes ``problem``, as a pair of the mistake's name and the value."""
     keys = {*parsed.unticked, *parsed.unreadable, *(issue.key for issue in parsed.issues)}
     affected_issues = (candidate for candidate in parsed.issues if candidate.key == problem.key)
@@ -292,9 +253,7 @@ def _list_wrong_values(
             yield problem.flaw.value, issue.repository
         elif problem.flaw is ProposalFlaw.UNKNOWN_ITEM:
             needs = inherit_needs({issue.key: issue.needs}, parsed.unticked_needs)[issue.key]
-            unknown = (
-                need for need in needs if not (need in keys or resolve_item_name(need, audience))
-            )
+            unknown = (need for need in needs if not (need in keys or resolve_item_name(need, audience)))
             yield from (("needs", need) for need in unknown)
 
 
@@ -317,30 +276,21 @@ def _list_ticked_issues(parsed: comment.Read) -> Iterator[ProposedIssue]:
         )
 
 
-def _map_line_numbers_to_starts(
-    plan: IssueId, state: State, contents: Mapping[TextId, str]
-) -> dict[str, int]:
+def _map_line_numbers_to_starts(plan: IssueId, state: State, contents: Mapping[TextId, str]) -> dict[str, int]:
     """Map the line number of each entry of ``plan``, as a string, to the offset at which the entry starts."""
     if (stored_entries := PLAN_ENTRIES.of(state).get(plan)) is None:
         return {}
     source = contents.get(stored_entries.text, "")
-    return {
-        str(find_line_number(source, entry.start) + 1): entry.start
-        for entry in stored_entries.entries
-    }
+    return {str(find_line_number(source, entry.start) + 1): entry.start for entry in stored_entries.entries}
 
 
 async def _check_issues_enabled(
     parts: tuple[SplitPart, ...], asked: GatherRequest, asking: GatherSources
 ) -> tuple[SplitMistake, ...]:
     """Return a mistake for each part whose repository has issues turned off now."""
-    repositories = (
-        asked.state.repositories[repo] for repo in sorted({part.repo for part in parts})
-    )
+    repositories = (asked.state.repositories[repo] for repo in sorted({part.repo for part in parts}))
     calls = {
-        destination.snapshot.id: reader.build_repository_call(
-            destination.installation, destination.snapshot.name
-        )
+        destination.snapshot.id: reader.build_repository_call(destination.installation, destination.snapshot.name)
         for destination in repositories
         if destination.installation is not None
     }
@@ -360,9 +310,7 @@ async def _fetch_writable_repos(
     inbound = asked.inbound
     source = get_inbound_source(asked.inbound)
     sender = source.sender if source else DASHBOARD_OPERATOR
-    approver = (
-        inbound.by if isinstance(inbound, DraftJudged | DashboardCommandSubmitted) else sender
-    )
+    approver = inbound.by if isinstance(inbound, DraftJudged | DashboardCommandSubmitted) else sender
     if approver == DASHBOARD_OPERATOR:
         return OPERATOR, tuple(repos)
     repositories = (asked.state.repositories[repo] for repo in repos)

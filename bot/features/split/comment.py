@@ -29,9 +29,7 @@ _FIELD_NAMES = {
     Language.ENGLISH: ("repository", "skills", "needs", "lines", "passages", "manual"),
     Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "passages", "manuel"),
 }
-_FIELD_POSITIONS = {
-    name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)
-}
+_FIELD_POSITIONS = {name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)}
 _MANUAL_POSITION = _FIELD_POSITIONS["manual"]
 _PASSAGES_POSITION = _FIELD_POSITIONS["passages"]
 _PASSAGE = compile_lazily(r"([0-9]{1,7})(?: ?[-\u2013] ?([0-9]{1,7}))?")
@@ -156,22 +154,14 @@ def parse_proposal(text: str) -> Read:
                 titles.setdefault(row_match[1], []).append(row_match[2])
             else:
                 unreadable.append("")
-    issues = {
-        key: _parse_issue(key, issue_titles, blocks.get(key, []))
-        for key, issue_titles in titles.items()
-    }
+    issues = {key: _parse_issue(key, issue_titles, blocks.get(key, [])) for key, issue_titles in titles.items()}
     unreadable += (key for key, issue in issues.items() if not isinstance(issue, WrittenIssue))
     unwanted_keys = frozenset({*unticked, *blocks} - {"", *titles})
     ticked_issues = tuple(issue for issue in issues.values() if isinstance(issue, WrittenIssue))
     bad_lines = tuple((key, problem) for key, problem in issues.items() if isinstance(problem, str))
-    unwanted_issues = (
-        _parse_issue(key, [unticked.get(key, "")], blocks.get(key, []))
-        for key in sorted(unwanted_keys)
-    )
+    unwanted_issues = (_parse_issue(key, [unticked.get(key, "")], blocks.get(key, [])) for key in sorted(unwanted_keys))
     unticked_issues = tuple(issue for issue in unwanted_issues if isinstance(issue, WrittenIssue))
-    return Read(
-        ticked_issues, unwanted_keys, tuple(dict.fromkeys(unreadable)), bad_lines, unticked_issues
-    )
+    return Read(ticked_issues, unwanted_keys, tuple(dict.fromkeys(unreadable)), bad_lines, unticked_issues)
 
 
 def parse_dependencies(text: str) -> Iterator[WrittenDependency]:
@@ -179,9 +169,7 @@ def parse_dependencies(text: str) -> Iterator[WrittenDependency]:
     for piece in _split_lines_and_code_blocks(text):
         box = _CHECKLIST_LINE.match(piece) if isinstance(piece, str) else None
         if box and (row_match := _DEPENDENCY_ROW.match(box[2])):
-            yield WrittenDependency(
-                row_match[1], tuple(_ITEM_OR_KEY.findall(row_match[2])), box[1] != " "
-            )
+            yield WrittenDependency(row_match[1], tuple(_ITEM_OR_KEY.findall(row_match[2])), box[1] != " ")
 
 
 def extract_closing_sections(text: str) -> str:

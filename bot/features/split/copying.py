@@ -25,9 +25,7 @@ _MARKUP = compile_lazily(r"^\s*(?:#+|[-+*]|[0-9]+[.)])\s+(?:\[ \])?|\*\*|\.\s*$|
 _FENCE = compile_lazily(r"```|~~~")
 
 
-def append_passages(
-    summary: str, passages: Sequence[Passage], whole: WholePlan, language: Language
-) -> str:
+def append_passages(summary: str, passages: Sequence[Passage], whole: WholePlan, language: Language) -> str:
     """Return an issue's ``summary`` with a copy of its ``passages`` below, unless it says all of that already."""
     if not do_passages_add_to(summary, passages, whole):
         return summary
@@ -46,9 +44,7 @@ def do_passages_add_to(summary: str, passages: Sequence[Passage], whole: WholePl
     return has_more or _FENCE.search(text) is not None
 
 
-def complete_passages(
-    issue: IssueId, description: str, state: State, get_text: TextLookup
-) -> str | None:
+def complete_passages(issue: IssueId, description: str, state: State, get_text: TextLookup) -> str | None:
     """Return the ``description`` of a filed issue with its passages uncut. A copy that somebody edited stays."""
     filed = FILED_PASSAGES.of(state).get(issue)
     if filed is None:
@@ -64,9 +60,7 @@ def complete_passages(
     return description
 
 
-def complete_outline(
-    plan: IssueId, description: str, state: State, get_text: TextLookup
-) -> str | None:
+def complete_outline(plan: IssueId, description: str, state: State, get_text: TextLookup) -> str | None:
     """Return the whole text of ``plan``, if its description is only an outline."""
     if plan not in STORED_FILES.of(state):
         return None

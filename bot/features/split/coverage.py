@@ -5,11 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import LeftOut, Passage, ProposedIssue
-from bot.features.split.lookups import (
-    find_filed_lines,
-    list_lines_without_work,
-    map_open_lines_to_starts,
-)
+from bot.features.split.lookups import find_filed_lines, list_lines_without_work, map_open_lines_to_starts
 from bot.features.split.passages.filed import find_filed_passages
 from bot.features.split.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan
@@ -28,8 +24,7 @@ class PlanCoverage:
         self._blocks = PlanBlocks(self.whole.text)
         self._start_by_id = map_open_lines_to_starts(brief, audience)
         self._open_line_by_start = {
-            entry.start: self.whole.find_line_at(entry.start)
-            for entry in list_lines_without_work(plan, audience)
+            entry.start: self.whole.find_line_at(entry.start) for entry in list_lines_without_work(plan, audience)
         }
         self._filed_issue_by_line = find_filed_passages(plan, self.whole, audience)
         listing = build_plan_entry_listing(plan, audience.work, as_master=True)
@@ -37,18 +32,12 @@ class PlanCoverage:
         # A plain entry in an issue's passage would otherwise keep the plan open as a goal without work.
         filed_starts = find_filed_lines(plan, audience)
         self._open_line_by_start |= {
-            goal.start: self.whole.find_line_at(goal.start)
-            for goal in listing.goals
-            if goal.start not in filed_starts
+            goal.start: self.whole.find_line_at(goal.start) for goal in listing.goals if goal.start not in filed_starts
         }
-        self._settled_lines = {
-            self.whole.find_line_at(entry.start) for entry in entries if entry.items or entry.ticked
-        }
+        self._settled_lines = {self.whole.find_line_at(entry.start) for entry in entries if entry.items or entry.ticked}
         """The lines that have their work already, or are done."""
         ticked = (self.whole.find_line_at(entry.start) for entry in entries if entry.ticked)
-        self._ticked_lines = self._add_details(ticked) - self._add_details(
-            self._open_line_by_start.values()
-        )
+        self._ticked_lines = self._add_details(ticked) - self._add_details(self._open_line_by_start.values())
 
     def choose_passages(self, issue: ProposedIssue) -> tuple[Passage, ...]:
         """Return the passages of ``issue`` with their blocks of code whole.
@@ -65,9 +54,7 @@ class PlanCoverage:
         code = [block for passage in passages for block in self._blocks.list_code_at_ends(passage)]
         return join_ranges((*passages, *code), self.whole.lines)
 
-    def assign_open_lines(
-        self, issues: Sequence[ProposedIssue], left_out: Iterable[LeftOut]
-    ) -> dict[str, list[int]]:
+    def assign_open_lines(self, issues: Sequence[ProposedIssue], left_out: Iterable[LeftOut]) -> dict[str, list[int]]:
         """Return the offsets of the open lines that each issue carries out, by its key.
 
         These are the lines that it names, and those that nobody names and that only its passages have.
@@ -80,9 +67,7 @@ class PlanCoverage:
         for issue in issues:
             own = self._find_open_lines(issue.lines)
             own.update(number for number in numbers[issue.key] if counts[number] == 1)
-            starts[issue.key] = [
-                start for start, number in self._open_line_by_start.items() if number in own
-            ]
+            starts[issue.key] = [start for start, number in self._open_line_by_start.items() if number in own]
         return starts
 
     def find_repeated_issue(self, issue: ProposedIssue) -> IssueId | None:
@@ -100,9 +85,7 @@ class PlanCoverage:
         The open lines of the brief are not among them, since a proposal lists each of those by itself.
         """
         covered = collect_line_numbers(passage for issue in issues for passage in issue.passages)
-        covered.update(
-            self._filed_issue_by_line, self._settled_lines, self._find_open_lines(self._start_by_id)
-        )
+        covered.update(self._filed_issue_by_line, self._settled_lines, self._find_open_lines(self._start_by_id))
         covered |= self._ticked_lines
         runs: list[list[int]] = [[]]
         for number, line in enumerate(self.whole.lines, start=1):
@@ -139,9 +122,5 @@ class PlanCoverage:
         """Return the number of the one line that has ``quote``, or nothing."""
         if not (words := normalize_to_words(quote)):
             return set()
-        numbers = {
-            number
-            for number, line in enumerate(self.whole.lines, start=1)
-            if words in normalize_to_words(line)
-        }
+        numbers = {number for number, line in enumerate(self.whole.lines, start=1) if words in normalize_to_words(line)}
         return numbers if len(numbers) == 1 else set()

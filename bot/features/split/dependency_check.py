@@ -71,11 +71,7 @@ class DependencyCheck:
 
         A dependency that is stated already, or no longer matters, is skipped without an obstacle.
         """
-        if (
-            link is None
-            or link.source not in self._plan_items
-            or link.target not in self._plan_items
-        ):
+        if link is None or link.source not in self._plan_items or link.target not in self._plan_items:
             return DependencyObstacle.NOT_OF_PLAN
         if link in self.accepted or self._is_redundant(link):
             return None
@@ -96,11 +92,7 @@ class DependencyCheck:
 
         ``blockers`` are the items that the proposed issue itself waits for.
         """
-        if (
-            waiting is None
-            or waiting not in self._plan_items
-            or not is_open_issue_in_served_repo(waiting, self._state)
-        ):
+        if waiting is None or waiting not in self._plan_items or not is_open_issue_in_served_repo(waiting, self._state):
             return DependencyObstacle.NOT_OF_PLAN
         if not may_readers_know(self._state, repo, waiting.repo):
             return DependencyObstacle.NOT_OF_PLAN
@@ -114,9 +106,7 @@ class DependencyCheck:
         """Return whether the dependency is stated already, or one of its two issues has ended."""
         work = self._work
         stated = (
-            dependency
-            for dependency in work.find_own_and_inherited_dependencies(link.source)
-            if not dependency.order
+            dependency for dependency in work.find_own_and_inherited_dependencies(link.source) if not dependency.order
         )
         has_ended = not (work.is_open(link.source) and work.is_open(link.target))
         return has_ended or any(dependency.item == link.target for dependency in stated)
@@ -124,8 +114,7 @@ class DependencyCheck:
     def _can_link(self, item: IssueId, blocker: IssueId) -> bool:
         """Return whether both issues are workable items of the plan, and ``item`` may be linked to ``blocker``."""
         are_work = all(
-            end in self._plan_items and is_open_issue_in_served_repo(end, self._state)
-            for end in (item, blocker)
+            end in self._plan_items and is_open_issue_in_served_repo(end, self._state) for end in (item, blocker)
         )
         return are_work and may_link_items(self._state, item, blocker)
 
@@ -134,13 +123,8 @@ class DependencyCheck:
 
         The parts of an issue inherit its blockers, so the blocker may not wait for those parts either.
         """
-        waiting = {
-            link.source,
-            *find_reachable(link.source, self._work.list_parts_inheriting_blockers),
-        }
-        return not waiting.isdisjoint(
-            (link.target, *find_reachable(link.target, self._list_blockers))
-        )
+        waiting = {link.source, *find_reachable(link.source, self._work.list_parts_inheriting_blockers)}
+        return not waiting.isdisjoint((link.target, *find_reachable(link.target, self._list_blockers)))
 
     def _list_blockers(self, item: IssueId) -> Iterator[IssueId]:
         """Yield the items that ``item`` waits for, including the blockers accepted for it and for its ancestors."""
@@ -159,7 +143,5 @@ def advise_on_dependencies(
     for dependency in proposed[:MAX_PROPOSED_DEPENDENCIES]:
         for blocker in dependency.needs[:MAX_PROPOSED_DEPENDENCIES]:
             if obstacle := check.accept_link(check.resolve_link(dependency.item, blocker)):
-                text = (
-                    f"In dependencies, it cannot need {blocker[:100]}. {_PLANNER_ADVICE[obstacle]}"
-                )
+                text = f"In dependencies, it cannot need {blocker[:100]}. {_PLANNER_ADVICE[obstacle]}"
                 yield {"key": dependency.item[:100], "text": text}

@@ -35,9 +35,7 @@ class PlanComments:
     """False if some comments are missing or truncated."""
 
 
-async def fetch_discussion(
-    plan: IssueId, room: int, passages: TextTrustChecker, send: Send
-) -> PlanComments:
+async def fetch_discussion(plan: IssueId, room: int, passages: TextTrustChecker, send: Send) -> PlanComments:
     """Fetch the newest comments under ``plan`` that fit into ``room`` code points. They stay out of the log."""
     thread = await fetch_thread(plan, passages.state, send)
     room = min(room, MAX_DISCUSSION_CHARS)
@@ -52,10 +50,6 @@ async def fetch_discussion(
         is_whole = is_whole and len(text) <= limit
         if limit < min(len(text), _MIN_TRUNCATED_COMMENT_CHARS):
             break
-        comments.append(
-            PlanComment(
-                comment.author.login, format_timestamp(comment.at), truncate_line(text, limit)
-            )
-        )
+        comments.append(PlanComment(comment.author.login, format_timestamp(comment.at), truncate_line(text, limit)))
         room -= len(comments[-1].text) + _COMMENT_OVERHEAD_CHARS
     return PlanComments(tuple(reversed(comments)), is_whole)

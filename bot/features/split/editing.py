@@ -25,9 +25,7 @@ def list_editable_issues(proposal: comment.Read) -> list[comment.WrittenIssue]:
 def read_fields(text: str) -> ProposalFields:
     """Return the fields of all issues and dependencies of a proposal."""
     proposal = comment.parse_proposal(text)
-    fields = {
-        f"{row.key}.ticked": YES if row.ticked else NO for row in comment.parse_dependencies(text)
-    }
+    fields = {f"{row.key}.ticked": YES if row.ticked else NO for row in comment.parse_dependencies(text)}
     for issue in list_editable_issues(proposal):
         fields |= {
             f"{issue.key}.ticked": NO if issue.key in proposal.unticked else YES,
@@ -96,15 +94,11 @@ def _render_graph(text: str) -> str:
     """Render the graph of the issues that the proposal ``text`` would file, or nothing if it cannot show them all."""
     proposal = comment.parse_proposal(text)
     unticked_needs = proposal.unticked_needs
-    labels = {
-        issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in proposal.issues
-    }
+    labels = {issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in proposal.issues}
     arrows = list[tuple[str, str]]()
     for issue in proposal.issues:
         needs_by_key = defaultdict(tuple, {**unticked_needs, issue.key: issue.needs})
-        for need in sorted(
-            {*find_reachable(issue.key, needs_by_key.__getitem__)} - proposal.unticked
-        ):
+        for need in sorted({*find_reachable(issue.key, needs_by_key.__getitem__)} - proposal.unticked):
             labels.setdefault(need, need)
             arrows.append((need, issue.key))
     fits = 0 < len(labels) <= mermaid.MAX_NODES and len(arrows) <= mermaid.MAX_EDGES

@@ -15,12 +15,7 @@ from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.single_call import send_planned_call, skip_if_no_call_planned
 from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
@@ -42,9 +37,7 @@ class CloseEmptyPlan(Action):
     item: IssueId
 
 
-def should_close_plan(
-    report: CrewReported, verified: VerifiedProposal | None, audience: Audience
-) -> bool:
+def should_close_plan(report: CrewReported, verified: VerifiedProposal | None, audience: Audience) -> bool:
     """Return whether the split found no work in a master issue that has no other use.
 
     A planner must show the files that do the work, since it may just have given up.
@@ -92,9 +85,7 @@ WRITE = WriteKind(
     urgency=WritePriority.ONCE,
     late_duplicate=LateWriteHarm.NONE,
     perform=send_planned_call,
-    describe=lambda action, log: (
-        f"close {log.format_item(action.item)}, in which no work was found"
-    ),
+    describe=lambda action, log: f"close {log.format_item(action.item)}, in which no work was found",
     worded=_prepare_closing,
     idle=lambda task, state: skip_if_no_call_planned(task),
 )

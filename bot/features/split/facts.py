@@ -96,9 +96,7 @@ def _follow_transferred_item(split: Split, item: IssueId, new_item: IssueId) -> 
         return replace(part, item=new_item if part.item == item else part.item, holds_up=holds_up)
 
     parts = tuple(map(move_part, split.parts))
-    dependencies = tuple(
-        replace(dependency, link=move_link(dependency.link)) for dependency in split.dependencies
-    )
+    dependencies = tuple(replace(dependency, link=move_link(dependency.link)) for dependency in split.dependencies)
     moved = replace(split, parts=parts, dependencies=dependencies)
     return split if moved == split else moved
 
@@ -204,10 +202,7 @@ def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instan
     update_split_part(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
     SPLIT_ISSUES.put(branch, fact.new, True, index)
     if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
-        lines = tuple(
-            FiledLine(line.start, item=fact.new) if line.key == fact.key else line
-            for line in served.lines
-        )
+        lines = tuple(FiledLine(line.start, item=fact.new) if line.key == fact.key else line for line in served.lines)
         FILED_LINES.put(branch, fact.item, replace(served, lines=lines), index)
 
 
@@ -219,9 +214,7 @@ def _fold_part_recognised(branch: State, fact: PartRecognised, index: Index, now
     if entries is not None and entries.text == fact.text and fact.lines:
         earlier_lines = served.lines if served and served.text == entries.text else ()
         new_lines = (FiledLine(start, item=fact.part) for start in fact.lines)
-        FILED_LINES.put(
-            branch, fact.item, FiledLines(entries.text, (*earlier_lines, *new_lines)), index
-        )
+        FILED_LINES.put(branch, fact.item, FiledLines(entries.text, (*earlier_lines, *new_lines)), index)
 
 
 def _fold_split_undone(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
@@ -255,24 +248,17 @@ LOG_DESCRIPTIONS = (
     LogDescription(SplitApproved, _describe_split_approved),
     LogDescription(
         PartLinked,
-        lambda fact, log: (
-            f"{fact.key} of the split of {log.format_item(fact.item)} is {log.format_item(fact.new)}"
-        ),
+        lambda fact, log: f"{fact.key} of the split of {log.format_item(fact.item)} is {log.format_item(fact.new)}",
     ),
     LogDescription(
         PartRecognised,
-        lambda fact, log: (
-            f"{log.format_item(fact.part)} comes from a split of {log.format_item(fact.item)}"
-        ),
+        lambda fact, log: f"{log.format_item(fact.part)} comes from a split of {log.format_item(fact.item)}",
     ),
     LogDescription(
         SplitUndone,
-        lambda fact, log: (
-            f"{format_provenance(fact.provenance)} undid the split of {log.format_item(fact.item)}"
-        ),
+        lambda fact, log: f"{format_provenance(fact.provenance)} undid the split of {log.format_item(fact.item)}",
     ),
     LogDescription(
-        SplitEnded,
-        lambda fact, log: f"nothing is left to do for the split of {log.format_item(fact.item)}",
+        SplitEnded, lambda fact, log: f"nothing is left to do for the split of {log.format_item(fact.item)}"
     ),
 )

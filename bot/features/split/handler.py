@@ -31,22 +31,14 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
     if command.agent and speaker.provenance.by != OPERATOR:
         return CommandAnswer(AgentNeedsTerminal())
     wish = locate_remark(command.wish, speaker)
-    return handle_docs(
-        Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish, agent=command.agent
-    )
+    return handle_docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish, agent=command.agent)
 
 
 def _describe_split_subject(command: Split) -> CommandSubject:
     """Say that a `/ecos split` which is read late does not run if its issue was closed or edited since."""
-    return CommandSubject(
-        (command.issue,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED)
-    )
+    return CommandSubject((command.issue,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED))
 
 
 COMMAND_HANDLER = CommandHandler(
-    Split,
-    _handle_split,
-    elsewhere=list_other_target_repos,
-    in_order=True,
-    subject=_describe_split_subject,
+    Split, _handle_split, elsewhere=list_other_target_repos, in_order=True, subject=_describe_split_subject
 )

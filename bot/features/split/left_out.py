@@ -36,9 +36,7 @@ def render_left_out_sections(
     rows: dict[Verdict, list[str]] = {verdict: [] for verdict in _VERDICT_ORDER}
     for issue_problem in problems:
         if issue_problem.flaw is not ProposalFlaw.UNCOVERED:
-            reason = render_split_problem(
-                issue_problem.key, issue_problem.flaw.value, issue_problem.item, audience
-            )
+            reason = render_split_problem(issue_problem.key, issue_problem.flaw.value, issue_problem.item, audience)
             rows[Verdict.OTHER].append(f"- {texts.dropped(why=reason)}")
     for entry in entries:
         is_unproven = entry.verdict is Verdict.DONE and not entry.files

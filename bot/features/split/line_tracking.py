@@ -6,12 +6,7 @@ from difflib import SequenceMatcher
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.log_text import LogDescription
@@ -70,14 +65,10 @@ async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> Gath
         if served is None or incoming.text is None or incoming.text == served.text:
             continue
         contents = (
-            await asking.read_texts(
-                TextRequest((served.text, incoming.text), (), build_grammar_settings())
-            )
+            await asking.read_texts(TextRequest((served.text, incoming.text), (), build_grammar_settings()))
         ).contents
         starts = {line.start for line in served.lines}
-        moved = match_moved_lines(
-            contents.get(served.text, ""), contents.get(incoming.text, ""), starts
-        )
+        moved = match_moved_lines(contents.get(served.text, ""), contents.get(incoming.text, ""), starts)
         details.append(LinesFound(incoming.origin.item, served.text, incoming.text, tuple(moved)))
     return tuple(details), ()
 
@@ -116,9 +107,7 @@ def match_moved_lines(old_text: str, new_text: str, starts: set[int]) -> Iterato
 
 
 def _parse_checkboxes_and_steps(source: str) -> Sequence[OutlineEntry]:
-    entries = read_outline_entries(
-        parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH
-    )
+    entries = read_outline_entries(parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
     return [entry for entry in entries if entry.ticked is not None or entry.step or entry.goal]
 
 
@@ -127,9 +116,7 @@ def _measure_similarity(entry: OutlineEntry, other_entry: OutlineEntry) -> float
 
     The dots between the cells of a table row do not count as words, since they would make any two rows alike.
     """
-    before, after = (
-        line.words.casefold().replace(" · ", " ").split() for line in (entry, other_entry)
-    )
+    before, after = (line.words.casefold().replace(" · ", " ").split() for line in (entry, other_entry))
     return SequenceMatcher(None, before, after).quick_ratio()
 
 
@@ -147,9 +134,7 @@ def decide_lines_moved(inbound: Inbound, situation: Situation) -> Decision:
 def _fold_lines_moved(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
     served = FILED_LINES.of(branch).get(fact.item)
     new_starts = dict(fact.moves)
-    surviving_lines = (
-        line for line in (served.lines if served else ()) if line.start in new_starts
-    )
+    surviving_lines = (line for line in (served.lines if served else ()) if line.start in new_starts)
     if lines := tuple(replace(line, start=new_starts[line.start]) for line in surviving_lines):
         FILED_LINES.put(branch, fact.item, FiledLines(fact.text, lines), index)
     else:
@@ -159,6 +144,5 @@ def _fold_lines_moved(branch: State, fact: LinesMoved, index: Index, now: Instan
 NEEDS = DecisionNeeds(lambda *_: (), ask=_find_moved_lines)
 FOLD = FactFold(LinesMoved, _fold_lines_moved)
 LOG_DESCRIPTION = LogDescription(
-    LinesMoved,
-    lambda fact, log: f"{len(fact.moves)} lines of {log.format_item(fact.item)} keep their issues",
+    LinesMoved, lambda fact, log: f"{len(fact.moves)} lines of {log.format_item(fact.item)} keep their issues"
 )

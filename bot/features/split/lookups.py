@@ -35,11 +35,7 @@ from bot.features.split.code.tools import CodeTools
 from bot.features.split.dependency_check import advise_on_dependencies
 from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.split.names import (
-    list_destination_repos,
-    resolve_item_name,
-    resolve_repository_name,
-)
+from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
@@ -63,16 +59,7 @@ from bot.text.plain import to_plain_line, truncate_line
 from bot.text.relations import build_grammar_settings
 from bot.text.templates import Markdown
 from bot.text.tfidf import MAX_BODY_CHARS, TfidfIndex, count_terms
-from bot.vocabulary import (
-    FactId,
-    InstallationId,
-    Instant,
-    IssueId,
-    ItemState,
-    Permission,
-    RepoId,
-    TextId,
-)
+from bot.vocabulary import FactId, InstallationId, Instant, IssueId, ItemState, Permission, RepoId, TextId
 from bot.work.listing import build_plan_entry_listing
 from bot.work.plan import is_pull_request
 
@@ -144,9 +131,7 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[OutlineEn
     stored_entries = PLAN_ENTRIES.of(audience.state).get(item)
     if stored_entries is None:
         return []
-    listing = build_plan_entry_listing(
-        item, audience.work, as_master=True
-    )  # A split tracks its plan.
+    listing = build_plan_entry_listing(item, audience.work, as_master=True)  # A split tracks its plan.
     starts = {
         entry.start
         for entry in listing.entries
@@ -154,14 +139,10 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[OutlineEn
         if not any(named_item in audience.work.state.items for named_item in entry.items)
     }
     starts -= find_filed_lines(item, audience).keys()
-    starts -= {
-        entry.start for entry in stored_entries.entries if entry.items and not entry.in_passing
-    }
+    starts -= {entry.start for entry in stored_entries.entries if entry.items and not entry.in_passing}
     source = audience.words(stored_entries.text) if starts else None
     entries = (
-        read_outline_entries(parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
-        if source
-        else ()
+        read_outline_entries(parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH) if source else ()
     )
     return [entry for entry in entries if entry.start in starts]
 
@@ -178,12 +159,7 @@ class SplitLookups(TextTrustChecker):
     """Builds the brief, answers the crew's tools and verifies its proposal, for one split of a plan."""
 
     def __init__(
-        self,
-        plan: IssueId,
-        context: WorkerContext,
-        around: GatherDependencies,
-        *,
-        for_agent: bool = False,
+        self, plan: IssueId, context: WorkerContext, around: GatherDependencies, *, for_agent: bool = False
     ) -> None:
         self._reads_code = for_agent or context.limits.model_reads_code
         self._plan = plan
@@ -204,11 +180,7 @@ class SplitLookups(TextTrustChecker):
     @property
     def shown_items(self) -> set[IssueId]:
         """The items whose words the crew has got. An item with number 0 stands for the files of its repository."""
-        repos = {
-            *self.code_tools.seen_texts,
-            *self.code_tools.unshared_repos,
-            *self.code_tools.unavailable_repos,
-        }
+        repos = {*self.code_tools.seen_texts, *self.code_tools.unshared_repos, *self.code_tools.unavailable_repos}
         return self._shown_item_ids | {IssueId(repo, 0) for repo in repos}
 
     @property
@@ -254,12 +226,8 @@ class SplitLookups(TextTrustChecker):
         if repository is None or repository.installation is None:
             return Permission.NONE
         if (user, repo) not in self._roles:
-            call = reader.build_permission_call(
-                repository.installation, repository.snapshot.name, user.login
-            )
-            self._roles[user, repo] = reader.read_permission(
-                await self._context.send(call), user.id
-            )
+            call = reader.build_permission_call(repository.installation, repository.snapshot.name, user.login)
+            self._roles[user, repo] = reader.read_permission(await self._context.send(call), user.id)
         return self._roles[user, repo]
 
     async def build_brief(self, purpose: DraftPurpose) -> Brief | None:
@@ -271,9 +239,7 @@ class SplitLookups(TextTrustChecker):
         app = self._around.app or self.state.app
         snapshot = audience.state.items.get(self._plan)
         linked_work = list_linked_work(self._plan, audience.state)
-        base_brief = (
-            briefing.build_brief(self._plan, purpose, audience, app, linked_work) if app else None
-        )
+        base_brief = briefing.build_brief(self._plan, purpose, audience, app, linked_work) if app else None
         if base_brief is None or snapshot is None or snapshot.body is None:
             return None
         lines = list_lines_without_work(self._plan, audience)
@@ -287,9 +253,7 @@ class SplitLookups(TextTrustChecker):
         if not is_unchanged:
             return await self.build_brief(purpose)
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
-        work = tuple(
-            [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
-        )
+        work = tuple([await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work])
         omitted = len(lines) - len(theory)
         chosen = list_given_repositories(self._plan, audience)
         self._shown_item_ids.update(IssueId(repo, 0) for repo in chosen)
@@ -312,14 +276,10 @@ class SplitLookups(TextTrustChecker):
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
         findings = verify.LookupFindings(
             repos_without_issues=frozenset(self._repos_without_issues),
-            quotes_private_code=self.code_tools.make_leak_check(
-                brief, is_record_complete=self._knows_all_files_read
-            ),
+            quotes_private_code=self.code_tools.make_leak_check(brief, is_record_complete=self._knows_all_files_read),
         )
         check = partial(verify.verify_proposal, findings=findings)
-        return await self._context.run_in_thread(
-            partial(check, marked_proposal, brief, self._build_audience())
-        )
+        return await self._context.run_in_thread(partial(check, marked_proposal, brief, self._build_audience()))
 
     def describe_unseen_sources(self, brief: Brief) -> list[Markdown]:
         """Return the proposal's paragraphs on the code and comments that the planner could not see."""
@@ -336,9 +296,7 @@ class SplitLookups(TextTrustChecker):
             paragraphs.append(texts.saw_no_unavailable_code(names=names))
         return paragraphs
 
-    async def describe_surroundings(
-        self, brief: Brief, repos: Collection[RepoId]
-    ) -> dict[str, object]:
+    async def describe_surroundings(self, brief: Brief, repos: Collection[RepoId]) -> dict[str, object]:
         """Return what an agent gets in place of tools: repositories, comments, and items that may be the same work.
 
         Those are the items that resemble the plan, and the newest open ones of ``repos``.
@@ -346,16 +304,13 @@ class SplitLookups(TextTrustChecker):
         similar = (await self._rank_items(f"{brief.title}\n{brief.text}"))[:MAX_LISTED_NAMES]
         items = self.state.items
         open_items = [
-            item
-            for item in items
-            if item.repo in repos and item != self._plan and items[item].state is ItemState.OPEN
+            item for item in items if item.repo in repos and item != self._plan and items[item].state is ItemState.OPEN
         ]
         open_items.sort(key=lambda item: -items[item].updated_at)
         return {
             **await self._describe_destinations(""),
             "existing_items": await self._summarize_items(
-                dict.fromkeys((*similar, *open_items[:MAX_OPEN_ITEMS])),
-                MAX_LISTED_NAMES + MAX_OPEN_ITEMS,
+                dict.fromkeys((*similar, *open_items[:MAX_OPEN_ITEMS])), MAX_LISTED_NAMES + MAX_OPEN_ITEMS
             ),
             "maintainers_comments": (await self._fetch_comments(MAX_DISCUSSION_CHARS)).comments,
         }
@@ -370,9 +325,7 @@ class SplitLookups(TextTrustChecker):
         """
         trees = {}
         for name in sorted(paths.list_repositories_with_paths(proposal)):
-            repo = (
-                resolve_repository_name(name, self._build_audience()) if name else self._plan.repo
-            )
+            repo = resolve_repository_name(name, self._build_audience()) if name else self._plan.repo
             if repo is not None and (tree := await self.list_files(repo)):
                 trees[name] = tree
         mark = str(TEXTS[self._build_audience().language].new_path())
@@ -418,9 +371,7 @@ class SplitLookups(TextTrustChecker):
         """Return advice for the planner on each problem of its proposal's issues, dependencies and paths."""
         verified = await self.verify_model_proposal(proposal, brief)
         problems: list[object] = [*map(self._advise_on_problem, verified.problems)]
-        problems += advise_on_dependencies(
-            verified.dependencies, self._plan, self._build_audience()
-        )
+        problems += advise_on_dependencies(verified.dependencies, self._plan, self._build_audience())
         if self._reads_code:  # The remarks reveal which files exist.
             remarks = (await self._check_paths(proposal)).remarks
             problems += (remark for remark in remarks if remark not in self._remarks_already_made)
@@ -435,14 +386,8 @@ class SplitLookups(TextTrustChecker):
 
     async def _rank_items(self, words: str) -> list[IssueId]:
         if self._search_index is None:
-            self._search_index = await self._context.run_in_thread(
-                partial(_build_search_index, self._build_audience())
-            )
-        return [
-            match
-            for match, _ in self._search_index.search(count_terms(words))
-            if match != self._plan
-        ]
+            self._search_index = await self._context.run_in_thread(partial(_build_search_index, self._build_audience()))
+        return [match for match, _ in self._search_index.search(count_terms(words)) if match != self._plan]
 
     async def _summarize_items(self, items: Iterable[IssueId], max_rows: int) -> list[object]:
         """Describe the first of ``items`` that a planner may read, each with the start of its body."""
@@ -465,8 +410,7 @@ class SplitLookups(TextTrustChecker):
             "work": audience.work.find_child_work_items(item),
         }
         linked_names = {
-            key: [*map(audience.render_short_name, sorted(items)[:MAX_LISTED_NAMES])]
-            for key, items in linked.items()
+            key: [*map(audience.render_short_name, sorted(items)[:MAX_LISTED_NAMES])] for key, items in linked.items()
         }
         return {**row, **linked_names}
 
@@ -495,9 +439,7 @@ class SplitLookups(TextTrustChecker):
         title = (row["title"] or "") if row else ""
         body = row["body"] if row else ""
         return replace(
-            work,
-            title=to_plain_line(title, MAX_FACT_TEXT_LENGTH),
-            body=to_plain_line(body, MAX_FACT_TEXT_LENGTH),
+            work, title=to_plain_line(title, MAX_FACT_TEXT_LENGTH), body=to_plain_line(body, MAX_FACT_TEXT_LENGTH)
         )
 
     async def _describe_destinations(self, _: str) -> dict[str, object]:
@@ -506,9 +448,7 @@ class SplitLookups(TextTrustChecker):
         audience = self._build_audience()
         repos = self._rank_destinations()
         rows = {
-            audience.render_repo_name(repo): to_plain_line(
-                self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS
-            )
+            audience.render_repo_name(repo): to_plain_line(self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS)
             for repo in repos[:MAX_LISTED_REPOSITORIES]
         }
         more = {"not_listed": len(repos) - len(rows)} if len(repos) > len(rows) else {}
@@ -518,9 +458,7 @@ class SplitLookups(TextTrustChecker):
         """Fetch the descriptions of the repositories in which issues may be filed, and which of them have
         issues turned off.
         """
-        installations = (
-            self.state.repositories[repo].installation for repo in self._rank_destinations()
-        )
+        installations = (self.state.repositories[repo].installation for repo in self._rank_destinations())
         for installation in sorted({*filter(None, installations)} - self._listed_installations):
             with suppress(Outage):  # the next lookup asks again
                 await self._fetch_installation_repositories(installation)
@@ -560,9 +498,7 @@ class SplitLookups(TextTrustChecker):
 
     def _advise_on_problem(self, problem: ProposalProblem) -> dict[str, str]:
         audience = self._build_audience()
-        names = ", ".join(
-            map(audience.render_repo_name, self._rank_destinations()[:MAX_LISTED_NAMES])
-        )
+        names = ", ".join(map(audience.render_repo_name, self._rank_destinations()[:MAX_LISTED_NAMES]))
         advice = _PLANNER_ADVICE[problem.flaw].format(repositories=names)
         item = f" The item: {audience.render_short_name(problem.item)}." if problem.item else ""
         return {"key": problem.key, "text": advice + item}
@@ -574,8 +510,7 @@ class SplitLookups(TextTrustChecker):
         state = self.state
         work_repos = {item.repo for item in list_linked_work(self._plan, state)}
         return sorted(
-            {*list_destination_repos(self._plan, self._build_audience())}
-            - self._repos_without_issues,
+            {*list_destination_repos(self._plan, self._build_audience())} - self._repos_without_issues,
             key=lambda repo: (
                 repo != self._plan.repo,
                 repo not in work_repos,
@@ -590,9 +525,7 @@ class SplitLookups(TextTrustChecker):
 
 
 def _render_repository_names(repos: Iterable[RepoId], audience: Audience) -> Markdown:
-    names = sorted(
-        audience.render_repo_name(repo) for repo in repos if audience.can_name_repo(repo)
-    )
+    names = sorted(audience.render_repo_name(repo) for repo in repos if audience.can_name_repo(repo))
     return Markdown(", ".join(map(format_inline_code, names)))
 
 

@@ -93,18 +93,13 @@ class _StepAdder:
 
     def _list_left_out_steps(self) -> list[LeftOut]:
         """List the manual steps that have no issue yet: by the planner's verdict, or by the plan's mark."""
-        entries = {
-            self._find_line(entry) or entry.line or entry.why: entry
-            for entry in self._proposal.left_out
-        }
+        entries = {self._find_line(entry) or entry.line or entry.why: entry for entry in self._proposal.left_out}
         steps = {name: entry for name, entry in entries.items() if entry.verdict is Verdict.PERSON}
         lines_read = {line.id for line in self._brief.theory[: self._proposal.lines_read]}
         for line in self._marked_lines:
             entry = entries.get(line)
             # To a planner a manual step may be "no work". After a wish, that verdict may be the person's own.
-            is_overlooked = entry is None or (
-                entry.verdict is Verdict.OTHER and self._brief.wish is None
-            )
+            is_overlooked = entry is None or (entry.verdict is Verdict.OTHER and self._brief.wish is None)
             is_held_back = self._plan_lines.is_held_back(self._start_by_line[line])
             if is_overlooked and line in lines_read and not is_held_back:
                 steps[line] = LeftOut(line, "", Verdict.PERSON)

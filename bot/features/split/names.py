@@ -46,11 +46,7 @@ def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | N
     names = name_lookup.build_name_resolver(audience.where, audience.state)
     full_name = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
     repository = audience.state.resolve_repository_name(full_name) if full_name else None
-    return (
-        repository.snapshot.id
-        if repository and audience.can_name_repo(repository.snapshot.id)
-        else None
-    )
+    return repository.snapshot.id if repository and audience.can_name_repo(repository.snapshot.id) else None
 
 
 def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
@@ -62,11 +58,7 @@ def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
 def resolve_mention(mention: ItemMention, audience: Audience) -> IssueId | None:
     """Return the item that ``mention`` means, or None if it is unknown or the readers may not see it."""
     target = name_lookup.look_up_mention(mention, audience.where, audience.state)
-    is_visible = (
-        target is not None
-        and target[1] in audience.state.items
-        and audience.can_see_item(target[1])
-    )
+    is_visible = target is not None and target[1] in audience.state.items and audience.can_see_item(target[1])
     return target[1] if target and is_visible else None
 
 

@@ -75,7 +75,5 @@ def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
 
 def digest_plan_entries(description: str) -> dict[int, str]:
     """Return the digest of the words of each entry in ``description``, keyed by the entry's start offset."""
-    entries = read_outline_entries(
-        parse_markdown(description), build_grammar_settings(), MAX_FACT_TEXT_LENGTH
-    )
+    entries = read_outline_entries(parse_markdown(description), build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
     return {entry.start: hash_text(entry.words) for entry in entries}

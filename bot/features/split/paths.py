@@ -50,9 +50,7 @@ def list_repositories_with_paths(proposal: Proposal) -> set[str]:
             if file := _parse_path(match):
                 names.add(file["repository"] or issue.repository)
     for entry in proposal.left_out:
-        names.update(
-            _split_repository_and_path(name)[0] for name in entry.files[:MAX_EVIDENCE_FILES]
-        )
+        names.update(_split_repository_and_path(name)[0] for name in entry.files[:MAX_EVIDENCE_FILES])
     return names
 
 

@@ -32,18 +32,13 @@ _PLAN_NAME = compile_lazily(
     r"(?P<name>[\w./-]{1,200}\.md\b|(?:[A-Z]{1,12}|task)(?:-[A-Z][A-Z0-9_]*)*-[0-9]+(?:\.[0-9]+)*(?:-\w+)*(?:\.md)?"
     r"|(?:PRD|EPIC|INTENT|MOC)(?:-[A-Z0-9_]+)+)(?![\w-])"
 )
-_COMPANION_DOCUMENT = compile_lazily(
-    r"(?<![\w./-])(?:\./)?(?:plan|spec|research|data-model|quickstart)\.md\b"
-)
+_COMPANION_DOCUMENT = compile_lazily(r"(?<![\w./-])(?:\./)?(?:plan|spec|research|data-model|quickstart)\.md\b")
 """Matches the files from which a tool made a list of tasks. They lie beside it, and the tool calls them
 prerequisites.
 """
-_NON_PLAN_PREFIX = compile_lazily(
-    r"(?:ADR|UTF|ISO|SHA|RFC|AES|CVE|PEP|TLS|HTTP|GPT|README)\b", re.IGNORECASE
-)
+_NON_PLAN_PREFIX = compile_lazily(r"(?:ADR|UTF|ISO|SHA|RFC|AES|CVE|PEP|TLS|HTTP|GPT|README)\b", re.IGNORECASE)
 _NON_REPOSITORY_WORD = compile_lazily(
-    r"and|et|or|ou|the|le|la|les|du|de|of|on|see|voir|after|apres|après|puis|then|requires|needs|-",
-    re.IGNORECASE,
+    r"and|et|or|ou|the|le|la|les|du|de|of|on|see|voir|after|apres|après|puis|then|requires|needs|-", re.IGNORECASE
 )
 _DECISION_RECORD_TITLE = compile_lazily(r"\W*adr\b")
 _PLACEHOLDER = compile_lazily(r"\[[A-Z]{3,}(?:[ _][A-Z]+)+\]|\{\{.*\}\}")
@@ -101,10 +96,7 @@ def find_awaited_plans(source: str) -> list[str]:
             own_names.add(names_in_line[0])
     own_names.add(front_matter.get("id"))
     statements = [
-        value
-        for key, values in front_matter.values.items()
-        if _DEPENDS_ON_LABEL.fullmatch(key)
-        for value in values
+        value for key, values in front_matter.values.items() if _DEPENDS_ON_LABEL.fullmatch(key) for value in values
     ]
     work_starts = {entry.start for entry in entries if entry.is_work}
     statements += (
@@ -121,25 +113,18 @@ def _extract_dependency_text(place: LineWithAncestors, source: str) -> str:
     other line.
     """
     if any(
-        classify_heading(title.line.text) is HeadingTopic.WORK
-        for title in place.enclosing_titles
-        if title.level > 1
+        classify_heading(title.line.text) is HeadingTopic.WORK for title in place.enclosing_titles if title.level > 1
     ):
         return ""
     lines = [cell.line for cell in place.cells if not columns.is_dependency_cell(cell)]
     words = " : ".join(render_line_as_plain_text(line, source) for line in lines or [place.line])
     label, _, value = words.partition(":")
     if _DEPENDS_ON_LABEL.fullmatch(normalize_words(label)):
-        return (
-            _COMPANION_DOCUMENT.sub("", value) if "prerequis" in normalize_words(label) else value
-        )
+        return _COMPANION_DOCUMENT.sub("", value) if "prerequis" in normalize_words(label) else value
     is_under_heading = any(
-        _DEPENDS_ON_LABEL.fullmatch(normalize_words(title.line.text))
-        for title in place.enclosing_titles[:1]
+        _DEPENDS_ON_LABEL.fullmatch(normalize_words(title.line.text)) for title in place.enclosing_titles[:1]
     )
-    is_reverse = re.match(
-        r"\W*(?:blocks|(?:de)?bloque|parent|requis par|required by)\b", normalize_words(label)
-    )
+    is_reverse = re.match(r"\W*(?:blocks|(?:de)?bloque|parent|requis par|required by)\b", normalize_words(label))
     return words if is_under_heading and not is_reverse else ""
 
 

@@ -6,12 +6,7 @@ Only issues of ecos's own account count. None of them is approved for agents, si
 from collections.abc import Iterator
 
 from bot.features.split.facts import SPLIT_ISSUES, SPLITS, PartRecognised
-from bot.features.split.origin import (
-    SplitOrigin,
-    digest_plan_entries,
-    find_origin_plan,
-    parse_split_origin,
-)
+from bot.features.split.origin import SplitOrigin, digest_plan_entries, find_origin_plan, parse_split_origin
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -61,9 +56,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
     async def _link_ready_issues(self) -> None:
         context = self._context
         for part, plan in [*self._list_parts_ready_to_link()]:
-            part_found = build_part_found(
-                part, plan, self._unlinked[part], context.state, context.words
-            )
+            part_found = build_part_found(part, plan, self._unlinked[part], context.state, context.words)
             cause = f"part:{part.repo}/{part.number}@{context.state.applied}"
             await context.propose(Received(part_found), cause)
             await context.wait_for_decision(cause)
@@ -92,9 +85,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
                 yield part, plan
 
 
-def build_part_found(
-    part: IssueId, plan: IssueId, origin: SplitOrigin, state: State, words: TextLookup
-) -> PartFound:
+def build_part_found(part: IssueId, plan: IssueId, origin: SplitOrigin, state: State, words: TextLookup) -> PartFound:
     """Build the ``PartFound`` for ``part``, with the lines of ``plan`` that it was filed for."""
     entries = PLAN_ENTRIES.of(state).get(plan)
     if entries is None:
@@ -109,9 +100,7 @@ def _needs_linking(part: IssueId, state: State) -> bool:
 
     An issue that was closed as not planned does not count, since its split may have been undone.
     """
-    return (
-        part in state.items and part not in SPLIT_ISSUES.of(state) and not is_dropped(part, state)
-    )
+    return part in state.items and part not in SPLIT_ISSUES.of(state) and not is_dropped(part, state)
 
 
 def _was_plan_edited_since(part_found: PartFound, state: State) -> bool:
@@ -128,19 +117,13 @@ def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-def list_part_facts(
-    part_found: PartFound, state: State, own_user: UserId, now: Instant
-) -> tuple[Fact, ...]:
+def list_part_facts(part_found: PartFound, state: State, own_user: UserId, now: Instant) -> tuple[Fact, ...]:
     """List the facts that link a found part to its plan, its lines and its blockers, or none if it cannot be
     linked now.
     """
     plan = part_found.item
     part = part_found.part
-    if (
-        plan not in state.items
-        or not _needs_linking(part, state)
-        or _was_plan_edited_since(part_found, state)
-    ):
+    if plan not in state.items or not _needs_linking(part, state) or _was_plan_edited_since(part_found, state):
         return ()
     by = Provenance(own_user, "ecos", Permission.TRIAGE)
     blockers = (Link(part, Relation.DEPENDS_ON, blocker) for blocker in part_found.needs)

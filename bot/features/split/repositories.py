@@ -31,8 +31,7 @@ _BETWEEN_NAMES = compile_lazily(
 )
 _AFTER_VERB = compile_lazily(r" (?:the|an?|it|them|all|each|every)\b", re.IGNORECASE)
 _LABEL = compile_lazily(
-    r"(?:^[\W\dx]*|\d )@\s?[:—]|[\[(]@[\])]|\|\s*@\s*\||^#+ (?:.*: )?@\s*$|@ repo(?:sitory)?\b",
-    re.MULTILINE,
+    r"(?:^[\W\dx]*|\d )@\s?[:—]|[\[(]@[\])]|\|\s*@\s*\||^#+ (?:.*: )?@\s*$|@ repo(?:sitory)?\b", re.MULTILINE
 )
 """Matches a name, written as ``@``, that labels a line, a heading or a row."""
 
@@ -91,9 +90,7 @@ def find_named_repositories(text: str, resolve: RepositoryResolver) -> list[Repo
     return [*dict.fromkeys(places or owners)]
 
 
-def find_repository_words(
-    text: str, resolve: RepositoryResolver
-) -> Iterator[tuple[re.Match[str], RepoId]]:
+def find_repository_words(text: str, resolve: RepositoryResolver) -> Iterator[tuple[re.Match[str], RepoId]]:
     """Yield each word of ``text`` that is the name of a repository, whatever it means there."""
     repo_by_word = {word: resolve(word) for word in set(_WORD.findall(text))}
     for word in _WORD.finditer(text):

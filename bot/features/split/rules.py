@@ -51,9 +51,7 @@ class SplitAdvanced(FeatureInbound):
     """Whether the split was undone at that time."""
 
 
-def list_split_actions(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_split_actions(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield the actions that file the issues of a newly approved split, or close those of a newly undone one."""
     for plan in sorted(SPLITS.find_changed_keys(changes.before, changes.after)):
         old_split = SPLITS.of(changes.before).get(plan)
@@ -75,9 +73,7 @@ def decide_split_advanced(inbound: Inbound, situation: Situation) -> Decision:
     split = SPLITS.of(situation.known).get(inbound.item)
     if split is None or split.draft != inbound.draft or not split.underway:
         return EMPTY_DECISION
-    facts = [
-        fact for part in split.parts for fact in _list_link_facts(plan, split, part, situation)
-    ]
+    facts = [fact for part in split.parts for fact in _list_link_facts(plan, split, part, situation)]
     if not inbound.idle or inbound.undone != bool(split.undone):
         return Decision(tuple(facts))
     if split.undone:  # the lines of a closed issue are open again
@@ -94,9 +90,7 @@ def decide_split_advanced(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((*facts, SplitEnded(plan))) + decide_reply(plan, report, situation)
 
 
-def _list_link_facts(
-    plan: IssueId, split: Split, part: SplitPart, situation: Situation
-) -> Iterator[Fact]:
+def _list_link_facts(plan: IssueId, split: Split, part: SplitPart, situation: Situation) -> Iterator[Fact]:
     """Yield the facts that link a newly filed ``part`` to its plan and its blockers, and approve its text for agents.
 
     The links and the approval come in one decision, so that no runner starts an issue before it is blocked.
@@ -111,9 +105,7 @@ def _list_link_facts(
     links = (Link(new_issue, Relation.DEPENDS_ON, blocker) for blocker in blockers)
     for link in (Link(new_issue, Relation.PART_OF, plan), *links):
         yield LinkAddedByCommand(link, Origin(new_issue), by, situation.now)
-    existed_before = new_issue in SPLIT_ISSUES.of(
-        state
-    )  # its text may differ from the approved one
+    existed_before = new_issue in SPLIT_ISSUES.of(state)  # its text may differ from the approved one
     if new_issue not in EDITS.of(state) and not split.undone and not existed_before:
         yield TextApproved(new_issue, AgentWorkApproval(Actor(by.by, by.login), situation.now))
     yield PartLinked(plan, part.key, new_issue)
@@ -138,9 +130,7 @@ class SplitWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(SPLITS.of)
-        context.watch_state(
-            lambda state: state.applied if _list_plans_with_split_underway(state) else None, changed
-        )
+        context.watch_state(lambda state: state.applied if _list_plans_with_split_underway(state) else None, changed)
         while True:
             for advance in self._list_advanced_splits():
                 cause = f"split:{advance.draft}@{context.state.applied}"
@@ -153,23 +143,14 @@ class SplitWatcher(FeatureWorker):
         state = self._context.state
         if not (plans := _list_plans_with_split_underway(state)):
             return []
-        already_reported = {
-            inbound.item
-            for inbound in context.inbounds.values()
-            if isinstance(inbound, SplitAdvanced)
-        }
-        pending_actions = (
-            entry.action for entry in state.outbox.values() if entry.settle_at is None
-        )
-        plans_being_written = {
-            action.item for action in pending_actions if isinstance(action, FilePart | ClosePart)
-        }
+        already_reported = {inbound.item for inbound in context.inbounds.values() if isinstance(inbound, SplitAdvanced)}
+        pending_actions = (entry.action for entry in state.outbox.values() if entry.settle_at is None)
+        plans_being_written = {action.item for action in pending_actions if isinstance(action, FilePart | ClosePart)}
         splits = ((plan, SPLITS.of(state)[plan]) for plan in plans if plan not in already_reported)
         return [
             SplitAdvanced(plan, split.draft, plan not in plans_being_written, bool(split.undone))
             for plan, split in splits
-            if plan not in plans_being_written
-            or any(part.item and not part.linked for part in split.parts)
+            if plan not in plans_being_written or any(part.item and not part.linked for part in split.parts)
         ]
 
 
@@ -194,6 +175,5 @@ def _undo_split(act: UndoableAct, speaker: Speaker, situation: Situation) -> Com
 NEEDS = DecisionNeeds(_list_state_keys)
 REVERSAL = UndoHandler(_list_undoable_split, _undo_split, needed=Permission.WRITE, enables=True)
 LOG_DESCRIPTION = LogDescription(
-    SplitAdvanced,
-    lambda advance, log: f"a write for the split of {log.format_item(advance.item)} has ended",
+    SplitAdvanced, lambda advance, log: f"a write for the split of {log.format_item(advance.item)} has ended"
 )

@@ -14,10 +14,7 @@ from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import writer
 from bot.features.split.by_agent.planning import AgentPlanning
-from bot.features.split.dependencies.section import (
-    add_dependency_section,
-    describe_refused_dependencies,
-)
+from bot.features.split.dependencies.section import add_dependency_section, describe_refused_dependencies
 from bot.features.split.empty_plan import should_close_plan
 from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
@@ -73,15 +70,8 @@ class SplitRunner(DraftRunner):
         await super()._log_agent_step(name, step, booked)
         draft = self._get_unwritten_draft(name)
         lookups = self._lookups.get(name)
-        if (
-            draft
-            and lookups
-            and step.name == SplitRole.PLANNER
-            and self._context.limits.model_reads_code
-        ):
-            await self._log_own_step(
-                name, draft.item, LOOKUPS_STEP, lookups.serialize_file_readings(), stands=()
-            )
+        if draft and lookups and step.name == SplitRole.PLANNER and self._context.limits.model_reads_code:
+            await self._log_own_step(name, draft.item, LOOKUPS_STEP, lookups.serialize_file_readings(), stands=())
 
     async def _run_agent(self, draft_id: DraftId, profile: str) -> Finished:
         """Have the agent of ``profile`` plan in place of the crew."""
@@ -100,16 +90,12 @@ class SplitRunner(DraftRunner):
             context=self._context,
             log_step=log_step,
         )
-        return await planning.make_proposal(
-            is_from_terminal=bool(draft.agent) and draft.by.by == OPERATOR
-        )
+        return await planning.make_proposal(is_from_terminal=bool(draft.agent) and draft.by.by == OPERATOR)
 
     async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> FilesByRepo:
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
         audience = self._build_audience(brief.target)
-        repos = await self._context.run_in_thread(
-            lambda: UnitSplitter(brief, audience).list_repos_with_new_files()
-        )
+        repos = await self._context.run_in_thread(lambda: UnitSplitter(brief, audience).list_repos_with_new_files())
         return {repo: tree.sizes for repo in repos if (tree := await lookups.list_files(repo))}
 
     async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
@@ -124,24 +110,15 @@ class SplitRunner(DraftRunner):
             item, context, self._gather_dependencies, for_agent=bool(profile)
         )
         if len(draft.steps) > 1 and not profile:  # An agent begins anew after a restart.
-            await lookups.restore_file_readings(
-                lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP))
-            )
+            await lookups.restore_file_readings(lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP)))
         if not draft.steps:
             await log_part_matches(item, context)  # The plan may have been edited a moment ago.
             plan_stamp = stamp_items((item,), item, context.state)
             if (new_brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
                 raise NoDraft(CrewFault.EMPTY)
-            new_brief = replace(
-                new_brief, wish=read_wish(draft, new_brief, self._build_audience(item))
-            )
-            stands = (
-                *plan_stamp,
-                *stamp_items((work.item for work in new_brief.work), item, context.state),
-            )
-            await self._log_own_step(
-                draft_id, item, BRIEF_STEP, strict_json.serialize_brief(new_brief), stands
-            )
+            new_brief = replace(new_brief, wish=read_wish(draft, new_brief, self._build_audience(item)))
+            stands = (*plan_stamp, *stamp_items((work.item for work in new_brief.work), item, context.state))
+            await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(new_brief), stands)
         draft, brief = self._require_draft_and_brief(draft_id)
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
@@ -158,21 +135,15 @@ class SplitRunner(DraftRunner):
         caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
         audience = self._build_audience(item)
         split = await context.run_in_thread(
-            partial(
-                writer.render_proposal, brief, finished, verified, audience, caveats, files=files
-            )
+            partial(writer.render_proposal, brief, finished, verified, audience, caveats, files=files)
         )
         # This raises if something was erased or hidden meanwhile.
         draft, _ = self._require_draft_and_brief(draft_id)
         if verified is not None or brief.wish is None:  # Only a model can meet a wish.
             split = add_dependency_section(split, verified, draft, self._build_audience(item))
             split = add_outdated_section(split, item, self._build_audience(item))
-        further_items = {*lookups.shown_items, *split.cites} - {
-            cited.item for cited in draft.stands
-        }
-        flaws = (
-            f"{problem.key} {problem.flaw}" for problem in (verified.problems if verified else ())
-        )
+        further_items = {*lookups.shown_items, *split.cites} - {cited.item for cited in draft.stands}
+        flaws = (f"{problem.key} {problem.flaw}" for problem in (verified.problems if verified else ()))
         stands = (*draft.stands, *stamp_items(further_items, item, context.state))
         await self._log_own_step(
             draft_id,
@@ -194,7 +165,5 @@ class SplitRunner(DraftRunner):
             fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
         )
         is_whole_answer = not (brief.wish or (finished.proposal and finished.proposal.lines_read))
-        closes_plan = is_whole_answer and should_close_plan(
-            report, verified, self._build_audience(item)
-        )
+        closes_plan = is_whole_answer and should_close_plan(report, verified, self._build_audience(item))
         await self._log_report(replace(report, closes_plan=closes_plan), texts)

@@ -6,12 +6,7 @@ from collections.abc import Callable, Iterator
 from bot.crews.brief import Brief
 from bot.features.split.flaws import ProposalFlaw
 from bot.features.split.names import get_mention_grammar, resolve_mention, resolve_repository_name
-from bot.features.split.wording import (
-    contains_whole_words,
-    find_downloaded_urls,
-    find_urls,
-    read_rendered_markdown,
-)
+from bot.features.split.wording import contains_whole_words, find_downloaded_urls, find_urls, read_rendered_markdown
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
 from bot.text.bot_address import is_addressed_to_bot
@@ -41,12 +36,7 @@ class TextChecker:
     """Checks the texts of one proposal against the plan, and against what their readers may see."""
 
     def __init__(
-        self,
-        brief: Brief,
-        audience: Audience,
-        quotes_private_code: Callable[[str, RepoId], bool],
-        *,
-        by_model: bool,
+        self, brief: Brief, audience: Audience, quotes_private_code: Callable[[str, RepoId], bool], *, by_model: bool
     ) -> None:
         self._brief = brief
         self._audience = audience
@@ -78,10 +68,7 @@ class TextChecker:
             for hidden_repo in self._list_hidden_repos(destination_audience)
         ):
             yield ProposalFlaw.HIDDEN_NAME
-        repos = {
-            self._brief.target.repo,
-            *([destination_audience.where.id] if destination_audience.where else ()),
-        }
+        repos = {self._brief.target.repo, *([destination_audience.where.id] if destination_audience.where else ())}
         if any(self._quotes_private_code(text, repo) for repo in repos):
             yield ProposalFlaw.PRIVATE_CODE
 
@@ -97,9 +84,7 @@ class TextChecker:
             for line in parse_markdown(text).lines
             for sighting in find_line_mentions(line, text, grammar)
         )
-        cited: dict[str, ItemMention | None] = {
-            text[mention.start : mention.end]: mention for mention in mentions
-        }
+        cited: dict[str, ItemMention | None] = {text[mention.start : mention.end]: mention for mention in mentions}
         cited |= {
             reference: parse_single_item_reference(reference, 0, grammar)
             for reference in _ITEM_REFERENCE.findall(prose)
@@ -107,18 +92,14 @@ class TextChecker:
         for words, mention in cited.items():
             item = mention and resolve_mention(mention, self._audience)
             filed = mention and resolve_mention(mention, destination_audience)
-            if item != filed or not (
-                item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)
-            ):
+            if item != filed or not (item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)):
                 return False
         return True
 
     def _list_hidden_repos(self, destination_audience: Audience) -> Iterator[RepositorySnapshot]:
         """Yield the repositories that the plan's readers, or the readers of the filed issue, may not know of."""
         for repo, repository in self._state.repositories.items():
-            if not (
-                self._audience.can_name_repo(repo) and destination_audience.can_name_repo(repo)
-            ):
+            if not (self._audience.can_name_repo(repo) and destination_audience.can_name_repo(repo)):
                 yield repository.snapshot
 
     def _reveals_hidden_repo(self, text: str, hidden: RepositorySnapshot) -> bool:
@@ -133,18 +114,13 @@ class TextChecker:
         if contains_whole_words(text, re.escape(str(hidden.name))):
             return not contains_whole_words(self._quotable_text, re.escape(str(hidden.name)))
         word = re.escape(name)
-        if resolve_repository_name(name, self._audience) not in (
-            None,
-            hidden.id,
-        ) or contains_whole_words(self._quotable_text, word):
+        if resolve_repository_name(name, self._audience) not in (None, hidden.id) or contains_whole_words(
+            self._quotable_text, word
+        ):
             return False
         if not name.isalpha():
             return contains_whole_words(text, word)
         # It may be an ordinary word, unless it has the name's capitals within a sentence.
         with_capitals = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
-        as_repository = (
-            rf"`{word}`|{word} ?#[0-9]+|{word} {_REPOSITORY_WORD}|{_REPOSITORY_WORD} {word}"
-        )
-        return contains_whole_words(
-            text, as_repository if name.islower() else f"{as_repository}|{with_capitals}"
-        )
+        as_repository = rf"`{word}`|{word} ?#[0-9]+|{word} {_REPOSITORY_WORD}|{_REPOSITORY_WORD} {word}"
+        return contains_whole_words(text, as_repository if name.islower() else f"{as_repository}|{with_capitals}")

@@ -94,11 +94,7 @@ class SplitReported(Message):
 
 
 def render_split_problem(
-    key: str,
-    problem_name: str,
-    item: IssueId | None,
-    audience: Audience,
-    value_span: Span | None = None,
+    key: str, problem_name: str, item: IssueId | None, audience: Audience, value_span: Span | None = None
 ) -> Markdown:
     """Render the sentence for one problem of the proposed issue ``key``, with the wrong value if its span is given."""
     text = audience.words(value_span.text) if value_span else None
@@ -106,13 +102,9 @@ def render_split_problem(
         key=key,
         what=problem_name,
         name=audience.render_item_link(item) if item else "",
-        said=Markdown(quote_as_code(text[value_span.start : value_span.end]))
-        if value_span and text
-        else "",
+        said=Markdown(quote_as_code(text[value_span.start : value_span.end])) if value_span and text else "",
         fields=join_field_names(audience.language),
-        most=MAX_PROPOSED_DEPENDENCIES
-        if problem_name == "too-many-dependencies"
-        else MAX_PROPOSED_ISSUES,
+        most=MAX_PROPOSED_DEPENDENCIES if problem_name == "too-many-dependencies" else MAX_PROPOSED_ISSUES,
         title=MAX_PROPOSED_TITLE_LENGTH,
         body=MAX_PROPOSED_BODY_LENGTH,
     )
@@ -129,10 +121,7 @@ def _render_split_refused(message: SplitRefused, audience: Audience) -> str:
 def _render_split_undoing(message: SplitUndoing, audience: Audience) -> str:
     names = Markdown(", ").join(map(audience.render_item_link, message.filed))
     return TEXTS[audience.language].undoing(
-        draft=message.draft,
-        names=names,
-        name=audience.render_item_link(message.item),
-        only_links=message.only_links,
+        draft=message.draft, names=names, name=audience.render_item_link(message.item), only_links=message.only_links
     )
 
 
@@ -146,13 +135,9 @@ def _render_split_report(message: SplitReported, audience: Audience) -> str:
             if name:
                 rows.append(texts.undone_part(name=name, closed=part.closed))
         elif name:
-            rows.append(
-                texts.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked))
-            )
+            rows.append(texts.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
         else:
-            rows.append(
-                texts.unfiled_part(key=part.key, waits=not filed_keys.issuperset(part.after))
-            )
+            rows.append(texts.unfiled_part(key=part.key, waits=not filed_keys.issuperset(part.after)))
     for link in message.links:
         if audience.can_see_item(link.source) and audience.can_see_item(link.target):
             waiting = audience.render_item_link(link.source)
@@ -174,30 +159,20 @@ def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
     splits = SPLITS.of(audience.state)
     if (split := splits.get(item)) is not None:
         yield texts.was_split(
-            draft=split.draft,
-            login=split.by.login,
-            undone=split.undone.login if split.undone else "",
+            draft=split.draft, login=split.by.login, undone=split.undone.login if split.undone else ""
         )
     for plan in sorted(parent for parent in audience.work.find_parents(item) if parent in splits):
         if any(part.item == item for part in splits[plan].parts):
             split = splits[plan]
-            yield texts.from_split(
-                name=audience.render_item_link(plan), draft=split.draft, login=split.by.login
-            )
+            yield texts.from_split(name=audience.render_item_link(plan), draft=split.draft, login=split.by.login)
 
 
 MESSAGE_RENDERERS = (
-    MessageRenderer(
-        AgentNeedsTerminal, lambda _, audience: TEXTS[audience.language].agent_needs_terminal()
-    ),
+    MessageRenderer(AgentNeedsTerminal, lambda _, audience: TEXTS[audience.language].agent_needs_terminal()),
     MessageRenderer(SplitRefused, _render_split_refused),
-    MessageRenderer(
-        EmptyPlanClosed, lambda _, audience: TEXTS[audience.language].empty_plan_closed()
-    ),
+    MessageRenderer(EmptyPlanClosed, lambda _, audience: TEXTS[audience.language].empty_plan_closed()),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
-    MessageRenderer(
-        WishNeedsModel, lambda _, audience: TEXTS[audience.language].wish_needs_model()
-    ),
+    MessageRenderer(WishNeedsModel, lambda _, audience: TEXTS[audience.language].wish_needs_model()),
     MessageRenderer(SplitUndoing, _render_split_undoing),
     MessageRenderer(SplitReported, _render_split_report),
 )

@@ -25,18 +25,11 @@ from bot.crews.proposal import (
 )
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs, list_absent_needs
-from bot.features.split.names import (
-    list_destination_repos,
-    resolve_item_name,
-    resolve_repository_name,
-)
+from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.passages.ranges import is_in_plan, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.text_check import TextChecker, join_quotable_texts
-from bot.features.split.wording import (
-    do_titles_differ_in_meaning,
-    normalize_to_words,
-)
+from bot.features.split.wording import do_titles_differ_in_meaning, normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.visibility import may_readers_know
@@ -134,8 +127,7 @@ def verify_proposal(
             problems.append(problem)
             del valid_issues[problem.key]
     needed_keys = {
-        key: [need for need in checked.after if need in valid_issues]
-        for key, checked in valid_issues.items()
+        key: [need for need in checked.after if need in valid_issues] for key, checked in valid_issues.items()
     }
     cyclic_keys = [
         key
@@ -143,30 +135,20 @@ def verify_proposal(
         if any(key in _collect_transitive_needs(need, needed_keys) for need in needed_keys[key])
     ]
     problems += (ProposalProblem(key, ProposalFlaw.CYCLE) for key in cyclic_keys)
-    acyclic_issues = {
-        key: checked for key, checked in valid_issues.items() if key not in cyclic_keys
-    }
-    issues = _sort_by_dependencies(
-        verifier.inherit_blockers_of_dropped(proposal.issues, acyclic_issues, problems)
-    )
+    acyclic_issues = {key: checked for key, checked in valid_issues.items() if key not in cyclic_keys}
+    issues = _sort_by_dependencies(verifier.inherit_blockers_of_dropped(proposal.issues, acyclic_issues, problems))
     covered = {line for checked in issues for line in checked.issue.lines}
     left_out = verifier.list_left_out(proposal.left_out, covered)
     attempted_lines = {line for issue in proposal.issues for line in issue.lines}
     if proposal.lines_read:  # The model need not explain the lines that it did not get to read.
         attempted_lines |= {fact.id for fact in brief.theory[proposal.lines_read :]}
-    unexplained = (
-        entry.line
-        for entry in left_out
-        if by_model and not (entry.why or entry.line in attempted_lines)
-    )
+    unexplained = (entry.line for entry in left_out if by_model and not (entry.why or entry.line in attempted_lines))
     problems += (ProposalProblem(line, ProposalFlaw.UNCOVERED) for line in unexplained)
     dependencies = tuple(
         replace(dependency, why=verifier.sanitize_reason(dependency.why))
         for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
     )
-    return VerifiedProposal(
-        issues, left_out, tuple(dict.fromkeys(problems)), dependencies, len(proposal.issues)
-    )
+    return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies, len(proposal.issues))
 
 
 def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> list[CheckedIssue]:
@@ -175,18 +157,12 @@ def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> 
     remaining: list[CheckedIssue] = []
     for heir in issues:
         if key in heir.after:
-            after = tuple(
-                dict.fromkeys(need for need in (*heir.after, *dropped.after) if need != key)
-            )
+            after = tuple(dict.fromkeys(need for need in (*heir.after, *dropped.after) if need != key))
             visible_blockers = (
-                blocker
-                for blocker in dropped.waits_for
-                if may_readers_know(audience.state, blocker.repo, heir.repo)
+                blocker for blocker in dropped.waits_for if may_readers_know(audience.state, blocker.repo, heir.repo)
             )
             items = tuple(dict.fromkeys((*heir.waits_for, *visible_blockers)))
-            issue = replace(
-                heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items)))
-            )
+            issue = replace(heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items))))
             remaining.append(replace(heir, issue=issue, after=after, waits_for=items))
         elif heir is not dropped:
             remaining.append(heir)
@@ -203,24 +179,15 @@ class _ProposalVerifier:
     """Checks the issues of one proposal against the plan, the state, and what their readers may see."""
 
     def __init__(
-        self,
-        proposal: Proposal,
-        brief: Brief,
-        audience: Audience,
-        by_model: bool,
-        findings: LookupFindings,
+        self, proposal: Proposal, brief: Brief, audience: Audience, by_model: bool, findings: LookupFindings
     ) -> None:
-        self._text_checker = TextChecker(
-            brief, audience, findings.quotes_private_code, by_model=by_model
-        )
+        self._text_checker = TextChecker(brief, audience, findings.quotes_private_code, by_model=by_model)
         self._brief = brief
         self._audience = audience
         self._by_model = by_model
         self._state = audience.state
         self._proposed_keys = {issue.key for issue in proposal.issues}
-        self._destinations = {
-            *list_destination_repos(brief.target, audience)
-        } - findings.repos_without_issues
+        self._destinations = {*list_destination_repos(brief.target, audience)} - findings.repos_without_issues
         self._plan_lines = read_whole_plan(brief.target, audience).lines
         self._quotable_words = normalize_to_words(join_quotable_texts(brief))
 
@@ -242,22 +209,14 @@ class _ProposalVerifier:
         if name in self._proposed_keys:
             return None
         item = resolve_item_name(name, self._audience)
-        if item is None or (
-            repo is not None and not may_readers_know(self._state, item.repo, repo)
-        ):
+        if item is None or (repo is not None and not may_readers_know(self._state, item.repo, repo)):
             return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM)
-        if self._brief.target in {
-            item,
-            *find_reachable(item, self._audience.work.list_awaited_items),
-        }:
+        if self._brief.target in {item, *find_reachable(item, self._audience.work.list_awaited_items)}:
             return ProposalProblem(key, ProposalFlaw.CYCLE, item)
         return None
 
     def inherit_blockers_of_dropped(
-        self,
-        proposed: Sequence[ProposedIssue],
-        kept: Mapping[str, CheckedIssue],
-        problems: Sequence[ProposalProblem],
+        self, proposed: Sequence[ProposedIssue], kept: Mapping[str, CheckedIssue], problems: Sequence[ProposalProblem]
     ) -> dict[str, CheckedIssue]:
         """Return the ``kept`` issues, now also waiting for what the dropped ones needed and for open items
         that those repeat.
@@ -266,11 +225,7 @@ class _ProposalVerifier:
         dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
         absent = {key: issue.needs[:MAX_NEEDS_PER_ISSUE] for key, issue in dropped.items()}
         for problem in problems:
-            if (
-                problem.flaw is ProposalFlaw.DUPLICATE
-                and problem.item
-                and audience.is_open(problem.item)
-            ):
+            if problem.flaw is ProposalFlaw.DUPLICATE and problem.item and audience.is_open(problem.item):
                 absent[problem.key] += (str(audience.render_short_name(problem.item)),)
         inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
         heirs: dict[str, CheckedIssue] = {}
@@ -278,9 +233,7 @@ class _ProposalVerifier:
             needs = [name for name in inherited[key] if not self._check_need(key, name, heir.repo)]
             skipped = list_absent_needs(heir.issue.needs, absent)
             lines = tuple(line for dropped_key in skipped for line in dropped[dropped_key].lines)
-            checked = self.normalize_issue(
-                replace(heir.issue, needs=tuple(needs[:MAX_NEEDS_PER_ISSUE]))
-            )
+            checked = self.normalize_issue(replace(heir.issue, needs=tuple(needs[:MAX_NEEDS_PER_ISSUE])))
             heirs[key] = replace(checked, skipped_lines=lines)
         return heirs
 
@@ -293,9 +246,7 @@ class _ProposalVerifier:
         repo = resolve_repository_name(issue.repository, audience)
         assert repo is not None
         after = tuple(dict.fromkeys(need for need in issue.needs if need in self._proposed_keys))
-        named_items = (
-            resolve_item_name(need, audience) for need in issue.needs if need not in after
-        )
+        named_items = (resolve_item_name(need, audience) for need in issue.needs if need not in after)
         items = tuple(dict.fromkeys(filter(None, named_items)))
         skills = dict.fromkeys(map(normalize_skill_name, issue.skills))
         roster_skills = list_roster_skills(audience)
@@ -304,11 +255,7 @@ class _ProposalVerifier:
             repository=str(audience.render_repo_name(repo)),
             title=" ".join(issue.title.split()),
             body=issue.body.strip(),
-            skills=tuple(
-                skill
-                for skill in skills
-                if skill in roster_skills or not (roster_skills and self._by_model)
-            ),
+            skills=tuple(skill for skill in skills if skill in roster_skills or not (roster_skills and self._by_model)),
             needs=(*after, *(str(audience.render_short_name(item)) for item in items)),
             quote=sanitize_quotation(issue.quote) if self._is_quote_from_plan(issue.quote) else "",
             lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
@@ -316,18 +263,14 @@ class _ProposalVerifier:
         )
         return CheckedIssue(cleaned, repo, after, items)
 
-    def list_left_out(
-        self, entries: Sequence[LeftOut], covered: Container[str]
-    ) -> tuple[LeftOut, ...]:
+    def list_left_out(self, entries: Sequence[LeftOut], covered: Container[str]) -> tuple[LeftOut, ...]:
         """Return the open lines that are not ``covered``, and then the model's verdicts on other parts of the plan.
 
         Words that the plan lacks are not shown as the plan's.
         """
         lines = [line.id for line in self._brief.theory]
         ids = {normalize_to_words(line.words): line.id for line in self._brief.theory}
-        left_out: dict[str, LeftOut] = {
-            line: LeftOut(line, "") for line in lines if line not in covered
-        }
+        left_out: dict[str, LeftOut] = {line: LeftOut(line, "") for line in lines if line not in covered}
         for entry in entries:
             line = ids.get(normalize_to_words(entry.line), entry.line)
             reason = self.sanitize_reason(entry.why)
@@ -345,9 +288,7 @@ class _ProposalVerifier:
     def sanitize_reason(self, reason: str) -> str:
         """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
         line = to_plain_line(reason, MAX_QUOTE_LENGTH)
-        without_tags = line.replace(
-            "<", " "
-        )  # A reason is shown as code, so it may speak of a tag.
+        without_tags = line.replace("<", " ")  # A reason is shown as code, so it may speak of a tag.
         return "" if any(self._text_checker.find_flaws(without_tags, self._audience)) else line
 
     def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
@@ -362,13 +303,9 @@ class _ProposalVerifier:
         plan = self._brief.target
         repos = {checked.repo for checked in issues}
         work = compute_progress(plan, audience.work).items
-        same_repo_items = (
-            snapshot for snapshot in state.items.values() if snapshot.id.repo in repos
-        )
+        same_repo_items = (snapshot for snapshot in state.items.values() if snapshot.id.repo in repos)
         newest = heapq.nlargest(
-            MAX_COMPARED_ITEMS,
-            same_repo_items,
-            key=lambda snapshot: (snapshot.created_at, snapshot.id),
+            MAX_COMPARED_ITEMS, same_repo_items, key=lambda snapshot: (snapshot.created_at, snapshot.id)
         )
         others = sorted(work.union(snapshot.id for snapshot in newest) - {plan})
         titles: dict[IssueId | int, str] = {
@@ -388,9 +325,7 @@ class _ProposalVerifier:
                 if isinstance(other, int):
                     item = None
                     earlier = issues[other]
-                    are_steps = (
-                        earlier.issue.key in checked.after or checked.issue.key in earlier.after
-                    )
+                    are_steps = earlier.issue.key in checked.after or checked.issue.key in earlier.after
                     are_same_words = count_terms(titles[other]) == count_terms(checked.issue.title)
                     counts = other < position and earlier.repo == checked.repo
                     counts = counts and (are_same_words or not are_steps)
@@ -404,19 +339,11 @@ class _ProposalVerifier:
     def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[ProposalFlaw]:
         """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""
         sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
-        limits = (
-            MAX_PROPOSED_TITLE_LENGTH,
-            MAX_PROPOSED_BODY_LENGTH,
-            MAX_SKILLS_PER_ISSUE,
-            MAX_NEEDS_PER_ISSUE,
-        )
+        limits = (MAX_PROPOSED_TITLE_LENGTH, MAX_PROPOSED_BODY_LENGTH, MAX_SKILLS_PER_ISSUE, MAX_NEEDS_PER_ISSUE)
         if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
             yield ProposalFlaw.TOO_LONG
             return
-        if not (
-            issue.title.strip()
-            and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)
-        ):
+        if not (issue.title.strip() and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)):
             yield ProposalFlaw.MALFORMED
         if not all(is_in_plan(passage, self._plan_lines) for passage in issue.passages):
             yield ProposalFlaw.PASSAGES

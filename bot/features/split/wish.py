@@ -9,13 +9,7 @@ from dataclasses import replace
 from bot.crews import step_order, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
-from bot.crews.proposal import (
-    Proposal,
-    ProposedDependency,
-    ProposedIssue,
-    SplitInstructions,
-    Verdict,
-)
+from bot.crews.proposal import Proposal, ProposedDependency, ProposedIssue, SplitInstructions, Verdict
 from bot.crews.split.step_order import find_last_proposal
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.writers.draft_writer import NoDraft
@@ -76,9 +70,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
     )
     reasons = {dependency.item: dependency.why for dependency in answer.dependencies}
     rows = (row.items for row in comment.parse_dependencies(text) if row.is_well_formed)
-    dependencies = tuple(
-        ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows
-    )
+    dependencies = tuple(ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows)
     # What the planner left to a person is among the issues by now.
     left_out = tuple(entry for entry in answer.left_out if entry.verdict is not Verdict.PERSON)
     proposal = Proposal(issues, left_out, dependencies=dependencies)
@@ -102,9 +94,7 @@ def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) 
         old_brief = strict_json.parse_brief(steps[0].answer if steps else "")
     except strict_json.MalformedJson:
         return Proposal((), ())
-    answer = find_last_proposal(
-        step_order.select_resumable_steps(steps[1:], old_brief)
-    ) or Proposal((), ())
+    answer = find_last_proposal(step_order.select_resumable_steps(steps[1:], old_brief)) or Proposal((), ())
     if old_brief.theory == brief.theory:
         return answer
     new_ids: dict[str, str] = {line.words: line.id for line in brief.theory}

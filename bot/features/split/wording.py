@@ -81,9 +81,7 @@ def do_titles_differ_in_meaning(first: str, second: str) -> bool:
         return True
     first_target = _find_target_words(first)
     second_target = _find_target_words(second)
-    return bool(first_target and second_target) and not (
-        first_target <= second_target or second_target <= first_target
-    )
+    return bool(first_target and second_target) and not (first_target <= second_target or second_target <= first_target)
 
 
 def _find_target_words(title: str) -> set[str]:

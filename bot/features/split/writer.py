@@ -86,9 +86,7 @@ def render_proposal(
         rendered = replace(writer.render(verified, signature, {}), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):
             return replace(rendered, engine=DraftAuthorKind.CREW)
-        if not brief.theory and all(
-            problem.flaw is ProposalFlaw.DUPLICATE for problem in verified.problems
-        ):
+        if not brief.theory and all(problem.flaw is ProposalFlaw.DUPLICATE for problem in verified.problems):
             return replace(rendered, engine=DraftAuthorKind.CREW)
         fault = CrewFault.TOO_LONG if lines_read and not verified.problems else CrewFault.UNANSWERED
     if brief.wish:  # only a model can meet it
@@ -135,20 +133,11 @@ class _ProposalRenderer:
         Items that already belong to some line are not compared.
         """
         assigned_items = {
-            item
-            for entry in self._audience.work.list_plan_work_entries(self._brief.target)
-            for item in entry.items
+            item for entry in self._audience.work.list_plan_work_entries(self._brief.target) for item in entry.items
         }
-        work = tuple(
-            fact
-            for fact in self._brief.work
-            if counts_as_work(fact) and fact.item not in assigned_items
-        )
+        work = tuple(fact for fact in self._brief.work if counts_as_work(fact) and fact.item not in assigned_items)
         items = {fact.id: fact.item for fact in work}
-        return {
-            line: items[work_id]
-            for line, work_id in match_by_similar_words(replace(self._brief, work=work))
-        }
+        return {line: items[work_id] for line, work_id in match_by_similar_words(replace(self._brief, work=work))}
 
     def _add_line_requirements(self, checked: CheckedIssue) -> CheckedIssue:
         """Return the proposed issue with the items that its plan lines require added to its dependencies."""
@@ -157,15 +146,9 @@ class _ProposalRenderer:
         starts = {*map(self._start_by_line.get, lines)}
         listed = build_plan_entry_listing(self._brief.target, audience.work, as_master=True).entries
         entries = (entry for entry in listed if entry.start in starts)
-        extra_blockers = sorted(
-            {item for entry in entries for item in entry.requires} - {*checked.waits_for}
-        )
+        extra_blockers = sorted({item for entry in entries for item in entry.requires} - {*checked.waits_for})
         issue = replace(
-            checked.issue,
-            needs=(
-                *checked.issue.needs,
-                *map(str, map(audience.render_short_name, extra_blockers)),
-            ),
+            checked.issue, needs=(*checked.issue.needs, *map(str, map(audience.render_short_name, extra_blockers)))
         )
         return replace(checked, issue=issue, waits_for=(*checked.waits_for, *extra_blockers))
 
@@ -201,30 +184,19 @@ class _ProposalRenderer:
         )
         closing = [*self._render_left_out_lines(issues, verified, problems)]
         repeated = {
-            checked.issue.key: item
-            for checked in issues
-            if (item := self._coverage.find_repeated_issue(checked.issue))
+            checked.issue.key: item for checked in issues if (item := self._coverage.find_repeated_issue(checked.issue))
         }
         link_item = self._audience.render_item_link
-        remarks = {
-            key: self._say.may_exist(name=link_item(item))
-            for key, item in possible_duplicates.items()
-        }
-        remarks |= {
-            key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()
-        }
-        cites = self._list_cites(
-            issues, verified, (*possible_duplicates.values(), *repeated.values())
-        )
+        remarks = {key: self._say.may_exist(name=link_item(item)) for key, item in possible_duplicates.items()}
+        remarks |= {key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()}
+        cites = self._list_cites(issues, verified, (*possible_duplicates.values(), *repeated.values()))
         for middle in self._list_forms_of_issues(issues, written, remarks, unticked_keys):
             text = "\n\n".join((*opening, *middle, *closing))
             if len(text) <= MAX_PROPOSAL_CHARS and not find_placement_flaw(text, COMMENT_PADDING):
                 return RenderedProposal(text, DraftAuthorKind.TEMPLATE, None, cites)
         raise refusal
 
-    def _drop_issues_with_markup(
-        self, verified: VerifiedProposal
-    ) -> tuple[list[CheckedIssue], list[ProposalProblem]]:
+    def _drop_issues_with_markup(self, verified: VerifiedProposal) -> tuple[list[CheckedIssue], list[ProposalProblem]]:
         """Return the issues without those that would make each edit of the proposal invalid, and all problems."""
         issues = [*map(self._add_line_requirements, verified.issues)]
         problems = [*verified.problems]
@@ -242,20 +214,15 @@ class _ProposalRenderer:
     ) -> tuple[list[CheckedIssue], list[comment.WrittenIssue]]:
         """Return ``issues`` with all their passages and open lines, and the same as the comment shows them."""
         proposed = [
-            replace(checked.issue, passages=self._coverage.choose_passages(checked.issue))
-            for checked in issues
+            replace(checked.issue, passages=self._coverage.choose_passages(checked.issue)) for checked in issues
         ]
         starts = self._coverage.assign_open_lines(proposed, left_out)
         completed = list[CheckedIssue]()
         for checked, issue in zip(issues, proposed, strict=True):
-            lines = (
-                line for line, start in self._start_by_line.items() if start in starts[issue.key]
-            )
+            lines = (line for line, start in self._start_by_line.items() if start in starts[issue.key])
             with_lines = replace(checked, issue=replace(issue, lines=tuple(lines)))
             completed.append(self._add_line_requirements(with_lines))
-        written = [
-            self._to_comment_issue(checked, starts[checked.issue.key]) for checked in completed
-        ]
+        written = [self._to_comment_issue(checked, starts[checked.issue.key]) for checked in completed]
         return completed, written
 
     def _list_cites(
@@ -275,9 +242,7 @@ class _ProposalRenderer:
         return bool(self._brief.text) and not self._coverage.whole.lacks_file
 
     def _may_copy_into(self, repo: RepoId) -> bool:
-        return self._may_name_passages and may_show_code(
-            self._audience.state, self._brief.target.repo, repo
-        )
+        return self._may_name_passages and may_show_code(self._audience.state, self._brief.target.repo, repo)
 
     def _explain_missing_copies(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
         """Yield a remark if some issues will not get their passages."""
@@ -311,9 +276,7 @@ class _ProposalRenderer:
         covered.update(checked.repo for checked in issues)
         repos = [repo for repo in self._list_meant_repos(issues) if repo not in covered]
         if issues and repos:
-            yield self._say.repos_without_issue(
-                names=Markdown(", ").join(map(audience.render_repo_name, repos))
-            )
+            yield self._say.repos_without_issue(names=Markdown(", ").join(map(audience.render_repo_name, repos)))
 
     def _describe_ticked_tasks(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
         """Yield one remark on all ticked tasks, so that they hide no real omission in the list of what is left out."""
@@ -370,8 +333,7 @@ class _ProposalRenderer:
             *(issue.key for issue in written if unticked_before.get(issue.key) == issue.title),
         }
         checklist = "\n".join(
-            comment.render_checklist_row(issue, ticked=issue.key not in unticked)
-            for issue in written
+            comment.render_checklist_row(issue, ticked=issue.key not in unticked) for issue in written
         )
         editing_help = comment.render_editing_help(self._say, self._audience.language)
         blocks = [
@@ -380,16 +342,12 @@ class _ProposalRenderer:
         ]
         yield [checklist, *self._render_graph(issues), editing_help, *blocks]
         keys_with_copy = {
-            checked.issue.key
-            for checked in issues
-            if checked.issue.passages and self._may_copy_into(checked.repo)
+            checked.issue.key for checked in issues if checked.issue.passages and self._may_copy_into(checked.repo)
         }
         for form in chain([written], list_shorter_forms(written, keys_with_copy)):
             names = ", ".join(issue.key for issue in form if issue not in written)
             notes = [self._say.shortened(names=names)] if names else []
-            blocks = [
-                self._render_issue_details(issue, "", remarks.get(issue.key)) for issue in form
-            ]
+            blocks = [self._render_issue_details(issue, "", remarks.get(issue.key)) for issue in form]
             yield [*notes, checklist, editing_help, *blocks]
 
     def _render_graph(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
@@ -405,15 +363,11 @@ class _ProposalRenderer:
             yield mermaid.render_label_flowchart(labels, arrows)
             yield f"<sub>{self._say.graph_caption()}</sub>"
 
-    def _render_issue_details(
-        self, issue: comment.WrittenIssue, quote: str, remark: str | None = None
-    ) -> str:
+    def _render_issue_details(self, issue: comment.WrittenIssue, quote: str, remark: str | None = None) -> str:
         remarks = (quote and self._say.serves(words=render_as_code(quote)), remark)
         return comment.render_issue_block(issue, [*filter(None, remarks)], self._audience.language)
 
-    def _to_comment_issue(
-        self, checked: CheckedIssue, starts: Iterable[int]
-    ) -> comment.WrittenIssue:
+    def _to_comment_issue(self, checked: CheckedIssue, starts: Iterable[int]) -> comment.WrittenIssue:
         """Convert a checked issue, whose open lines begin at ``starts``, to the form in which the comment shows it."""
         issue = checked.issue
         lines = tuple(str(find_line_number(self._source, start) + 1) for start in starts)
@@ -430,10 +384,7 @@ class _ProposalRenderer:
         )
 
     def _render_left_out_lines(
-        self,
-        issues: Sequence[CheckedIssue],
-        verified: VerifiedProposal,
-        problems: Sequence[ProposalProblem],
+        self, issues: Sequence[CheckedIssue], verified: VerifiedProposal, problems: Sequence[ProposalProblem]
     ) -> Iterator[str]:
         """Yield the paragraphs on the lines that no proposed issue covers, and on the problems that were found."""
         covered = {line for checked in issues for line in checked.issue.lines}
@@ -442,6 +393,4 @@ class _ProposalRenderer:
         entries = [entry for entry in verified.left_out if entry.why or entry.line not in covered]
         entries += (LeftOut(line, "") for line in lines if line not in listed)
         uncovered = [*self._coverage.list_uncovered(checked.issue for checked in issues)]
-        yield from render_left_out_sections(
-            entries, problems, self._brief, self._audience, uncovered
-        )
+        yield from render_left_out_sections(entries, problems, self._brief, self._audience, uncovered)

@@ -26,34 +26,13 @@ from bot.github import listing
 from bot.github.objects import Comment, IssueWithLabels, extract_label_names, parse_shape, to_actor
 from bot.github.own.seal import find_seal
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    fetch_pages_and_classify,
-    postpone_or_give_up,
-    send_and_classify,
-)
-from bot.github.writes.marker import (
-    append_marker,
-    find_marker,
-    is_kept_comment_marker,
-    is_same_body,
-)
-from bot.github.writes.new_issue import (
-    CLOSE_AS_NOT_PLANNED,
-    IssueFiled,
-    NewIssue,
-    close_duplicate_issues,
-    file_issue,
-)
+from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up, send_and_classify
+from bot.github.writes.marker import append_marker, find_marker, is_kept_comment_marker, is_same_body
+from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED, IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.own_comments import build_repository_path
 from bot.github.writes.single_call import skip_if_no_call_planned
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
@@ -147,9 +126,7 @@ def _find_split(action: FilePart | ClosePart, state: State) -> Split | None:
     return split if split is not None and split.draft == action.draft else None
 
 
-def _attach_issue_content(
-    task: WriteTask, action: FilePart | ClosePart, audience: Audience
-) -> WriteTask:
+def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audience: Audience) -> WriteTask:
     """Return ``task`` aimed at the issue's repository, with the issue's title, labels and body.
 
     The task is returned unchanged if those texts are erased, or may no longer be published in that
@@ -177,9 +154,7 @@ def _attach_issue_content(
             return task
         body = append_passages(body, passages, whole, language)
     footer = texts.footer(
-        name=Markdown(str(get_issue_ref(state, action.item))),
-        draft=split.draft,
-        login=split.by.login,
+        name=Markdown(str(get_issue_ref(state, action.item))), draft=split.draft, login=split.by.login
     )
     skills = (f"skill:{normalize_skill_name(skill)}" for skill in issue.skills)
     label = MANUAL_STEP_LABEL if issue.is_manual else state.policy.agent_rules.label
@@ -213,9 +188,7 @@ def _prepare_filing(task: WriteTask, action: FilePart, audience: Audience) -> Wr
     line_digests = _digest_lines_of_issue(action, audience)
     siblings = filter(None, (split.get_part(key).item for key in part.after))
     details = render_hidden_details(line_digests, (*siblings, *part.waits_for))
-    is_same_issue = partial(
-        _is_same_issue, action, prepared.plan.title, line_digests, audience.state
-    )
+    is_same_issue = partial(_is_same_issue, action, prepared.plan.title, line_digests, audience.state)
     since = audience.state.items[action.item].created_at
     plan = NewPart(prepared.plan.title, prepared.plan.labels, is_same_issue, since)
     return replace(prepared, plan=plan, text=f"{prepared.text}{details}")
@@ -259,9 +232,7 @@ async def _file_unless_present(task: WriteTask) -> WriteResult:
         own_issues = (issue for issue in issues if to_actor(issue.user).id == task.me)
         return [issue.number for issue in own_issues if plan.repeats(issue)]
 
-    call = listing.add_since_filter(
-        listing.build_items_call(task.installation, task.repo), plan.since
-    )
+    call = listing.add_since_filter(listing.build_items_call(task.installation, task.repo), plan.since)
     duplicates = await fetch_pages_and_classify(task, call, list_duplicate_numbers)
     if not isinstance(duplicates, CallSuccess):
         return postpone_or_give_up(task, duplicates)
@@ -276,12 +247,7 @@ def _prepare_closing(task: WriteTask, action: ClosePart, audience: Audience) -> 
     split = _find_split(action, audience.state)
     part = split.get_part(action.key) if split else None
     prepared = _attach_issue_content(task, action, audience)
-    if (
-        split is None
-        or part is None
-        or part.item is None
-        or not isinstance(prepared.plan, NewIssue)
-    ):
+    if split is None or part is None or part.item is None or not isinstance(prepared.plan, NewIssue):
         return task
     if part.item.repo != part.repo or _is_in_use(part.item, split, audience):
         return task
@@ -294,9 +260,7 @@ def _is_in_use(item: IssueId, split: Split, audience: Audience) -> bool:
     """Return whether ``item`` is worked on or on hold, or an item outside of the split relies on it."""
     state = audience.state
     neighbours = audience.work.get_neighbours(item)
-    has_lapse_or_hold = any(
-        item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, *HOLD_TABLES)
-    )
+    has_lapse_or_hold = any(item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, *HOLD_TABLES))
     relying = {
         *neighbours.parts,
         *neighbours.closed_by,
@@ -317,27 +281,19 @@ async def _close_unless_touched(task: WriteTask) -> WriteResult:
     assert isinstance(task.plan, IssueAsFiled)
     path = f"{build_repository_path(task)}/issues/{task.plan.number}"
     call = Call(task.installation, "GET", path)
-    response = await send_and_classify(
-        task, call, lambda body: parse_shape(body, _IssueWithMilestone, "an issue")
-    )
+    response = await send_and_classify(task, call, lambda body: parse_shape(body, _IssueWithMilestone, "an issue"))
     if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
     issue = response.body
     closed = Details(PartClosed())
     if issue.state == "closed":
         closed_by_ecos = task.tries.uncertain and issue.state_reason == "not_planned"
-        return WritePerformed(
-            response.status, already=True, details=closed if closed_by_ecos else Details()
-        )
+        return WritePerformed(response.status, already=True, details=closed if closed_by_ecos else Details())
     body = strip_hidden_details(strip_sections(issue.body))
     body = seal.strip_seal() if (seal := find_seal(body)) else body
     written = append_marker(task.text or "", find_marker(body) or "")
-    has_other_labels = any(
-        label.casefold() not in task.plan.labels for label in extract_label_names(issue.labels)
-    )
-    triaged = (
-        has_other_labels or issue.assignees or issue.milestone or issue.state_reason == "reopened"
-    )
+    has_other_labels = any(label.casefold() not in task.plan.labels for label in extract_label_names(issue.labels))
+    triaged = has_other_labels or issue.assignees or issue.milestone or issue.state_reason == "reopened"
     if triaged or issue.title != task.plan.title or not is_same_body(body, written):
         return WritePerformed(response.status, already=True)
     activity = await fetch_pages_and_classify(
@@ -347,14 +303,10 @@ async def _close_unless_touched(task: WriteTask) -> WriteResult:
         return postpone_or_give_up(task, activity)
     if activity.body:
         return WritePerformed(response.status, already=True)
-    close_response = await send_and_classify(
-        task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED)
-    )
+    close_response = await send_and_classify(task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED))
     if not isinstance(close_response, CallSuccess):
         return postpone_or_give_up(task, close_response)
-    return WritePerformed(
-        close_response.status, request_id=close_response.request_id, details=closed
-    )
+    return WritePerformed(close_response.status, request_id=close_response.request_id, details=closed)
 
 
 def _parse_activity_comments(body: Any) -> list[Comment]:
@@ -363,14 +315,11 @@ def _parse_activity_comments(body: Any) -> list[Comment]:
     return [
         issue_comment
         for issue_comment in comments
-        if not to_actor(issue_comment.user).bot
-        or is_kept_comment_marker(find_marker(issue_comment.body or ""), "run")
+        if not to_actor(issue_comment.user).bot or is_kept_comment_marker(find_marker(issue_comment.body or ""), "run")
     ]
 
 
-def _record_write_result(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_write_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Store in the split that one of its issues was created or closed."""
     action = pending.action
     filed = done.details.get(IssueFiled)
@@ -379,21 +328,14 @@ def _record_write_result(
         return
     if filed is not None and isinstance(action, FilePart):
         new_item = IssueId(action.repo, filed.number)
-        update_split_part(
-            branch, action.item, action.key, lambda part: replace(part, item=new_item), index
-        )
+        update_split_part(branch, action.item, action.key, lambda part: replace(part, item=new_item), index)
         if done.details.get(PartWasThere) is not None:
             SPLIT_ISSUES.put(branch, new_item, False, index)
     elif done.details.get(PartClosed) is not None:
-        update_split_part(
-            branch, action.item, action.key, lambda part: replace(part, closed=True), index
-        )
+        update_split_part(branch, action.item, action.key, lambda part: replace(part, closed=True), index)
 
 
-RECEIPTS = (
-    ReceiptHandler(FilePart, _record_write_result),
-    ReceiptHandler(ClosePart, _record_write_result),
-)
+RECEIPTS = (ReceiptHandler(FilePart, _record_write_result), ReceiptHandler(ClosePart, _record_write_result))
 LOG_DESCRIPTIONS = (
     LogDescription(PartClosed, lambda *_: "it is closed as not planned"),
     LogDescription(PartWasThere, lambda *_: "ecos had filed it before"),
@@ -417,9 +359,7 @@ WRITES = (
         urgency=WritePriority.ONCE,
         late_duplicate=LateWriteHarm.NONE,
         perform=_close_unless_touched,
-        describe=lambda action, log: (
-            f"close {action.key} of draft {action.draft}, unless somebody has touched it"
-        ),
+        describe=lambda action, log: f"close {action.key} of draft {action.draft}, unless somebody has touched it",
         worded=_prepare_closing,
         idle=lambda task, state: skip_if_no_call_planned(task),
     ),

@@ -2,11 +2,7 @@
 
 from bot.features.standing_back import kept_answers
 from bot.features.standing_back.facts import FOLDS
-from bot.features.standing_back.rules import (
-    decide_stand_back,
-    decide_take_over,
-    recognise_take_over,
-)
+from bot.features.standing_back.rules import decide_stand_back, decide_take_over, recognise_take_over
 from bot.features.standing_back.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERER
 from bot.features.standing_back.worker import RivalWatcher
 from bot.orchestrator.feature import Feature

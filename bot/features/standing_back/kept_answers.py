@@ -5,12 +5,7 @@ from collections.abc import Iterator
 from bot.orchestrator.decide.late_lookups import look_up_earlier_answer
 from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import LogDescription
@@ -49,16 +44,10 @@ class KeptAnswerWorker(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(
-            lambda state: state.applied if _list_answerable_kept_answers(state) else None
-        )
+        changed = context.watch_state(lambda state: state.applied if _list_answerable_kept_answers(state) else None)
         offered: set[str] = set()
         while True:
-            pending = [
-                answer
-                for answer in _list_answerable_kept_answers(context.state)
-                if answer[1] not in offered
-            ]
+            pending = [answer for answer in _list_answerable_kept_answers(context.state) if answer[1] not in offered]
             if not pending:
                 await changed.wait()
                 continue
@@ -103,16 +92,12 @@ async def _look_for_rivals_answer(asked: GatherRequest, asking: GatherSources) -
 
 def give_kept_answer(inbound: Inbound, situation: Situation) -> Decision:
     """Stop keeping an answer that is due, and carry out those of its actions that GitHub does not show yet."""
-    if not isinstance(inbound, KeptAnswerDue) or not _may_answer_in_thread(
-        inbound.item, situation.known
-    ):
+    if not isinstance(inbound, KeptAnswerDue) or not _may_answer_in_thread(inbound.item, situation.known):
         return EMPTY_DECISION
     kept_answer = KEPT_ANSWERS.of(situation.known).get(inbound.cause)
     if kept_answer is None:
         return EMPTY_DECISION
-    return Decision(
-        (KeptAnswerEnded(inbound.cause),), tuple(_list_missing_actions(kept_answer, situation))
-    )
+    return Decision((KeptAnswerEnded(inbound.cause),), tuple(_list_missing_actions(kept_answer, situation)))
 
 
 def _list_missing_actions(kept_answer: KeptAnswer, situation: Situation) -> Iterator[Action]:
@@ -144,12 +129,7 @@ NEEDS = DecisionNeeds(lambda *_: (), ask=_look_for_rivals_answer)
 FOLD = FactFold(KeptAnswerEnded, _drop_answer)
 LOG_DESCRIPTIONS = (
     LogDescription(
-        KeptAnswerDue,
-        lambda due, log: (
-            f"another installation was to answer a command in {log.format_item(due.item)}"
-        ),
+        KeptAnswerDue, lambda due, log: f"another installation was to answer a command in {log.format_item(due.item)}"
     ),
-    LogDescription(
-        KeptAnswerEnded, lambda *_: "the answer is no longer left to another installation"
-    ),
+    LogDescription(KeptAnswerEnded, lambda *_: "the answer is no longer left to another installation"),
 )

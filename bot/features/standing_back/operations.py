@@ -13,6 +13,4 @@ def _make_take_over_handler(parts: HandlerParts) -> Handler[Nothing, bool]:
     return partial(ask_to_take_over, parts[Calls])
 
 
-TAKE_OVER = Operation(
-    "operator.takeover", Nothing, bool, _make_take_over_handler, OperationEffect.IDEMPOTENT
-)
+TAKE_OVER = Operation("operator.takeover", Nothing, bool, _make_take_over_handler, OperationEffect.IDEMPOTENT)

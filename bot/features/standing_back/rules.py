@@ -1,12 +1,6 @@
 """Decides that this installation stands back, or takes over."""
 
-from bot.features.standing_back.facts import (
-    RivalSeen,
-    StoodBack,
-    TakeOverAsked,
-    TakeOverFound,
-    TookOver,
-)
+from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverAsked, TakeOverFound, TookOver
 from bot.features.standing_back.texts import TakeOverAnnounced
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -50,7 +44,4 @@ def decide_take_over(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((answered,))
     this_second = situation.now - situation.now % 1_000  # as GitHub dates a command
     took_over_at = Instant(max(this_second, rival.took_over + 1))
-    return Decision(
-        (TookOver(took_over_at, rival.lot), answered),
-        (Reply(inbound.item, (TakeOverAnnounced(),)),),
-    )
+    return Decision((TookOver(took_over_at, rival.lot), answered), (Reply(inbound.item, (TakeOverAnnounced(),)),))

@@ -1,12 +1,6 @@
 """The comment that announces a take-over, and the descriptions of this feature's log entries for `ecos why`."""
 
-from bot.features.standing_back.facts import (
-    RivalSeen,
-    StoodBack,
-    TakeOverAsked,
-    TakeOverFound,
-    TookOver,
-)
+from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverAsked, TakeOverFound, TookOver
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.kind import kind
@@ -25,10 +19,7 @@ MESSAGE_RENDERER = MessageRenderer(
     TakeOverAnnounced, lambda _, audience: TEXTS[audience.language].take_over_announced()
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        RivalSeen,
-        lambda inbound, log: f"another installation wrote in {log.format_item(inbound.item)}",
-    ),
+    LogDescription(RivalSeen, lambda inbound, log: f"another installation wrote in {log.format_item(inbound.item)}"),
     LogDescription(StoodBack, lambda *_: "this installation stands back"),
     LogDescription(TakeOverAsked, lambda *_: "the operator asked this installation to take over"),
     LogDescription(

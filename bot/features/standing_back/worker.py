@@ -10,12 +10,7 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import list_sweeps
 from bot.record.payload import Decided, Received
-from bot.state.feature_tables.standing_back import (
-    STANDING_BACK_MESSAGE,
-    find_rival,
-    find_take_over,
-    is_standing_back,
-)
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, find_rival, find_take_over, is_standing_back
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, UserId
 
 EDIT_TIME_TOLERANCE = Duration(1_000)
@@ -118,9 +113,7 @@ class RivalWatcher(FeatureWorker):
         rival = find_rival(self._context.state)
         return rival is None or rival.took_over < took_over
 
-    async def _find_last_writer(
-        self, sighting: MarkSighting, installation: InstallationId
-    ) -> UserId | None:
+    async def _find_last_writer(self, sighting: MarkSighting, installation: InstallationId) -> UserId | None:
         """Ask GitHub who last wrote the comment's text as it was seen, and return ``None`` if that cannot be told.
 
         The author is not enough, since collaborators can edit anybody's comments. Raises Outage.

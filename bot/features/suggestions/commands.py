@@ -67,9 +67,7 @@ def _render_suggestions(message: RelatedShown, audience: Audience) -> str:
         else:
             command = f"/ecos part of {audience.render_short_name(suggestions.master)}"
             is_by_words = suggestions.reason is MasterReason.WORDS
-            parts.append(
-                texts.likely_master(name=name, title=title, by_words=is_by_words, command=command)
-            )
+            parts.append(texts.likely_master(name=name, title=title, by_words=is_by_words, command=command))
     return "\n\n".join(parts)
 
 

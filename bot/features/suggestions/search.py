@@ -10,11 +10,7 @@ from itertools import chain, islice
 from bot.features.suggestions.verdicts import VERDICTS
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.item_terms import (
-    extract_item_terms,
-    get_creation_sort_key,
-    list_item_terms,
-)
+from bot.orchestrator.say.item_terms import extract_item_terms, get_creation_sort_key, list_item_terms
 from bot.record.snapshots import ItemSnapshot
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, TfidfIndex, count_terms
@@ -63,14 +59,8 @@ class SuggestionSearch:
         state = audience.state
         masters = filter(audience.can_see_item, audience.work.masters)
         self._open_masters = {*filter(audience.is_open, masters)}
-        self._rejected_pairs = {
-            verdict.pair for verdict in VERDICTS.of(state).values() if not verdict.accepted
-        }
-        lines = (
-            line
-            for plan in sorted(self._open_masters)
-            for line in self._extract_line_terms(state.items[plan])
-        )
+        self._rejected_pairs = {verdict.pair for verdict in VERDICTS.of(state).values() if not verdict.accepted}
+        lines = (line for plan in sorted(self._open_masters) for line in self._extract_line_terms(state.items[plan]))
         self._index = TfidfIndex(chain(list_item_terms(audience), lines))
 
     def find_suggestions(self, item: IssueId) -> Found:
@@ -99,16 +89,12 @@ class SuggestionSearch:
             return current_master, MasterReason.LINKED
         if item.id in self._open_masters:
             return None, None
-        plans = [
-            self._find_plan_of(candidate) for candidate, score in best if score >= MIN_MASTER_SCORE
-        ]
+        plans = [self._find_plan_of(candidate) for candidate, score in best if score >= MIN_MASTER_SCORE]
         similar_plans = [plan for plan in plans if plan and self._may_suggest(item.id, plan)]
         previous_issue = self._find_authors_previous_issue(item)
         previous_plan = self._find_plan_of(previous_issue) if previous_issue else None
         if similar_plans:
-            return previous_plan if previous_plan in similar_plans else similar_plans[
-                0
-            ], MasterReason.WORDS
+            return previous_plan if previous_plan in similar_plans else similar_plans[0], MasterReason.WORDS
         return (
             (previous_plan, MasterReason.PREVIOUS)
             if previous_plan and self._may_suggest(item.id, previous_plan)
@@ -121,9 +107,7 @@ class SuggestionSearch:
 
     def _find_master_above(self, item: IssueId) -> IssueId | None:
         """Return the nearest open master issue of whose work ``item`` is a part, if any."""
-        wholes = find_reachable(
-            item, lambda part: sorted(self._audience.work.find_containing_items(part))
-        )
+        wholes = find_reachable(item, lambda part: sorted(self._audience.work.find_containing_items(part)))
         return next(filter(self._open_masters.__contains__, wholes), None)
 
     def _find_authors_previous_issue(self, item: ItemSnapshot) -> IssueId | None:
@@ -132,11 +116,7 @@ class SuggestionSearch:
         order = get_creation_sort_key(item)
         for number in range(item.id.number - 1, max(0, item.id.number - 1_000), -1):
             candidate = items.get(IssueId(item.id.repo, number))
-            if (
-                candidate
-                and candidate.kind is ItemKind.ISSUE
-                and candidate.author.id == item.author.id
-            ):
+            if candidate and candidate.kind is ItemKind.ISSUE and candidate.author.id == item.author.id:
                 is_recent = (
                     item.created_at - candidate.created_at < SAME_PLAN_WINDOW
                     and get_creation_sort_key(candidate) < order

@@ -55,9 +55,7 @@ class SuggestionJudged(Fact):
     provenance: Provenance
 
 
-def _update_transferred_item(
-    verdict: SuggestionVerdict, old_id: IssueId, new_id: IssueId
-) -> SuggestionVerdict:
+def _update_transferred_item(verdict: SuggestionVerdict, old_id: IssueId, new_id: IssueId) -> SuggestionVerdict:
     """Return ``verdict`` with the ID of a transferred item replaced by its new ID."""
     if verdict.item == old_id:
         return replace(verdict, item=new_id)
@@ -65,11 +63,7 @@ def _update_transferred_item(
 
 
 VERDICTS = FeatureTable(
-    "verdicts",
-    str,
-    SuggestionVerdict,
-    lambda _, verdict: verdict.item,
-    moved=_update_transferred_item,
+    "verdicts", str, SuggestionVerdict, lambda _, verdict: verdict.item, moved=_update_transferred_item
 )
 """The latest verdict on each pair of items. A verdict keeps its key when one of its items is transferred."""
 
@@ -91,9 +85,7 @@ def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision
         refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
         return Decision((TerminalCommandAnswered((refusal,)),))
     verdict_fact = SuggestionJudged(link, inbound.accepted, provenance)
-    link_facts = (
-        (LinkAddedByCommand(link, None, provenance, situation.now),) if inbound.accepted else ()
-    )
+    link_facts = (LinkAddedByCommand(link, None, provenance, situation.now),) if inbound.accepted else ()
     return Decision((verdict_fact, *link_facts, TerminalCommandAnswered(())))
 
 
@@ -112,20 +104,16 @@ def _describe_verdict(verdict: SuggestionAnswered | SuggestionJudged, log: LogFo
 
 
 DECISION_NEEDS = DecisionNeeds(
-    keys=lambda inbound, _: (
-        _list_item_keys(inbound.link) if isinstance(inbound, SuggestionAnswered) else ()
-    ),
+    keys=lambda inbound, _: _list_item_keys(inbound.link) if isinstance(inbound, SuggestionAnswered) else (),
     people=lambda inbound, _: (inbound.by,) if isinstance(inbound, SuggestionAnswered) else (),
 )
 """Declares what the decision on an answer needs: both items of the link, and the permission of the person."""
 FOLDS = (FactFold(SuggestionJudged, _store_verdict),)
 LOG_DESCRIPTIONS = (
     LogDescription(
-        SuggestionAnswered,
-        lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_verdict(answer, log)}",
+        SuggestionAnswered, lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_verdict(answer, log)}"
     ),
     LogDescription(
-        SuggestionJudged,
-        lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_verdict(fact, log)}",
+        SuggestionJudged, lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_verdict(fact, log)}"
     ),
 )

@@ -52,18 +52,14 @@ def _render_nothing_undone(message: NothingUndone, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.late is not None:
         link = message.late.link
-        return texts.late(
-            by_hand=render_unlink_command(link, audience) if link else "", what=message.late.what
-        )
+        return texts.late(by_hand=render_unlink_command(link, audience) if link else "", what=message.late.what)
     if message.others:
         rows = [*_render_undo_choices(message.others, message.item, audience)]
         return texts.others(rows=[*map(Markdown, truncate_list(rows, audience))])
     return texts.nothing()
 
 
-def _render_undo_choices(
-    acts: tuple[UndoableAct, ...], item: IssueId, audience: Audience
-) -> Iterator[Markdown]:
+def _render_undo_choices(acts: tuple[UndoableAct, ...], item: IssueId, audience: Audience) -> Iterator[Markdown]:
     """Yield, for each of ``acts``, the command that undoes it and the link that it concerns.
 
     The command names the other item only if several acts have the same name.
@@ -74,9 +70,7 @@ def _render_undo_choices(
         command = f"/ecos undo {act.what}"
         if act.link is not None and count_by_name[act.what] > 1:
             command += f" {audience.render_short_name(get_other_end(act.link, item))}"
-        yield texts.choice(
-            command=command, link=render_link_sentence(act.link, audience) if act.link else ""
-        )
+        yield texts.choice(command=command, link=render_link_sentence(act.link, audience) if act.link else "")
 
 
 MESSAGE_RENDERERS = (MessageRenderer(NothingUndone, _render_nothing_undone),)
@@ -131,52 +125,38 @@ COMMAND_SPECS = (
 
 def _handle_undo(command: Undo, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Revert the newest act of the last day that matches ``command``, or reply why nothing can be undone."""
-    source_item = resolve_command_item(
-        command.source, ArgumentSlot.SOURCE, command, speaker, situation
-    )
+    source_item = resolve_command_item(command.source, ArgumentSlot.SOURCE, command, speaker, situation)
     if isinstance(source_item, MistakeNoted):
         return CommandAnswer(source_item)
     if speaker.repository is not None and speaker.repository.id != source_item.repo:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="undo"))
     other_item: IssueId | MistakeNoted | None = None
     if command.target is not None:
-        other_item = resolve_command_item(
-            command.target, ArgumentSlot.TARGET, command, speaker, situation
-        )
+        other_item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(other_item, MistakeNoted):
         return CommandAnswer(other_item)
     acts = _find_acts(source_item, speaker, situation)
     recent_acts = [act for act in acts if speaker.at - act.at < DAY]
     has_no_filter = command.what is None and other_item is None
-    candidates = (
-        _drop_acts_caused_by_adoption(recent_acts, acts, situation.known)
-        if has_no_filter
-        else recent_acts
-    )
+    candidates = _drop_acts_caused_by_adoption(recent_acts, acts, situation.known) if has_no_filter else recent_acts
     chosen_act = _find_newest_act(candidates, command.what, other_item)
     if chosen_act is None:
         offered_acts = [act for act in acts if acts[act].offered]
         expired_act = _find_newest_act(
             [act for act in offered_acts if act not in recent_acts], command.what, other_item
         )
-        alternatives = (
-            () if expired_act else tuple(act for act in offered_acts if act in recent_acts)
-        )
+        alternatives = () if expired_act else tuple(act for act in offered_acts if act in recent_acts)
         return CommandAnswer(NothingUndone(source_item, expired_act, alternatives))
     reversal = acts[chosen_act]
     if not speaker.provenance.right.is_at_least(reversal.needed):
         needed_permission = reversal.needed.name.lower()
         return CommandAnswer(
-            MistakeNoted(
-                MistakeKind.NOT_PERMITTED, None, f"undo {chosen_act.what}", needed_permission
-            )
+            MistakeNoted(MistakeKind.NOT_PERMITTED, None, f"undo {chosen_act.what}", needed_permission)
         )
     return reversal.take_back(chosen_act, speaker, situation)
 
 
-def _find_acts(
-    item: IssueId, speaker: Speaker, situation: Situation
-) -> dict[UndoableAct, UndoHandler]:
+def _find_acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[UndoableAct, UndoHandler]:
     """Return ecos's acts at ``item``, newest first, each with the reversal that undoes it.
 
     An act is left out if it came after the command, or if its link may not be named in the speaker's
@@ -188,20 +168,12 @@ def _find_acts(
         act: reversal
         for reversal in UNDO_HANDLERS.rows
         for act in reversal.acts(item, state)
-        if not speaker.is_late_and_written_before(
-            act.at
-        )  # A late command cannot mean what ecos did after it.
+        if not speaker.is_late_and_written_before(act.at)  # A late command cannot mean what ecos did after it.
         if repository is None
         or act.link is None
-        or all(
-            may_readers_know(state, end.repo, repository.id)
-            for end in (act.link.source, act.link.target)
-        )
+        or all(may_readers_know(state, end.repo, repository.id) for end in (act.link.source, act.link.target))
     }
-    return {
-        act: reversal_by_act[act]
-        for act in sorted(reversal_by_act, key=attrgetter("at"), reverse=True)
-    }
+    return {act: reversal_by_act[act] for act in sorted(reversal_by_act, key=attrgetter("at"), reverse=True)}
 
 
 def _drop_acts_caused_by_adoption(
@@ -220,9 +192,7 @@ def _drop_acts_caused_by_adoption(
     ]
 
 
-def _find_newest_act(
-    acts: list[UndoableAct], act_name: str | None, other_item: IssueId | None
-) -> UndoableAct | None:
+def _find_newest_act(acts: list[UndoableAct], act_name: str | None, other_item: IssueId | None) -> UndoableAct | None:
     """Return the newest act that has the name ``act_name`` and links ``other_item``. A filter that is None
     matches any act.
 
@@ -232,11 +202,7 @@ def _find_newest_act(
     for act in acts:
         ends = (act.link.source, act.link.target) if act.link else ()
         if act_name in (None, act.what) and (other_item is None or other_item in ends):
-            link_acts = (
-                candidate
-                for candidate in acts
-                if candidate.what == "link" and candidate.link == act.link
-            )
+            link_acts = (candidate for candidate in acts if candidate.what == "link" and candidate.link == act.link)
             return act if act_name else next(link_acts, act)
     return None
 
@@ -247,12 +213,7 @@ def _list_undoable_links(
     """Yield the links that ``command`` may remove."""
     item = predict_command_item(command.source, thread_item, repository, state)
     if item is not None:
-        yield from (
-            act.link
-            for reversal in UNDO_HANDLERS.rows
-            for act in reversal.acts(item, state)
-            if act.link
-        )
+        yield from (act.link for reversal in UNDO_HANDLERS.rows for act in reversal.acts(item, state) if act.link)
 
 
 COMMAND_HANDLERS = (CommandHandler(Undo, _handle_undo, removes=_list_undoable_links),)

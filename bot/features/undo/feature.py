@@ -3,6 +3,4 @@
 from bot.features.undo.commands import COMMAND_HANDLERS, COMMAND_SPECS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 
-UNDO = Feature(
-    commands=COMMAND_SPECS, command_handlers=COMMAND_HANDLERS, message_renderers=MESSAGE_RENDERERS
-)
+UNDO = Feature(commands=COMMAND_SPECS, command_handlers=COMMAND_HANDLERS, message_renderers=MESSAGE_RENDERERS)

@@ -83,9 +83,7 @@ class CiFailure:
         return any(ci.JOB_TIMEOUT_MESSAGE in (note.message or "") for note in self.annotations)
 
 
-async def fetch_failures(
-    github: FeedbackReader, commit: str, failed_runs: Collection[int]
-) -> list[CiFailure]:
+async def fetch_failures(github: FeedbackReader, commit: str, failed_runs: Collection[int]) -> list[CiFailure]:
     """Fetch the CI failures of ``commit``. ``failed_runs`` has the ids of workflow runs that are known to
     have failed.
     """
@@ -95,10 +93,7 @@ async def fetch_failures(
         github.fetch_list(ci.build_statuses_endpoint(commit)),
     )
     failures_by_run = await asyncio.gather(
-        *(
-            _fetch_failed_jobs(github, run, run.id in failed_runs)
-            for run in _select_failed_workflow_runs(runs)
-        )
+        *(_fetch_failed_jobs(github, run, run.id in failed_runs) for run in _select_failed_workflow_runs(runs))
     )
     failures = _merge_checks_with_jobs(
         checks, [failure for run_failures in failures_by_run for failure in run_failures]
@@ -116,9 +111,7 @@ async def fetch_failures(
     return failures
 
 
-async def _fetch_list_as_shape(
-    github: FeedbackReader, listing: ListEndpoint[Any], shape: type[T]
-) -> list[T]:
+async def _fetch_list_as_shape(github: FeedbackReader, listing: ListEndpoint[Any], shape: type[T]) -> list[T]:
     return await github.fetch_list(replace(listing, shape=shape))
 
 
@@ -131,16 +124,12 @@ def _select_failed_workflow_runs(runs: Sequence[_WorkflowRun]) -> list[_Workflow
     oldest_first = sorted(runs, key=lambda run: run.id)
     newest = {(run.workflow_id, run.event): run for run in oldest_first}
     chosen = [
-        run
-        for run in newest.values()
-        if _may_have_failed(run.conclusion) and not ci.is_own_check(run.name or "")
+        run for run in newest.values() if _may_have_failed(run.conclusion) and not ci.is_own_check(run.name or "")
     ]
     return sorted(chosen, key=lambda run: run.conclusion == ci.CANCELLED)[:MAX_WORKFLOW_RUNS]
 
 
-async def _fetch_failed_jobs(
-    github: FeedbackReader, run: _WorkflowRun, known_as_failed: bool
-) -> list[CiFailure]:
+async def _fetch_failed_jobs(github: FeedbackReader, run: _WorkflowRun, known_as_failed: bool) -> list[CiFailure]:
     """Fetch the jobs of ``run`` that may have failed. If a failed run has no such job, the run itself is
     returned as the failure.
     """
@@ -150,9 +139,7 @@ async def _fetch_failed_jobs(
     if run_failed and not jobs:
         return [CiFailure(RunKind.WORKFLOW, run.name, run.html_url)]
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
-    cancelled_jobs_count_as_failed = run_failed and all(
-        job.conclusion == ci.CANCELLED for job in jobs
-    )
+    cancelled_jobs_count_as_failed = run_failed and all(job.conclusion == ci.CANCELLED for job in jobs)
     return [
         CiFailure(
             RunKind.WORKFLOW,
@@ -167,9 +154,7 @@ async def _fetch_failed_jobs(
     ]
 
 
-def _merge_checks_with_jobs(
-    checks: Sequence[_DetailedCheck], run_failures: Sequence[CiFailure]
-) -> list[CiFailure]:
+def _merge_checks_with_jobs(checks: Sequence[_DetailedCheck], run_failures: Sequence[CiFailure]) -> list[CiFailure]:
     """Return the checks that may have failed, each with its job, and then the rest of ``run_failures``."""
     jobs = {failure.check: failure for failure in run_failures if failure.check}
     failures = []
@@ -202,9 +187,7 @@ def _convert_check_to_failure(check: _DetailedCheck) -> CiFailure:
 async def _add_annotations(github: FeedbackReader, failure: CiFailure) -> CiFailure:
     if failure.check is None:
         return failure
-    annotations = await _fetch_list_as_shape(
-        github, ci.build_annotations_endpoint(failure.check), DetailedAnnotation
-    )
+    annotations = await _fetch_list_as_shape(github, ci.build_annotations_endpoint(failure.check), DetailedAnnotation)
     return replace(failure, annotations=annotations)
 
 
@@ -225,8 +208,7 @@ async def _add_logs(github: FeedbackReader, failures: Sequence[CiFailure]) -> li
     logs = await asyncio.gather(*(_fetch_step_log(github, job) for job in jobs[:MAX_JOB_LOGS]))
     log_by_job_id = {job.id: log for job, log in zip(jobs, logs, strict=False)}
     return [
-        replace(failure, log=log_by_job_id.get(failure.job.id, ())) if failure.job else failure
-        for failure in failures
+        replace(failure, log=log_by_job_id.get(failure.job.id, ())) if failure.job else failure for failure in failures
     ]
 
 

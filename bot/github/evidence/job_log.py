@@ -17,9 +17,7 @@ MAX_LINE_LENGTH = 500
 _TIMESTAMP = re.compile(r"\ufeff?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z ?")
 _STEP_START_PREFIXES = ("##[group]Run ", "Post job cleanup.", "Cleaning up orphan processes")
 _STEP_FAILURE_PREFIX = f"{ERROR_PREFIX}Process completed with exit code"
-_FAILURE_HINT = re.compile(
-    r"\b(?:FAIL|ERR|Traceback|panic|fatal|not ok)|(?:Error|Exception)\b|\berror\b|^E  |[✕✗✘●]"
-)
+_FAILURE_HINT = re.compile(r"\b(?:FAIL|ERR|Traceback|panic|fatal|not ok)|(?:Error|Exception)\b|\berror\b|^E  |[✕✗✘●]")
 """Matches the words and signs with which compilers and test runners mark a failure."""
 
 
@@ -50,11 +48,7 @@ def extract_failed_step_lines(log: str, started_at: datetime | None = None) -> l
     if errors:
         lines = _slice_step_lines(lines, (own_errors or errors)[0])
     cleaned = clean_output("\n".join(lines)).split("\n")
-    return [
-        line.removeprefix("##[group]").rstrip()
-        for line in cleaned
-        if line.strip() not in ("", "##[endgroup]")
-    ]
+    return [line.removeprefix("##[group]").rstrip() for line in cleaned if line.strip() not in ("", "##[endgroup]")]
 
 
 def _slice_step_lines(lines: list[str], error_index: int) -> list[str]:
@@ -71,9 +65,7 @@ def _slice_step_lines(lines: list[str], error_index: int) -> list[str]:
     end = last_error + 1
     # Only the first line of an error's message is marked.
     while end < min(len(lines), last_error + TAIL_LINE_COUNT // 2):
-        if lines[last_error].startswith(_STEP_FAILURE_PREFIX) or lines[end].startswith(
-            _STEP_START_PREFIXES
-        ):
+        if lines[last_error].startswith(_STEP_FAILURE_PREFIX) or lines[end].startswith(_STEP_START_PREFIXES):
             break
         end += 1
     return lines[start:end]
@@ -87,11 +79,7 @@ def shorten_log(lines: Sequence[str], size: int) -> str:
     for number in _rank_lines(lines):
         if number in selected_lines or not 0 <= number < len(lines):
             continue
-        line = (
-            lines[number]
-            if len(lines[number]) <= max_line_length
-            else lines[number][:max_line_length] + "…"
-        )
+        line = lines[number] if len(lines[number]) <= max_line_length else lines[number][:max_line_length] + "…"
         neighbours = (number - 1 in selected_lines) + (number + 1 in selected_lines)
         new_gaps = 1 - neighbours
         room -= len(line) + 1 + new_gaps * (len(GAP_MARKER) + 1)
@@ -112,11 +100,7 @@ def _rank_lines(lines: Sequence[str]) -> Iterator[int]:
     errors = [number for number, line in enumerate(lines) if line.startswith(ERROR_PREFIX)]
     suspicious = [number for number, line in enumerate(lines) if _FAILURE_HINT.search(line)]
     # The first failure is often the cause of the others, and the last lines often sum them up.
-    suspects = [
-        *errors[:MAX_RANKED_ERRORS],
-        *suspicious[:MAX_RANKED_ERRORS],
-        *suspicious[-MAX_RANKED_ERRORS:],
-    ]
+    suspects = [*errors[:MAX_RANKED_ERRORS], *suspicious[:MAX_RANKED_ERRORS], *suspicious[-MAX_RANKED_ERRORS:]]
     yield from backwards[:2]
     yield from (*errors[:1], *suspicious[:1])
     yield from backwards[:TAIL_LINE_COUNT]

@@ -48,9 +48,7 @@ class _LogSampler:
         """Return the kept parts of the log as one text, with a marker for each gap."""
         self._keep_error_context()
         self._skip_to(len(self._recent) - CONTEXT_BYTES)
-        return (self._around_errors + self._render_gap_marker() + self._recent).decode(
-            errors="replace"
-        )
+        return (self._around_errors + self._render_gap_marker() + self._recent).decode(errors="replace")
 
     def _keep_error_context(self) -> None:
         """Move the recent lines up to the last error into the part that is kept, as long as that part has room."""
@@ -87,9 +85,7 @@ async def download_log(link: str, api: httpx.URL) -> GitHubAnswer | NoAnswer:
     headers = {"user-agent": "ecos", "accept-encoding": "identity"}
     try:
         # This runs in a thread, since loading the certificate authorities is slow.
-        client = await asyncio.to_thread(
-            create_client, url, headers=headers, timeout=IDLE_TIMEOUT_SECONDS
-        )
+        client = await asyncio.to_thread(create_client, url, headers=headers, timeout=IDLE_TIMEOUT_SECONDS)
     except Misconfigured as mistake:
         return NoAnswer(str(mistake), sent=False)
     sample = _LogSampler()
@@ -120,9 +116,7 @@ async def _read_log(client: httpx.AsyncClient, url: httpx.URL, sample: _LogSampl
 async def _read_log_tail(client: httpx.AsyncClient, url: httpx.URL, size: int) -> str | None:
     """Return a sample of the log's end if that end has an error, and otherwise None."""
     sample = _LogSampler()
-    async with client.stream(
-        "GET", url, headers={"range": f"bytes={size - TAIL_BYTES}-"}
-    ) as response:
+    async with client.stream("GET", url, headers={"range": f"bytes={size - TAIL_BYTES}-"}) as response:
         if response.status_code != httpx.codes.PARTIAL_CONTENT:
             return None
         async for piece in response.aiter_bytes():

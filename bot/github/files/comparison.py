@@ -5,12 +5,7 @@ https://docs.github.com/rest/commits/commits#compare-two-commits
 
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
-from bot.github.reader import (
-    build_repository_path,
-    parse_answer,
-    quote_path_segment,
-    require_answer,
-)
+from bot.github.reader import build_repository_path, parse_answer, quote_path_segment, require_answer
 from bot.vocabulary import InstallationId, RepoName
 
 MAX_COMPARISON_FILES = 300
@@ -85,9 +80,7 @@ def read_pull_commit_range(outcome: Outcome) -> PullCommitRange:
     return parse_answer(outcome, PullCommitRange, "a pull request")
 
 
-def build_comparison_call(
-    installation: InstallationId | None, repo: RepoName, base: str, head: str
-) -> Call:
+def build_comparison_call(installation: InstallationId | None, repo: RepoName, base: str, head: str) -> Call:
     """Build the request for what ``head`` has changed since it diverged from ``base``. The client does not
     cache the large answer.
     """
@@ -100,9 +93,7 @@ def read_comparison(outcome: Outcome) -> CommitComparison:
     return parse_answer(outcome, CommitComparison, "a diff")
 
 
-def build_containment_call(
-    installation: InstallationId | None, repo: RepoName, head: str, commit: str
-) -> Call:
+def build_containment_call(installation: InstallationId | None, repo: RepoName, head: str, commit: str) -> Call:
     """Build the request that shows whether ``commit`` is ``head`` or one of its ancestors."""
     return build_comparison_call(installation, repo, base=head, head=commit)
 

@@ -8,12 +8,7 @@ from typing import Any
 
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import Call, Outcome
-from bot.github.reader import (
-    build_repository_path,
-    quote_path_segment,
-    require_answer,
-    require_success,
-)
+from bot.github.reader import build_repository_path, quote_path_segment, require_answer, require_success
 from bot.vocabulary import InstallationId, RepoName
 
 MAX_CONTENT_BYTES = 1_000_000
@@ -30,9 +25,7 @@ class _FileContents(GitHubShape):
     content: str | None = None
 
 
-def build_contents_call(
-    installation: InstallationId, repo: RepoName, path: str, ref: str | None = None
-) -> Call:
+def build_contents_call(installation: InstallationId, repo: RepoName, path: str, ref: str | None = None) -> Call:
     """Build the request for the file at ``path``. ``ref`` is a branch or a commit; without it, the default
     branch is read.
     """
@@ -47,11 +40,7 @@ def read_contents(outcome: Outcome) -> bytes | None:
     GitHub sends nothing of a file above 1 MB. For such a file the result is ``MAX_CONTENT_BYTES`` zero bytes.
     """
     answer = require_answer(outcome, "a file")
-    return (
-        None
-        if answer.status in _NO_FILE_STATUSES
-        else decode_file_contents(require_success(answer, "a file").body)
-    )
+    return None if answer.status in _NO_FILE_STATUSES else decode_file_contents(require_success(answer, "a file").body)
 
 
 def decode_file_contents(body: Any) -> bytes | None:
@@ -67,8 +56,6 @@ def decode_file_contents(body: Any) -> bytes | None:
     if file.encoding is None or (file.encoding == "base64" and file.content is None):
         raise build_unexpected_answer_error("a file", "it has no content")
     try:
-        return (
-            b64decode(file.content or "") if file.encoding == "base64" else bytes(MAX_CONTENT_BYTES)
-        )
+        return b64decode(file.content or "") if file.encoding == "base64" else bytes(MAX_CONTENT_BYTES)
     except ValueError:
         raise build_unexpected_answer_error("a file", "its content is not in base64") from None

@@ -9,12 +9,7 @@ from typing import TypeVar
 from bot.github.files.comparison import CommitId, ComparedCommit
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
-from bot.github.reader import (
-    build_repository_path,
-    parse_if_present,
-    quote_path_segment,
-    require_answer,
-)
+from bot.github.reader import build_repository_path, parse_if_present, quote_path_segment, require_answer
 from bot.vocabulary import InstallationId, RepoName
 
 T = TypeVar("T")

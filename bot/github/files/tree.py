@@ -8,13 +8,7 @@ from collections.abc import Mapping, Sequence
 from bot.frozen import dataclass
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, Outcome
-from bot.github.reader import (
-    build_repository_path,
-    parse_answer,
-    quote_path_segment,
-    require_answer,
-    require_success,
-)
+from bot.github.reader import build_repository_path, parse_answer, quote_path_segment, require_answer, require_success
 from bot.vocabulary import InstallationId, RepoName
 
 DEFAULT_BRANCH = "HEAD"
@@ -57,9 +51,7 @@ class _Blob(GitHubShape, rename="camel"):
     is_truncated: bool = False
 
 
-def build_newest_commit_call(
-    installation: InstallationId, repo: RepoName, ref: str | None = None
-) -> Call:
+def build_newest_commit_call(installation: InstallationId, repo: RepoName, ref: str | None = None) -> Call:
     """Build the request for the newest commit of the default branch, or of the branch, tag or commit ``ref``."""
     query = (("per_page", "1"), *([("sha", ref)] if ref else []))
     return Call(installation, "GET", f"{build_repository_path(repo)}/commits", query)
@@ -73,9 +65,7 @@ def read_newest_commit(outcome: Outcome) -> str | None:
     return commits[0].sha if commits else None
 
 
-def build_tree_call(
-    installation: InstallationId, repo: RepoName, commit: str = DEFAULT_BRANCH
-) -> Call:
+def build_tree_call(installation: InstallationId, repo: RepoName, commit: str = DEFAULT_BRANCH) -> Call:
     """Build the request for the list of all files at ``commit``."""
     path = f"{build_repository_path(repo)}/git/trees/{quote_path_segment(commit)}"
     return Call(installation, "GET", path, (("recursive", "1"),))
@@ -90,19 +80,13 @@ def read_tree(outcome: Outcome) -> FileTree:
     return FileTree({file.path: file.size for file in files}, is_complete=not tree.truncated)
 
 
-def build_file_texts_call(
-    installation: InstallationId, repo: RepoName, commit: str, paths: Sequence[str]
-) -> Call:
+def build_file_texts_call(installation: InstallationId, repo: RepoName, commit: str, paths: Sequence[str]) -> Call:
     """Build the GraphQL request for the texts of the files at ``paths``."""
     files = {f"f{index}": f"{commit}:{path}" for index, path in enumerate(paths)}
     declared = "".join(f", ${name}: String!" for name in files)
-    fields = " ".join(
-        f"{name}: object(expression: ${name}) {{ ... on Blob {{ text isTruncated }} }}"
-        for name in files
-    )
+    fields = " ".join(f"{name}: object(expression: ${name}) {{ ... on Blob {{ text isTruncated }} }}" for name in files)
     query = (
-        f"query($owner: String!, $name: String!{declared}) "
-        f"{{ repository(owner: $owner, name: $name) {{ {fields} }} }}"
+        f"query($owner: String!, $name: String!{declared}) {{ repository(owner: $owner, name: $name) {{ {fields} }} }}"
     )
     variables = {"owner": repo.owner, "name": repo.name, **files}
     return Call(installation, "POST", GRAPHQL_PATH, body={"query": query, "variables": variables})

@@ -14,12 +14,7 @@ from bot.github.objects import GitHubAccount, GitHubShape, Id, parse_shape, to_i
 from bot.github.own.authorship import AuthorshipResolver, ObservedChange, ObservedText, TrueAuthor
 from bot.github.own.rival_detector import MarkSighting, RivalDetector
 from bot.github.own.seal import SEAL_PREFIX, find_seal
-from bot.github.own.write_keys import (
-    WriteKeyBuilder,
-    build_edit_key,
-    parse_pull_path,
-    split_issues_path,
-)
+from bot.github.own.write_keys import WriteKeyBuilder, build_edit_key, parse_pull_path, split_issues_path
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import GitHubReaction
 from bot.github.writes.marker import blank_counted_commands_mark
@@ -131,9 +126,7 @@ class AuthorRewriter:
         if path.endswith("/reactions"):
             return self._attribute_reaction(path, json_object)
         changes = self._attribute_text(json_object) | self._attribute_closing(json_object)
-        return changes | self._strip_writer_mark(
-            json_object, changes.get("body", json_object.get("body"))
-        )
+        return changes | self._strip_writer_mark(json_object, changes.get("body", json_object.get("body")))
 
     def _strip_writer_mark(self, json_object: Json, body: object) -> Json:
         """Return the change that removes the writer mark from a comment of ecos's account, and report the
@@ -191,10 +184,7 @@ class AuthorRewriter:
                 if self.authorship.has_used_token_of(text.by):
                     return {"user": OTHER_ECOS_ACCOUNT}
                 # Anybody can make such a seal, and only this account says which commands count.
-                return {
-                    "user": OTHER_ECOS_ACCOUNT,
-                    "body": blank_counted_commands_mark(json_object["body"]),
-                }
+                return {"user": OTHER_ECOS_ACCOUNT, "body": blank_counted_commands_mark(json_object["body"])}
             case TrueAuthor.ECOS:
                 if self.user is None and text.comment:
                     self.inherited_comments[text.write_paths[-1]] = text.created
@@ -203,23 +193,12 @@ class AuthorRewriter:
 
     def _attribute_closing(self, issue: Json) -> Json:
         """Return the change of ``closed_by`` if ecos closed ``issue``."""
-        parsed_issue = (
-            _try_parse(issue, _IssueOrComment)
-            if self._is_token_account(issue.get("closed_by"))
-            else None
-        )
-        if (
-            parsed_issue is None
-            or parsed_issue.closed_at is None
-            or (item := find_item_ref(issue)) is None
-        ):
+        parsed_issue = _try_parse(issue, _IssueOrComment) if self._is_token_account(issue.get("closed_by")) else None
+        if parsed_issue is None or parsed_issue.closed_at is None or (item := find_item_ref(issue)) is None:
             return {}
         closed_at = to_instant(parsed_issue.closed_at)
         change = ObservedChange(
-            issue["closed_by"]["id"],
-            self.write_keys.build_change_key(item, "closed"),
-            closed_at,
-            closed_at,
+            issue["closed_by"]["id"], self.write_keys.build_change_key(item, "closed"), closed_at, closed_at
         )
         return {"closed_by": self._get_bot_account()} if self._was_done_by_ecos(change) else {}
 
@@ -230,11 +209,7 @@ class AuthorRewriter:
         by the event's id.
         """
         field = "assigner" if json_object.get("assigner") else "actor"
-        event = (
-            _try_parse(json_object, IssueEvent)
-            if self._is_token_account(json_object.get(field))
-            else None
-        )
+        event = _try_parse(json_object, IssueEvent) if self._is_token_account(json_object.get(field)) else None
         issue = json_object.get("issue")
         item = find_item_ref(issue) or _find_issue_of_events_path(path)
         if event is None or item is None:
@@ -242,10 +217,7 @@ class AuthorRewriter:
         created_at = to_instant(event.created_at)
         write_key = self.write_keys.build_key_for_event(item, event)
         change = ObservedChange(
-            json_object[field]["id"],
-            write_key,
-            created_at,
-            created_at if event.event == "closed" else event.id,
+            json_object[field]["id"], write_key, created_at, created_at if event.event == "closed" else event.id
         )
         is_own = self._was_done_by_ecos(change) or (
             issue is not None and self._is_initial_label_of_own_issue(event, issue)
@@ -273,9 +245,7 @@ class AuthorRewriter:
         if not (reaction and location and reaction.user and reaction.user.id == self.user):
             return {}
         write_key = self.write_keys.build_reaction_key(*location, reaction.content)
-        change = ObservedChange(
-            reaction.user.id, write_key, to_instant(reaction.created_at), reaction.id
-        )
+        change = ObservedChange(reaction.user.id, write_key, to_instant(reaction.created_at), reaction.id)
         return {"user": self._get_bot_account()} if self._was_done_by_ecos(change) else {}
 
     def _attribute_edit(self, node: Json) -> Json:

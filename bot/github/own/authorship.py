@@ -71,9 +71,7 @@ class AuthorshipResolver:
     Having no ``journal`` means that nothing was written with a token from this data folder.
     """
 
-    def __init__(
-        self, journal: OwnWriteJournal | None = None, state: Callable[[], State] = State
-    ) -> None:
+    def __init__(self, journal: OwnWriteJournal | None = None, state: Callable[[], State] = State) -> None:
         self.journal = journal
         self.state = state
 
@@ -93,9 +91,7 @@ class AuthorshipResolver:
             return TrueAuthor.ECOS if is_own else TrueAuthor.PERSON
         seal = observed.seal
         first_with_seal = journal.find_first_text_with_seal(seal.mac) if journal and seal else None
-        if self._is_known_own_text(observed) or self._is_proven_own_by_seal(
-            observed, first_with_seal
-        ):
+        if self._is_known_own_text(observed) or self._is_proven_own_by_seal(observed, first_with_seal):
             self.record_own_text(observed)
             return TrueAuthor.ECOS
         # Its age does not matter: a laptop can fall asleep between sealing a text and sending it.
@@ -134,24 +130,16 @@ class AuthorshipResolver:
         repository = state.resolve_repository_name(text.item.repo) if text.comment else None
         if repository is None or text.on_line:
             return False
-        return (
-            find_maintained_comment(IssueId(repository.snapshot.id, text.item.number), state)
-            == text.id
-        )
+        return find_maintained_comment(IssueId(repository.snapshot.id, text.item.number), state) == text.id
 
-    def _is_proven_own_by_seal(
-        self, text: ObservedText, first_with_seal: PostedText | None
-    ) -> bool:
+    def _is_proven_own_by_seal(self, text: ObservedText, first_with_seal: PostedText | None) -> bool:
         """Return whether its seal shows that a text with an unknown id is ecos's."""
         journal = self.journal
         seal = text.seal
         if journal is None or seal is None or text.by not in journal.users:
             return False
         if first_with_seal is not None:  # A copy is younger, but a transferred text keeps its time.
-            return (
-                first_with_seal.created == text.created
-                and first_with_seal.repo != text.journal_entry.repo
-            )
+            return first_with_seal.created == text.created and first_with_seal.repo != text.journal_entry.repo
         is_in_time = text.created <= seal.at + MAX_WRITE_DELAY
         if any(seal.is_made_with(journal.key, path) for path in text.write_paths):
             # Its answer never came, or the journal is from a backup. A request can arrive after a night's sleep.

@@ -45,11 +45,7 @@ class AttributingGitHub:
     async def send(self, call: Call) -> Outcome:
         attribution = self._attribution
         location = _find_text_destination(call)
-        if (
-            location
-            and location[1].startswith("issues/")
-            and (mark := attribution.rival_detector.make_mark())
-        ):
+        if location and location[1].startswith("issues/") and (mark := attribution.rival_detector.make_mark()):
             call = _add_writer_mark_to_call(call, mark, location[0])
         if location and (created := attribution.inherited_comments.get(location[1])) is not None:
             call = _seal_call(call, attribution.authorship, created)
@@ -77,11 +73,7 @@ class SealingGitHub:
     """
 
     def __init__(
-        self,
-        github: GitHub,
-        attribution: AuthorRewriter,
-        journal: OwnWriteJournal,
-        now: Callable[[], Instant],
+        self, github: GitHub, attribution: AuthorRewriter, journal: OwnWriteJournal, now: Callable[[], Instant]
     ) -> None:
         self._github = github
         self._attribution = attribution
@@ -100,11 +92,7 @@ class SealingGitHub:
         if self._attribution.user is None and call.path != _CURRENT_USER_CALL.path:
             outcome = await self.send(_CURRENT_USER_CALL)
             if self._attribution.user is None:
-                problem = (
-                    f"status {outcome.status}"
-                    if isinstance(outcome, GitHubAnswer)
-                    else outcome.reason
-                )
+                problem = f"status {outcome.status}" if isinstance(outcome, GitHubAnswer) else outcome.reason
                 return NoAnswer(f"GitHub does not say whose token it is: {problem}", sent=False)
         sent = False
         try:
@@ -138,9 +126,7 @@ class SealingGitHub:
         if "date" in outcome.headers:
             self._last_dated_answer = GitHubAnswer(outcome.status, outcome.headers), self._now()
         match outcome:
-            case GitHubAnswer(status=200, body={"id": int(user)}) if (
-                call.path == _CURRENT_USER_CALL.path
-            ):
+            case GitHubAnswer(status=200, body={"id": int(user)}) if call.path == _CURRENT_USER_CALL.path:
                 self._set_token_user(UserId(user))
             case GitHubAnswer(status=200 | 201) if _find_text_destination(call) and (
                 text := parse_observed_text(outcome.body)
@@ -171,9 +157,7 @@ class SealingGitHub:
                 took_effect = False
         for write_id in write_ids:
             if took_effect:
-                self._journal.confirm_write(
-                    write_id, Instant(self._estimate_github_time() + ANSWERED_WRITE_WINDOW)
-                )
+                self._journal.confirm_write(write_id, Instant(self._estimate_github_time() + ANSWERED_WRITE_WINDOW))
             else:
                 self._journal.cancel_write(write_id)
 
@@ -187,10 +171,7 @@ class SealingGitHub:
         Before the first answer with a date, our own time is returned.
         """
         now = self._now()
-        if (
-            self._last_dated_answer is None
-            or (date := read_date_header(self._last_dated_answer[0])) is None
-        ):
+        if self._last_dated_answer is None or (date := read_date_header(self._last_dated_answer[0])) is None:
             return now
         return Instant(date + max(0, now - self._last_dated_answer[1]))
 
@@ -214,9 +195,7 @@ def _seal_call(call: Call, authorship: AuthorshipResolver, sent_at: Instant) -> 
     language = resolve_settings(state, repository.snapshot if repository else None).language
     note = "" if is_kept_comment_marker(find_marker(text)) else str(TEXTS[language].note())
     key = authorship.journal.key if authorship.journal else b""
-    return replace(
-        call, body={**call.body, "body": append_seal(text, note, key, sent_at, location[1])}
-    )
+    return replace(call, body={**call.body, "body": append_seal(text, note, key, sent_at, location[1])})
 
 
 def _find_text_destination(call: Call) -> tuple[RepoName, str] | None:
@@ -229,6 +208,4 @@ def _find_text_destination(call: Call) -> tuple[RepoName, str] | None:
     if resource == "comments" and (pull := parse_pull_path(parent_path)):
         return pull.repo, f"pulls/{pull.number}/comments"
     location = split_issues_path(call.path)
-    return (
-        location if location and (location[1] == "issues" or "/comments" in location[1]) else None
-    )
+    return location if location and (location[1] == "issues" or "/comments" in location[1]) else None

@@ -51,9 +51,7 @@ def read_question(body: str) -> PostedQuestion | None:
         return None
     agent, login, *_ = (*_NAME_IN_BACKTICKS.findall(match["head"]), "", "")
     not_planned = any(phrase in match["head"] for phrase in _PROPOSES_TO_CLOSE_PHRASES)
-    ended_by = (
-        None if match["ended"] is None else "".join(_NAME_IN_BACKTICKS.findall(match["ended"])[:1])
-    )
+    ended_by = None if match["ended"] is None else "".join(_NAME_IN_BACKTICKS.findall(match["ended"])[:1])
     return PostedQuestion(agent, login, _unquote(match["quote"]), not_planned, ended_by)
 
 

@@ -74,9 +74,7 @@ class WriteKeyBuilder:
             case [*_, "reactions"]:
                 keys.append(self.build_reaction_key(repo, place, body["content"]))
             case [_, number, *rest] if number.isdecimal():
-                keys += self._build_keys_for_item_write(
-                    IssueRef(repo, int(number)), call.method, rest, body
-                )
+                keys += self._build_keys_for_item_write(IssueRef(repo, int(number)), call.method, rest, body)
             case _:
                 pass
         return keys
@@ -85,13 +83,9 @@ class WriteKeyBuilder:
         """Return the key of the change that an issue event of ``item`` reports."""
         ends = (getattr(event, field) for field in _RELATED_ITEM_FIELDS)
         if (other := next((end for end in ends if end is not None), None)) is not None:
-            return self.build_change_key(
-                item, event.event, IssueRef(other.repository.to_snapshot().name, other.number)
-            )
+            return self.build_change_key(item, event.event, IssueRef(other.repository.to_snapshot().name, other.number))
         assignee = event.assignee.login if event.assignee else None
-        return self.build_change_key(
-            item, event.event, event.label.name if event.label else assignee or ""
-        )
+        return self.build_change_key(item, event.event, event.label.name if event.label else assignee or "")
 
     def _build_keys_for_item_write(
         self, item: IssueRef, method: str, subpath: list[str], body: Mapping[str, object]
@@ -108,23 +102,15 @@ class WriteKeyBuilder:
                 verb = "assigned" if method == "POST" else "unassigned"
                 return [self.build_change_key(item, verb, login) for login in logins]
             case _, ["sub_issues" | "sub_issue"], {"sub_issue_id": part}:
-                return self._build_relation_keys(
-                    method, (item, "sub_issue"), (part, "parent_issue")
-                )
+                return self._build_relation_keys(method, (item, "sub_issue"), (part, "parent_issue"))
             case "POST", ["dependencies", "blocked_by"], {"issue_id": blocker}:
-                return self._build_relation_keys(
-                    method, (item, "blocked_by"), (blocker, "blocking")
-                )
+                return self._build_relation_keys(method, (item, "blocked_by"), (blocker, "blocking"))
             case "DELETE", ["dependencies", "blocked_by", id_], _:
-                return self._build_relation_keys(
-                    method, (item, "blocked_by"), (int(id_), "blocking")
-                )
+                return self._build_relation_keys(method, (item, "blocked_by"), (int(id_), "blocking"))
             case _:
                 return []
 
-    def _build_relation_keys(
-        self, method: str, near: tuple[IssueRef, str], far: tuple[object, str]
-    ) -> list[str]:
+    def _build_relation_keys(self, method: str, near: tuple[IssueRef, str], far: tuple[object, str]) -> list[str]:
         """Return the two keys for adding or removing a relation, or none if the far end is not known.
 
         Each end of the relation gets an event, which is named after the other end.

@@ -14,9 +14,7 @@ from bot.vocabulary import Instant, RepoName
 
 WRITER_MARK_PREFIX = "ecos:writer "
 """The words that begin every writer mark. A text without them has no mark."""
-_MARK = re.compile(
-    rf"\n\n<!-- {WRITER_MARK_PREFIX}((?:[0-9]{{1,15}} ){{6}})([0-9a-f]{{20}}) -->\s*\Z"
-)
+_MARK = re.compile(rf"\n\n<!-- {WRITER_MARK_PREFIX}((?:[0-9]{{1,15}} ){{6}})([0-9a-f]{{20}}) -->\s*\Z")
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,9 +47,7 @@ def add_writer_mark(text: str, mark: WriterMark, repo: RepoName) -> str:
     """Return ``text`` with ``mark`` appended, as it is posted in ``repo``."""
     fields = mark.took_over, mark.started, mark.lot, mark.founded, mark.sent, mark.displaced
     numbers = "".join(f"{number} " for number in fields)
-    return (
-        f"{text}\n\n<!-- {WRITER_MARK_PREFIX}{numbers}{_compute_checksum(text, numbers, repo)} -->"
-    )
+    return f"{text}\n\n<!-- {WRITER_MARK_PREFIX}{numbers}{_compute_checksum(text, numbers, repo)} -->"
 
 
 def remove_writer_mark(body: str) -> str:

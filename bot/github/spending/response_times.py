@@ -33,9 +33,7 @@ class ResponseTimes:
     @property
     def mean_ms(self) -> float:
         """The mean of the latest response times in ms; 0 before the first answer."""
-        return (
-            sum(self._recent_times_ms) / len(self._recent_times_ms) if self._recent_times_ms else 0
-        )
+        return sum(self._recent_times_ms) / len(self._recent_times_ms) if self._recent_times_ms else 0
 
     def find_send_time(self, limit_ms: int, now: Instant) -> Instant:
         """Return ``now`` if the sum stays within ``limit_ms`` with one more call, and otherwise the time to
@@ -58,9 +56,7 @@ class ResponseTimes:
     def record_outcome(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Count the time that ``call`` took, if it reached GitHub."""
         self._forget_unanswered(now)
-        began = max(
-            (sent_at for sent_at, sent_call in self._in_flight if sent_call == call), default=None
-        )
+        began = max((sent_at for sent_at, sent_call in self._in_flight if sent_call == call), default=None)
         if began is None:
             return
         self._in_flight.remove((began, call))
@@ -77,6 +73,4 @@ class ResponseTimes:
 
     def _forget_unanswered(self, now: Instant) -> None:
         """Drop the calls that began over a minute ago: they were cancelled, or the machine slept."""
-        self._in_flight = [
-            (sent_at, call) for sent_at, call in self._in_flight if sent_at + self._minute > now
-        ]
+        self._in_flight = [(sent_at, call) for sent_at, call in self._in_flight if sent_at + self._minute > now]

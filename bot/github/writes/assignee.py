@@ -8,20 +8,9 @@ from typing import Any
 from bot.github.changes import build_issue_events_call
 from bot.github.objects import GitHubAccount, GitHubShape, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    RetryLater,
-    fetch_pages_and_classify,
-    postpone_or_give_up,
-)
+from bot.github.writes.classify import CallSuccess, RetryLater, fetch_pages_and_classify, postpone_or_give_up
 from bot.github.writes.single_call import send_planned_call
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.vocabulary import IssueRef, UserId
 
 
@@ -65,9 +54,7 @@ def _parse_events(body: Any) -> list[_AssignmentEvent]:
     return parse_shape(body, list[_AssignmentEvent], "issue events")
 
 
-def _is_assigned_by_other(
-    login: str, events: tuple[_AssignmentEvent, ...], own_user: UserId
-) -> bool:
+def _is_assigned_by_other(login: str, events: tuple[_AssignmentEvent, ...], own_user: UserId) -> bool:
     """Return whether the last of ``events`` about ``login`` is an assignment that ecos did not make."""
     for event in reversed(events):
         assignee = event.assignee.login if event.assignee else None

@@ -17,27 +17,11 @@ from typing import Any
 from bot.errors import BrokenInvariant
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    postpone_or_give_up,
-    send_and_classify,
-)
-from bot.github.writes.commit_status import (
-    CommitStatus,
-    find_up_to_date_status,
-    write_commit_status,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
+from bot.github.writes.commit_status import CommitStatus, find_up_to_date_status, write_commit_status
 from bot.github.writes.own_comments import build_repository_path
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.detail import CheckKept, Details
 from bot.vocabulary import RepoId
 
@@ -106,20 +90,14 @@ class CheckRun:
     def convert_to_commit_status(self, description: str, address: str) -> "CheckRun":
         """Return a copy that is written as a commit status, with ``description`` and a link to ``address``."""
         fails = self.conclusion is Conclusion.FAILURE
-        return replace(
-            self, status=CommitStatus.build(self.name, description, address, fails=fails)
-        )
+        return replace(self, status=CommitStatus.build(self.name, description, address, fails=fails))
 
     def compute_digest(self) -> str:
         """Return a digest of the check's whole content."""
         scalar_fields = (self.name, self.commit, self.conclusion, self.title, self.summary)
         annotations_and_buttons = (*map(astuple, self.annotations), *map(astuple, self.buttons))
         return _compute_json_digest(
-            (
-                *scalar_fields,
-                *annotations_and_buttons,
-                *(astuple(self.status) if self.status else ()),
-            )
+            (*scalar_fields, *annotations_and_buttons, *(astuple(self.status) if self.status else ()))
         )
 
     def find_editable_run_id(self) -> int | None:
@@ -128,10 +106,7 @@ class CheckRun:
         For a commit status, return the id of the existing status that says the same.
         """
         last_run = self.known
-        if last_run is None or (last_run.commit, last_run.notes) != (
-            self.commit,
-            self._digest_uneditable_parts(),
-        ):
+        if last_run is None or (last_run.commit, last_run.notes) != (self.commit, self._digest_uneditable_parts()):
             return None
         return last_run.run
 
@@ -139,9 +114,7 @@ class CheckRun:
         """Return the ids of the former check runs, which are not edited to show the new result."""
         if self.known is None or self.status is not None:
             return ()
-        return (
-            self.known.older if self.find_editable_run_id() else (*self.known.older, self.known.run)
-        )
+        return self.known.older if self.find_editable_run_id() else (*self.known.older, self.known.run)
 
     def build_receipt_detail(self, run_id: int) -> CheckKept:
         """Return the detail for the receipt once the check is written as the run ``run_id``."""
@@ -172,9 +145,7 @@ async def write_check_run(task: WriteTask) -> WriteResult:
             return _build_performed_result(task, lookup.body, lookup, already=True)
     elif run.status is not None and (same_status_id := run.find_editable_run_id()) is not None:
         details = run.details | Details(run.build_receipt_detail(same_status_id))
-        return WritePerformed(
-            0, text=run.compute_digest(), as_of=task.as_of, already=True, details=details
-        )
+        return WritePerformed(0, text=run.compute_digest(), as_of=task.as_of, already=True, details=details)
     written = await _edit_or_create_run(task)
     if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
@@ -191,9 +162,7 @@ async def settle_check_run(task: WriteTask) -> SettleResult:
     written = await _edit_or_create_run(task)
     if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
-    return FinalCheckResult(
-        rewritten=True, text=_get_planned_check_run(task).compute_digest(), as_of=task.as_of
-    )
+    return FinalCheckResult(rewritten=True, text=_get_planned_check_run(task).compute_digest(), as_of=task.as_of)
 
 
 class _ListedCheckRun(ObjectWithId):
@@ -219,9 +188,7 @@ async def _find_up_to_date_run(task: WriteTask) -> CallSuccess | PermanentRefusa
 
     path = f"{build_repository_path(task)}/commits/{run.commit}/check-runs"
     query = (("check_name", run.name), ("filter", "latest"))
-    lookup = await send_and_classify(
-        task, Call(task.installation, "GET", path, query), find_matching_id
-    )
+    lookup = await send_and_classify(task, Call(task.installation, "GET", path, query), find_matching_id)
     if isinstance(lookup, PermanentRefusal) and lookup.status == 422:
         # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
         return CallSuccess(lookup.status, None, lookup.at, lookup.request_id)
@@ -243,9 +210,7 @@ async def _edit_or_create_run(task: WriteTask) -> CallSuccess | PermanentRefusal
         "actions": [asdict(button) for button in run.buttons],
     }
     if editable_id is not None:
-        edited = await send_and_classify(
-            task, _build_edit_call(task, editable_id, body), _parse_run_id
-        )
+        edited = await send_and_classify(task, _build_edit_call(task, editable_id, body), _parse_run_id)
         if not (isinstance(edited, PermanentRefusal) and edited.status == 404):
             return edited
     annotations = [_serialize_annotation(annotation) for annotation in run.annotations]
@@ -255,19 +220,12 @@ async def _edit_or_create_run(task: WriteTask) -> CallSuccess | PermanentRefusal
     body |= {"head_sha": run.commit, "output": output | {"annotations": batch}}
     body["external_id"] = "" if rest else run.compute_digest()
     path = f"{build_repository_path(task)}/check-runs"
-    result = await send_and_classify(
-        task, Call(task.installation, "POST", path, body=body), _parse_run_id
-    )
+    result = await send_and_classify(task, Call(task.installation, "POST", path, body=body), _parse_run_id)
     while rest and isinstance(result, CallSuccess):
         batch = rest[:MAX_ANNOTATIONS_PER_REQUEST]
         rest = rest[MAX_ANNOTATIONS_PER_REQUEST:]
-        next_body = {
-            "output": output | {"annotations": batch},
-            "external_id": "" if rest else run.compute_digest(),
-        }
-        result = await send_and_classify(
-            task, _build_edit_call(task, result.body, next_body), _parse_run_id
-        )
+        next_body = {"output": output | {"annotations": batch}, "external_id": "" if rest else run.compute_digest()}
+        result = await send_and_classify(task, _build_edit_call(task, result.body, next_body), _parse_run_id)
     return result
 
 
@@ -291,9 +249,7 @@ def _parse_run_id(body: Any) -> int:
     return parse_shape(body, ObjectWithId, "a check run").id
 
 
-def _build_performed_result(
-    task: WriteTask, run_id: int, success: CallSuccess, *, already: bool
-) -> WritePerformed:
+def _build_performed_result(task: WriteTask, run_id: int, success: CallSuccess, *, already: bool) -> WritePerformed:
     return WritePerformed(
         success.status,
         text=_get_planned_check_run(task).compute_digest(),

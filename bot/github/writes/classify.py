@@ -65,16 +65,12 @@ class RetryLater:
 CallResult = CallSuccess | PermanentRefusal | RetryLater
 
 
-async def send_and_classify(
-    task: WriteTask, call: Call, read: Callable[[Any], Any] | None = None
-) -> CallResult:
+async def send_and_classify(task: WriteTask, call: Call, read: Callable[[Any], Any] | None = None) -> CallResult:
     """Send one call and classify its outcome. An answer that ``read`` cannot parse counts as an outage."""
     return _classify_and_parse(task, call, await task.send(call), read)
 
 
-async def fetch_pages_and_classify(
-    task: WriteTask, first: Call, read: Callable[[Any], Iterable[Any]]
-) -> CallResult:
+async def fetch_pages_and_classify(task: WriteTask, first: Call, read: Callable[[Any], Iterable[Any]]) -> CallResult:
     """Fetch a whole list, page by page, and stop at the first failure.
 
     The ``body`` of a success is a tuple of the entries that ``read`` returned for all pages.
@@ -105,9 +101,7 @@ def _classify_and_parse(
     try:
         return replace(result, body=read(result.body))
     except Outage as unreadable:
-        retry_at = Instant(
-            timed_outcome.at + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)
-        )
+        retry_at = Instant(timed_outcome.at + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
         return RetryLater(str(unreadable), timed_outcome.at, retry_at, uncertain=call.is_write)
 
 
@@ -123,12 +117,8 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
             return RetryLater(reason, answered_at, retry_at, uncertain=sent and call.is_write)
         case NoToken(reason=reason):
             return RetryLater(reason, answered_at, retry_at, uncertain=False)
-        case GitHubAnswer() as answer if is_rate_limited(answer) or _is_422_with_message(
-            answer, TOO_QUICK_MESSAGE
-        ):
-            default_retry_at = Instant(
-                answered_at + compute_retry_delay(RATE_LIMIT_RETRY_DELAY, tries)
-            )
+        case GitHubAnswer() as answer if is_rate_limited(answer) or _is_422_with_message(answer, TOO_QUICK_MESSAGE):
+            default_retry_at = Instant(answered_at + compute_retry_delay(RATE_LIMIT_RETRY_DELAY, tries))
             return RetryLater(
                 _describe_failed_answer(answer),
                 answered_at,
@@ -137,42 +127,24 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
             )
         case GitHubAnswer() as answer if is_api_version_ended(answer):
             return RetryLater(
-                API_VERSION_ENDED_MESSAGE,
-                answered_at,
-                Instant(answered_at + MAX_RETRY_DELAY),
-                uncertain=False,
+                API_VERSION_ENDED_MESSAGE, answered_at, Instant(answered_at + MAX_RETRY_DELAY), uncertain=False
             )
         case GitHubAnswer(status, headers, body) if 200 <= status < 300:
             return CallSuccess(status, body, answered_at, headers.get("x-github-request-id"))
         case GitHubAnswer(status) as answer if status >= 500 or status == 408:
-            return RetryLater(
-                _describe_failed_answer(answer), answered_at, retry_at, uncertain=call.is_write
-            )
+            return RetryLater(_describe_failed_answer(answer), answered_at, retry_at, uncertain=call.is_write)
         # 401: the next attempt gets a new token; 409: somebody else wrote; 3xx: moved, and a webhook will say where to
         case GitHubAnswer(status) as answer if (
-            status < 400
-            or status in (401, 409)
-            or _is_422_with_message(answer, SUB_ISSUE_COLLISION_MESSAGE)
+            status < 400 or status in (401, 409) or _is_422_with_message(answer, SUB_ISSUE_COLLISION_MESSAGE)
         ):
-            return RetryLater(
-                _describe_failed_answer(answer), answered_at, retry_at, uncertain=False
-            )
+            return RetryLater(_describe_failed_answer(answer), answered_at, retry_at, uncertain=False)
         case GitHubAnswer(status, headers) as answer:
             return PermanentRefusal(
-                status,
-                _describe_failed_answer(answer),
-                answered_at,
-                headers.get("x-github-request-id"),
+                status, _describe_failed_answer(answer), answered_at, headers.get("x-github-request-id")
             )
 
 
-FAILURE_LABELS_BY_STATUS = {
-    401: "unauthorized",
-    403: "forbidden",
-    404: "not-found",
-    410: "gone",
-    422: "invalid",
-}
+FAILURE_LABELS_BY_STATUS = {401: "unauthorized", 403: "forbidden", 404: "not-found", 410: "gone", 422: "invalid"}
 
 
 def label_failure(outcome: Outcome) -> str | None:
@@ -182,16 +154,12 @@ def label_failure(outcome: Outcome) -> str | None:
             return "no-answer"
         case NoToken():
             return "no-token"
-        case GitHubAnswer() if is_rate_limited(outcome) or _is_422_with_message(
-            outcome, TOO_QUICK_MESSAGE
-        ):
+        case GitHubAnswer() if is_rate_limited(outcome) or _is_422_with_message(outcome, TOO_QUICK_MESSAGE):
             return "rate-limit"
         case GitHubAnswer(status) if status < 400:
             return None
         case GitHubAnswer(status):
-            return (
-                "server-error" if status >= 500 else FAILURE_LABELS_BY_STATUS.get(status, "other")
-            )
+            return "server-error" if status >= 500 else FAILURE_LABELS_BY_STATUS.get(status, "other")
 
 
 def compute_retry_delay(shortest: Duration, tries: int) -> Duration:
@@ -199,9 +167,7 @@ def compute_retry_delay(shortest: Duration, tries: int) -> Duration:
     return Duration(compute_backoff(shortest, tries, MAX_RETRY_DELAY))
 
 
-def postpone_or_give_up(
-    task: WriteTask, result: PermanentRefusal | RetryLater
-) -> WritePostponed | GivenUp:
+def postpone_or_give_up(task: WriteTask, result: PermanentRefusal | RetryLater) -> WritePostponed | GivenUp:
     """End a failed attempt: give the action up after a refusal or a long outage, and otherwise postpone it.
 
     What earlier attempts may have left on GitHub stays uncertain.
@@ -223,9 +189,7 @@ def _describe_failed_answer(answer: GitHubAnswer) -> str:
     """
     description = f"{answer.status} {_extract_error_message(answer)}".strip()[:MAX_REASON_LENGTH]
     needed = answer.headers.get("x-accepted-github-permissions")
-    return (
-        f"{description} (needs {needed})" if needed and answer.status in (403, 404) else description
-    )
+    return f"{description} (needs {needed})" if needed and answer.status in (403, 404) else description
 
 
 def _is_422_with_message(answer: GitHubAnswer, words: str) -> bool:
@@ -244,9 +208,7 @@ def _extract_error_message(answer: GitHubAnswer) -> str:
 
 def format_one_line(message: str) -> str:
     """Return a message of GitHub as one line that is safe to print."""
-    return " ".join(
-        "".join(character if character.isprintable() else " " for character in message).split()
-    )
+    return " ".join("".join(character if character.isprintable() else " " for character in message).split())
 
 
 def _format_error_detail(error: object) -> str:

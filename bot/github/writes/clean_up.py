@@ -5,27 +5,11 @@ removed only if nobody has edited it, since an edited section belongs to the per
 """
 
 from bot.errors import BrokenInvariant
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    postpone_or_give_up,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up
 from bot.github.writes.issue_body import fetch_issue_body, write_issue_body
 from bot.github.writes.marker import is_kept_comment_marker
-from bot.github.writes.own_comments import (
-    DeletedComments,
-    Found,
-    delete_comments,
-    find_own_comments,
-)
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.own_comments import DeletedComments, Found, delete_comments, find_own_comments
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.action import CleanUpAfterTransfer
 from bot.text.section import find_section, list_section_names, set_section
 from bot.vocabulary import Instant
@@ -40,9 +24,7 @@ async def clean_up_transferred_issue(task: WriteTask) -> WriteResult:
     if not isinstance(current, CallSuccess):
         return postpone_or_give_up(task, current)
     cleaned_body = _remove_unedited_sections(current.body)
-    written = (
-        current if cleaned_body == current.body else await write_issue_body(task, cleaned_body)
-    )
+    written = current if cleaned_body == current.body else await write_issue_body(task, cleaned_body)
     if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
     return WritePerformed(
@@ -55,31 +37,21 @@ async def clean_up_transferred_issue(task: WriteTask) -> WriteResult:
 async def settle_clean_up(task: WriteTask) -> SettleResult:
     """Delete ecos's old comments that GitHub moved to the transferred issue only after the first clean-up."""
     removed = await _delete_transferred_comments(task)
-    return (
-        FinalCheckResult()
-        if isinstance(removed, DeletedComments)
-        else postpone_or_give_up(task, removed)
-    )
+    return FinalCheckResult() if isinstance(removed, DeletedComments) else postpone_or_give_up(task, removed)
 
 
-async def _delete_transferred_comments(
-    task: WriteTask,
-) -> DeletedComments | PermanentRefusal | RetryLater:
+async def _delete_transferred_comments(task: WriteTask) -> DeletedComments | PermanentRefusal | RetryLater:
     """Delete ecos's comments that came with the issue. ``task.comment`` stays, since it was written at the
     new place meanwhile.
     """
     action = task.action
     if not isinstance(action, CleanUpAfterTransfer):
         raise BrokenInvariant(f"{task.id} cleans nothing up")
-    search_result = await find_own_comments(
-        task, lambda mark: action.replies or is_kept_comment_marker(mark), None
-    )
+    search_result = await find_own_comments(task, lambda mark: action.replies or is_kept_comment_marker(mark), None)
     if not isinstance(search_result, Found):
         return search_result
     transferred = [
-        comment
-        for comment in search_result.comments
-        if comment.at <= action.until and comment.id != task.comment
+        comment for comment in search_result.comments if comment.at <= action.until and comment.id != task.comment
     ]
     return await delete_comments(task, transferred)
 

@@ -44,8 +44,7 @@ class CommitStatus:
         Statuses have no neutral state, and a pending one would block a pull request that requires it.
         """
         line = "".join(
-            character if character <= _HIGHEST_ALLOWED_CHARACTER else "?"
-            for character in " ".join(description.split())
+            character if character <= _HIGHEST_ALLOWED_CHARACTER else "?" for character in " ".join(description.split())
         )
         state = "failure" if fails else "success"
         return cls(context, state, truncate_line(line, MAX_DESCRIPTION_LENGTH), address)
@@ -83,11 +82,7 @@ async def find_up_to_date_status(
     if isinstance(lookup, PermanentRefusal) and lookup.status in (404, 422):
         # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
         return CallSuccess(lookup.status, None, lookup.at, lookup.request_id)
-    return (
-        replace(lookup, body=max(lookup.body, default=None))
-        if isinstance(lookup, CallSuccess)
-        else lookup
-    )
+    return replace(lookup, body=max(lookup.body, default=None)) if isinstance(lookup, CallSuccess) else lookup
 
 
 async def write_commit_status(
@@ -96,6 +91,4 @@ async def write_commit_status(
     """Create ``status`` on ``commit``. The ``body`` of a success is the id of the new status."""
     path = f"{build_repository_path(task)}/statuses/{commit}"
     call = Call(task.installation, "POST", path, body=asdict(status))
-    return await send_and_classify(
-        task, call, lambda body: parse_shape(body, ObjectWithId, "a commit status").id
-    )
+    return await send_and_classify(task, call, lambda body: parse_shape(body, ObjectWithId, "a commit status").id)

@@ -27,12 +27,8 @@ async def fetch_issue_body(task: WriteTask) -> CallSuccess | PermanentRefusal | 
     return await send_and_classify(task, call, partial(_parse_issue_body, task))
 
 
-async def write_issue_body(
-    task: WriteTask, body: str
-) -> CallSuccess | PermanentRefusal | RetryLater:
-    return await send_and_classify(
-        task, Call(task.installation, "PATCH", build_thread_path(task), body={"body": body})
-    )
+async def write_issue_body(task: WriteTask, body: str) -> CallSuccess | PermanentRefusal | RetryLater:
+    return await send_and_classify(task, Call(task.installation, "PATCH", build_thread_path(task), body={"body": body}))
 
 
 def _parse_issue_body(task: WriteTask, answer: Any) -> str:

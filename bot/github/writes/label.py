@@ -9,23 +9,10 @@ from urllib.parse import quote
 from bot.frozen import dataclass
 from bot.github.objects import GitHubShape, extract_label_names, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import (
-    FinalCheckResult,
-    GivenUp,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, GivenUp, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.payload import Done
 
 _GONE_STATUSES = (404, 410)
@@ -135,15 +122,11 @@ def _has_label(label: str, current_labels: CallSuccess) -> bool:
     return label.casefold() in current_labels.body
 
 
-async def _add_or_remove_label(
-    task: WriteTask, label: str
-) -> CallSuccess | PermanentRefusal | RetryLater:
+async def _add_or_remove_label(task: WriteTask, label: str) -> CallSuccess | PermanentRefusal | RetryLater:
     if not task.present:
         return await _remove_label(task, label)
     labels = f"{build_thread_path(task)}/labels"
-    return await send_and_classify(
-        task, Call(task.installation, "POST", labels, body={"labels": [label]})
-    )
+    return await send_and_classify(task, Call(task.installation, "POST", labels, body={"labels": [label]}))
 
 
 async def _remove_label(task: WriteTask, label: str) -> CallSuccess | PermanentRefusal | RetryLater:

@@ -17,13 +17,7 @@ from bot.github.files.comparison import (
 from bot.github.files.patch_lines import PatchLine, find_same_line, list_patch_lines
 from bot.github.objects import parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallResult,
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallResult, CallSuccess, PermanentRefusal, RetryLater, send_and_classify
 from bot.github.writes.own_comments import Found, build_comments_path, parse_comment
 from bot.github.writes.reply import create_thread_comment, find_posted_replies
 from bot.github.writes.task import WriteTask
@@ -59,9 +53,7 @@ async def create_comment(task: WriteTask, body: str) -> CallResult:
     return await create_thread_comment(task, body)
 
 
-async def _create_line_comment(
-    task: WriteTask, place: CommentedLine, body: str
-) -> CallResult | None:
+async def _create_line_comment(task: WriteTask, place: CommentedLine, body: str) -> CallResult | None:
     line = await _find_deleted_line(task, place) if place.line.on_base else place.line
     if not isinstance(line, PatchLine):
         return line
@@ -77,20 +69,14 @@ async def _create_line_comment(
     return await send_and_classify(task, call, partial(parse_comment, kind=kind))
 
 
-async def _find_deleted_line(
-    task: WriteTask, place: CommentedLine
-) -> PatchLine | PermanentRefusal | RetryLater | None:
+async def _find_deleted_line(task: WriteTask, place: CommentedLine) -> PatchLine | PermanentRefusal | RetryLater | None:
     """Find the line in the pull request's base, where GitHub counts it. The diff of a commit counts in its parent."""
     call = build_pull_commit_range_call(task.installation, task.repo, task.action.item.number)
-    pull = await send_and_classify(
-        task, call, lambda body: parse_shape(body, PullCommitRange, "a pull request")
-    )
+    pull = await send_and_classify(task, call, lambda body: parse_shape(body, PullCommitRange, "a pull request"))
     if not isinstance(pull, CallSuccess):
         return pull
     call = build_comparison_call(task.installation, task.repo, pull.body.base.sha, place.commit)
-    diff = await send_and_classify(
-        task, call, lambda body: parse_shape(body, CommitComparison, "a diff")
-    )
+    diff = await send_and_classify(task, call, lambda body: parse_shape(body, CommitComparison, "a diff"))
     if not isinstance(diff, CallSuccess):
         return diff
     patch = next((file.patch for file in diff.body.files if file.filename == place.path), None)

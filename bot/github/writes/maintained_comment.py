@@ -11,13 +11,7 @@ https://docs.github.com/rest/issues/comments#update-an-issue-comment
 from collections.abc import Awaitable, Callable
 
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    RetryLater,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
 from bot.github.writes.marker import (
     append_marker,
     build_kept_comment_marker,
@@ -36,27 +30,15 @@ from bot.github.writes.own_comments import (
     parse_comment,
     sort_comment_to_keep_first,
 )
-from bot.github.writes.retry_timing import (
-    classify_failure_with_quiet_period,
-    compute_settle_time,
-    postpone_if_too_soon,
-)
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period, compute_settle_time, postpone_if_too_soon
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.action import Aspect, RefreshItemAspect
 
 FollowUpStep = Callable[[WriteTask, WriteResult, Found], Awaitable[WriteResult]]
 """A further step after the write. It gets the task, the result, and the comments as they were before the write."""
 
 
-async def update_maintained_comment(
-    task: WriteTask, follow_up: FollowUpStep | None = None
-) -> WriteResult:
+async def update_maintained_comment(task: WriteTask, follow_up: FollowUpStep | None = None) -> WriteResult:
     """Write ``task.text`` into the comment that ecos maintains, or delete that comment if the text is None."""
     existing = await _fetch_existing_comments(task)
     if not isinstance(existing, Found):
@@ -104,9 +86,7 @@ async def settle_maintained_comment(task: WriteTask) -> SettleResult:
     return FinalCheckResult(removed.count, rewritten=True, text=written.text, as_of=written.as_of)
 
 
-def _choose_comment_to_keep(
-    task: WriteTask, existing: Found
-) -> tuple[FetchedComment | None, list[FetchedComment]]:
+def _choose_comment_to_keep(task: WriteTask, existing: Found) -> tuple[FetchedComment | None, list[FetchedComment]]:
     """Return the comment to keep, if any, and the comments to delete.
 
     With ``task.anew``, only a comment that an earlier try has written is kept.
@@ -114,15 +94,9 @@ def _choose_comment_to_keep(
     first, *others = sort_comment_to_keep_first(task, existing) or (None,)
     if not task.anew:
         return first, others
-    fresh = (
-        comment
-        for comment in existing.comments
-        if comment.id != task.comment and _is_up_to_date(task, comment)
-    )
+    fresh = (comment for comment in existing.comments if comment.id != task.comment and _is_up_to_date(task, comment))
     comment_to_keep = next(fresh, None)
-    return comment_to_keep, [
-        comment for comment in existing.comments if comment is not comment_to_keep
-    ]
+    return comment_to_keep, [comment for comment in existing.comments if comment is not comment_to_keep]
 
 
 async def _fetch_existing_comments(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
@@ -189,9 +163,7 @@ def _compute_text_digest(task: WriteTask) -> str | None:
 
 
 async def _find_comments_with_marker(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
-    return await find_own_comments(
-        task, lambda marker: is_kept_comment_marker(marker, _get_aspect(task)), None
-    )
+    return await find_own_comments(task, lambda marker: is_kept_comment_marker(marker, _get_aspect(task)), None)
 
 
 def _append_marker(task: WriteTask, text: str) -> str:

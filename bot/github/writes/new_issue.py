@@ -20,19 +20,8 @@ from bot.github.writes.classify import (
 )
 from bot.github.writes.marker import append_marker, build_reply_marker, find_marker
 from bot.github.writes.own_comments import MAX_CLOCK_SKEW_MS, build_repository_path
-from bot.github.writes.retry_timing import (
-    classify_failure_with_quiet_period,
-    compute_settle_time,
-    postpone_if_too_soon,
-)
-from bot.github.writes.task import (
-    FinalCheckResult,
-    GivenUp,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period, compute_settle_time, postpone_if_too_soon
+from bot.github.writes.task import FinalCheckResult, GivenUp, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
 from bot.vocabulary import Instant
@@ -60,8 +49,7 @@ async def file_issue(task: WriteTask) -> WriteResult:
     """Open the issue of ``task``, unless an earlier attempt turns out to have opened it already."""
     if task.text is None:
         return GivenUp(
-            "it is not wanted any more, or its repository is gone or has other readers now",
-            task.tries.uncertain,
+            "it is not wanted any more, or its repository is gone or has other readers now", task.tries.uncertain
         )
     if not isinstance(task.plan, NewIssue):
         return GivenUp("its title was erased", task.tries.uncertain)
@@ -74,15 +62,9 @@ async def file_issue(task: WriteTask) -> WriteResult:
         if (postponement := postpone_if_too_soon(task, search.at)) is not None:
             return postponement
     labels = {"labels": [*task.plan.labels]} if task.plan.labels else {}
-    body = {
-        "title": task.plan.title,
-        "body": append_marker(task.text, build_reply_marker(task.id)),
-        **labels,
-    }
+    body = {"title": task.plan.title, "body": append_marker(task.text, build_reply_marker(task.id)), **labels}
     call = Call(task.installation, "POST", f"{build_repository_path(task)}/issues", body=body)
-    response = await send_and_classify(
-        task, call, lambda body: parse_shape(body, GitHubItem, "an issue").number
-    )
+    response = await send_and_classify(task, call, lambda body: parse_shape(body, GitHubItem, "an issue").number)
     return (
         _build_filed_result(task, response, response.body)
         if isinstance(response, CallSuccess)
@@ -103,9 +85,7 @@ async def close_duplicate_issues(task: WriteTask) -> SettleResult:
     duplicates = sorted(search.body)[1:]
     for number in duplicates:
         path = f"{build_repository_path(task)}/issues/{number}"
-        response = await send_and_classify(
-            task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED)
-        )
+        response = await send_and_classify(task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED))
         if not isinstance(response, CallSuccess):
             return postpone_or_give_up(task, response)
     return FinalCheckResult(len(duplicates))
@@ -129,6 +109,4 @@ async def _find_filed_issues(task: WriteTask) -> CallSuccess | PermanentRefusal 
 def _build_filed_result(task: WriteTask, response: CallSuccess, number: int) -> WritePerformed:
     recheck_at = compute_settle_time(task, response.at)
     details = Details(IssueFiled(number))
-    return WritePerformed(
-        response.status, request_id=response.request_id, settle_at=recheck_at, details=details
-    )
+    return WritePerformed(response.status, request_id=response.request_id, settle_at=recheck_at, details=details)

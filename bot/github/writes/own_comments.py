@@ -109,9 +109,7 @@ async def find_own_comments(
         listed = parse_shape(body, list[ThreadComment], "comments")
         comments = (_convert_comment(comment, kind) for comment in listed)
         return [
-            comment
-            for comment in comments
-            if comment.author == task.me and accepts_marker(find_marker(comment.body))
+            comment for comment in comments if comment.author == task.me and accepts_marker(find_marker(comment.body))
         ]
 
     response = await fetch_pages_and_classify(task, call, parse_own_comments)
@@ -123,9 +121,7 @@ def sort_comment_to_keep_first(task: WriteTask, search: Found) -> tuple[FetchedC
 
     The one to keep is the comment that the receipt names, or else the oldest, so that all replicas agree.
     """
-    return tuple(
-        sorted(search.comments, key=lambda comment: (comment.id != task.comment, comment.id))
-    )
+    return tuple(sorted(search.comments, key=lambda comment: (comment.id != task.comment, comment.id)))
 
 
 async def delete_comments(

@@ -11,12 +11,7 @@ from bot.errors import BrokenInvariant
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.thumbs import GitHubReaction
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import build_comment_path, build_thread_path
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.record.action import React, Unreact
@@ -33,9 +28,7 @@ async def add_reaction(task: WriteTask) -> WriteResult:
     response = await send_and_classify(task, call)
     if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
-    return WritePerformed(
-        response.status, already=response.status == 200, request_id=response.request_id
-    )
+    return WritePerformed(response.status, already=response.status == 200, request_id=response.request_id)
 
 
 async def remove_reaction(task: WriteTask) -> WriteResult:
@@ -57,16 +50,12 @@ async def remove_reaction(task: WriteTask) -> WriteResult:
 
     path = _build_reactions_path(task, action.comment)
     query = (("content", action.reaction.value), ("per_page", "100"))
-    lookup = await send_and_classify(
-        task, Call(task.installation, "GET", path, query), parse_own_reaction_ids
-    )
+    lookup = await send_and_classify(task, Call(task.installation, "GET", path, query), parse_own_reaction_ids)
     if not isinstance(lookup, CallSuccess):
         return postpone_or_give_up(task, lookup)
     if not lookup.body:
         return WritePerformed(lookup.status, already=True)
-    deletion = await send_and_classify(
-        task, Call(task.installation, "DELETE", f"{path}/{lookup.body[0]}")
-    )
+    deletion = await send_and_classify(task, Call(task.installation, "DELETE", f"{path}/{lookup.body[0]}"))
     match deletion:
         case CallSuccess():
             return WritePerformed(deletion.status, request_id=deletion.request_id)

@@ -34,18 +34,8 @@ from bot.github.writes.own_comments import (
     parse_comment,
     sort_comment_to_keep_first,
 )
-from bot.github.writes.retry_timing import (
-    classify_failure_with_quiet_period,
-    compute_settle_time,
-    postpone_if_too_soon,
-)
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period, compute_settle_time, postpone_if_too_soon
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.action import Reply, WithdrawOwnComment
 from bot.record.comment import CommentKind
 from bot.vocabulary import Instant
@@ -60,10 +50,7 @@ async def find_posted_replies(
     """Fetch the comments that earlier attempts of this task have posted."""
     marker = build_reply_marker(task.id)
     return await find_own_comments(
-        task,
-        lambda comment_marker: comment_marker == marker,
-        task.tries.unlogged or task.tries.first,
-        kind,
+        task, lambda comment_marker: comment_marker == marker, task.tries.unlogged or task.tries.first, kind
     )
 
 
@@ -73,10 +60,7 @@ async def create_thread_comment(task: WriteTask, body: str) -> CallResult:
 
 
 async def post_reply(
-    task: WriteTask,
-    *,
-    find: FindPosted = find_posted_replies,
-    create: CreateComment = create_thread_comment,
+    task: WriteTask, *, find: FindPosted = find_posted_replies, create: CreateComment = create_thread_comment
 ) -> WriteResult:
     """Post the task's text as a comment, unless an earlier attempt turns out to have posted it already.
 
@@ -165,9 +149,7 @@ async def _withdraw_replies_until(task: WriteTask, until: Instant) -> WriteResul
     search = await find_own_comments(task, lambda marker: not is_kept_comment_marker(marker), None)
     if not isinstance(search, Found):
         return postpone_or_give_up(task, search)
-    deletion = await delete_comments(
-        task, [comment for comment in search.comments if comment.at <= until]
-    )
+    deletion = await delete_comments(task, [comment for comment in search.comments if comment.at <= until])
     if not isinstance(deletion, DeletedComments):
         return postpone_or_give_up(task, deletion)
     return WritePerformed(204, already=not deletion.count)

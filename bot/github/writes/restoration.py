@@ -10,14 +10,7 @@ from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
-from bot.github.writes.task import (
-    GivenUp,
-    SettleResult,
-    WritePerformed,
-    WritePostponed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import GivenUp, SettleResult, WritePerformed, WritePostponed, WriteResult, WriteTask
 from bot.record.action import Restore
 from bot.text.markdown.blocks import normalize_newlines
 from bot.text.section import copy_sections_to_other_body, strip_sections

@@ -43,11 +43,7 @@ def classify_failure_with_quiet_period(
     A write of unknown result is not retried before it would be visible on GitHub.
     """
     result = postpone_or_give_up(task, response)
-    if (
-        isinstance(result, WritePostponed)
-        and isinstance(response, RetryLater)
-        and response.uncertain
-    ):
+    if isinstance(result, WritePostponed) and isinstance(response, RetryLater) and response.uncertain:
         visible_at = Instant(response.at + task.timeouts.quiet_period)
         return WritePostponed(result.reason, max(result.retry_at, visible_at), uncertain=True)
     return result

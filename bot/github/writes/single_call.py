@@ -16,13 +16,7 @@ from bot.github.writes.classify import (
 )
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.retry_timing import compute_settle_time
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 
 
 def build_close_issue_call(task: WriteTask) -> Call:
@@ -47,9 +41,7 @@ async def send_planned_call(task: WriteTask, *, needs_recheck: bool = False) -> 
     if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
     recheck_at = compute_settle_time(task, response.at) if needs_recheck else None
-    return WritePerformed(
-        response.status, as_of=task.as_of, request_id=response.request_id, settle_at=recheck_at
-    )
+    return WritePerformed(response.status, as_of=task.as_of, request_id=response.request_id, settle_at=recheck_at)
 
 
 async def resend_planned_call(task: WriteTask) -> SettleResult:
@@ -59,12 +51,7 @@ async def resend_planned_call(task: WriteTask) -> SettleResult:
 
 
 GRAPHQL_ERROR_MESSAGE = "GraphQL answered with an error"
-_REST_STATUS_BY_PERMANENT_ERROR = {
-    "FORBIDDEN": 403,
-    "INSUFFICIENT_SCOPES": 403,
-    "NOT_FOUND": 404,
-    "UNPROCESSABLE": 422,
-}
+_REST_STATUS_BY_PERMANENT_ERROR = {"FORBIDDEN": 403, "INSUFFICIENT_SCOPES": 403, "NOT_FOUND": 404, "UNPROCESSABLE": 422}
 """The types of GraphQL errors that GitHub would repeat on a retry, each with its equivalent status in REST."""
 
 
@@ -89,17 +76,12 @@ async def send_mutation(task: WriteTask, query: str, **variables: str) -> CallRe
 
     https://docs.github.com/graphql/guides/forming-calls-with-graphql
     """
-    call = Call(
-        task.installation, "POST", GRAPHQL_PATH, body={"query": query, "variables": variables}
-    )
+    call = Call(task.installation, "POST", GRAPHQL_PATH, body={"query": query, "variables": variables})
     response = await send_and_classify(task, call, _find_permanent_error)
     if isinstance(response, CallSuccess) and response.body is not None:
         reason = f"GraphQL refused it: {response.body.reason}"
         return PermanentRefusal(
-            _REST_STATUS_BY_PERMANENT_ERROR[response.body.type],
-            reason,
-            response.at,
-            response.request_id,
+            _REST_STATUS_BY_PERMANENT_ERROR[response.body.type], reason, response.at, response.request_id
         )
     return response
 
@@ -115,6 +97,4 @@ def _find_permanent_error(body: Any) -> _GraphqlError | None:
     for error in errors:
         if error.type in _REST_STATUS_BY_PERMANENT_ERROR:
             return error
-    raise Outage(
-        f"{GRAPHQL_ERROR_MESSAGE}: {errors[0].reason}" if errors else GRAPHQL_ERROR_MESSAGE
-    )
+    raise Outage(f"{GRAPHQL_ERROR_MESSAGE}: {errors[0].reason}" if errors else GRAPHQL_ERROR_MESSAGE)

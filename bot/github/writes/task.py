@@ -11,17 +11,7 @@ from bot.github.port import Call, Outcome
 from bot.github.read_round import RunConcurrently, run_in_turn
 from bot.record.action import Action, ActionId
 from bot.record.detail import Details
-from bot.vocabulary import (
-    CommentId,
-    Duration,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    RepoId,
-    RepoName,
-    UserId,
-)
+from bot.vocabulary import CommentId, Duration, Index, InstallationId, Instant, IssueId, RepoId, RepoName, UserId
 
 
 @dataclass(frozen=True, slots=True)

@@ -53,14 +53,8 @@ def audit(journal: Path, ledger: Path, scene: Scene, expect: tuple[Expectation, 
     actions = audit_deeds(evidence, findings)
     audit_sections(evidence, findings)
     _audit_words(evidence, findings)
-    drafted = [
-        fact["data"] for fact in evidence.book.facts_in_effect() if fact["kind"] == "drafted"
-    ]
-    quoted = {
-        one["data"]["draft"]
-        for one in evidence.book.facts_in_effect()
-        if one["kind"] == "notes-quoted"
-    }
+    drafted = [fact["data"] for fact in evidence.book.facts_in_effect() if fact["kind"] == "drafted"]
+    quoted = {one["data"]["draft"] for one in evidence.book.facts_in_effect() if one["kind"] == "notes-quoted"}
     for one in expect:
         instead = judge(one, evidence)
         if instead is not None:
@@ -78,8 +72,7 @@ def audit(journal: Path, ledger: Path, scene: Scene, expect: tuple[Expectation, 
         failures=tuple(findings.failures),
         drafts=len(drafted),
         engines=Counter(
-            "session" if one["draft"] in quoted and one["engine"] == "template" else one["engine"]
-            for one in drafted
+            "session" if one["draft"] in quoted and one["engine"] == "template" else one["engine"] for one in drafted
         ),
         trouble=tuple(dict.fromkeys(draft["trouble"] for draft in drafted if draft["trouble"])),
     )

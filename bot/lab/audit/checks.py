@@ -29,13 +29,9 @@ def pulls_of(store: Store) -> Mapping[Place, Pull]:
     for at, item in store.issues.items():
         if item.branch is not None:
             head = item.branch.head
-            lacking = ", ".join(
-                f"{one.check} is {one.why}" for one in missing_on(store, item.branch)
-            )
+            lacking = ", ".join(f"{one.check} is {one.why}" for one in missing_on(store, item.branch))
             blocked = lacking if item.open else "it is not open"
-            found[at.repo, at.number] = Pull(
-                store.checks_of(head), blocked, item.open, store.statuses_of(head)
-            )
+            found[at.repo, at.number] = Pull(store.checks_of(head), blocked, item.open, store.statuses_of(head))
     return found
 
 

@@ -76,11 +76,7 @@ def _done(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Fi
 
 def _replied(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
     name = _name(deed, evidence)
-    written = [
-        one
-        for one in evidence.journal.comments.values()
-        if marker(one.texts[0]) == ("reply", deed.id)
-    ]
+    written = [one for one in evidence.journal.comments.values() if marker(one.texts[0]) == ("reply", deed.id)]
     shown = [one for one in written if not one.gone]
     if not written:
         findings.missing(f"{name} has a receipt and was never written")

@@ -9,14 +9,8 @@ HANDLED = {
     "issue_comment": {"created", "edited", "deleted"},
     "pull_request_review": {"submitted", "edited"},
     "pull_request_review_comment": {"created", "edited", "deleted"},
-    "sub_issues": {
-        *("sub_issue_added", "sub_issue_removed"),
-        *("parent_issue_added", "parent_issue_removed"),
-    },
-    "issue_dependencies": {
-        *("blocked_by_added", "blocked_by_removed"),
-        *("blocking_added", "blocking_removed"),
-    },
+    "sub_issues": {*("sub_issue_added", "sub_issue_removed"), *("parent_issue_added", "parent_issue_removed")},
+    "issue_dependencies": {*("blocked_by_added", "blocked_by_removed"), *("blocking_added", "blocking_removed")},
     "repository": {
         *("created", "deleted", "renamed", "transferred", "edited"),
         *("archived", "unarchived", "privatized", "publicized"),
@@ -87,6 +81,4 @@ def _listed(event: Event, evidence: Evidence) -> bool:
 def _fate(event: Event) -> str:
     if not event.statuses:
         return "never delivered"
-    return "answered " + ", ".join(
-        str(status) if status else "nothing" for status in event.statuses
-    )
+    return "answered " + ", ".join(str(status) if status else "nothing" for status in event.statuses)

@@ -51,15 +51,8 @@ def read_ledger(path: Path) -> LedgerFile:
             rows: list[tuple[Any, ...]] = db.execute(_ENTRIES).fetchall()
             texts: list[tuple[Any, ...]] = db.execute("SELECT id, content FROM texts").fetchall()
         return LedgerFile(
-            tuple(
-                Entry(row[0], row[4], row[2], row[3], bool(row[5]), _document(row[7]))
-                for row in rows
-            ),
-            {
-                name: content.decode("utf-8", "surrogatepass")
-                for name, content in texts
-                if content is not None
-            },
+            tuple(Entry(row[0], row[4], row[2], row[3], bool(row[5]), _document(row[7])) for row in rows),
+            {name: content.decode("utf-8", "surrogatepass") for name, content in texts if content is not None},
             next(_broken(rows, texts), None),
         )
     except (apsw.Error, ValueError) as error:

@@ -25,9 +25,7 @@ FULL = 100
 """How many sub-issues an issue can have on GitHub."""
 _TIME = re.compile(r"\d{4}-\d\d-\d\d(?: \d\d:\d\d UTC)?")
 _ADDRESS = re.compile(r"https?://[^/\s)]+")
-_DRAFT = re.compile(
-    r"(?<=`)[0-9a-f]{8}(?=`)|(?<=/ecos approve )[0-9a-f]{8}\b|(?<=/ecos reject )[0-9a-f]{8}\b"
-)
+_DRAFT = re.compile(r"(?<=`)[0-9a-f]{8}(?=`)|(?<=/ecos approve )[0-9a-f]{8}\b|(?<=/ecos reject )[0-9a-f]{8}\b")
 _RUN = re.compile(r"(?<=/actions/runs/)\d+")
 _COMMIT = re.compile(r"(?<=/blob/)[0-9a-f]{40}")
 _MARKER = re.compile(r"\n*<!-- ecos:[^>]*-->\s*")

@@ -75,9 +75,7 @@ def _audit_steps(evidence: Evidence, findings: Findings) -> None:
             steps[fact["data"]["draft"], "report"] += 1
     for (draft, step), count in steps.items():
         findings.too_many(count - 1, f"draft {draft} has its {step} {count} times")
-    proposed = Counter(
-        name for one in evidence.shown() for name in set(_PROPOSED.findall(one.texts[0]))
-    )
+    proposed = Counter(name for one in evidence.shown() for name in set(_PROPOSED.findall(one.texts[0])))
     for draft, count in proposed.items():
         findings.too_many(count - 1, f"draft {draft} is proposed {count} times")
 
@@ -95,19 +93,14 @@ def _audit_receipts(evidence: Evidence, findings: Findings) -> None:
         if deed is None or deed.what not in _NAMES or receipt.text is None:
             continue
         if receipt.text not in {_digest(one) for one in sections_at(deed.place, evidence)}:
-            findings.missing(
-                f"the section of {evidence.spell(deed.place)} has a receipt and was never written"
-            )
+            findings.missing(f"the section of {evidence.spell(deed.place)} has a receipt and was never written")
 
 
 def _approvals(evidence: Evidence) -> Iterator[tuple[tuple[Place, str, str | None], int]]:
     """Item, section and digest of each approved text, and its time; the digest is ``None`` if the text is erased."""
     book = evidence.book
     targets = {
-        fact["data"]["draft"]: (
-            (fact["data"]["item"]["repo"], fact["data"]["item"]["number"]),
-            fact["data"]["purpose"],
-        )
+        fact["data"]["draft"]: ((fact["data"]["item"]["repo"], fact["data"]["item"]["number"]), fact["data"]["purpose"])
         for fact in book.facts_in_effect()
         if fact["kind"] == "draft-asked"
     }

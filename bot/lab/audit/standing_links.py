@@ -105,8 +105,7 @@ class Standing:
     def _believed(self, link: Link, proofs: list[Proof]) -> bool:
         overruled, vouched = self.overruled.get(link, set()), self.vouched.get(link, set())
         return any(
-            (proof.right >= Permission.TRIAGE.value or proof.text in vouched)
-            and proof.text not in overruled
+            (proof.right >= Permission.TRIAGE.value or proof.text in vouched) and proof.text not in overruled
             for proof in proofs
         )
 

@@ -37,9 +37,7 @@ def issue_named(store: Store, name: str) -> Issue:
     return store.issues[IssueId(store.names[ref.repo.casefold()], ref.number)]
 
 
-def audit_team(
-    world: World, plan: str, answers: Sequence[Answer], visitors: Collection[str] = ()
-) -> tuple[str, ...]:
+def audit_team(world: World, plan: str, answers: Sequence[Answer], visitors: Collection[str] = ()) -> tuple[str, ...]:
     """A sentence for each failure. The issues of ``visitors`` may stay open, and so may those that wait for them."""
     store, failures = world.store, list[str]()
     whole = issue_named(store, plan)

@@ -85,9 +85,7 @@ class Cast:
         for task in seen["tasks"]:
             if task["status"] != "done":
                 await self._write(agent, item, "done", task["text"])
-        board = (await self._retried(partial(self._call, agent, "session_show", session=item)))[
-            "tasks"
-        ]
+        board = (await self._retried(partial(self._call, agent, "session_show", session=item)))["tasks"]
         done = [one["text"] for one in board if (one["status"], one["by"]) == ("done", agent)]
         report = f"Finished: {'; '.join(done) or 'nothing'}."
         await self._write(agent, item, "finding", " Followed ".join((report, *hints)))
@@ -112,16 +110,12 @@ class Cast:
         operator = self.stage.client(token)
         with suppress(UserMistake):
             return (await operator.call(ADD_AGENT, AgentRow(agent))).token
-        await operator.call(
-            REVOKE_AGENT, NameArguments(agent)
-        )  # the answer with its token was lost
+        await operator.call(REVOKE_AGENT, NameArguments(agent))  # the answer with its token was lost
         return (await operator.call(ADD_AGENT, AgentRow(agent))).token
 
     async def _call(self, agent: str, tool: str, **asked: Any) -> JsonObject:
         method = TOOLS[tool]
-        result: JsonObject = await self.stage.client(self._tokens[agent]).call(
-            method, method.params(**asked)
-        )
+        result: JsonObject = await self.stage.client(self._tokens[agent]).call(method, method.params(**asked))
         if not result["ok"]:
             raise (Outage if result["reason"] == "unavailable" else UserMistake)(result["message"])
         return result

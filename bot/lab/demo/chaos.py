@@ -59,9 +59,7 @@ _RATES = Rates(
     collision=0.1,
     too_quick=0.05,
 )
-_WEBHOOKS = WebhookRates(
-    duplicated=0.2, delayed=0.1, reordered=0.2, dropped=0.05, longest_delay=Duration(500)
-)
+_WEBHOOKS = WebhookRates(duplicated=0.2, delayed=0.1, reordered=0.2, dropped=0.05, longest_delay=Duration(500))
 _DEATHS = (CrashKind.KILLED, CrashKind.POWER_LOSS)
 _LATEST_WRITE, _OLDEST_LIST = Duration(400), Duration(400)
 _PARENT_BUSY = Duration(10)

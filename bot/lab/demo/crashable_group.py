@@ -44,12 +44,7 @@ class CrashableGroup:
     """
 
     def __init__(
-        self,
-        settings: Settings,
-        timeouts: ReplicaTimeouts,
-        adapters: ReplicaAdapters,
-        box: Sandbox,
-        size: int,
+        self, settings: Settings, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters, box: Sandbox, size: int
     ) -> None:
         self.settings = settings
         self.members: dict[str, CrashableBot] = {}
@@ -87,10 +82,7 @@ class CrashableGroup:
         """Returns when all vote. Call :meth:`end` even if it fails."""
         local, data = self._local, self.settings.data_dir
         self._found(self._names[0])
-        shared = SharedSocket(
-            self._stack.enter_context(open_listening_socket(LOOPBACK, 0)),
-            renew_operator_token(data),
-        )
+        shared = SharedSocket(self._stack.enter_context(open_listening_socket(LOOPBACK, 0)), renew_operator_token(data))
         write_private_file(get_bot_address_path(data), f"{get_socket_url(shared.listening)}\n")
         self._stack.callback(get_bot_address_path(data).unlink)
         for name in self._names:
@@ -167,9 +159,7 @@ class CrashableGroup:
         local, founder = self._local, generate_replica_id()
         for path in (local.path, local.group_folder.path, local.get_member_folder(name)):
             make_data_folder(path)
-        first = local.group_folder.write_group_files(
-            allocate_local_seats(self._names), founder, founding_index=2
-        )
+        first = local.group_folder.write_group_files(allocate_local_seats(self._names), founder, founding_index=2)
         with closing(open_ledger(get_ledger_path(local.get_member_folder(name)))) as ledger:
             ledger.write(build_founding_write(ledger, first, first.group, self._adapters.now()))
             assign_ledger_owner(ledger, first.group, name, founder)

@@ -26,21 +26,11 @@ def with_dashboard(
         listening = open_listening_socket(settings.host, 0)
     app = store.app
     own = DashboardSettings(
-        0,
-        settings.host,
-        "",
-        app.client_id,
-        app.client_secret,
-        admins(store),
-        AnonymousAccess.PUBLIC,
+        0, settings.host, "", app.client_id, app.client_secret, admins(store), AnonymousAccess.PUBLIC
     )
-    return replace(settings, dashboard=own), replace(
-        adapters, dashboard=stack.enter_context(listening)
-    )
+    return replace(settings, dashboard=own), replace(adapters, dashboard=stack.enter_context(listening))
 
 
 def dashboard_line(url: str | None, store: Store) -> str:
     who = next(iter(admins(store)), "anybody")
-    return (
-        f"Dashboard {url}  (public data needs no sign-in here; sign in as {who} to see all pages)"
-    )
+    return f"Dashboard {url}  (public data needs no sign-in here; sign in as {who} to see all pages)"

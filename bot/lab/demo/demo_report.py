@@ -45,12 +45,7 @@ class ChaosResult:
     different: tuple[str, ...]
 
     def as_json(self) -> dict[str, object]:
-        return {
-            "chaos": self.seed,
-            "kills": self.kills,
-            "power_losses": self.power_losses,
-            "equal": not self.different,
-        }
+        return {"chaos": self.seed, "kills": self.kills, "power_losses": self.power_losses, "equal": not self.different}
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,12 +73,7 @@ class DemoReport:
         counts = {name: getattr(self.audit, name) for name in COUNTS}
         wild = self._variant()
         engines = dict(self.audit.engines)
-        rest = {
-            "engines": engines,
-            "state_hash": self.hash,
-            "seconds": round(seconds, 2),
-            "failures": self.failures,
-        }
+        rest = {"engines": engines, "state_hash": self.hash, "seconds": round(seconds, 2), "failures": self.failures}
         return json.dumps(counts | wild | rest, ensure_ascii=False)
 
     def as_table(self, seconds: float) -> str:
@@ -112,11 +102,7 @@ class DemoReport:
 
 
 def reckon(
-    stage: DemoRun,
-    story: Story,
-    folder: Path,
-    failures: tuple[str, ...],
-    calm: Projection | None = None,
+    stage: DemoRun, story: Story, folder: Path, failures: tuple[str, ...], calm: Projection | None = None
 ) -> DemoReport:
     """Audit a run. ``failures``: those already known; ``calm``: the result without chaos or a liar, to compare with."""
     whole = all(act.label is None or act.label in stage.names for act in story.acts)
@@ -164,9 +150,7 @@ def _aftermath(stage: DemoRun, different: tuple[str, ...]) -> ChaosResult | None
 
 def _folded(folder: Path) -> StateHash:
     with LedgerReader(ledger_of(folder)) as history:
-        return compute_state_hash(
-            evolve.fold_entries_up_to(history.read_rows(), history.get_head().index)
-        )
+        return compute_state_hash(evolve.fold_entries_up_to(history.read_rows(), history.get_head().index))
 
 
 def projection_of(stage: DemoRun, folder: Path) -> Projection:

@@ -11,12 +11,7 @@ from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
-from bot.system.terminal import (
-    format_command_line,
-    format_program_invocation,
-    format_set_variables,
-    shell_quote,
-)
+from bot.system.terminal import format_command_line, format_program_invocation, format_set_variables, shell_quote
 from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")
@@ -32,9 +27,7 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
     if item is None:
         return f"Look at  {url}\n{_reader(folder, 'status')}\nCtrl-C ends it."
     repo = store.repositories[item.repo]
-    able = [
-        (role, store.users[user].login) for (at, user), role in store.roles.items() if at == repo.id
-    ]
+    able = [(role, store.users[user].login) for (at, user), role in store.roles.items() if at == repo.id]
     cast = [login for role, login in sorted(able, key=lambda one: -one[0].value) if role.value]
     typed = f"{repo.name}#{item.number}"  # some shells read # as a pattern
     return (

@@ -8,16 +8,7 @@ from contextlib import suppress
 from bot.app import Bot
 from bot.cluster.pbft.runner import PBFT_TOPIC, approve_everything
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.messages import (
-    Message,
-    Phase,
-    Prepare,
-    PrePrepare,
-    decode,
-    encode,
-    hash_batch,
-    hash_bytes,
-)
+from bot.consensus.pbft.messages import Message, Phase, Prepare, PrePrepare, decode, encode, hash_batch, hash_bytes
 from bot.errors import Outage
 from bot.frozen import replace
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
@@ -59,15 +50,11 @@ class Liar(AgreementWrapper):
             if topic == PBFT_TOPIC and (self._forged >= FORGED_DECISIONS or member.view > 1):
                 odd = to == "replica-4"
                 messages = decode(body, list[Message])
-                body = encode(
-                    [lie for one in messages for lie in _versions_of(one, member.committee, odd)]
-                )
+                body = encode([lie for one in messages for lie in _versions_of(one, member.committee, odd)])
             return honest(to, topic, body)
 
         mesh.send_message = tell  # type: ignore[method-assign]
-        token = ApiTokenAddedOrRevoked(
-            hash_bytes(b"known to the liar").hex(), ApiTokenGrant("liar", everything=True)
-        )
+        token = ApiTokenAddedOrRevoked(hash_bytes(b"known to the liar").hex(), ApiTokenGrant("liar", everything=True))
         self._try(codec.encode_as_proposal(token, "tokens"))
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
@@ -83,14 +70,9 @@ class Liar(AgreementWrapper):
                 pass
         return ()
 
-    def _commanding(
-        self, written: CommentWritten, delivery: DeliveryId, real: Proposal
-    ) -> Proposal:
+    def _commanding(self, written: CommentWritten, delivery: DeliveryId, real: Proposal) -> Proposal:
         text = make_salted_text(COMMAND, bytes(SALT_BYTES))
-        source, comment = (
-            replace(written.source, delivery=delivery),
-            replace(written.comment, body=text.id),
-        )
+        source, comment = (replace(written.source, delivery=delivery), replace(written.comment, body=text.id))
         forged = Received(replace(written, source=source, comment=comment))
         return codec.encode_as_proposal(
             forged, make_webhook_cause(self._bot.settings.app_id, delivery), (*real.texts, text)
@@ -101,9 +83,7 @@ class Liar(AgreementWrapper):
         if item is None or self._forged >= FORGED_DECISIONS:
             return real
         self._forged += 1
-        forged = replace(
-            decided, actions=(*decided.actions, Reply(item, (HourlyReplyLimitReached(),)))
-        )
+        forged = replace(decided, actions=(*decided.actions, Reply(item, (HourlyReplyLimitReached(),))))
         return replace(real, payload=codec.to_bytes(forged))
 
     def _try(self, proposal: Proposal) -> None:
@@ -121,16 +101,9 @@ def _versions_of(message: Message, committee: Committee, odd: bool) -> list[Mess
     match message:
         case PrePrepare(vote, batch) if odd:
             other = hash_batch(replace(batch, stamp=batch.stamp + 1))
-            return [
-                PrePrepare(
-                    committee.sign_vote(Phase.PREPARE, vote.view, vote.seq, other.digest),
-                    other.batch,
-                )
-            ]
+            return [PrePrepare(committee.sign_vote(Phase.PREPARE, vote.view, vote.seq, other.digest), other.batch)]
         case Prepare(vote, proposal):
-            second = committee.sign_vote(
-                Phase.PREPARE, vote.view, vote.seq, hash_bytes(vote.digest)
-            )
+            second = committee.sign_vote(Phase.PREPARE, vote.view, vote.seq, hash_bytes(vote.digest))
             return [Prepare(second, proposal), message]
         case _:
             return [message]

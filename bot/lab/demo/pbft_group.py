@@ -38,9 +38,7 @@ _PACKAGES = Path(__file__).parents[3]
 class PbftGroup:
     """Used like a :class:`CrashableBot`, which its executor is. GitHub's webhooks go to the replicas in turn."""
 
-    def __init__(
-        self, settings: Settings, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters, box: Sandbox
-    ) -> None:
+    def __init__(self, settings: Settings, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters, box: Sandbox) -> None:
         assert isinstance(adapters.now, Clock)
         self.settings, self._clock, self._box = settings, adapters.now, box
         self._local = LocalGroup(settings.data_dir.absolute() / "replicas")
@@ -73,9 +71,7 @@ class PbftGroup:
         local = self._local
         for path in (local.path, local.group_folder.path):
             make_data_folder(path)
-        write_member_files(
-            local.group_folder, allocate_local_seats((EXECUTOR_NAME, *NAMES)), CommittedHead()
-        )
+        write_member_files(local.group_folder, allocate_local_seats((EXECUTOR_NAME, *NAMES)), CommittedHead())
         self._clock.share(local.path / "clock")
         await asyncio.gather(*(self._start(name, "honest") for name in NAMES))
         file = read_member_file(local.group_folder.get_config_path(EXECUTOR_NAME))
@@ -115,11 +111,7 @@ class PbftGroup:
         return tuple(found)
 
     def figures(self) -> dict[str, object]:
-        return {
-            "replicas": len(NAMES),
-            "lied": ", ".join(self._liars()),
-            "views": self._status().term + 1,
-        }
+        return {"replicas": len(NAMES), "lied": ", ".join(self._liars()), "views": self._status().term + 1}
 
     async def mind(self) -> None:
         """Raise the error that ended a member, unless it was killed."""
@@ -186,9 +178,7 @@ class PbftGroup:
             await asyncio.sleep(LOOK_S)
 
     def _show(self, status: GroupStatus) -> None:
-        self._box.world.replicas = tuple(
-            (row.name, "liar" if row.lied else row.role) for row in status.members
-        )
+        self._box.world.replicas = tuple((row.name, "liar" if row.lied else row.role) for row in status.members)
         lines = [f"Proved by its own signatures: {one.what}." for one in status.lies]
         if status.leader is not None:
             lines.append(f"Replica {status.leader} is the primary of view {status.term}.")
@@ -201,9 +191,7 @@ class PbftGroup:
         state = self.run.bot.state
         return any(
             state.waiting[cause].parked is None
-            and not (
-                (source := get_inbound_source(inbound)) and state.is_suspended(source.installation)
-            )
+            and not ((source := get_inbound_source(inbound)) and state.is_suspended(source.installation))
             for cause, inbound in self.run.bot.replica.inbounds.items()
         )
 
@@ -212,9 +200,7 @@ class PbftGroup:
         bot = self.run.bot
         for guid, one in self._box.world.store.deliveries.items():
             if guid not in self._logged and any(tried.status == 202 for tried in one.attempts):
-                entries = bot.ledger.find_entries_by_key(
-                    make_webhook_cause(self.settings.app_id, guid)
-                )
+                entries = bot.ledger.find_entries_by_key(make_webhook_cause(self.settings.app_id, guid))
                 if not entries or entries[0].entry.index > bot.state.applied:
                     return True
                 self._logged.add(guid)
@@ -231,6 +217,4 @@ class PbftGroup:
         return self._local.path / f"{name}.log"
 
     def _ended(self, name: str) -> BrokenInvariant:
-        return BrokenInvariant(
-            f"replica {name} has ended:\n{self._log(name).read_text('utf-8', 'replace')[-2_000:]}"
-        )
+        return BrokenInvariant(f"replica {name} has ended:\n{self._log(name).read_text('utf-8', 'replace')[-2_000:]}")

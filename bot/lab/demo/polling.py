@@ -92,9 +92,7 @@ class Polled:
         leader = bot.replica.leader
         assert isinstance(leader, Leader), "a group of PBFT does not poll"
         issues, others = leader.get_worker(Poller).get_oldest_poll_times()
-        return issues <= self._changed + lag or bool(
-            self._unlisted and others <= self._unlisted + lag
-        )
+        return issues <= self._changed + lag or bool(self._unlisted and others <= self._unlisted + lag)
 
 
 def maintainer(store: Store) -> User:

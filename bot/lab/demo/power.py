@@ -150,9 +150,7 @@ def _apply(data: bytearray, offset: int, written: bytes | None) -> None:
 
 
 class _File(apsw.VFSFile):
-    def __init__(
-        self, disk: Disk, filename: str | apsw.URIFilename | None, flags: list[int]
-    ) -> None:
+    def __init__(self, disk: Disk, filename: str | apsw.URIFilename | None, flags: list[int]) -> None:
         path = filename.filename() if isinstance(filename, apsw.URIFilename) else filename
         if path and Path(path).name in disk.files:
             Path(path).touch()

@@ -206,9 +206,7 @@ class Variant:
 
 
 @asynccontextmanager
-async def demo_run(
-    story: Story, folder: Path, port: int, variant: Variant = Variant()
-) -> AsyncIterator[DemoRun]:
+async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Variant()) -> AsyncIterator[DemoRun]:
     """A sandbox with the bot; their files are in ``folder``. Raises UserMistake if names do not fit together."""
     key, sabotage, chaos = new_key(), variant.sabotage, variant.chaos
     clock = Clock(story.starts)
@@ -222,9 +220,7 @@ async def demo_run(
     if chaos:
         world.list_deliveries_late(LATE_LISTING)
     async with AsyncExitStack() as stack:
-        box = await _open_box(
-            stack, partial(shell.running, world, None, journal_of(folder), clock), port
-        )
+        box = await _open_box(stack, partial(shell.running, world, None, journal_of(folder), clock), port)
         box.silence = SILENCE_S
         git = serve_git(box, folder / "github") if variant.git else None
         settings = Settings(

@@ -86,12 +86,7 @@ class _DroppedComment:
         marker = _reply_marker(call)
         if marker is None or not self._sabotage.strikes(marker):
             return await self._real.send(call)
-        body = {
-            "id": NOWHERE,
-            "user": None,
-            "created_at": "2000-01-01T00:00:00Z",
-            **(call.body or {}),
-        }
+        body = {"id": NOWHERE, "user": None, "created_at": "2000-01-01T00:00:00Z", **(call.body or {})}
         return GitHubAnswer(201, {}, body)
 
 
@@ -121,9 +116,7 @@ class _Twin(_Sabotaged):
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         receipts = await super().append(batch)
         for done in map(_payload, batch):
-            if isinstance(done, RepeatedWriteChecked) or (
-                isinstance(done, Done) and done.settle_at is None
-            ):
+            if isinstance(done, RepeatedWriteChecked) or (isinstance(done, Done) and done.settle_at is None):
                 await self._repeat(done.action)
         return receipts
 

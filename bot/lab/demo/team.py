@@ -36,13 +36,9 @@ class Team(Players):
         for act in opening:
             self.stage.perform(act)
             await self.stage.rest()
-        operator = (
-            get_operator_token_path(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
-        )
+        operator = get_operator_token_path(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
         for name in (*AGENTS, "guest"):
-            self.tokens[name] = (
-                await self.stage.client(operator).call(ADD_AGENT, AgentRow(name))
-            ).token
+            self.tokens[name] = (await self.stage.client(operator).call(ADD_AGENT, AgentRow(name))).token
         if self.watched:
             self.stage.clock.run()
             self.tell(self.invitation(PLAN) + "\n")

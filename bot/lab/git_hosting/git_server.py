@@ -51,9 +51,7 @@ class GitServer:
     async def respond(self, http: Request) -> Response:
         body = await http.body()
         lists = "service" not in http.path_params
-        service = (
-            http.query_params.get("service", "") if lists else f"git-{http.path_params['service']}"
-        )
+        service = http.query_params.get("service", "") if lists else f"git-{http.path_params['service']}"
         try:
             repo, pusher = self._admit(http, service)
         except Refusal as refusal:

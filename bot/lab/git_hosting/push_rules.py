@@ -42,12 +42,7 @@ def refuse_push(git: Repositories, repo: RepoId, rules: PushRules, request: byte
         return None
     tips, pack = _parse_request(request)
     with TemporaryDirectory(dir=git.path(repo)) as quarantine:
-        run = partial(
-            git.run,
-            repo,
-            GIT_OBJECT_DIRECTORY=quarantine,
-            GIT_ALTERNATE_OBJECT_DIRECTORIES="objects",
-        )
+        run = partial(git.run, repo, GIT_OBJECT_DIRECTORY=quarantine, GIT_ALTERNATE_OBJECT_DIRECTORIES="objects")
         if pack:
             run("unpack-objects", "-q", given=pack)
         for ref, sha in tips.items():
@@ -68,13 +63,9 @@ def _parse_request(request: bytes) -> tuple[dict[str, str], bytes]:
     return tips, request.removeprefix(_FLUSH)
 
 
-def _find_violations(
-    run: Callable[..., bytes], rules: PushRules, ref: str, sha: str
-) -> Iterator[_Violation]:
+def _find_violations(run: Callable[..., bytes], rules: PushRules, ref: str, sha: str) -> Iterator[_Violation]:
     if ref.removeprefix(HEADS) in rules.protected_branches:
-        yield _Violation(
-            "protected branch hook declined", f"GH006: Protected branch update failed for {ref}."
-        )
+        yield _Violation("protected branch hook declined", f"GH006: Protected branch update failed for {ref}.")
     if sha == NO_COMMIT:
         return
     if rules.missing_workflow_right:

@@ -69,15 +69,11 @@ class Repositories:
             command, input=given, cwd=self.path(repo), env=environment, stderr=subprocess.PIPE
         )
 
-    def commit(
-        self, repo: RepoId, parent: str | None, files: Mapping[str, Entry | None], by: Signature
-    ) -> str:
+    def commit(self, repo: RepoId, parent: str | None, files: Mapping[str, Entry | None], by: Signature) -> str:
         stream = b"".join(_import_stream(parent, files, by))
         return self.run(repo, "fast-import", "--quiet", "--force", given=stream).decode().strip()
 
-    def merge(
-        self, repo: RepoId, base: str, head: str, by: Signature, parents: tuple[str, ...]
-    ) -> str | None:
+    def merge(self, repo: RepoId, base: str, head: str, by: Signature, parents: tuple[str, ...]) -> str | None:
         tree = self._merged_tree(repo, base, head)
         if tree is None:
             return None
@@ -143,9 +139,7 @@ class Repositories:
         """Return the id that each branch (``HEADS``) or tag (``TAGS``) names, by its name."""
         root = self.path(repo) / prefix  # nothing packs them
         return {
-            Path(folder, name).relative_to(root).as_posix(): Path(folder, name)
-            .read_text("ascii")
-            .strip()
+            Path(folder, name).relative_to(root).as_posix(): Path(folder, name).read_text("ascii").strip()
             for folder, _, names in os.walk(root)
             for name in names
             if not name.endswith(".lock")
@@ -176,9 +170,7 @@ def _identity(by: Signature) -> str:
     return f"{by.login} <{by.login}@example.org> {by.at // 1000} +0000"
 
 
-def _import_stream(
-    parent: str | None, files: Mapping[str, Entry | None], by: Signature
-) -> Iterator[bytes]:
+def _import_stream(parent: str | None, files: Mapping[str, Entry | None], by: Signature) -> Iterator[bytes]:
     """The input of ``git fast-import`` for one commit. It prints the id."""
 
     def data(content: bytes) -> bytes:

@@ -32,9 +32,7 @@ class ScriptedCi:
         """End a run for each commit that has none yet, or whose run was started again."""
         store = self.lab.stage.world.store
         waiting = {run.head_sha for run in store.waiting_runs()}
-        heads: list[tuple[RepoId, int | None, str]] = [
-            (repo, None, tip(store, repo)) for repo in store.repositories
-        ]
+        heads: list[tuple[RepoId, int | None, str]] = [(repo, None, tip(store, repo)) for repo in store.repositories]
         heads += (
             (pull.at.repo, pull.at.number, pull.branch.head)
             for pull in store.issues.values()
@@ -58,6 +56,4 @@ class ScriptedCi:
         store = self.lab.stage.world.store
         name = store.full_name(store.repositories[repo])
         printed = "\n".join(errors) or None
-        self.lab.act(
-            acts.EndWorkflow(self.by, name, self.workflow, conclusion, number, summary=printed)
-        )
+        self.lab.act(acts.EndWorkflow(self.by, name, self.workflow, conclusion, number, summary=printed))

@@ -89,7 +89,7 @@ def choose_status(used_today):
 
 Each agent may use two million tokens a day.
 After that, the gateway answers with the status 429 until the next day.
-""",
+"""
     },
 }
 """What the agent writes for each issue of the plan. For any other issue, it writes a line into a text file."""

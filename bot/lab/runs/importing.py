@@ -68,12 +68,7 @@ def run_tests(
                 file.write_bytes(content)
         checkout = Path(folder, repositories[repo].name)
         ended = subprocess.run(  # noqa: S603
-            command,
-            cwd=checkout,
-            capture_output=True,
-            encoding="utf-8",
-            errors="replace",
-            check=False,
+            command, cwd=checkout, capture_output=True, encoding="utf-8", errors="replace", check=False
         )
     if ended.returncode == 0:
         return []

@@ -199,9 +199,7 @@ class Lab:
 
     def faults(self) -> list[str]:
         """What no runner may ever do, and one did."""
-        twice = (
-            f"{item} has {len(its)} pull requests" for item, its in self.pulls().items() if its[1:]
-        )
+        twice = (f"{item} has {len(its)} pull requests" for item, its in self.pulls().items() if its[1:])
         return [*self.git.forbidden, *twice]
 
     def environment(self) -> dict[str, str]:
@@ -228,9 +226,7 @@ class Lab:
         command = [*_ECOS, "run", *arguments, "--json", "--agent", agent]
         command += ["--profiles", str(profiles), "--folder", str(self.folder / machine)]
         with errors.open("wb") as file:
-            process = ChildProcess(
-                command, self.environment() | variables, errors=file, line_limit=_MAX_LINE_BYTES
-            )
+            process = ChildProcess(command, self.environment() | variables, errors=file, line_limit=_MAX_LINE_BYTES)
             runner = Runner(await process.start(), errors)
         reading = asyncio.create_task(runner.read(lambda event: self.seen(event)))  # noqa: PLW0108 it may change
         try:
@@ -273,9 +269,7 @@ class Lab:
                 process.kill()
             await reading
 
-    async def until(
-        self, condition: Callable[[], object], *runners: Runner, glance: float = GLANCE_S
-    ) -> None:
+    async def until(self, condition: Callable[[], object], *runners: Runner, glance: float = GLANCE_S) -> None:
         """Let the person work until ``condition`` holds. Raises Outage if a runner ends first, or nothing happens."""
         seen, since = None, time.monotonic()
         while not condition():
@@ -286,9 +280,7 @@ class Lab:
                 seen, since = progress, time.monotonic()
             elif time.monotonic() > since + self.timeout:
                 last = [one.events[-3:] for one in runners]
-                raise Outage(
-                    f"nothing has happened for {self.timeout:.0f} s; the last events: {last}"
-                )
+                raise Outage(f"nothing has happened for {self.timeout:.0f} s; the last events: {last}")
             self.person.look()
             for one in runners:
                 if one.ended and not condition():

@@ -94,9 +94,7 @@ class Night:
             await self._take_gateway_down(self.size.outage_minutes[1])
             await self._sleep()
             await self._fix_main()
-            await self._work_until(
-                lambda: all(map(self._is_finished, self._issues)), skips_waits=True
-            )
+            await self._work_until(lambda: all(map(self._is_finished, self._issues)), skips_waits=True)
             await self._expect_brief("in the morning")
         await lab.stage.rest()
         self._failures += (*lab.faults(), *self._check_issues())
@@ -171,9 +169,7 @@ class Night:
 
     async def _sleep(self) -> None:
         """An agent is at work when the laptop falls asleep, and a check fails meanwhile."""
-        await self._work_until(
-            lambda: any(booking.time for booking in list_running_bookings(self._state))
-        )
+        await self._work_until(lambda: any(booking.time for booking in list_running_bookings(self._state)))
         self.tell("The laptop sleeps for two hours")
         self._ci.slow.clear()
         self._ci.run_jobs()
@@ -199,9 +195,7 @@ class Night:
         await self._work_until(lambda: len(self._pulls) >= wanted)
         self.lab.scripts.hold_agents(is_held=True)
 
-    async def _work_until(
-        self, condition: Callable[[], object], *, skips_waits: bool = False
-    ) -> None:
+    async def _work_until(self, condition: Callable[[], object], *, skips_waits: bool = False) -> None:
         last_work = time.monotonic()
 
         def is_met() -> object:
@@ -231,9 +225,7 @@ class Night:
 
     async def _read_brief(self) -> list[str]:
         command = (sys.executable, "-m", "bot", "brief", "--all", "--json")
-        process = await asyncio.create_subprocess_exec(
-            *command, env=self.lab.environment(), stdout=PIPE
-        )
+        process = await asyncio.create_subprocess_exec(*command, env=self.lab.environment(), stdout=PIPE)
         output, _ = await process.communicate()
         return [line["text"] for line in json.loads(output)["lines"]]
 

@@ -30,25 +30,16 @@ def _writes(path: str, *texts: str) -> tuple[Step, ...]:
 
 _NOTHING = Step(write={})
 SCRIPTS: dict[str, tuple[Step, ...]] = {
-    "shop/db#1": (
-        replace(_NOTHING, exit_code=1),
-        *_writes("cards.sql", "CREATE TABLE cards (code TEXT);"),
-    ),
+    "shop/db#1": (replace(_NOTHING, exit_code=1), *_writes("cards.sql", "CREATE TABLE cards (code TEXT);")),
     "shop/db#2": _writes("cents.sql", BROKEN, "UPDATE prices SET amount = amount * 100;"),
-    "shop/db#3": (
-        replace(_NOTHING, hang=True),
-        *_writes("codes.sql", "CREATE INDEX codes ON cards (code);"),
-    ),
+    "shop/db#3": (replace(_NOTHING, hang=True), *_writes("codes.sql", "CREATE INDEX codes ON cards (code);")),
     "shop/api#2": (*_writes("routes.txt", "GET /products\nPOST /cards"), _NOTHING),
     "shop/api#3": (*_writes("routes.txt", "GET /products\nPOST /redemptions"), _NOTHING),
     "shop/api#4": _writes("limits.txt", "POST /redemptions: 5 a minute"),
     REVIEWED: _writes("card.html", "<p>Gift card</p>", "<p>Gift card: {amount}</p>"),
     "shop/web#2": _writes("buy.html", "<button>Buy a card</button>"),
     "shop/web#3": _writes("checkout.html", '<input name="code">'),
-    ASKING: (
-        replace(_NOTHING, ask=QUESTION),
-        *_writes("terms.md", "A card is valid for three years."),
-    ),
+    ASKING: (replace(_NOTHING, ask=QUESTION), *_writes("terms.md", "A card is valid for three years.")),
     "shop/docs#2": _writes("api.md", "Create a card, and redeem it."),
     "shop/docs#3": _writes("news.md", "We now sell gift cards."),
 }
@@ -118,9 +109,7 @@ class Plan:
         self.events.append(event)
         slot, item = f"slot {event['slot']}", event["item"]
         if event["event"] == "started":
-            self.tell(
-                f'{slot} starts attempt {event["attempt"]} at {item} "{self.lab.issue(item).title}"'
-            )
+            self.tell(f'{slot} starts attempt {event["attempt"]} at {item} "{self.lab.issue(item).title}"')
         elif event["event"] == "ended":
             self.tell(f"{slot} ends {item}: {event['detail']}")
         elif event["event"] == "notice":

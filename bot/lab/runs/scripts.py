@@ -51,9 +51,7 @@ class Scripts:
 
     def starts(self, item: str) -> list[Start]:
         files = agent.folder_of(self.folder, item).glob("start-*.json")
-        return sorted(
-            (Start(**json.loads(one.read_bytes())) for one in files), key=lambda one: one.at
-        )
+        return sorted((Start(**json.loads(one.read_bytes())) for one in files), key=lambda one: one.at)
 
     def set_gateway(self, *, is_up: bool) -> None:
         """Begin or end an outage of the agent's imaginary model."""

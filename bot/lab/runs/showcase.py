@@ -25,24 +25,14 @@ START = Stop(
     f"Sign in as {VISITOR}, approve it, answer an agent's question, review the plan, and merge it.",
 )
 PLAN = Stop(
-    "plan",
-    "The roll-up of the master issue WAZAA#29",
-    "What is done, what waits for what, and what can start.",
+    "plan", "The roll-up of the master issue WAZAA#29", "What is done, what waits for what, and what can start."
 )
-GATE = Stop(
-    "gate",
-    "A pull request that is held",
-    "Merge FLUENCE#47, which it waits for, and its check passes.",
-)
+GATE = Stop("gate", "A pull request that is held", "Merge FLUENCE#47, which it waits for, and its check passes.")
 DRAFT = Stop(
-    "draft",
-    "A draft to approve",
-    "It compares a plan with its issues. A thumbs-up adds it to the description.",
+    "draft", "A draft to approve", "It compares a plan with its issues. A thumbs-up adds it to the description."
 )
 DASHBOARD = Stop(
-    "dashboard",
-    "The dashboard",
-    "Forecasts for five plans, and agents at work. Sign in as gerivdb for more.",
+    "dashboard", "The dashboard", "Forecasts for five plans, and agents at work. Sign in as gerivdb for more."
 )
 COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
 NO_GIT = (
@@ -65,9 +55,7 @@ def invitation(stage: DemoRun) -> str:
         f"{path if stage.git else NO_GIT}\n"
         "The issues are invented, and the date is 6 November 2025.\n\n"
         "More to try:\n"
-        + "".join(
-            f"  {stop.title}: {url}/{stop.name}\n    {stop.hint}\n" for stop in (PLAN, GATE, DRAFT)
-        )
+        + "".join(f"  {stop.title}: {url}/{stop.name}\n    {stop.hint}\n" for stop in (PLAN, GATE, DRAFT))
         + f"  {DASHBOARD.title}: {stage.run.dashboard}\n    {DASHBOARD.hint}\n\n"
         f"In another terminal:\n  {'; '.join(f'{ecos} {command}' for command in COMMANDS)}\n"
     )

@@ -71,9 +71,7 @@ class Together:
         self._check_issues()
         self._failures += lab.faults()
         if not self._failures:
-            self.tell(
-                f"All {len(self._issues)} issues are closed, after one request for a change and one merge."
-            )
+            self.tell(f"All {len(self._issues)} issues are closed, after one request for a change and one merge.")
         return tuple(self._failures)
 
     def figures(self) -> dict[str, object]:
@@ -106,26 +104,20 @@ class Together:
         add_submodule(self.lab, self._pinning, self._library)
         pinning = self._name_repository(self._pinning)
         self.lab.profiles[PROFILE]["repositories"] = {pinning: {"setup": list(SETUP_COMMAND)}}
-        self.tell(
-            f"{pinning} pins the private {self._name_repository(self._library)} as a submodule."
-        )
+        self.tell(f"{pinning} pins the private {self._name_repository(self._library)} as a submodule.")
 
     async def _wait_for_pull_requests(self) -> None:
         await self._work_until(lambda: self._list_delivered() >= {*self._issues})
         pulls = self._list_pulls()
         self.tell(f"{len(self._issues)} issues are in {len(pulls)} pull requests.")
         if len(pulls) != len(self._get_default_tips()):
-            self._failures.append(
-                f"there are {len(pulls)} pull requests, not one in each repository"
-            )
+            self._failures.append(f"there are {len(pulls)} pull requests, not one in each repository")
         self._ci.run_jobs()
         for pull in pulls[1:]:
             if self._ci.results[branch_of(pull).head] != "failure":
                 self._failures.append(f"CI of {self._name(pull)} passes without its dependency")
             elif pull.at.repo == self._pinning:
-                self.tell(
-                    f"CI of {self._name(pull)} is red for its old pin. That starts no repair."
-                )
+                self.tell(f"CI of {self._name(pull)} is red for its old pin. That starts no repair.")
             else:
                 self.tell(f"CI of {self._name(pull)} is red, since a dependency is not merged.")
 
@@ -139,10 +131,7 @@ class Together:
     def _is_change_tested(self) -> bool:
         """Tell whether each repository has passed its tests since the change began, and none is due again."""
         asked = [
-            start.at
-            for issue in self._issues
-            for start in self.lab.scripts.starts(issue)[1:]
-            if WISH in start.prompt
+            start.at for issue in self._issues for start in self.lab.scripts.starts(issue)[1:] if WISH in start.prompt
         ]
         if not asked:
             return False
@@ -163,9 +152,7 @@ class Together:
 
     async def _merge(self) -> None:
         self.tell(f"{USER} merges: ecos merge '{PLAN}' --yes")
-        async with self.lab.command(
-            "merge", PLAN, "--yes", tell=lambda line: self.tell(f"  {line}")
-        ) as merging:
+        async with self.lab.command("merge", PLAN, "--yes", tell=lambda line: self.tell(f"  {line}")) as merging:
             await self._work_until(merging.done, skips_waits=not self.watched)
             exit_code, output = merging.result()
         if exit_code:
@@ -184,9 +171,7 @@ class Together:
                 f"{self._name(reviewed)} has moved its pin from {old_pin[:7]} to the merged commit {new_pin[:7]}."
             )
         else:
-            self._failures.append(
-                f"the merge has not moved the pin of {self._name(reviewed)} to the merged commit"
-            )
+            self._failures.append(f"the merge has not moved the pin of {self._name(reviewed)} to the merged commit")
 
     def _check_each_merge(self, tips_before: dict[RepoId, str]) -> None:
         """Test all default branches as they were after each merge. Each has had only that one."""
@@ -249,9 +234,7 @@ class Together:
         store = self.lab.stage.world.store
         return str(store.full_name(store.repositories[repo]))
 
-    async def _work_until(
-        self, condition: Callable[[], object], *, skips_waits: bool = False
-    ) -> None:
+    async def _work_until(self, condition: Callable[[], object], *, skips_waits: bool = False) -> None:
         def is_met() -> object:
             if skips_waits:
                 self.lab.skip(SKIPPED_MILLISECONDS)

@@ -189,8 +189,7 @@ def deliveries(store: Store) -> list[Json]:
             "action": one.action,
             "created_at": one.created_at,
             "attempts": [
-                {"at": tried.at, "status": tried.status, "redelivery": tried.redelivery}
-                for tried in one.attempts
+                {"at": tried.at, "status": tried.status, "redelivery": tried.redelivery} for tried in one.attempts
             ],
         }
         for one in ordered

@@ -53,17 +53,13 @@ class Port:
         known = cache.get(call) if cache is not None else None
         if etag := known.headers["etag"] if known else call.etag:
             headers["if-none-match"] = etag
-        request = Request(
-            call.method, unquote(call.path), dict(call.query), headers, encode(call.body)
-        )
+        request = Request(call.method, unquote(call.path), dict(call.query), headers, encode(call.body))
         answer = self.world.handle(request, now)
         if not isinstance(answer, Answered):
             return NoAnswer(answer.kind, sent=True)
         response = answer.response
         if known is not None and response.status == 304:
-            return replace(
-                known, headers={**known.headers, **response.headers, NOT_MODIFIED_HEADER: "1"}
-            )
+            return replace(known, headers={**known.headers, **response.headers, NOT_MODIFIED_HEADER: "1"})
         outcome = GitHubAnswer(response.status, response.headers, decode(response.body))
         if cache is not None and response.status == 200:
             cache[call] = outcome

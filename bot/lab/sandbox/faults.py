@@ -150,9 +150,7 @@ API_END = Instant(1_836_259_200_000)
 """10 March 2028, which GitHub announces for the version 2022-11-28."""
 
 
-def strike(
-    plan: FaultPlan, request: Request, number: int, now: Instant
-) -> tuple[FaultPlan, Fault | None]:
+def strike(plan: FaultPlan, request: Request, number: int, now: Instant) -> tuple[FaultPlan, Fault | None]:
     """The plan that is left and the fault of this request, if any; ``number`` counts requests."""
     if now < plan.down_until:
         return plan, Status(502)
@@ -181,10 +179,7 @@ def _by_rate(plan: FaultPlan, request: Request, number: int) -> Fault | None:
         (rates.timeout_before, TimeoutBefore()),
     )
     if request.method != "GET":
-        ladder += (
-            (rates.timeout_after, TimeoutAfter()),
-            (rates.late_write, LateWrite(Duration(late))),
-        )
+        ladder += ((rates.timeout_after, TimeoutAfter()), (rates.late_write, LateWrite(Duration(late))))
     if adds_sub_issue(request):
         ladder += ((rates.collision, Collision()),)
     elif request.method == "POST" and request.path.endswith("/comments"):

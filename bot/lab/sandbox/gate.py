@@ -59,9 +59,7 @@ def _repository(call: Call) -> Repository:
     """Raises Refusal: 404 if the repository does not exist or is hidden from the caller, 301 after a rename."""
     name = RepoName(call.args["owner"], call.args["repo"])
     repo = call.store.repository_named(name)
-    seen = isinstance(call.caller, AsApp) or (
-        repo is not None and can_see(call.store, call.caller, repo)
-    )
+    seen = isinstance(call.caller, AsApp) or (repo is not None and can_see(call.store, call.caller, repo))
     if repo is None or not seen:
         raise not_found()
     if repo.block_reason:

@@ -56,10 +56,7 @@ def create(limits: Limits, usage: Usage, now: Instant) -> Usage:
     """Count one more creation. Raises Refusal(403) with ``retry-after`` over the secondary limit."""
     if limits.content_per_minute is None and limits.content_per_hour is None:
         return usage
-    windows = (
-        (limits.content_per_minute, limits.minute),
-        (limits.content_per_hour, limits.hour),
-    )
+    windows = ((limits.content_per_minute, limits.minute), (limits.content_per_hour, limits.hour))
     for most, span in windows:
         within = [when for when in usage.created if now - when < span]
         if most is not None and len(within) >= most:

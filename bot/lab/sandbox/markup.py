@@ -66,9 +66,7 @@ def _words(block: Token) -> Iterator[str]:
 
 @cache
 def _reader() -> MarkdownIt:
-    made = MarkdownIt("commonmark", {"html": True, "breaks": True}).enable(
-        ["table", "strikethrough"]
-    )
+    made = MarkdownIt("commonmark", {"html": True, "breaks": True}).enable(["table", "strikethrough"])
     made.core.ruler.push("references", _references)
     made.core.ruler.before("references", "classes", _classes)
     made.add_render_rule("html_block", _raw)

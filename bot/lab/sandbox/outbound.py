@@ -29,9 +29,7 @@ class Outbound:
     queued: int = 0
     queue: list[tuple[Instant, int, DeliveryId, bool]] = field(default_factory=list)
 
-    def tell(
-        self, store: Store, happening: Happening, now: Instant, plan: FaultPlan
-    ) -> tuple[Store, Happened | None]:
+    def tell(self, store: Store, happening: Happening, now: Instant, plan: FaultPlan) -> tuple[Store, Happened | None]:
         """Queue the webhook of one happening, if the App subscribes to that event."""
         if not happening.heard or not _wants(store.app, happening.event):
             return store, None
@@ -73,17 +71,10 @@ class Outbound:
             sent.append(webhook(store, one, attempt.id, due))
         return store, sent
 
-    def delivered(
-        self, store: Store, sent: Webhook, status: int, now: Instant
-    ) -> tuple[Store, Delivered]:
+    def delivered(self, store: Store, sent: Webhook, status: int, now: Instant) -> tuple[Store, Delivered]:
         one = store.deliveries[sent.guid]
-        attempts = tuple(
-            replace(tried, status=status) if tried.id == sent.attempt else tried
-            for tried in one.attempts
-        )
-        store = replace(
-            store, deliveries=store.deliveries.set(sent.guid, replace(one, attempts=attempts))
-        )
+        attempts = tuple(replace(tried, status=status) if tried.id == sent.attempt else tried for tried in one.attempts)
+        store = replace(store, deliveries=store.deliveries.set(sent.guid, replace(one, attempts=attempts)))
         return store, Delivered(now, sent.guid, sent.attempt, status)
 
     def _attempt(self, store: Store, now: Instant, *, again: bool) -> tuple[Store, Attempt]:

@@ -22,30 +22,12 @@ from bot.lab.sandbox.changes import (
 from bot.lab.sandbox.changes.change import By, Change
 from bot.lab.sandbox.model.branches import NewBranch
 from bot.lab.sandbox.model.commits import Files
-from bot.lab.sandbox.model.records import (
-    CLOSED_AS,
-    Installation,
-    Issue,
-    Repository,
-    StateReason,
-    Target,
-    User,
-)
+from bot.lab.sandbox.model.records import CLOSED_AS, Installation, Issue, Repository, StateReason, Target, User
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
-from bot.vocabulary import (
-    CommentId,
-    Instant,
-    IssueId,
-    IssueRef,
-    ItemKind,
-    Permission,
-    RepoId,
-    RepoName,
-    UserId,
-)
+from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemKind, Permission, RepoId, RepoName, UserId
 
 
 def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: Instant) -> Change:
@@ -78,9 +60,7 @@ def _on_pull(store: Store, user: User, pull: Issue, act: acts.PullAct, now: Inst
     by = By(user.id)
     match act:
         case acts.Push():
-            return (code.rebase if act.rebase else code.push)(
-                store, by, pull, now, contents(act.files)
-            )
+            return (code.rebase if act.rebase else code.push)(store, by, pull, now, contents(act.files))
         case acts.DeleteBranch():
             return branches.delete_head(store, by, pull, now)
         case acts.MarkReady():

@@ -63,9 +63,7 @@ OWN = (
 _EVEN_ARCHIVED = (acts.UnarchiveRepository, acts.DeleteRepository)
 
 
-def allow(
-    store: Store, user: User, repo: Repository, act: type[acts.Act], own: bool = False
-) -> None:
+def allow(store: Store, user: User, repo: Repository, act: type[acts.Act], own: bool = False) -> None:
     """Raises Refusal: 404 for what this person cannot see, 403 for what they may not do."""
     role = role_of(store, user, repo)
     if role is Permission.NONE:

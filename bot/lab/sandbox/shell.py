@@ -210,9 +210,7 @@ class Sandbox:
         self.touched()
 
 
-def create_sandbox(
-    world: World, webhook_url: str | None, journal_path: Path | None, clock: Clock
-) -> Starlette:
+def create_sandbox(world: World, webhook_url: str | None, journal_path: Path | None, clock: Clock) -> Starlette:
     """The ASGI application; its lifespan delivers webhooks. ``app.state.sandbox`` is the Sandbox."""
     box = Sandbox(world, journal_path, clock)
     box.webhook_url = webhook_url

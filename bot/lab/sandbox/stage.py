@@ -11,16 +11,7 @@ from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.story import LAST, StoryAct
 from bot.lab.sandbox.world import World
-from bot.vocabulary import (
-    CommentId,
-    Instant,
-    IssueId,
-    IssueRef,
-    Permission,
-    RepoId,
-    RepoName,
-    Visibility,
-)
+from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, Permission, RepoId, RepoName, Visibility
 
 _REFERENCE = re.compile(r"(?:(?P<owner>[^/#\s]+)/)?(?P<name>[^/#\s]+)#(?P<number>[0-9]+)")
 
@@ -204,11 +195,7 @@ def _issue(store: Store, one: StoryAct, named: Named) -> IssueRef:
 def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
     at, by, given = _issue(store, one, named), one.by, one.fields
     repo, number = at.repo, at.number
-    simple: dict[str, Any] = {
-        "delete": acts.DeleteIssue,
-        "reopen": acts.ReopenIssue,
-        "merge": acts.MergePull,
-    }
+    simple: dict[str, Any] = {"delete": acts.DeleteIssue, "reopen": acts.ReopenIssue, "merge": acts.MergePull}
     made: acts.Act
     match one.verb:
         case "comment":
@@ -219,9 +206,7 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
         case "edit":
             made = acts.EditIssue(by, repo, number, *map(given.get, ("title", "body", "base")))
         case "close":
-            made = acts.CloseIssue(
-                by, repo, number, given.get("completed", True), given.get("reason")
-            )
+            made = acts.CloseIssue(by, repo, number, given.get("completed", True), given.get("reason"))
         case "push":
             made = acts.Push(by, repo, number, given.get("files", {}), given.get("rebase", False))
         case "rerun":
@@ -288,7 +273,6 @@ def newest_of_the_app(store: Store, item: IssueId) -> CommentId | None:
     own = [
         comment.id
         for comment in store.comments_on(item)
-        if comment.author == store.app.user
-        or (comment.author in writers and "<!-- ecos:" in comment.body)
+        if comment.author == store.app.user or (comment.author in writers and "<!-- ecos:" in comment.body)
     ]
     return own[-1] if own else None

@@ -18,10 +18,7 @@ class MissingWorkflowRight:
     right: str
 
     def describe_refusal(self, path: str) -> str:
-        return (
-            f"refusing to allow {self.token_kind} to create or update workflow `{path}` "
-            f"without {self.right}"
-        )
+        return f"refusing to allow {self.token_kind} to create or update workflow `{path}` without {self.right}"
 
 
 def find_missing_workflow_right(store: Store, caller: Caller) -> MissingWorkflowRight | None:

@@ -136,9 +136,7 @@ class World:
 
     def _answer(self, request: Request, now: Instant, number: int, fault: str | None) -> Response:
         who, outcome = self._outcome(request, now, number)
-        did = outcome.redeliver is not None or (
-            outcome.store is not None and outcome.store is not self.store
-        )
+        did = outcome.redeliver is not None or (outcome.store is not None and outcome.store is not self.store)
         effect = outcome.effect if did else None
         self._apply(outcome, now)
         headers = self._common_headers(who, now) | build_scope_headers(self.store, request.headers)
@@ -150,11 +148,7 @@ class World:
         return response
 
     def _note(
-        self,
-        request: Request,
-        now: Instant,
-        number: int,
-        what: tuple[str, int | None, Effect | None, str | None],
+        self, request: Request, now: Instant, number: int, what: tuple[str, int | None, Effect | None, str | None]
     ) -> None:
         self.journal.append(Requested(now, number, request.method, request.path, *what))
 

@@ -130,9 +130,7 @@ class Checks:
             self._begun.add(committed.entry.term)
         self.committed = Index(len(run))
 
-    def started(
-        self, member: RaftMember, head: CommittedHead, rest: Sequence[CommittedEntry]
-    ) -> None:
+    def started(self, member: RaftMember, head: CommittedHead, rest: Sequence[CommittedEntry]) -> None:
         """``rest``: what the disk has after the entries that are agreed on, if it has more."""
         if member.log.committed < head.index:
             raise Violated("monotonic commit", f"{member.me} restarts at {member.log.committed}")
@@ -201,9 +199,7 @@ class Checks:
         if not holds or promised.term < message.term:
             raise Violated("disk before promise", f"{message} is not on disk")
 
-    def applied(
-        self, me: NodeId, after: Index, run: Sequence[CommittedEntry], digest: bytes
-    ) -> None:
+    def applied(self, me: NodeId, after: Index, run: Sequence[CommittedEntry], digest: bytes) -> None:
         """``digest``: the hash of the chain at the end of ``run``."""
         for nth, committed in enumerate(run, after + 1):
             if committed.entry.index != nth:

@@ -75,9 +75,7 @@ class Clients:
         invoked = self._world.timeline.steps
         process.append(batch, partial(self._was_answered, batch, invoked))
 
-    def _was_answered(
-        self, batch: Sequence[Proposal], invoked: int, answer: CallResult | None
-    ) -> None:
+    def _was_answered(self, batch: Sequence[Proposal], invoked: int, answer: CallResult | None) -> None:
         """A refused proposal is not recorded as a call; one with an unknown outcome is."""
         refused = answer is not None and isinstance(answer.error, NotCommitted)
         returned = None if answer is None else self._world.timeline.steps
@@ -98,9 +96,7 @@ class Clients:
                 call = Call[Operation, Operation](register, proposal.key, invoked, known)
                 witness.called(call)
 
-    def _was_read(
-        self, process: Process, register: str, invoked: int, answer: CallResult | None
-    ) -> None:
+    def _was_read(self, process: Process, register: str, invoked: int, answer: CallResult | None) -> None:
         if answer is None or answer.index is None:
             self._world.counts["reads without an answer"] += 1
             return
@@ -109,9 +105,7 @@ class Clients:
             return  # they may return an old value
         returned, witness = self._world.timeline.steps, self._world.witness
         witness.barriers.append(Barrier(invoked, returned, answer.index))
-        witness.called(
-            Call(register, None, invoked, returned, process.machine.values.get(register))
-        )
+        witness.called(Call(register, None, invoked, returned, process.machine.values.get(register)))
 
     def _somebody(self) -> Process | None:
         running = self._group.running

@@ -46,9 +46,7 @@ class Compacting(RaftJournal):
 
     def read_entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
         if after + 1 < self.get_first_index():
-            raise BrokenInvariant(
-                f"entries after {after} are forgotten up to {self.get_first_index()}"
-            )
+            raise BrokenInvariant(f"entries after {after} are forgotten up to {self.get_first_index()}")
         return super().read_entries(after, upto, size)
 
     def build_history_change(self, persist: PersistRequest) -> Change:
@@ -99,14 +97,7 @@ def unpacked(data: bytes) -> Iterator[LogSlot]:
         at += _HEAD.size
         one = decode_proposal(data[at + mark : at + mark + encoded])
         yield LogSlot(
-            Index(index),
-            Term(term),
-            one.kind,
-            one.key,
-            one.payload,
-            Instant(stamp),
-            one.texts,
-            data[at : at + mark],
+            Index(index), Term(term), one.kind, one.key, one.payload, Instant(stamp), one.texts, data[at : at + mark]
         )
         at += mark + encoded
 

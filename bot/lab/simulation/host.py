@@ -152,9 +152,7 @@ class Host(Generic[Runs_co]):
         return stall * self.dice.between(disks.latency // 2, disks.latency * 2)
 
     def started(self, more: str = "") -> None:
-        self._world.trace.note(
-            f"{self.name} starts for the {self.disk.get_vote().starts}. time{more}"
-        )
+        self._world.trace.note(f"{self.name} starts for the {self.disk.get_vote().starts}. time{more}")
         self._world.counts["starts"] += 1
 
     def ended(self, why: str) -> None:

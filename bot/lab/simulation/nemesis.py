@@ -130,9 +130,7 @@ class Nemesis:
             self._world.timeline.after(wait, self._hurry, process)
         if running and self._dice.chance(0.7):
             process = self._dice.choice(running)
-            process.crash_at = self._dice.choice(
-                (Point.VOTED, Point.BEFORE_PROMISES, Point.OPENING)
-            )
+            process.crash_at = self._dice.choice((Point.VOTED, Point.BEFORE_PROMISES, Point.OPENING))
 
     def _hurry(self, process: Program) -> None:
         if not (self._calm or process.ended or process.inbox is not None):
@@ -181,9 +179,7 @@ class Nemesis:
             self._world.network.cut(())
         self._cut = flaps > 0
         if self._cut:
-            self._world.timeline.after(
-                self._soon(self._world.options.timeout), self._flap, ways, flaps
-            )
+            self._world.timeline.after(self._soon(self._world.options.timeout), self._flap, ways, flaps)
         else:
             self._world.trace.note("network whole")
 

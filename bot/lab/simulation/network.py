@@ -97,8 +97,7 @@ class Network:
         wire = self._wire
         dice = Dice(self._dice.bits(), *way)
         loss, duplication, reordering = (
-            int(rate * dice.between(0, _ONE))
-            for rate in (wire.loss, wire.duplication, wire.reordering)
+            int(rate * dice.between(0, _ONE)) for rate in (wire.loss, wire.duplication, wire.reordering)
         )
         self._links[way] = link = _Link(loss, duplication, reordering)
         return link

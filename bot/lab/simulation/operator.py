@@ -6,13 +6,7 @@ It destroys a disk only if every configuration that may be in force keeps its ma
 from collections.abc import Callable
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.membership import (
-    Change,
-    ChangeKind,
-    Configuration,
-    JointTransition,
-    MembershipChange,
-)
+from bot.consensus.raft.membership import Change, ChangeKind, Configuration, JointTransition, MembershipChange
 from bot.errors import UserMistake
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group, Replica
@@ -45,11 +39,7 @@ class Operator:
     def begin(self) -> None:
         load, disks = self._world.options.load, self._world.options.disks
         changes = load.changes or disks.losses * 4  # lost disks are replaced
-        for rate, act in (
-            (changes, self._change),
-            (load.transfers, self._transfer),
-            (disks.losses, self._lose),
-        ):
+        for rate, act in ((changes, self._change), (load.transfers, self._transfer), (disks.losses, self._lose)):
             if rate:
                 mean = int(60 * SECOND / rate)
                 self._world.timeline.after(self._dice.between(0, 2 * mean), self._again, mean, act)

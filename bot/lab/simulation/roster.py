@@ -30,9 +30,7 @@ class Roster:
         agreed = self._world.checks.agreed
         for committed in agreed[self._known :]:
             if committed.entry.kind == MEMBERSHIP_CHANGED:
-                membership: MembershipChanged = codec.from_bytes(
-                    MEMBERSHIP_CHANGED, committed.entry.payload
-                )
+                membership: MembershipChanged = codec.from_bytes(MEMBERSHIP_CHANGED, committed.entry.payload)
                 change = parse_membership_change(membership.change)
                 self._configuration = self._configuration.apply_change(change)
                 self._since.append((committed.entry.index, self._configuration))

@@ -73,8 +73,7 @@ def _wrong(calls: list[RegisterCall]) -> str | None:
 def _crossing(clusters: list[_Cluster]) -> str | None:
     """Two clusters of which neither can come first: each had a call that ended before one of the other began."""
     tied = sorted(
-        (one for one in clusters if one.first_end < one.last_begin),
-        key=lambda one: (one.first_end, one.last_begin),
+        (one for one in clusters if one.first_end < one.last_begin), key=lambda one: (one.first_end, one.last_begin)
     )
     for earlier, later in pairwise(tied):
         if later.first_end < earlier.last_begin:

@@ -12,9 +12,7 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 
 
-async def open_bus(
-    redis_url: str | None, folder: Path, now: Callable[[], Instant] = wall_clock
-) -> Bus:
+async def open_bus(redis_url: str | None, folder: Path, now: Callable[[], Instant] = wall_clock) -> Bus:
     """Open the bus in Redis if ``redis_url`` is given, and otherwise in a SQLite file in ``folder``.
 
     Raises Misconfigured for problems that waiting does not solve. A Redis that is down is reported only when

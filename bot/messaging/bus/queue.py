@@ -94,9 +94,7 @@ class JobQueue:
     Outage.
     """
 
-    def __init__(
-        self, bus: Bus, name: str, now: Callable[[], Instant], limits: QueueLimits = QueueLimits()
-    ) -> None:
+    def __init__(self, bus: Bus, name: str, now: Callable[[], Instant], limits: QueueLimits = QueueLimits()) -> None:
         self._bus = bus
         self._name = name
         self._now = now
@@ -117,18 +115,14 @@ class JobQueue:
         if not await self._update_atomically(add_jobs):
             raise Outage(f"the queue {self._name} is full with {MAX_JOBS} jobs: see `ecos jobs`")
 
-    async def claim(
-        self, worker: str, is_suitable: Callable[[QueuedJob], bool] = lambda _: True
-    ) -> QueuedJob | None:
+    async def claim(self, worker: str, is_suitable: Callable[[QueuedJob], bool] = lambda _: True) -> QueuedJob | None:
         """Lease the most urgent suitable job that may run now to ``worker``, or return None if there is none.
 
         The attempt counts from this moment, since a job may kill its worker.
         """
 
         def lease_next_job(jobs: JobsById) -> QueuedJob | None:
-            ready = sorted(
-                _list_ready_jobs(jobs, self._now()), key=lambda candidate: candidate.priority
-            )
+            ready = sorted(_list_ready_jobs(jobs, self._now()), key=lambda candidate: candidate.priority)
             job = next(filter(is_suitable, ready), None)
             if job is not None:
                 job = jobs[job.id] = replace(
@@ -148,24 +142,18 @@ class JobQueue:
 
     async def fail_attempt(self, lease: str, reason: str) -> QueuedJob | None:
         """Record a failed attempt. The job is retried after a delay, or is dead if it has no attempts left."""
-        return await self._update_leased_job(
-            lease, lambda job: self._mark_failed(job, reason, self._now())
-        )
+        return await self._update_leased_job(lease, lambda job: self._mark_failed(job, reason, self._now()))
 
     async def fail_without_delay(self, lease: str, reason: str) -> QueuedJob | None:
         """Record that the job's worker is gone. The attempt counts, but the next one may start without a delay."""
         return await self._update_leased_job(
-            lease,
-            lambda job: replace(self._mark_failed(job, reason, self._now()), until=Instant(0)),
+            lease, lambda job: replace(self._mark_failed(job, reason, self._now()), until=Instant(0))
         )
 
     async def release(self, lease: str) -> QueuedJob | None:
         """Give a leased job back to the queue, without counting the attempt."""
         return await self._update_leased_job(
-            lease,
-            lambda job: QueuedJob(
-                job.id, job.key, job.priority, attempts=job.attempts - 1, reason=job.reason
-            ),
+            lease, lambda job: QueuedJob(job.id, job.key, job.priority, attempts=job.attempts - 1, reason=job.reason)
         )
 
     async def remove(self, job_id: str) -> None:
@@ -185,9 +173,7 @@ class JobQueue:
     async def list_jobs(self) -> list[QueuedJob]:
         return await self._update_atomically(lambda jobs: [*jobs.values()])
 
-    async def _update_leased_job(
-        self, lease: str, update: Callable[[QueuedJob], QueuedJob]
-    ) -> QueuedJob | None:
+    async def _update_leased_job(self, lease: str, update: Callable[[QueuedJob], QueuedJob]) -> QueuedJob | None:
         """Replace the running job that has ``lease`` by the result of ``update``, and return the new job or None."""
 
         def replace_job(jobs: JobsById) -> QueuedJob | None:
@@ -249,9 +235,7 @@ class JobQueue:
             state=JobState.DEAD if job.attempts >= self.limits.attempts else JobState.WAITING,
             lease="",
             until=Instant(failed_at + delay_ms),
-            reason=" ".join(reason.split())[:MAX_REASON_CHARACTERS]
-            .encode(errors="replace")
-            .decode(),
+            reason=" ".join(reason.split())[:MAX_REASON_CHARACTERS].encode(errors="replace").decode(),
         )
 
 

@@ -13,13 +13,7 @@ from math import ceil
 from time import monotonic
 from typing import Any
 
-from bot.messaging.bus.port import (
-    MAX_BATCH_MESSAGES,
-    MAX_MESSAGE_BYTES,
-    MESSAGE_RETENTION_MS,
-    BusMessage,
-    Delivery,
-)
+from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES, MESSAGE_RETENTION_MS, BusMessage, Delivery
 from bot.messaging.bus.redis_nodes import RedisConnectionPool
 from bot.state.pending import MAX_CLOCK_SKEW
 from bot.system.clock import wall_clock
@@ -129,9 +123,7 @@ class RedisBus:
             return await self.get_last_id(topic) == after
         ids = ("" if after is None else f"={after}", messages[-1].id)
         bodies = (message.body for message in messages)
-        return bool(
-            await self._run_script(_PUBLISH_SCRIPT, _build_topic_keys(topic), *ids, *bodies)
-        )
+        return bool(await self._run_script(_PUBLISH_SCRIPT, _build_topic_keys(topic), *ids, *bodies))
 
     async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
         deadline = monotonic() + wait
@@ -153,10 +145,7 @@ class RedisBus:
             rows = await self._nodes.execute(
                 [topic], (*block_command, "STREAMS", topic, ">"), read_command, wait=seconds_left
             )
-        return [
-            Delivery(position.decode(), body, fault and fault.decode())
-            for position, body, fault in rows
-        ]
+        return [Delivery(position.decode(), body, fault and fault.decode()) for position, body, fault in rows]
 
     async def acknowledge(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
         if deliveries:

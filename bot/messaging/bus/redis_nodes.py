@@ -52,9 +52,7 @@ def parse_redis_url(url: str) -> dict[str, Any]:
         raise Misconfigured(_MALFORMED_URL_MESSAGE)
     allowed_options = _URL_OPTIONS + (_TLS_OPTIONS if parts.scheme == "rediss" else ())
     if parse_qs(parts.query, keep_blank_values=True).keys() - allowed_options:
-        raise Misconfigured(
-            f"ECOS_REDIS_URL has an unknown option: use only {', '.join(allowed_options)}"
-        )
+        raise Misconfigured(f"ECOS_REDIS_URL has an unknown option: use only {', '.join(allowed_options)}")
     if not 0 < options["socket_timeout"] < math.inf:
         raise Misconfigured("ECOS_REDIS_URL: set socket_timeout to a positive number of seconds")
     if options.get("ssl_cert_reqs") not in {None, "none", "optional", "required"}:
@@ -75,11 +73,7 @@ _ERROR_ADVICE = (
         Misconfigured,
         "allow its user the commands and keys of ecos with ACL SETUSER",
     ),
-    (
-        "CERTIFICATE|PEM lib",
-        Misconfigured,
-        "correct the host name, ssl_ca_certs, ssl_certfile or ssl_keyfile",
-    ),
+    ("CERTIFICATE|PEM lib", Misconfigured, "correct the host name, ssl_ca_certs, ssl_certfile or ssl_keyfile"),
     ("^InvalidResponse|unknown command", Misconfigured, "name the host and port of a Redis"),
     ("^OutOfMemory", Outage, "free memory in Redis, or raise its maxmemory"),
     ("WRONGTYPE", Outage, "another program uses the key: delete it, or use another database"),
@@ -121,9 +115,7 @@ class RedisConnectionPool:
         try:
             async with self._translate_errors(keys):
                 with suppress(MovedError):
-                    return await self._send_to_node(
-                        await self._find_primary(keys[0]), commands, wait
-                    )
+                    return await self._send_to_node(await self._find_primary(keys[0]), commands, wait)
                 self._primaries = []
                 return await self._send_to_node(await self._find_primary(keys[0]), commands, wait)
         except Misconfigured as error:
@@ -150,19 +142,13 @@ class RedisConnectionPool:
             raise
         except _REDIS_ERRORS as error:
             await self.close()
-            error_text = (
-                re.split(r", with args| script: \w{40}", str(error))[0] or "no answer in time"
-            )
+            error_text = re.split(r", with args| script: \w{40}", str(error))[0] or "no answer in time"
             error_type, advice = next(
-                row[1:]
-                for row in _ERROR_ADVICE
-                if re.search(row[0], f"{type(error).__name__} {error_text}")
+                row[1:] for row in _ERROR_ADVICE if re.search(row[0], f"{type(error).__name__} {error_text}")
             )
             if password := self._connection_options.get("password"):
                 error_text = error_text.replace(password, "***")
-            keys_note = (
-                f" for {' or '.join(keys)}" if keys and isinstance(error, ResponseError) else ""
-            )
+            keys_note = f" for {' or '.join(keys)}" if keys and isinstance(error, ResponseError) else ""
             raise error_type(
                 f"ECOS_REDIS_URL does not work{keys_note} ({error_text[:200].rstrip('. ')}): {advice}"
             ) from None
@@ -183,9 +169,7 @@ class RedisConnectionPool:
         The known nodes are asked in random order, so that one with an outdated view is not asked each time.
         """
         for name in TLS_FILE_OPTIONS:
-            if name in self._connection_options and not os.access(
-                self._connection_options[name], os.R_OK
-            ):
+            if name in self._connection_options and not os.access(self._connection_options[name], os.R_OK):
                 raise Misconfigured(f"ECOS_REDIS_URL: set {name} to a file that ecos may read")
         *other_nodes, last_node = random.sample([*self._known_nodes], len(self._known_nodes))
         for node in other_nodes:
@@ -204,16 +188,12 @@ class RedisConnectionPool:
         if "_mode:sentinel" in info:
             raise Misconfigured("ECOS_REDIS_URL names a Sentinel: name the primary")
         if "cluster_enabled:1" not in info:
-            await self._send_to_node(
-                node, [["EVAL", "#!lua flags=allow-oom\n", 0]]
-            )  # a replica refuses
+            await self._send_to_node(node, [["EVAL", "#!lua flags=allow-oom\n", 0]])  # a replica refuses
             self._primaries = [(range(REDIS_CLUSTER_HASH_SLOTS), node)]
             return f"Redis {version[1]}"
         asked_host = node[0] if node else self._connection_options.get("host", "localhost")
         shards = {
-            range(first, last + 1): [
-                (host.decode() if host else asked_host, port) for host, port, *_ in nodes
-            ]
+            range(first, last + 1): [(host.decode() if host else asked_host, port) for host, port, *_ in nodes]
             for first, last, *nodes in await self._send_to_node(node, [["CLUSTER", "SLOTS"]])
         }
         if not shards:
@@ -222,9 +202,7 @@ class RedisConnectionPool:
         self._known_nodes = {None, *(member for nodes in shards.values() for member in nodes)}
         return f"Redis {version[1]}, cluster"
 
-    async def _send_to_node(
-        self, node: NodeAddress, commands: Sequence[RedisCommand], wait: float = 0
-    ) -> Any:
+    async def _send_to_node(self, node: NodeAddress, commands: Sequence[RedisCommand], wait: float = 0) -> Any:
         """Send ``commands`` to ``node`` over an idle or a new connection, and return the answer to the last one."""
         idle = self._idle_connections.setdefault(node, [])
         connection = idle.pop() if idle else self._create_connection(node)
@@ -243,10 +221,7 @@ class RedisConnectionPool:
                 await connection.disconnect(nowait=True)
 
     def _create_connection(self, node: NodeAddress) -> Connection:
-        options = self._connection_options | {
-            "socket_timeout": None,
-            "socket_connect_timeout": None,
-        }
+        options = self._connection_options | {"socket_timeout": None, "socket_connect_timeout": None}
         connection_class: type[Connection] = options.pop("connection_class", Connection)
         if node is not None:
             options["host"], options["port"] = node

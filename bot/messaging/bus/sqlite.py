@@ -31,9 +31,7 @@ _SELECT_GROUP_POSITION = "SELECT confirmed FROM groups WHERE topic = ?1 AND name
 _SELECT_NEXT_MESSAGES = f"""SELECT position, body FROM messages WHERE topic = ?1
     AND position > ({_SELECT_GROUP_POSITION}) ORDER BY position LIMIT {MAX_BATCH_MESSAGES}"""  # noqa: S608 no input
 _SELECT_NEWEST_POSITION = "SELECT seq FROM sqlite_sequence"
-_UPDATE_GROUP_POSITION = (
-    "UPDATE groups SET confirmed = max(confirmed, ?) WHERE topic = ? AND name = ?"
-)
+_UPDATE_GROUP_POSITION = "UPDATE groups SET confirmed = max(confirmed, ?) WHERE topic = ? AND name = ?"
 _DELETE_OLD_MESSAGES = """DELETE FROM messages WHERE topic = ?1
     AND position < coalesce((SELECT min(position) FROM messages WHERE topic = ?1 AND at >= ?2), position + 1)
     AND position <= coalesce((SELECT min(confirmed) FROM groups WHERE topic = ?1), position)"""
@@ -51,10 +49,7 @@ def read_consumer_lag(path: Path, now: Instant) -> dict[str, Duration]:
     try:
         with closing(apsw.Connection(str(path), apsw.SQLITE_OPEN_READONLY)) as db:
             db.set_busy_timeout(5_000)
-            return {
-                name: Duration(now - published_at)
-                for name, published_at in db.execute(_SELECT_OLDEST_UNREAD)
-            }
+            return {name: Duration(now - published_at) for name, published_at in db.execute(_SELECT_OLDEST_UNREAD)}
     except apsw.Error as error:
         raise Misconfigured(f"{path} cannot be read ({error}): see `ecos doctor`") from None
 
@@ -83,9 +78,7 @@ class SqliteBus:
                 return False
             now = self._now()
             for message in messages:
-                self._db.execute(
-                    "INSERT INTO messages VALUES (NULL, ?, ?, ?)", topic, now, message.body
-                )
+                self._db.execute("INSERT INTO messages VALUES (NULL, ?, ?, ?)", topic, now, message.body)
             self._db.execute("REPLACE INTO topics VALUES (?, ?)", topic, messages[-1].id)
             newest = self._db.execute(_SELECT_NEWEST_POSITION)
         self._newest_position = newest
@@ -134,9 +127,7 @@ class SqliteBus:
     async def _wait_for_message(self, seconds: float) -> None:
         """Wait until a message is published, for at most ``seconds``. A shared file is polled meanwhile."""
         if self._is_shared and not self._waiting_readers:
-            self._poll_timer = asyncio.get_running_loop().call_later(
-                POLL_INTERVAL_SECONDS, self._poll_for_messages
-            )
+            self._poll_timer = asyncio.get_running_loop().call_later(POLL_INTERVAL_SECONDS, self._poll_for_messages)
         self._waiting_readers += 1
         try:
             await self._published.wait(self._published.notification_count, seconds)
@@ -147,9 +138,7 @@ class SqliteBus:
 
     def _poll_for_messages(self) -> None:
         """Wake the waiting readers if another process has published a message, and schedule the next poll."""
-        self._poll_timer = asyncio.get_running_loop().call_later(
-            POLL_INTERVAL_SECONDS, self._poll_for_messages
-        )
+        self._poll_timer = asyncio.get_running_loop().call_later(POLL_INTERVAL_SECONDS, self._poll_for_messages)
         try:
             newest = self._db.execute(_SELECT_NEWEST_POSITION)
         except Outage:

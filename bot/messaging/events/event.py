@@ -59,7 +59,5 @@ def parse_event_types(names: Iterable[str]) -> frozenset[str]:
     types = frozenset(name.removeprefix(EVENT_TYPE_PREFIX) for name in names)
     if unknown := types.difference(list_event_types()):
         choices = ", ".join(list_event_types())
-        raise UserMistake(
-            f"{quote_for_error(min(unknown))} is no type of event: choose from {choices}"
-        )
+        raise UserMistake(f"{quote_for_error(min(unknown))} is no type of event: choose from {choices}")
     return types

@@ -30,9 +30,7 @@ TIME_SLICE_SECONDS = 0.005
 class EventFeed:
     """Follows the log, derives the events of each entry, and saves them in the store."""
 
-    def __init__(
-        self, history: HistoryReader, store: EventStore, state: Callable[[], State]
-    ) -> None:
+    def __init__(self, history: HistoryReader, store: EventStore, state: Callable[[], State]) -> None:
         self.store = store
         self.state = state
         """Returns the current state of the replica."""
@@ -40,9 +38,7 @@ class EventFeed:
         """Is notified when the store has new records."""
         self.fault: str | None = None
         self._history = history
-        self._buffered_entries: deque[tuple[State, State, Payload | None]] = deque(
-            maxlen=MAX_BUFFERED_ENTRIES
-        )
+        self._buffered_entries: deque[tuple[State, State, Payload | None]] = deque(maxlen=MAX_BUFFERED_ENTRIES)
         self._entry_folded = Notifier()
         self._progress_made = Notifier()
         self._processed_state = State()
@@ -78,9 +74,7 @@ class EventFeed:
         while self._processed_state.applied < target_index:
             if self.fault is not None:
                 raise Outage("ecos cannot store events at present; its log says why")
-            await self._progress_made.wait(
-                self._progress_made.notification_count, SAVE_INTERVAL_SECONDS
-            )
+            await self._progress_made.wait(self._progress_made.notification_count, SAVE_INTERVAL_SECONDS)
 
     async def run(self) -> None:
         """Process new log entries until cancelled. Raises Outage, after which it can be run again."""
@@ -99,8 +93,7 @@ class EventFeed:
             else:
                 has_unsaved_progress = self._saved_index < self._processed_state.applied
                 await self._entry_folded.wait(
-                    self._entry_folded.notification_count,
-                    SAVE_INTERVAL_SECONDS if has_unsaved_progress else None,
+                    self._entry_folded.notification_count, SAVE_INTERVAL_SECONDS if has_unsaved_progress else None
                 )
 
     def save_progress(self) -> None:
@@ -117,9 +110,7 @@ class EventFeed:
             states = (*(before for before, _, _ in self._buffered_entries), self.state())
             matching_state = next((state for state in states if state.applied == saved_index), None)
             if matching_state is None:
-                self._processed_state = await asyncio.to_thread(
-                    recover_state, self._history, saved_index
-                )
+                self._processed_state = await asyncio.to_thread(recover_state, self._history, saved_index)
             else:
                 self._processed_state = matching_state
             self._saved_index = saved_index
@@ -130,17 +121,11 @@ class EventFeed:
         if isinstance(payload, InboxMarkedRead):
             self.store.set_inbox_position(payload.holder, (payload.index, payload.nth))
         step = build_transition(before, after, payload)
-        changes = (
-            [change for source in EVENT_SOURCES.rows for change in source.changes(step)]
-            if step
-            else []
-        )
+        changes = [change for source in EVENT_SOURCES.rows for change in source.changes(step)] if step else []
         if step and changes:
             # The first entry has the random id of a replica, which readers never see.
             secret_key = self._history.read_page(START_INDEX, 1)[0].entry.key.encode()
-            new_records = build_records(
-                step, changes, self._get_cause_time(step), secret_key, self._is_event_id_taken
-            )
+            new_records = build_records(step, changes, self._get_cause_time(step), secret_key, self._is_event_id_taken)
             self.store.add_records(new_records, after.applied)
             self._saved_index = after.applied
             self._saved_at = monotonic()

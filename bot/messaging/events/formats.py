@@ -38,9 +38,7 @@ class EventFormat:
         try:
             return _parse_cloud_event(self.unwrap(json.loads(line)))
         except (ValueError, TypeError, RecursionError) as error:
-            reason = (
-                "it is not JSON" if isinstance(error, json.JSONDecodeError) else str(error)[:200]
-            )
+            reason = "it is not JSON" if isinstance(error, json.JSONDecodeError) else str(error)[:200]
             raise UserMistake(f"no event of ecos: {reason}") from None
 
 
@@ -72,8 +70,8 @@ def _build_cloud_event(event: FeedEvent) -> dict[str, Any]:
 
 def _parse_cloud_event(document: Any) -> FeedEvent:
     match document:
-        case {"specversion": "1.0", "type": str(type_), "time": str(time), "data": {**data}} if (
-            type_.startswith(EVENT_TYPE_PREFIX)
+        case {"specversion": "1.0", "type": str(type_), "time": str(time), "data": {**data}} if type_.startswith(
+            EVENT_TYPE_PREFIX
         ):
             fields = {
                 "id": document.get("id"),
@@ -86,9 +84,7 @@ def _parse_cloud_event(document: Any) -> FeedEvent:
             }
             return from_plain(FeedEvent, fields)
         case _:
-            raise ValueError(
-                f"expected a CloudEvent 1.0 with time, data and a type {EVENT_TYPE_PREFIX}…"
-            )
+            raise ValueError(f"expected a CloudEvent 1.0 with time, data and a type {EVENT_TYPE_PREFIX}…")
 
 
 def _unwrap_notification(document: Any) -> Any:
@@ -117,13 +113,11 @@ CLOUD_EVENTS = EventFormat(lambda event: event, lambda document: document)
 FORMATS = {
     "cloudevents": CLOUD_EVENTS,
     "jsonrpc": EventFormat(
-        lambda event: {"jsonrpc": "2.0", "method": event["type"], "params": event},
-        _unwrap_notification,
+        lambda event: {"jsonrpc": "2.0", "method": event["type"], "params": event}, _unwrap_notification
     ),
     # https://docs.github.com/rest/repos/repos#create-a-repository-dispatch-event
     "github": EventFormat(
-        lambda event: {"event_type": event["type"], "client_payload": {"event": event}},
-        _unwrap_repository_dispatch,
+        lambda event: {"event_type": event["type"], "client_payload": {"event": event}}, _unwrap_repository_dispatch
     ),
 }
 

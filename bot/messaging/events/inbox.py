@@ -33,9 +33,7 @@ _ADVICE_BY_STATUS_OR_TYPE = {
 def get_inbox_name(grant: ApiTokenGrant) -> str:
     """Return the name of the inbox that belongs to ``grant``. Raises UserMistake if such a token has no inbox."""
     if grant == OPERATOR_GRANT or grant.agent:
-        return (
-            ClaimHolder(grant.name, instance=grant.instance) if grant.agent else TERMINAL_HOLDER
-        ).inbox
+        return (ClaimHolder(grant.name, instance=grant.instance) if grant.agent else TERMINAL_HOLDER).inbox
     if grant.user is None:
         raise UserMistake("only the token of an agent or of a user has an inbox")
     return str(ClaimHolder(login=grant.user.login))
@@ -62,20 +60,12 @@ async def read_inbox(
     if has_more:
         await reader.seek(events[MAX_EVENTS_PER_READ - 1].id)
     if after:
-        has_unread_changed = await _peek_next_event(previous_reader) != await _peek_next_event(
-            reader
-        )
+        has_unread_changed = await _peek_next_event(previous_reader) != await _peek_next_event(reader)
     else:
         has_unread_changed = bool(events)
     if has_unread_changed:  # Other members learn the new position from the log.
         with suppress(Outage):  # They may then show these events again.
-            await log.append(
-                [
-                    codec.encode_as_proposal(
-                        InboxMarkedRead(holder, *reader.position), f"inbox:{holder}"
-                    )
-                ]
-            )
+            await log.append([codec.encode_as_proposal(InboxMarkedRead(holder, *reader.position), f"inbox:{holder}")])
     if reader.position != previous_reader.position:
         feed.store.set_inbox_position(holder, reader.position)
     return [*map(summarize_event, events[:MAX_EVENTS_PER_READ])], has_more

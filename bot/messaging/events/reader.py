@@ -63,9 +63,7 @@ class EventReader:
     async def read(self) -> list[FeedEvent]:
         """Return the next events and move past them. The list is empty if there are no more at present."""
         while records := self._load_next_records():
-            events = [
-                event for record in records if (event := await self._build_visible_event(record))
-            ]
+            events = [event for record in records if (event := await self._build_visible_event(record))]
             self.position = records[-1].position
             if events:
                 return events
@@ -83,10 +81,7 @@ class EventReader:
         An offer of work names a worker, and belongs in the inbox of each of that worker's instances.
         """
         is_for_all_instances = self.grant.instance and "worker" in change.data
-        return change.inbox in (
-            self.holder,
-            self.grant.name if is_for_all_instances else self.holder,
-        )
+        return change.inbox in (self.holder, self.grant.name if is_for_all_instances else self.holder)
 
     def _parse_cursor(self, cursor: str) -> EventPosition:
         """Return the position that ``cursor`` names. Raises UserMistake.
@@ -136,7 +131,5 @@ class EventReader:
             return None
         if self.grant.everything:
             return record.build_event(None, self.feed.state())
-        visible = await self.access.filter_visible(
-            self.grant, record.collect_relevant_repositories()
-        )
+        visible = await self.access.filter_visible(self.grant, record.collect_relevant_repositories())
         return record.build_event(visible, self.feed.state())

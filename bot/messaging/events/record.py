@@ -40,9 +40,7 @@ class EventRecord:
         """
         change = self.change
         visible_repos = self.collect_relevant_repositories() if visible is None else visible
-        if not change.required_repos <= visible_repos or not change.unless.isdisjoint(
-            visible_repos
-        ):
+        if not change.required_repos <= visible_repos or not change.unless.isdisjoint(visible_repos):
             return None
         if any(group <= visible_repos for group in change.unless_all):
             return None
@@ -55,22 +53,12 @@ class EventRecord:
         sequence = "{:012}-{:06}".format(*self.position) if visible is None else None
         data = dict(sorted({**change.data, **sums}.items()))
         return FeedEvent(
-            id=self.id,
-            type=change.type,
-            time=self.time,
-            item=item,
-            other=other,
-            data=data,
-            sequence=sequence,
+            id=self.id, type=change.type, time=self.time, item=item, other=other, data=data, sequence=sequence
         )
 
 
 def build_records(
-    step: StateTransition,
-    changes: list[Change],
-    time: Instant,
-    secret_key: bytes,
-    is_taken: Callable[[str], bool],
+    step: StateTransition, changes: list[Change], time: Instant, secret_key: bytes, is_taken: Callable[[str], bool]
 ) -> Iterator[EventRecord]:
     """Yield a record with an unused event id for each of ``changes``.
 
@@ -80,9 +68,7 @@ def build_records(
     for event_number, change in enumerate(changes):
         identity = (change.type, change.item, change.other, change.through, time)
         candidate_ids = (
-            hmac.digest(secret_key, codec.encode_document((identity, attempt)), "sha256").hex()[
-                :EVENT_ID_LENGTH
-            ]
+            hmac.digest(secret_key, codec.encode_document((identity, attempt)), "sha256").hex()[:EVENT_ID_LENGTH]
             for attempt in count()
         )
         yield EventRecord(

@@ -34,9 +34,7 @@ class EventRelay:
     must not publish.
     """
 
-    def __init__(
-        self, reader: EventReader, bus: Bus, confirm_publisher: Callable[[], Awaitable[None]]
-    ) -> None:
+    def __init__(self, reader: EventReader, bus: Bus, confirm_publisher: Callable[[], Awaitable[None]]) -> None:
         self._confirm_publisher = confirm_publisher
         self._reader = reader
         self._bus = bus
@@ -78,12 +76,8 @@ class EventRelay:
         try:
             await self._reader.seek(last_id or CURSOR_BEGINNING)
         except UnknownCursor:
-            if (
-                self._has_published
-            ):  # Two bots on one topic would repeat all their events without end.
-                raise Outage(
-                    "another ecos publishes there: give each its own Redis or database, and restart"
-                ) from None
+            if self._has_published:  # Two bots on one topic would repeat all their events without end.
+                raise Outage("another ecos publishes there: give each its own Redis or database, and restart") from None
             structlog.get_logger().warning(
                 f"{self._topic} ends with an event of another log; all events are published again"
             )

@@ -35,9 +35,7 @@ CREATE TABLE IF NOT EXISTS progress (one INTEGER PRIMARY KEY, idx INTEGER, diges
 CREATE TABLE IF NOT EXISTS inboxes (holder TEXT PRIMARY KEY, idx INTEGER, nth INTEGER) WITHOUT ROWID;
 """
 _SELECT_AFTER = "SELECT record FROM events WHERE (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"
-_SELECT_BEFORE = (
-    "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
-)
+_SELECT_BEFORE = "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
 _SELECT_BY_INBOX = f"""SELECT record FROM events INDEXED BY events_by_inbox
     WHERE {_INBOX_COLUMN} IN (?, ?) AND {_INBOX_COLUMN} IS NOT NULL AND (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"""  # noqa: S608 constants
 _SELECT_BY_REPO_AND_TYPE = f"""SELECT record FROM events WHERE (idx, nth) IN (
@@ -52,9 +50,7 @@ class EventStore:
     def __init__(self, path: Path | None, history: HistoryReader) -> None:
         self._db = LazyDatabase(path, _SCHEMA)
         self._history = history
-        self._read_page_cached = lru_cache(8)(
-            self._read_page
-        )  # most readers ask for the same, newest records
+        self._read_page_cached = lru_cache(8)(self._read_page)  # most readers ask for the same, newest records
 
     def find_resume_index(self) -> Index:
         """Return the index of the log entry up to which the store is complete.
@@ -78,9 +74,7 @@ class EventStore:
             for record in records:
                 row = (*record.position, record.id, json.dumps(to_plain(record)).encode())
                 self._db.execute("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
-            self._db.execute(
-                "REPLACE INTO progress VALUES (1, ?, ?)", upto, self._hash_log_entry(upto)
-            )
+            self._db.execute("REPLACE INTO progress VALUES (1, ?, ?)", upto, self._hash_log_entry(upto))
         self._read_page_cached.cache_clear()
 
     def find_position(self, event_id: str) -> EventPosition | None:
@@ -96,16 +90,12 @@ class EventStore:
         """Return one page of the records before ``position``, the newest first."""
         return self._read_page_cached(_SELECT_BEFORE, position)
 
-    def read_inbox_records(
-        self, after: EventPosition, first_inbox: str, second_inbox: str
-    ) -> list[EventRecord]:
+    def read_inbox_records(self, after: EventPosition, first_inbox: str, second_inbox: str) -> list[EventRecord]:
         """Return one page of the records after ``after`` that are in either inbox, the oldest first.
 
         The query reads no other records.
         """
-        rows = self._db.execute(
-            _SELECT_BY_INBOX, first_inbox, second_inbox, *after, MAX_BATCH_MESSAGES
-        )
+        rows = self._db.execute(_SELECT_BY_INBOX, first_inbox, second_inbox, *after, MAX_BATCH_MESSAGES)
         return [codec.decode_document(EventRecord, row[0]) for row in rows]
 
     def read_matching_before(
@@ -115,9 +105,7 @@ class EventStore:
 
         The newest comes first. The query reads no other records.
         """
-        rows = self._db.execute(
-            _SELECT_BY_REPO_AND_TYPE, json.dumps([*repos]), json.dumps([*types]), *before, limit
-        )
+        rows = self._db.execute(_SELECT_BY_REPO_AND_TYPE, json.dumps([*repos]), json.dumps([*types]), *before, limit)
         return [codec.decode_document(EventRecord, row[0]) for row in rows]
 
     def get_inbox_position(self, holder: str) -> EventPosition:
@@ -134,8 +122,7 @@ class EventStore:
 
     def _read_page(self, sql: str, position: EventPosition) -> tuple[EventRecord, ...]:
         return tuple(
-            codec.decode_document(EventRecord, row[0])
-            for row in self._db.execute(sql, *position, MAX_BATCH_MESSAGES)
+            codec.decode_document(EventRecord, row[0]) for row in self._db.execute(sql, *position, MAX_BATCH_MESSAGES)
         )
 
     def _hash_log_entry(self, index: Index) -> str:
@@ -143,8 +130,6 @@ class EventStore:
         was made from.
         """
         try:
-            return sha256(
-                codec.encode_document((RECORD_FORMAT_VERSION, self._history.get_entry(index)))
-            ).hexdigest()
+            return sha256(codec.encode_document((RECORD_FORMAT_VERSION, self._history.get_entry(index)))).hexdigest()
         except apsw.Error as error:
             raise Outage(f"the ledger cannot be read: {error}") from error

@@ -49,15 +49,11 @@ class JobBoard:
         self.group = group
         self._dispatchers = dispatchers
         self._release_tasks: set[asyncio.Task[None]] = set()
-        self.claim_job = group.register_leader_call(
-            "jobs.take", Take, JobClaimResponse, self._claim_job
-        )
+        self.claim_job = group.register_leader_call("jobs.take", Take, JobClaimResponse, self._claim_job)
         self.report_progress = group.register_leader_call(
             "jobs.report", ReportWithQueue, REPORT_REPLY_TYPE, self._report_progress
         )
-        self.list_jobs = group.register_leader_call(
-            "jobs.list", Nothing, list[JobRow], self._list_jobs
-        )
+        self.list_jobs = group.register_leader_call("jobs.list", Nothing, list[JobRow], self._list_jobs)
         self.retry_job = group.register_leader_call("jobs.retry", str, Nothing, self._retry_job)
         self.drop_job = group.register_leader_call("jobs.drop", str, Nothing, self._drop_job)
 
@@ -72,22 +68,16 @@ class JobBoard:
         try:
             return await asyncio.shield(claim_task)
         except asyncio.CancelledError:
-            release_task = asyncio.create_task(
-                self._release_when_claimed(request.queue, claim_task)
-            )
+            release_task = asyncio.create_task(self._release_when_claimed(request.queue, claim_task))
             self._release_tasks.add(release_task)
             release_task.add_done_callback(self._release_tasks.discard)
             raise
 
-    async def _release_when_claimed(
-        self, queue: str, claim_task: "asyncio.Task[JobClaimResponse]"
-    ) -> None:
+    async def _release_when_claimed(self, queue: str, claim_task: "asyncio.Task[JobClaimResponse]") -> None:
         """Wait for a claim whose worker is gone, and give its job back to the queue."""
         with suppress(EcosError):  # the lease then ends by itself
             if assignment := (await claim_task).assignment:
-                await self.report_progress(
-                    ReportWithQueue(queue, Report(assignment.lease, JobStage.STOPPED))
-                )
+                await self.report_progress(ReportWithQueue(queue, Report(assignment.lease, JobStage.STOPPED)))
 
     async def _claim_job(self, request: Take) -> JobClaimResponse:
         """On the leader, check the worker's version and claim the next job for it."""
@@ -151,9 +141,7 @@ class InProcessJobSource:
         taker = WorkerInfo(worker, remote=False, member=view.peers.me.replica if view else None)
         leader = view and view.leader
         try:
-            return (
-                await self.board.claim_job(Take(self.queue, taker, wait, __version__))
-            ).assignment
+            return (await self.board.claim_job(Take(self.queue, taker, wait, __version__))).assignment
         except (Outage, UserMistake):
             # The dispatcher reports an outage itself. UserMistake: the leader has another version.
             for _ in range(round(RETRY_DELAY_SECONDS / LEADER_POLL_SECONDS)):

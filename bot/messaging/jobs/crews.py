@@ -65,9 +65,7 @@ class _CrewRunHandler:
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
-        return wire.encode_order(
-            wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))
-        ).decode()
+        return wire.encode_order(wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))).decode()
 
     def on_unassigned(self) -> None:
         """Release the job's reserved budget while no worker has the job."""
@@ -117,23 +115,17 @@ class QueuedCrews:
     state: Callable[[], State]
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        handler = _CrewRunHandler(
-            replace(job, done=step_order.select_resumable_steps(job.done, job.brief)), stepped
-        )
+        handler = _CrewRunHandler(replace(job, done=step_order.select_resumable_steps(job.done, job.brief)), stepped)
         if step_order.has_steps_left(handler.job.done, job.brief):
             priority = queue.JobPriority.LOW if job.automatic else queue.JobPriority.HIGH
-            queued_job = queue.QueuedJob(
-                job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority
-            )
+            queued_job = queue.QueuedJob(job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority)
             await self.dispatcher.submit_and_wait(queued_job, handler)
         if handler.model == "":  # the worker has no model, so steps of others do not count either
             return step_order.build_crew_result((), job.brief, None, None)
         if step_order.has_steps_left(handler.job.done, job.brief) and handler.fault is None:
             handler.trouble = "the crew's job was dropped"
             handler.fault = CrewFault.BROKEN
-        finished = step_order.build_crew_result(
-            handler.job.done, job.brief, handler.trouble, handler.fault
-        )
+        finished = step_order.build_crew_result(handler.job.done, job.brief, handler.trouble, handler.fault)
         return replace(finished, model=to_plain_line(handler.model or "", MAX_QUOTATION_CHARS))
 
     async def close(self) -> None:
@@ -164,11 +156,7 @@ def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
             output = _CrewProgress(steps, asked=next(questions), question=question)
             return await progress(to_plain(output)) or ""
 
-        finished = await crews.run(
-            replace(order.job, book=book_cost, ask=ask_question), report_step
-        )
-        return to_plain(
-            _CrewProgress(steps, finished.trouble, finished.fault, model=finished.model)
-        )
+        finished = await crews.run(replace(order.job, book=book_cost, ask=ask_question), report_step)
+        return to_plain(_CrewProgress(steps, finished.trouble, finished.fault, model=finished.model))
 
     return perform_crew_job

@@ -116,9 +116,7 @@ class JobDispatcher:
     def on_member_lost(self, member: ReplicaId) -> None:
         """Free the jobs of a member that is gone, so that other workers get them."""
         self._idle_until = {
-            taker: idle_until
-            for taker, idle_until in self._idle_until.items()
-            if taker.member != member
+            taker: idle_until for taker, idle_until in self._idle_until.items() if taker.member != member
         }
         for pending in self._pending_jobs.values():
             if pending.member == member and pending.lease is not None:
@@ -138,9 +136,7 @@ class JobDispatcher:
             self._idle_until[taker] = monotonic() + IDLE_GRACE_SECONDS
         return assignment
 
-    async def _wait_for_assignment(
-        self, taker: WorkerInfo, deadline: float
-    ) -> JobAssignment | None:
+    async def _wait_for_assignment(self, taker: WorkerInfo, deadline: float) -> JobAssignment | None:
         while not self._closed:
             if not self._group.is_leader:
                 raise Outage(LEADER_CHANGE_MESSAGE)
@@ -151,8 +147,7 @@ class JobDispatcher:
             if seconds_left <= 0:
                 return None
             await self._changed.wait(
-                seen_notifications,
-                min(seconds_left, POLL_INTERVAL_SECONDS) if self._pending_jobs else seconds_left,
+                seen_notifications, min(seconds_left, POLL_INTERVAL_SECONDS) if self._pending_jobs else seconds_left
             )
         raise Outage("ecos stops")
 
@@ -162,12 +157,7 @@ class JobDispatcher:
         Returns whether the worker should go on, or a text that answers a question in its output.
         """
         pending = next(
-            (
-                candidate
-                for candidate in self._pending_jobs.values()
-                if candidate.lease == report.lease
-            ),
-            None,
+            (candidate for candidate in self._pending_jobs.values() if candidate.lease == report.lease), None
         )
         if pending is None:
             return False
@@ -190,9 +180,7 @@ class JobDispatcher:
                 with suppress(Outage):  # `run` reports the outage, and removes the job later.
                     await self._queue.remove(pending.job.id)
             case JobStage.FAILED:
-                await self._queue.fail_attempt(
-                    report.lease, reason.encode(errors="replace").decode()
-                )
+                await self._queue.fail_attempt(report.lease, reason.encode(errors="replace").decode())
             case JobStage.STOPPED:
                 await self._queue.release(report.lease)
         if pending.lease == report.lease:
@@ -231,9 +219,7 @@ class JobDispatcher:
             await self._reconcile_queue()
             job = await self._queue.claim(
                 taker.name,
-                lambda candidate: is_best_worker(
-                    candidate, taker, self._list_free_workers(), self.cached_jobs
-                ),
+                lambda candidate: is_best_worker(candidate, taker, self._list_free_workers(), self.cached_jobs),
             )
             if job is None or (pending := self._pending_jobs.get(job.id)) is None:
                 return None
@@ -257,9 +243,7 @@ class JobDispatcher:
             raise Outage(LEADER_CHANGE_MESSAGE)
         kept_ids = set()
         jobs = await self._queue.list_jobs()
-        if {(job.id, job.lease) for job in jobs} != {
-            (job.id, job.lease) for job in self.cached_jobs
-        }:
+        if {(job.id, job.lease) for job in jobs} != {(job.id, job.lease) for job in self.cached_jobs}:
             await self._group.confirm_leadership()  # a new leader may have changed it
         for job in jobs:
             pending = self._pending_jobs.get(job.id)
@@ -273,14 +257,10 @@ class JobDispatcher:
                 warning = f"job {job.id} for {job.key} failed {job.attempts} times: see `ecos jobs`"
                 structlog.get_logger().warning(warning)
             elif pending and pending.lost == job.lease:
-                await self._queue.fail_without_delay(
-                    job.lease, f"the connection to {job.worker} was lost"
-                )
+                await self._queue.fail_without_delay(job.lease, f"the connection to {job.worker} was lost")
             elif job.state is JobState.RUNNING and pending and pending.lease != job.lease:
                 await self._queue.release(job.lease)
-        missing = [
-            pending.job for pending in self._pending_jobs.values() if pending.job.id not in kept_ids
-        ]
+        missing = [pending.job for pending in self._pending_jobs.values() if pending.job.id not in kept_ids]
         # Jobs that do not fit are added later, when there is room.
         await self._queue.put(*missing[: MAX_JOBS - len(kept_ids)])
         self.cached_jobs = await self._queue.list_jobs()

@@ -64,9 +64,7 @@ class _PageJobHandler:
 class QueuedPages:
     """Implements ``GitHub``: calls for a large import go through the job queue, and all others directly to GitHub."""
 
-    def __init__(
-        self, github: GitHub, api: str, dispatcher: JobDispatcher, now: Callable[[], Instant]
-    ) -> None:
+    def __init__(self, github: GitHub, api: str, dispatcher: JobDispatcher, now: Callable[[], Instant]) -> None:
         self.api = api
         self._github = github
         self._dispatcher = dispatcher
@@ -77,18 +75,13 @@ class QueuedPages:
         if call.imports is None:
             return await self._github.send(call)
         page = _PageJobHandler(self, call, call.imports)
-        job_id = sha256(
-            codec.encode_document((call.installation, call.path, call.query))
-        ).hexdigest()[:12]
+        job_id = sha256(codec.encode_document((call.installation, call.path, call.query))).hexdigest()[:12]
         try:
             await wait_for(
-                self._dispatcher.submit_and_wait(QueuedJob(job_id, str(call.imports)), page),
-                WORKER_TIMEOUT_SECONDS,
+                self._dispatcher.submit_and_wait(QueuedJob(job_id, str(call.imports)), page), WORKER_TIMEOUT_SECONDS
             )
         except TimeoutError:
-            structlog.get_logger().warning(
-                f"no worker brought a page of {call.imports}, so ecos reads it"
-            )
+            structlog.get_logger().warning(f"no worker brought a page of {call.imports}, so ecos reads it")
         return page.outcome or await self._github.send(call)
 
     async def perform_page_job(self, call: Any, progress: ProgressCallback) -> Outcome | None:
@@ -101,9 +94,7 @@ class QueuedPages:
         outcome = await self._github.send(from_plain(Call, call))
         return outcome if isinstance(outcome, GitHubAnswer) and outcome.status == 200 else None
 
-    async def fetch_read_token(
-        self, installation: InstallationId | None, repository: RepoName
-    ) -> str | None:
+    async def fetch_read_token(self, installation: InstallationId | None, repository: RepoName) -> str | None:
         """Return a token that reads the issues and pull requests of ``repository``, or None if GitHub gives none.
 
         Only the last token of an installation is cached, since an installation imports one repository at a
@@ -122,9 +113,7 @@ class QueuedPages:
                 return None
 
 
-def build_page_performer(
-    connect: Callable[[str, str], AbstractAsyncContextManager[GitHub]],
-) -> JobPerformer:
+def build_page_performer(connect: Callable[[str, str], AbstractAsyncContextManager[GitHub]]) -> JobPerformer:
     """Return the function with which a worker on another machine fetches a page.
 
     ``connect`` takes the address of GitHub's API and a token.

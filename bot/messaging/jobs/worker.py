@@ -143,11 +143,7 @@ class JobWorker:
                 try:
                     if not (reply := await self.source.report(sent_report)):
                         was_taken_back = sent_report.stage is JobStage.WORKING
-                        return (
-                            "taken back"
-                            if was_taken_back
-                            else f"{sent_report.stage} {sent_report.reason}".strip()
-                        )
+                        return "taken back" if was_taken_back else f"{sent_report.stage} {sent_report.reason}".strip()
                     seen_notifications = notifications
                     _resolve_delivered_updates(unsent_updates, update_count, reply)
                 except Outage as outage:
@@ -171,9 +167,7 @@ class JobWorker:
     ) -> None:
         """Carry out the job, and put its output or its failure into the report."""
         try:
-            output = await self.perform(
-                assignment.input, lambda partial_output: update_report(output=partial_output)
-            )
+            output = await self.perform(assignment.input, lambda partial_output: update_report(output=partial_output))
         except Misconfigured:  # not the fault of the job
             update_report(stage=JobStage.STOPPED)
             raise
@@ -184,9 +178,7 @@ class JobWorker:
             update_report(stage=JobStage.DONE, output=output)
 
 
-def _resolve_delivered_updates(
-    updates: list["asyncio.Future[str | None]"], count: int, reply: ReportReply
-) -> None:
+def _resolve_delivered_updates(updates: list["asyncio.Future[str | None]"], count: int, reply: ReportReply) -> None:
     """Resolve and remove the first ``count`` futures of ``updates``, whose changes have reached the bot."""
     for update in updates[:count]:
         if not update.cancelled():

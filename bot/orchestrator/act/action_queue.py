@@ -15,12 +15,7 @@ from operator import itemgetter
 from bot.frozen import dataclass, field
 from bot.orchestrator.act.write_kind import WritePriority
 from bot.orchestrator.act.write_table import get_write_kind, index_write_kinds
-from bot.record.action import (
-    ActionId,
-    ActionKind,
-    DesiredStateAction,
-    get_action_kind,
-)
+from bot.record.action import ActionId, ActionKind, DesiredStateAction, get_action_kind
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
@@ -53,9 +48,7 @@ class ActionQueue:
     skipped lazily.
     """
 
-    def __init__(
-        self, state: Callable[[], State], max_running: int, is_held: IsHeld = lambda _: False
-    ) -> None:
+    def __init__(self, state: Callable[[], State], max_running: int, is_held: IsHeld = lambda _: False) -> None:
         self._is_held = is_held
         self._state = state
         self._max_running = max_running
@@ -69,13 +62,7 @@ class ActionQueue:
 
     def rebuild(self) -> None:
         """Rebuild the queue from the outbox, with nothing running."""
-        for table in (
-            self._actions_by_target,
-            self._target_of,
-            self._groups,
-            self._running,
-            self._set_aside_actions,
-        ):
+        for table in (self._actions_by_target, self._target_of, self._groups, self._running, self._set_aside_actions):
             table.clear()
         self._scheduled.clear()
         self._now = Instant(0)
@@ -200,14 +187,9 @@ class ActionQueue:
             installation, kind = key
             max_running = 1 if group.shut or index_write_kinds()[kind].serial else self._max_running
             waits_for_checks = (
-                installation in installations_with_checks
-                and index_write_kinds()[kind].urgency is WritePriority.KEPT
+                installation in installations_with_checks and index_write_kinds()[kind].urgency is WritePriority.KEPT
             )
-            if (
-                group.in_hand < max_running
-                and not waits_for_checks
-                and not is_suspended(installation)
-            ):
+            if group.in_hand < max_running and not waits_for_checks and not is_suspended(installation):
                 for repo in [*group.ready]:
                     if not (issubclass(kind[0], DesiredStateAction) and self._is_held(repo)):
                         yield group, repo
@@ -233,9 +215,7 @@ class ActionQueue:
     def _get_or_create_group(self, pending: PendingAction) -> _ActionGroup:
         repository = self._state().repositories.get(pending.action.item.repo)
         installation = repository.installation if repository is not None else None
-        return self._groups.setdefault(
-            (installation, get_action_kind(pending.action)), _ActionGroup()
-        )
+        return self._groups.setdefault((installation, get_action_kind(pending.action)), _ActionGroup())
 
     def _peek_next_entry(self, group: _ActionGroup, repo: RepoId) -> QueueEntry | None:
         """Return the group's most urgent entry for ``repo``, after discarding those that can no longer run."""

@@ -75,12 +75,8 @@ class ActionRun:
                 raise WriteDelayed(ready_at)
             await context.scheduler.sleep_until(ready_at)
             self._raise_if_superseded()
-            if not all(
-                may_readers_know(context.state, repo, task.action.item.repo) for repo in task.names
-            ):
-                raise WriteDelayed(
-                    context.now
-                )  # the text names something that was hidden meanwhile
+            if not all(may_readers_know(context.state, repo, task.action.item.repo) for repo in task.names):
+                raise WriteDelayed(context.now)  # the text names something that was hidden meanwhile
         await self.log_start(content=creates_content(call))
 
     async def log_start(self, *, content: bool) -> None:

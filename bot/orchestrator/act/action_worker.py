@@ -12,13 +12,7 @@ from typing import TypeGuard, assert_never
 
 from bot.errors import Outage
 from bot.github.reader import BLOCKED_MESSAGE
-from bot.github.writes.task import (
-    FinalCheckResult,
-    GivenUp,
-    WritePerformed,
-    WritePostponed,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, GivenUp, WritePerformed, WritePostponed, WriteTask
 from bot.log.errors import Stopped
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import (
@@ -29,17 +23,8 @@ from bot.orchestrator.act.action_run import (
     perform_task,
     settle_task,
 )
-from bot.orchestrator.act.refusal_retry import (
-    build_refusal,
-    build_skipped_outcome,
-    is_still_refused,
-)
-from bot.orchestrator.act.task_builder import (
-    LEFT_TO_RIVAL,
-    build_task,
-    compute_earliest_write_time,
-    render_task,
-)
+from bot.orchestrator.act.refusal_retry import build_refusal, build_skipped_outcome, is_still_refused
+from bot.orchestrator.act.task_builder import LEFT_TO_RIVAL, build_task, compute_earliest_write_time, render_task
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.correction import is_obsolete_reply
@@ -50,12 +35,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import index_renderers_by_type
 from bot.orchestrator.sync.import_worker import ImportWorker
 from bot.record.action import Action, ActionId, ActionKind, Reply, get_action_kind, make_action_id
-from bot.record.fact import (
-    RepositoryAccessChanged,
-    RepositoryObserved,
-    RepositoryRemoved,
-    ThreadMuteChanged,
-)
+from bot.record.fact import RepositoryAccessChanged, RepositoryObserved, RepositoryRemoved, ThreadMuteChanged
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.message import Message
 from bot.record.payload import Decided, Done, Failed, PermanentWriteRefusal, Received
@@ -86,9 +66,7 @@ class ActionWorker:
         self._context = context
         self._dependencies = dependencies
         self._on_repository_lost = on_repository_lost
-        self._queue = ActionQueue(
-            lambda: context.state, context.limits.acting, self._should_hold_refreshes
-        )
+        self._queue = ActionQueue(lambda: context.state, context.limits.acting, self._should_hold_refreshes)
         self._import_worker = import_worker
         self._wake_signal = WakeSignal(context.scheduler)
         self._warned: set[tuple[ActionKind, str]] = set()
@@ -114,11 +92,7 @@ class ActionWorker:
                     await self._context.scheduler.yield_control()
                 hold_ends = filter(None, [self._context.freshness.find_end_of_hold()])
                 wake_at = min(
-                    (
-                        *self._queue.list_wake_times(),
-                        *self._import_worker.list_stall_deadlines(),
-                        *hold_ends,
-                    ),
+                    (*self._queue.list_wake_times(), *self._import_worker.list_stall_deadlines(), *hold_ends),
                     default=None,
                 )
             await contact.wait_or_reconnect(self._wake_signal, wake_at)
@@ -156,9 +130,7 @@ class ActionWorker:
 
     def _should_hold_refreshes(self, repo: RepoId) -> bool:
         """Return whether the refreshes in ``repo`` must wait, because ecos is catching up or is importing it."""
-        return bool(
-            self._context.freshness.find_end_of_hold()
-        ) or self._import_worker.should_delay_refresh(repo)
+        return bool(self._context.freshness.find_end_of_hold()) or self._import_worker.should_delay_refresh(repo)
 
     async def _run_action(self, action: ActionId, own_user: UserId) -> None:
         """Run one action that is due, and log how it ended."""
@@ -198,13 +170,8 @@ class ActionWorker:
             return
         if action.item.repo not in context.state.repositories:
             return
-        if (
-            pending.settle_at is not None
-            or compute_earliest_write_time(action, context) <= context.now
-        ):
-            await context.check_readers(
-                item.repo for item in (action.item, *action.affected_threads)
-            )
+        if pending.settle_at is not None or compute_earliest_write_time(action, context) <= context.now:
+            await context.check_readers(item.repo for item in (action.item, *action.affected_threads))
 
     async def _load_render_inputs(self, action: Action) -> dict[Message, object]:
         """Load the sessions that a reply shows and run its searches, and return the results by message.
@@ -225,20 +192,12 @@ class ActionWorker:
             repository = context.state.repositories.get(action.item.repo)
             if renderer.search and repository and message not in inputs:
                 read_text = context.history.get_text  # the cache of texts is not thread-safe
-                audience = Audience(
-                    context.state, read_text, context.pages, repository.snapshot, context.now
-                )
-                inputs[message] = await context.run_in_thread(
-                    partial(renderer.search, message, audience)
-                )
+                audience = Audience(context.state, read_text, context.pages, repository.snapshot, context.now)
+                inputs[message] = await context.run_in_thread(partial(renderer.search, message, audience))
         return inputs
 
     async def _prepare_task(
-        self,
-        action: ActionId,
-        pending: PendingAction,
-        own_user: UserId,
-        inputs: Mapping[Message, object],
+        self, action: ActionId, pending: PendingAction, own_user: UserId, inputs: Mapping[Message, object]
     ) -> WriteTask | Instant | ActionOutcome:
         """Return the task to perform with its text, or the time to try again, or the outcome if no call is needed."""
         context = self._context
@@ -250,9 +209,7 @@ class ActionWorker:
         due_at = pending.get_due_time(context.now)
         if not settling:
             due_at = max(
-                due_at,
-                compute_earliest_repeat_time(task),
-                compute_earliest_write_time(pending.action, context),
+                due_at, compute_earliest_repeat_time(task), compute_earliest_write_time(pending.action, context)
             )
         if due_at > context.now:
             return due_at
@@ -285,11 +242,7 @@ class ActionWorker:
         awake_since = context.active_since
         try:
             outcome = await settle_task(task) if settling else await perform_task(task)
-            if (
-                isinstance(outcome, WritePerformed)
-                and _may_have_unlogged_attempt(task)
-                and not run.began
-            ):
+            if isinstance(outcome, WritePerformed) and _may_have_unlogged_attempt(task) and not run.began:
                 await run.log_start(content=False)
         except WriteDelayed as delay:
             self._queue.throttle_group(task.id, delay.until)
@@ -304,14 +257,8 @@ class ActionWorker:
             outcome = GivenUp(_describe_bug(error), run.began)
             refused = None
         else:
-            if (
-                isinstance(outcome, GivenUp)
-                and outcome.status is None
-                and context.active_since > awake_since
-            ):
-                outcome = WritePostponed(
-                    outcome.reason, context.now, outcome.uncertain
-                )  # the machine slept meanwhile
+            if isinstance(outcome, GivenUp) and outcome.status is None and context.active_since > awake_since:
+                outcome = WritePostponed(outcome.reason, context.now, outcome.uncertain)  # the machine slept meanwhile
             refused = None if settling else _extract_refusal(task, state_before, outcome)
         await self._log_outcome(task.id, pending, outcome, refused)
         if isinstance(task.action, Reply):
@@ -326,20 +273,14 @@ class ActionWorker:
             await self._context.propose(Received(ItemRefreshSweepDue((item,))), f"told:{task.id}")
 
     async def _log_outcome(
-        self,
-        action: ActionId,
-        pending: PendingAction,
-        outcome: ActionOutcome,
-        refused: PermanentWriteRefusal | None,
+        self, action: ActionId, pending: PendingAction, outcome: ActionOutcome, refused: PermanentWriteRefusal | None
     ) -> None:
         """Log how the action ended. It counts as running until that is committed."""
         context = self._context
         if _may_have_moved(outcome, pending, context):
             self._on_repository_lost()
             retry_at = Instant(context.now + context.limits.renamed)
-            outcome = WritePostponed(
-                "404: its repository may have moved", retry_at, outcome.uncertain
-            )
+            outcome = WritePostponed("404: its repository may have moved", retry_at, outcome.uncertain)
             refused = None
         if isinstance(outcome, GivenUp) and outcome.reason != LEFT_TO_RIVAL:
             self._warn_once(action, pending, outcome.reason, context.warn)
@@ -353,9 +294,7 @@ class ActionWorker:
         with context.locks.hold_keys(evolve.predict_written_keys(context.state, entry)):
             await context.propose(entry, pending.cause)
 
-    def _warn_once(
-        self, action: ActionId, pending: PendingAction, reason: str, warn: Callable[[str], None]
-    ) -> None:
+    def _warn_once(self, action: ActionId, pending: PendingAction, reason: str, warn: Callable[[str], None]) -> None:
         """Warn only once for each kind of action and reason, since a feature that a GitHub server lacks fails
         each time.
         """
@@ -370,9 +309,7 @@ def _may_have_unlogged_attempt(task: WriteTask) -> bool:
     return task.tries.unlogged is not None and not task.tries.count
 
 
-def _may_have_moved(
-    outcome: ActionOutcome, pending: PendingAction, context: WorkerContext
-) -> TypeGuard[GivenUp]:
+def _may_have_moved(outcome: ActionOutcome, pending: PendingAction, context: WorkerContext) -> TypeGuard[GivenUp]:
     """Return whether a 404 may mean that the repository has moved, so that the action should be retried.
 
     That is so for the first attempt of a reply, and for any write if a user's token may have lost access.
@@ -384,9 +321,7 @@ def _may_have_moved(
         return False
     if not context.as_user:
         return isinstance(pending.action, Reply) and not pending.postponed
-    is_failing = any(
-        repo in context.contact.poll_failures for repo in pending.action.required_repositories
-    )
+    is_failing = any(repo in context.contact.poll_failures for repo in pending.action.required_repositories)
     return not pending.postponed or is_failing or is_action_out_of_reach(pending, context.state)
 
 
@@ -395,9 +330,7 @@ def _describe_bug(error: Exception) -> str:
     return f"{type(error).__name__} on the way to the write; that is a mistake in ecos"
 
 
-def _extract_refusal(
-    task: WriteTask, state: State, outcome: ActionOutcome
-) -> PermanentWriteRefusal | None:
+def _extract_refusal(task: WriteTask, state: State, outcome: ActionOutcome) -> PermanentWriteRefusal | None:
     """Return the record of the refusal if ``outcome`` is one that GitHub would repeat, or else ``None``."""
     match outcome:
         case GivenUp(status=int(status)) | WritePerformed(status, refused=True):

@@ -12,12 +12,7 @@ from bot.github.writes.single_call import (
     skip_if_no_call_planned,
 )
 from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action

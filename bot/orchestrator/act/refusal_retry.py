@@ -39,9 +39,7 @@ def build_skipped_outcome(task: WriteTask) -> WritePerformed | GivenUp:
     """Return the outcome of a task that is skipped without a call, since GitHub would still refuse it."""
     if get_write_kind(task.action).grounds is not None:
         return WritePerformed(status=0, as_of=task.as_of, already=True)
-    return GivenUp(
-        "GitHub refused it, and nothing that this may depend on has changed", uncertain=False
-    )
+    return GivenUp("GitHub refused it, and nothing that this may depend on has changed", uncertain=False)
 
 
 def _hash_refusal_grounds(task: WriteTask, state: State, status: int) -> str:

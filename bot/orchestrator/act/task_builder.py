@@ -14,13 +14,7 @@ from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import find_time_if_before_term, get_entry_time
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import (
-    Action,
-    ActionId,
-    DesiredStateAction,
-    RefreshItemAspect,
-    Reply,
-)
+from bot.record.action import Action, ActionId, DesiredStateAction, RefreshItemAspect, Reply
 from bot.record.message import Message
 from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.silence import get_silence_end
@@ -43,9 +37,7 @@ RIGHTS_TIMEOUT_AFTER_RESTART = 10 * MINUTE
 LEFT_TO_RIVAL = "it is left to another installation of ecos"
 
 
-def build_task(
-    action: ActionId, pending: PendingAction, own_user: UserId, context: WorkerContext
-) -> WriteTask | str:
+def build_task(action: ActionId, pending: PendingAction, own_user: UserId, context: WorkerContext) -> WriteTask | str:
     """Return the task for an action, still without its text, or a string that says why it cannot be done."""
     state = context.state
     repository = state.repositories.get(pending.action.item.repo)
@@ -64,9 +56,7 @@ def build_task(
         as_of=state.applied,
         comment=pending.comment,
         names=pending.names,
-        tries=_summarize_attempts(
-            pending, context, state.get_installation_active_since(repository.installation)
-        ),
+        tries=_summarize_attempts(pending, context, state.get_installation_active_since(repository.installation)),
         timeouts=context.limits.timeouts,
     )
 
@@ -78,17 +68,11 @@ def compute_earliest_write_time(action: Action, context: WorkerContext) -> Insta
     merging may depend on them. Nothing waits for a mute after `ecos leave`.
     """
     write_kind = get_write_kind(action)
-    obeys_mute = (
-        isinstance(action, DesiredStateAction) and write_kind.urgency is not WritePriority.GATE
-    )
+    obeys_mute = isinstance(action, DesiredStateAction) and write_kind.urgency is not WritePriority.GATE
     threads_to_check = (
-        action.affected_threads
-        if obeys_mute and not is_stopped_by_operator(action.item.repo, context.state)
-        else ()
+        action.affected_threads if obeys_mute and not is_stopped_by_operator(action.item.repo, context.state) else ()
     )
-    is_held = _is_waiting_for_rights(context) or (
-        context.is_upgrading and isinstance(action, DesiredStateAction)
-    )
+    is_held = _is_waiting_for_rights(context) or (context.is_upgrading and isinstance(action, DesiredStateAction))
     return max(
         write_kind.rested(action, context),
         *(get_silence_end(thread, context.state) for thread in threads_to_check),
@@ -103,14 +87,10 @@ def _is_waiting_for_rights(context: WorkerContext) -> bool:
     if not import_indexes:
         return False
     began_at = get_entry_time(context.history, max(import_indexes))
-    return context.now < max(
-        began_at + RIGHTS_TIMEOUT, context.active_since + RIGHTS_TIMEOUT_AFTER_RESTART
-    )
+    return context.now < max(began_at + RIGHTS_TIMEOUT, context.active_since + RIGHTS_TIMEOUT_AFTER_RESTART)
 
 
-async def render_task(
-    task: WriteTask, context: WorkerContext, inputs: Mapping[Message, object]
-) -> WriteTask | None:
+async def render_task(task: WriteTask, context: WorkerContext, inputs: Mapping[Message, object]) -> WriteTask | None:
     """Return ``task`` with the text to write now, and with the repositories and titles that the text shows.
 
     Return ``None`` if it must be rendered again, since what may be shown changed meanwhile.
@@ -118,20 +98,12 @@ async def render_task(
     state = context.state
     item = task.action.item
     repository = state.repositories[item.repo].snapshot
-    audience = Audience(
-        state, context.words, context.pages, repository, context.now, prepared=inputs
-    )
+    audience = Audience(state, context.words, context.pages, repository, context.now, prepared=inputs)
     if not (isinstance(task.action, RefreshItemAspect) and context.is_slow_to_render(item)):
         return _render_for_audience(task, audience)
-    rendered = await context.render_in_thread(
-        lambda words: _render_for_audience(task, replace(audience, words=words))
-    )
+    rendered = await context.render_in_thread(lambda words: _render_for_audience(task, replace(audience, words=words)))
     if not all(
-        map(
-            is_,
-            get_state_parts_affecting_all_items(state),
-            get_state_parts_affecting_all_items(context.state),
-        )
+        map(is_, get_state_parts_affecting_all_items(state), get_state_parts_affecting_all_items(context.state))
     ):
         return None
     context.rendered_at[task.action] = context.now
@@ -143,9 +115,7 @@ def _render_for_audience(task: WriteTask, audience: Audience) -> WriteTask:
     prepared = get_write_kind(task.action).worded(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
     return replace(
-        prepared,
-        names=tuple(sorted(audience.named - {task.action.item.repo})),
-        titles=tuple(sorted(titles)),
+        prepared, names=tuple(sorted(audience.named - {task.action.item.repo})), titles=tuple(sorted(titles))
     )
 
 
@@ -154,14 +124,10 @@ def _is_written_once(action: Action) -> bool:
 
     A ``DesiredStateAction`` does not count, since ecos searches for its text on GitHub anyway.
     """
-    return get_write_kind(action).late_duplicate is LateWriteHarm.TWIN and not isinstance(
-        action, DesiredStateAction
-    )
+    return get_write_kind(action).late_duplicate is LateWriteHarm.TWIN and not isinstance(action, DesiredStateAction)
 
 
-def _summarize_attempts(
-    pending: PendingAction, context: WorkerContext, unsuspended_at: Instant
-) -> EarlierAttempts:
+def _summarize_attempts(pending: PendingAction, context: WorkerContext, unsuspended_at: Instant) -> EarlierAttempts:
     """Return what is known about the earlier attempts of an action.
 
     An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an
@@ -169,9 +135,7 @@ def _summarize_attempts(
     """
     first_attempt = pending.first_attempt
     last_attempt = pending.last_attempt
-    if last_attempt is not None and (
-        pending.attempting or is_beyond_clock_skew(last_attempt, context.now)
-    ):
+    if last_attempt is not None and (pending.attempting or is_beyond_clock_skew(last_attempt, context.now)):
         last_attempt = (
             context.active_since
             if is_beyond_clock_skew(last_attempt, context.now)
@@ -182,18 +146,14 @@ def _summarize_attempts(
         failing_since = context.active_since
     return EarlierAttempts(
         count=pending.attempts,
-        first=None
-        if first_attempt is None or is_beyond_clock_skew(first_attempt, context.now)
-        else first_attempt,
+        first=None if first_attempt is None or is_beyond_clock_skew(first_attempt, context.now) else first_attempt,
         last=last_attempt,
         uncertain=pending.attempting or pending.uncertain,
         postponed=pending.postponed,
         since=None
         if failing_since is None
         else min(context.now, max(failing_since, unsuspended_at, context.active_since)),
-        unlogged=find_time_if_before_term(
-            context.history, pending.cause, context.term, context.active_since
-        )
+        unlogged=find_time_if_before_term(context.history, pending.cause, context.term, context.active_since)
         if _is_written_once(pending.action)
         else None,
     )

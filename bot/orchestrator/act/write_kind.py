@@ -5,13 +5,7 @@ from enum import IntEnum, StrEnum
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass
-from bot.github.writes.task import (
-    FinalCheckResult,
-    SettleResult,
-    WritePerformed,
-    WriteResult,
-    WriteTask,
-)
+from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
@@ -80,11 +74,7 @@ def _skip_empty_refresh(task: WriteTask, state: State) -> WritePerformed | None:
         return None
     has_content = task.text is not None or task.present
     is_on_github = (action.item, action.aspect) in state.own
-    return (
-        None
-        if has_content or is_on_github
-        else WritePerformed(status=0, as_of=task.as_of, already=True)
-    )
+    return None if has_content or is_on_github else WritePerformed(status=0, as_of=task.as_of, already=True)
 
 
 @dataclass(frozen=True, slots=True)

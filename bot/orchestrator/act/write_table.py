@@ -11,12 +11,7 @@ from bot.github.writes.reaction import add_reaction, remove_reaction
 from bot.github.writes.reply import post_reply, settle_reply, withdraw_reply
 from bot.github.writes.restoration import restore_overwritten_edit, settle_restoration
 from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
@@ -44,13 +39,9 @@ def render_restore_task(task: WriteTask, action: Restore, audience: Audience) ->
     The notice is left out in a muted thread, and once a doubt about the edit is settled.
     """
     omits_notice = audience.get_mute_end(action.item) is not None
-    omits_notice |= action.doubted and not edit_conflict.is_latest_human_text(
-        action, audience.state
-    )
+    omits_notice |= action.doubted and not edit_conflict.is_latest_human_text(action, audience.state)
     # An edit that a newer one has superseded may replace only itself, so the thread gets the notice instead.
-    replaced_text = (
-        action.text if edit_conflict.is_superseded(action, audience.state) else action.over
-    )
+    replaced_text = action.text if edit_conflict.is_superseded(action, audience.state) else action.over
     return replace(
         task,
         text=None if omits_notice else str(TEXTS[audience.language].edits_crossed()),
@@ -89,13 +80,9 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         perform=post_reply,
         settle=settle_reply,
         describe=lambda action, log: f"reply in {log.format_item(action.item)}",
-        worded=lambda task, action, audience: replace(
-            task, text=replies.render_reply(action.messages, audience)
-        ),
+        worded=lambda task, action, audience: replace(task, text=replies.render_reply(action.messages, audience)),
         shown=lambda action, audience: replies.render_reply(action.messages, audience),
-        rested=lambda action, context: reply_limit.compute_earliest_reply_time(
-            action, context.state, context.now
-        ),
+        rested=lambda action, context: reply_limit.compute_earliest_reply_time(action, context.state, context.now),
         idle=correction.skip_obsolete_reply,
     ),
     WriteKind(

@@ -20,10 +20,7 @@ class CauseQueue:
     """
 
     def __init__(
-        self,
-        scheduler: Scheduler,
-        max_concurrent: int,
-        is_blocked: Callable[[InstallationId | None], bool],
+        self, scheduler: Scheduler, max_concurrent: int, is_blocked: Callable[[InstallationId | None], bool]
     ) -> None:
         self._scheduler = scheduler
         self._free_slots = max_concurrent
@@ -43,9 +40,7 @@ class CauseQueue:
             self._free_slots -= 1
             return True
         signal = WakeSignal(self._scheduler)
-        self._queues.setdefault(source.installation, deque()).append(
-            (next(self._arrival_counter), signal)
-        )
+        self._queues.setdefault(source.installation, deque()).append((next(self._arrival_counter), signal))
         self.wake_waiting_causes()
         await signal.wait()
         return True
@@ -58,9 +53,7 @@ class CauseQueue:
     def wake_waiting_causes(self) -> None:
         """Give the free slots to the next causes. Call it when an installation may be unblocked or a slot is freed."""
         while self._free_slots > 0 and self._queues:
-            unblocked = [
-                installation for installation in self._queues if not self._is_blocked(installation)
-            ]
+            unblocked = [installation for installation in self._queues if not self._is_blocked(installation)]
             if not unblocked:
                 return
             oldest = min(unblocked, key=lambda installation: self._queues[installation][0][0])

@@ -20,12 +20,7 @@ from bot.orchestrator.decide.gather import GatherDependencies, GatheredInputs, g
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS
 from bot.orchestrator.decide.repository_recheck import are_lookups_outdated
 from bot.orchestrator.inputs.incoming_text import get_inbound_source, get_ordering_item, is_imported
-from bot.orchestrator.inputs.situation import (
-    ParsedTexts,
-    TextRequest,
-    build_situation,
-    build_situation_if_current,
-)
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest, build_situation, build_situation_if_current
 from bot.orchestrator.inputs.state_keys import list_inbound_keys
 from bot.orchestrator.inputs.text_limits import MIN_ITEMS_LOOKED_UP
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
@@ -59,11 +54,7 @@ class ResponseCache:
 
     def store(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Cache ``outcome``, unless the call got no response, a server error or a rate limit."""
-        if (
-            isinstance(outcome, GitHubAnswer)
-            and outcome.status < 500
-            and not is_rate_limited(outcome)
-        ):
+        if isinstance(outcome, GitHubAnswer) and outcome.status < 500 and not is_rate_limited(outcome):
             self._responses[call] = outcome, now
 
     def get(self, call: Call, now: Instant) -> GitHubAnswer | None:
@@ -121,9 +112,7 @@ class _CauseInProgress:
 
     async def send_calls(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         """Return the outcome of each of the ``calls``, and send only those that have no cached response."""
-        return await self.context.scheduler.run_concurrently(
-            [self._send_with_cache(call) for call in calls]
-        )
+        return await self.context.scheduler.run_concurrently([self._send_with_cache(call) for call in calls])
 
     async def read_texts(self, look: TextRequest) -> ParsedTexts:
         return await self.context.read_texts(look)
@@ -142,17 +131,10 @@ class DecisionWorker:
     in order.
     """
 
-    def __init__(
-        self,
-        context: WorkerContext,
-        dependencies: GatherDependencies,
-        survey_barrier: SurveyBarrier,
-    ) -> None:
+    def __init__(self, context: WorkerContext, dependencies: GatherDependencies, survey_barrier: SurveyBarrier) -> None:
         self._context = context
         self._dependencies = dependencies
-        self._cause_queue = CauseQueue(
-            context.scheduler, context.limits.gathering, survey_barrier.is_blocked
-        )
+        self._cause_queue = CauseQueue(context.scheduler, context.limits.gathering, survey_barrier.is_blocked)
         self._lanes: dict[Hashable, deque[str]] = {}
         self._queued_causes: set[str] = set()
         self._last_late_command_ended: dict[RepoId, WakeSignal] = {}
@@ -199,11 +181,7 @@ class DecisionWorker:
         if not (took_over_at and self._may_have_commands(inbound)):
             return Duration(0)
         written_at = inbound.comment.updated_at
-        remaining = (
-            written_at + LATE_COMMAND_AGE + MAX_CLOCK_SKEW - context.now
-            if written_at < took_over_at
-            else 0
-        )
+        remaining = written_at + LATE_COMMAND_AGE + MAX_CLOCK_SKEW - context.now if written_at < took_over_at else 0
         return Duration(remaining)
 
     def _order_late_command(self, cause: str) -> None:
@@ -213,10 +191,7 @@ class DecisionWorker:
         """
         context = self._context
         inbound = self._context.inbounds[cause]
-        if (
-            not self._may_have_commands(inbound)
-            or context.now - inbound.comment.updated_at < LATE_COMMAND_AGE
-        ):
+        if not self._may_have_commands(inbound) or context.now - inbound.comment.updated_at < LATE_COMMAND_AGE:
             return
         repo = inbound.item.id.repo
         ended = WakeSignal(context.scheduler)
@@ -234,9 +209,7 @@ class DecisionWorker:
                 await previous_ended.wait()
             while waiting_before := self._find_undecided(cause):
                 await self._decide_with_retries(cause)
-                if (
-                    context.state.waiting.get(cause) is waiting_before
-                ):  # nothing about it was logged
+                if context.state.waiting.get(cause) is waiting_before:  # nothing about it was logged
                     await self._sleep(context.limits.first_retry)
             self._queued_causes.remove(causes.popleft())
             if ended is not None:
@@ -283,17 +256,13 @@ class DecisionWorker:
             return pause
         began_at = context.now
         try:
-            gathered = await gather_inputs(
-                cause, progress.inbound, self._dependencies, progress, progress.targets
-            )
+            gathered = await gather_inputs(cause, progress.inbound, self._dependencies, progress, progress.targets)
         except Outage as outage:
             return await self._handle_outage(progress, str(outage))
         except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
             return await self._park(cause, describe_failure(error, GATHERING), error)
         await context.locks.wait_until_free(gathered.wanted)
-        if context.now - began_at >= LATE_COMMAND_AGE and not (
-            progress.is_regathered or is_imported(progress.inbound)
-        ):
+        if context.now - began_at >= LATE_COMMAND_AGE and not (progress.is_regathered or is_imported(progress.inbound)):
             # The machine may have slept meanwhile, and then a command is late by now.
             progress.answers = ResponseCache()
             progress.is_regathered = True
@@ -306,12 +275,8 @@ class DecisionWorker:
         try:
             decided = make_decision(cause, progress.inbound, gathered, context.state, context.now)
             # folded on trial first: what cannot be folded must not reach the log
-            written_keys = (
-                evolve.predict_written_keys(context.state, decided) if decided else frozenset()
-            )
-            proposal = (
-                context.payload_cache.encode(decided, cause, gathered.texts) if decided else None
-            )
+            written_keys = evolve.predict_written_keys(context.state, decided) if decided else frozenset()
+            proposal = context.payload_cache.encode(decided, cause, gathered.texts) if decided else None
         except Exception as error:  # noqa: BLE001 as above
             return await self._park(cause, describe_failure(error, DECIDING), error)
         if proposal is None:
@@ -329,15 +294,10 @@ class DecisionWorker:
         """
         source = get_inbound_source(progress.inbound)
         context = self._context
-        unsuspended_at = context.state.get_installation_active_since(
-            source.installation if source else None
-        )
+        unsuspended_at = context.state.get_installation_active_since(source.installation if source else None)
         if progress.failures == 0:
             progress.since = context.now
-        outage_start = max(
-            self._get_outage_start(progress.cause, progress.since, progress.failures),
-            unsuspended_at,
-        )
+        outage_start = max(self._get_outage_start(progress.cause, progress.since, progress.failures), unsuspended_at)
         if context.now - outage_start >= context.limits.outage and not context.contact.is_offline:
             return await self._park(progress.cause, OUTAGE_REASON_PREFIX + reason)
         retry_at = context.postpone_work(progress.cause, reason, progress.failures)
@@ -363,10 +323,7 @@ class DecisionWorker:
             return Duration(compute_backoff(DISPUTE_BACKOFF_BASE, progress.disputes))
         message = f"the other replicas refuse its decision: {reason}"
         return Duration(
-            context.postpone_work(
-                progress.cause, message, progress.disputes - MAX_QUICK_DISPUTE_RETRIES
-            )
-            - context.now
+            context.postpone_work(progress.cause, message, progress.disputes - MAX_QUICK_DISPUTE_RETRIES) - context.now
         )
 
     async def _retry_with_fewer_targets(
@@ -376,9 +333,7 @@ class DecisionWorker:
 
         Park the cause if its decision is too large even without them.
         """
-        progress.targets = estimate_fitting_targets(
-            progress.inbound, progress.targets, gathered, size
-        )
+        progress.targets = estimate_fitting_targets(progress.inbound, progress.targets, gathered, size)
         if progress.targets < MIN_ITEMS_LOOKED_UP:
             return await self._park(progress.cause, TOO_LARGE_REASON)
         return RETRY_IMMEDIATELY
@@ -405,9 +360,7 @@ def choose_lane(inbound: Inbound, cause: str) -> Hashable:
     return source.repository.id if source.repository else ("installation", source.installation)
 
 
-def estimate_fitting_targets(
-    inbound: Inbound, targets: int, gathered: GatheredInputs, size: int
-) -> int:
+def estimate_fitting_targets(inbound: Inbound, targets: int, gathered: GatheredInputs, size: int) -> int:
     """Estimate how many named items fit in one entry, given that a decision with ``targets`` of them had
     ``size`` bytes.
 
@@ -419,19 +372,13 @@ def estimate_fitting_targets(
     return min(targets, len(gathered.wanted)) * MAX_ENTRY_BYTES * 9 // (size * 10)
 
 
-def make_decision(
-    cause: str, inbound: Inbound, gathered: GatheredInputs, state: State, now: Instant
-) -> Decided | None:
+def make_decision(cause: str, inbound: Inbound, gathered: GatheredInputs, state: State, now: Instant) -> Decided | None:
     """Run the rules on ``inbound``, and return the decision as it will be in the log.
 
     Return ``None`` if everything must be gathered again.
     """
-    if state is not gathered.state and not gathered.wanted.issuperset(
-        list_inbound_keys(inbound, state)
-    ):
-        return (
-            None  # after a decision that was made meanwhile, it reads keys that were not gathered
-        )
+    if state is not gathered.state and not gathered.wanted.issuperset(list_inbound_keys(inbound, state)):
+        return None  # after a decision that was made meanwhile, it reads keys that were not gathered
     if state is not gathered.state and are_lookups_outdated(inbound, gathered.state, state):
         return None
     observed = gathered.to_observed(now)

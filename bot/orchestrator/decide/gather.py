@@ -18,18 +18,9 @@ from bot.orchestrator.decide.github_lookups import MAX_TARGETS, GitHubLookups, L
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS, GatherRequest, GatherSources
 from bot.orchestrator.inputs.decision_needs import ask_github as _ask
-from bot.orchestrator.inputs.incoming_text import (
-    get_repository_and_installation,
-    is_from_removed_source,
-    is_imported,
-)
+from bot.orchestrator.inputs.incoming_text import get_repository_and_installation, is_from_removed_source, is_imported
 from bot.orchestrator.inputs.pull_clues import read_pull_clues
-from bot.orchestrator.inputs.situation import (
-    ParsedText,
-    ParsedTexts,
-    build_text_request,
-    find_text_update,
-)
+from bot.orchestrator.inputs.situation import ParsedText, ParsedTexts, build_text_request, find_text_update
 from bot.record.detail import Details, FeatureDetail
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import (
@@ -43,14 +34,7 @@ from bot.record.observed import (
 from bot.record.text import Text
 from bot.state.imports import is_scan_installation, is_token_installation
 from bot.state.model import State
-from bot.vocabulary import (
-    CommentId,
-    InstallationId,
-    Instant,
-    IssueRef,
-    RepoId,
-    UserId,
-)
+from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, RepoId, UserId
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,11 +91,7 @@ class GatherDependencies:
 
 
 async def gather_inputs(
-    cause: str,
-    inbound: Inbound,
-    dependencies: GatherDependencies,
-    asking: GatherSources,
-    targets: int = MAX_TARGETS,
+    cause: str, inbound: Inbound, dependencies: GatherDependencies, asking: GatherSources, targets: int = MAX_TARGETS
 ) -> GatheredInputs:
     """Fetch what a decision on ``inbound`` needs, including at most ``targets`` of the items that it names.
 
@@ -120,40 +100,25 @@ async def gather_inputs(
     app = dependencies.app or await _fetch_app_identity(asking, inbound, dependencies)
     state = dependencies.state()
     text_request = build_text_request(inbound, state, app)
-    parsed_texts = (
-        await asking.read_texts(text_request)
-        if text_request.texts
-        else ParsedTexts({}, {}, text_request)
-    )
+    parsed_texts = await asking.read_texts(text_request) if text_request.texts else ParsedTexts({}, {}, text_request)
     inputs = LookupInputs(parsed_texts.contents, dependencies.salt, targets, dependencies.fetches)
     lookups = GitHubLookups(inbound, state, app, inputs)
     if is_from_removed_source(inbound, state):
         await repository_recheck.raise_if_repository_returned(asking, inbound, state)
         return GatheredInputs(state, app, parsed_texts, wanted=frozenset(lookups.read_keys))
-    read_texts = [
-        *filter(
-            None, (find_text_update(incoming, parsed_texts) for incoming in text_request.spoken)
-        )
-    ]
+    read_texts = [*filter(None, (find_text_update(incoming, parsed_texts) for incoming in text_request.spoken))]
     for read_text in read_texts:
         lookups.add_text_lookups(read_text)
     for clues in read_pull_clues(inbound, state, parsed_texts.contents, text_request.grammar):
         lookups.add_pull_lookups(clues)
     repository, installation = get_repository_and_installation(inbound, state)
     if lookups.may_need_calls():
-        rights = (
-            dependencies.rights.get(repository.id) if repository and is_imported(inbound) else None
-        )
+        rights = dependencies.rights.get(repository.id) if repository and is_imported(inbound) else None
         await _run_lookups(asking, lookups, installation, rights or PermissionCache())
     gathered_details = await _recheck_contradictions(asking, inbound, state)
     has_doctor_command = any(_has_doctor_command(read_text.reading) for read_text in read_texts)
-    if (
-        has_doctor_command
-        and (lacks := await _fetch_missing_grants(asking, installation)) is not None
-    ):
-        gathered_details.append(
-            lacks if dependencies.webhooks else MissingAppPermissions(lacks.permissions)
-        )
+    if has_doctor_command and (lacks := await _fetch_missing_grants(asking, installation)) is not None:
+        gathered_details.append(lacks if dependencies.webhooks else MissingAppPermissions(lacks.permissions))
     commands = tuple(lookups.commands)
     awaited = tuple(lookups.list_dependencies())
     request = GatherRequest(
@@ -169,9 +134,7 @@ async def gather_inputs(
         began=dependencies.began(),
         now=max(dependencies.now(), state.recorded_at),
     )
-    gathered_details += await late_lookups.look_up_late_commands(
-        read_texts, lookups.permissions, request, asking
-    )
+    gathered_details += await late_lookups.look_up_late_commands(read_texts, lookups.permissions, request, asking)
     for need in DECISION_NEEDS.rows:
         if need.ask is not None:
             details, texts = await need.ask(request, asking)
@@ -190,14 +153,10 @@ async def gather_inputs(
     )
 
 
-async def _recheck_contradictions(
-    asking: GatherSources, inbound: Inbound, state: State
-) -> list[FeatureDetail]:
+async def _recheck_contradictions(asking: GatherSources, inbound: Inbound, state: State) -> list[FeatureDetail]:
     """Ask GitHub for the current visibility or relation, if ``inbound`` contradicts the state about one."""
     details: list[FeatureDetail] = []
-    if (
-        visibility_seen := await repository_recheck.recheck_visibility(asking, inbound, state)
-    ) is not None:
+    if (visibility_seen := await repository_recheck.recheck_visibility(asking, inbound, state)) is not None:
         details.append(visibility_seen)
     if (relation_query := relation_recheck.build_relation_query(inbound, state)) is not None:
         details.append(await _fetch_relation(asking, *relation_query))
@@ -233,9 +192,7 @@ def _choose_installation(inbound: Inbound, state: State) -> InstallationId | Non
         inbound.suspended or inbound.change is InstallationChange.DELETED
     )
     if event_installation is not None and not (
-        is_ending
-        or state.is_suspended(event_installation)
-        or event_installation in state.uninstalled
+        is_ending or state.is_suspended(event_installation) or event_installation in state.uninstalled
     ):
         return event_installation
     others = (
@@ -243,15 +200,10 @@ def _choose_installation(inbound: Inbound, state: State) -> InstallationId | Non
         for installation in state.installations
         if installation != event_installation and not is_scan_installation(installation)
     )
-    return min(
-        (installation for installation in others if not state.is_suspended(installation)),
-        default=None,
-    )
+    return min((installation for installation in others if not state.is_suspended(installation)), default=None)
 
 
-async def _fetch_relation(
-    asking: GatherSources, call: Call, target: IssueRef
-) -> RelationPresenceSeen:
+async def _fetch_relation(asking: GatherSources, call: Call, target: IssueRef) -> RelationPresenceSeen:
     """Ask GitHub whether a relation exists, after contradictory webhooks."""
 
     async def send(page_call: Call) -> Outcome:
@@ -284,10 +236,7 @@ async def _fetch_missing_grants(
 
 
 async def _run_lookups(
-    asking: GatherSources,
-    lookups: GitHubLookups,
-    installation: InstallationId | None,
-    cached_rights: PermissionCache,
+    asking: GatherSources, lookups: GitHubLookups, installation: InstallationId | None, cached_rights: PermissionCache
 ) -> None:
     """Send the calls that ``lookups`` needs, and give it the outcomes.
 
@@ -298,9 +247,7 @@ async def _run_lookups(
     repository_calls = lookups.build_repository_calls()
     comment_calls = lookups.build_comment_calls()
     outcomes = await _ask(
-        asking,
-        (*comment_calls, *permission_calls.values(), *repository_calls.values()),
-        installation,
+        asking, (*comment_calls, *permission_calls.values(), *repository_calls.values()), installation
     )
     for outcome in outcomes[: len(comment_calls)]:
         lookups.record_comment(outcome)
@@ -311,9 +258,7 @@ async def _run_lookups(
         lookups.record_repository(name, outcome)
     repository_calls = lookups.build_upstream_repository_calls()
     for name, outcome in zip(
-        repository_calls,
-        await _ask(asking, tuple(repository_calls.values()), installation),
-        strict=True,
+        repository_calls, await _ask(asking, tuple(repository_calls.values()), installation), strict=True
     ):
         lookups.record_upstream_repository(name, outcome)
     other_permission_calls = lookups.build_other_permission_calls()

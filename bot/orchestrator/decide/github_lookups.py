@@ -89,9 +89,7 @@ class LookupInputs:
 class GitHubLookups:
     """Tracks the permissions, repositories and items to look up on GitHub for one inbound, and the results so far."""
 
-    def __init__(
-        self, inbound: Inbound, state: State, app: AppIdentitySeen, inputs: LookupInputs
-    ) -> None:
+    def __init__(self, inbound: Inbound, state: State, app: AppIdentitySeen, inputs: LookupInputs) -> None:
         self.read_keys: set[str] = {*ALWAYS_READ_KEYS, *list_inbound_keys(inbound, state)}
         self.permissions: list[PermissionSeen] = []
         self.items: dict[IssueRef, ItemLookupResult] = {}
@@ -125,24 +123,16 @@ class GitHubLookups:
             if need.people:
                 self._actors |= dict.fromkeys(need.people(inbound, state))
         if isinstance(inbound, TerminalCommandSubmitted):
-            command = parse_terminal_command(
-                inbound.words, name_lookup.get_thread_grammar(state, app, None)
-            )
+            command = parse_terminal_command(inbound.words, name_lookup.get_thread_grammar(state, app, None))
             self._add_command_lookups(command, None, None)
         if isinstance(inbound, DashboardCommandSubmitted):
-            command = parse_terminal_command(
-                inbound.words, name_lookup.get_thread_grammar(state, app, None)
-            )
+            command = parse_terminal_command(inbound.words, name_lookup.get_thread_grammar(state, app, None))
             self._add_command_lookups(command, inbound.item, inbound.by)
             self._actors[inbound.by] = None
         self._actors.pop(DASHBOARD_OPERATOR, None)  # GitHub has no such account
         if self._has_same_second_conflict() and not _is_own_edit_of_stored_body(inbound, state):
             self._refs[self._build_event_item_ref()] = FOREVER
-        if (
-            isinstance(inbound, ItemPollDue)
-            and self._event_repository is not None
-            and inbound.item in state.items
-        ):
+        if isinstance(inbound, ItemPollDue) and self._event_repository is not None and inbound.item in state.items:
             ref = IssueRef(self._event_repository.name, inbound.item.number)
             self._stated_dependencies.append((None, [ref]))
             self._refs[ref] = FOREVER
@@ -159,9 +149,7 @@ class GitHubLookups:
                 # The issue was transferred from there.
                 self._actors_in_other_repositories[incoming.by, written_in] = None
         written_at = incoming.at if self._is_imported else FOREVER
-        self._add_mentions(
-            [claim.mention for claim in reading.claims], self._written_in, written_at
-        )
+        self._add_mentions([claim.mention for claim in reading.claims], self._written_in, written_at)
         item = self._event_item or self._state.items.get(incoming.origin.item)
         if reading.claims and item is not None and item.state is ItemState.OPEN:
             self._add_dependencies(reading.dependency_mentions, self._written_in, incoming.by)
@@ -200,14 +188,9 @@ class GitHubLookups:
         """Return the calls for people's permissions in other repositories, where their command acts or their
         text was written.
         """
-        repositories = (
-            (place, self._state.repositories[place[1]])
-            for place in self._actors_in_other_repositories
-        )
+        repositories = ((place, self._state.repositories[place[1]]) for place in self._actors_in_other_repositories)
         return {
-            place: reader.build_permission_call(
-                repository.installation, repository.snapshot.name, place[0].login
-            )
+            place: reader.build_permission_call(repository.installation, repository.snapshot.name, place[0].login)
             for place, repository in repositories
             if repository.installation is not None
         }
@@ -234,9 +217,7 @@ class GitHubLookups:
                 del self._actors[actor]
                 self.permissions.append(PermissionSeen(self._event_repository.id, actor.id, right))
         return {
-            actor: reader.build_permission_call(
-                self._installation, self._event_repository.name, actor.login
-            )
+            actor: reader.build_permission_call(self._installation, self._event_repository.name, actor.login)
             for actor in self._actors
         }
 
@@ -263,11 +244,7 @@ class GitHubLookups:
         """Mark the event's comment as overtaken if GitHub still shows the text that the state already has."""
         statement = self._find_stored_comment()
         current_text = read_comment_body(outcome)
-        if (
-            statement is not None
-            and self._comment is not None
-            and current_text == self._get_content(statement.text)
-        ):
+        if statement is not None and self._comment is not None and current_text == self._get_content(statement.text):
             self.overtaken = self._comment.id
 
     def build_repository_calls(self) -> dict[RepoName, Call]:
@@ -295,24 +272,17 @@ class GitHubLookups:
         known by now.
         """
         for writer, refs in self._stated_dependencies:
-            outside_refs = [
-                ref for ref in refs if ref not in self._refs and not self._is_in_ecosystem(ref.repo)
-            ]
+            outside_refs = [ref for ref in refs if ref not in self._refs and not self._is_in_ecosystem(ref.repo)]
             has_right = writer is None or any(
-                seen.user == writer.id and seen.permission.is_at_least(Permission.TRIAGE)
-                for seen in self.permissions
+                seen.user == writer.id and seen.permission.is_at_least(Permission.TRIAGE) for seen in self.permissions
             )
             upstream_count = len(self._unserved_refs)
             for ref in upstream.select_refs_within_limits(
                 outside_refs, self._state, has_triage_right=has_right, already_added=upstream_count
             ):
                 self._refs[ref] = FOREVER
-            self._unserved_refs.update(
-                ref for ref in refs if ref in self._refs and self._is_unserved(ref.repo)
-            )
-        candidates = (
-            (ref.repo, self._choose_installation(ref)) for ref in sorted(self._unserved_refs)
-        )
+            self._unserved_refs.update(ref for ref in refs if ref in self._refs and self._is_unserved(ref.repo))
+        candidates = ((ref.repo, self._choose_installation(ref)) for ref in sorted(self._unserved_refs))
         return {
             name: reader.build_repository_call(installation, name)
             for name, installation in candidates
@@ -327,9 +297,7 @@ class GitHubLookups:
         """
         fetched = reader.read_repository(outcome)
         stored = self._state.resolve_repository_name(name)
-        is_same_repository = fetched is not None and (
-            stored is None or stored.snapshot.id == fetched.id
-        )
+        is_same_repository = fetched is not None and (stored is None or stored.snapshot.id == fetched.id)
         if (
             fetched
             and is_same_repository
@@ -367,22 +335,14 @@ class GitHubLookups:
                 self.read_keys.add(keys.make_item_key(self._state.moved[item]))
                 continue
             installation = self._choose_installation(ref)
-            if installation is not None and (
-                ref in self._unserved_refs or self._must_fetch(item, named_at)
-            ):
-                calls[ref] = reader.build_item_call(
-                    installation, IssueRef(repository.name, ref.number)
-                )
+            if installation is not None and (ref in self._unserved_refs or self._must_fetch(item, named_at)):
+                calls[ref] = reader.build_item_call(installation, IssueRef(repository.name, ref.number))
             elif ref.repo in self._fetched_repositories:  # known, but not by this name
                 self.items[ref] = ItemLookupResult(ref, None, repository)
         called_repositories = {ref.repo for ref in calls}
         for ref in self._refs:
             installation = self._choose_installation(ref)
-            if (
-                installation is not None
-                and ref.repo not in called_repositories
-                and self._needs_decoy_calls(ref.repo)
-            ):
+            if installation is not None and ref.repo not in called_repositories and self._needs_decoy_calls(ref.repo):
                 calls[ref] = reader.build_item_call(installation, ref)
                 called_repositories.add(ref.repo)
                 self._decoy_refs.add(ref)
@@ -404,13 +364,8 @@ class GitHubLookups:
         if actual_ref != requested_ref:
             # The item was transferred, and the readers may not know its new repository.
             # An upstream item still gets its new state, so that it can end.
-            item = stored_item and replace(
-                stored_item, state=fetched.state, updated_at=fetched.updated_at
-            )
-        elif stored_item is None or (stored_item.state, stored_item.updated_at) != (
-            fetched.state,
-            fetched.updated_at,
-        ):
+            item = stored_item and replace(stored_item, state=fetched.state, updated_at=fetched.updated_at)
+        elif stored_item is None or (stored_item.state, stored_item.updated_at) != (fetched.state, fetched.updated_at):
             item = self._build_snapshot(item_id, fetched)
         self.items[ref] = ItemLookupResult(ref, item, repository, fetched.marks.not_planned)
 
@@ -425,48 +380,29 @@ class GitHubLookups:
             return
         self.commands.append((command, thread))
         self._add_dependencies(command_table.list_added_dependencies(command), None, writer)
-        self.read_keys.update(
-            command_table.list_command_keys(command, thread, self._event_repository, self._state)
-        )
+        self.read_keys.update(command_table.list_command_keys(command, thread, self._event_repository, self._state))
         if writer is not None:
-            repos = command_table.list_other_affected_repos(
-                command, thread, self._event_repository, self._state
-            )
+            repos = command_table.list_other_affected_repos(command, thread, self._event_repository, self._state)
             self._actors_in_other_repositories |= {(writer, repo): None for repo in repos}
 
     def _add_mentions(
-        self,
-        mentions: Iterable[ItemMention],
-        written_in: RepositorySnapshot | None,
-        written_at: Instant,
+        self, mentions: Iterable[ItemMention], written_in: RepositorySnapshot | None, written_at: Instant
     ) -> None:
         """Note the items that ``mentions`` name, up to the limit.
 
         An item outside the ecosystem is not looked up here, but its key is read if the state knows it.
         """
         for mention in mentions:
-            ref = name_lookup.resolve_mention(
-                mention, written_in or self._event_repository, self._state
-            )
+            ref = name_lookup.resolve_mention(mention, written_in or self._event_repository, self._state)
             if ref is None or len(self._refs) >= self._inputs.targets:
                 continue
-            if (
-                name_lookup.find_foreign_ref(
-                    mention, written_in or self._event_repository, self._state
-                )
-                is None
-            ):
+            if name_lookup.find_foreign_ref(mention, written_in or self._event_repository, self._state) is None:
                 self._refs[ref] = max(written_at, self._refs.get(ref, written_at))
-            elif (resolved := name_lookup.look_up_ref(ref, self._state)) and resolved[
-                1
-            ] in self._state.items:
+            elif (resolved := name_lookup.look_up_ref(ref, self._state)) and resolved[1] in self._state.items:
                 self.read_keys.add(keys.make_item_key(resolved[1]))
 
     def _add_dependencies(
-        self,
-        mentions: Iterable[ItemMention],
-        written_in: RepositorySnapshot | None,
-        writer: Actor | None,
+        self, mentions: Iterable[ItemMention], written_in: RepositorySnapshot | None, writer: Actor | None
     ) -> None:
         """Note the items that ``mentions`` name as dependencies that ``writer`` has stated."""
         written_in = written_in or self._event_repository
@@ -488,11 +424,7 @@ class GitHubLookups:
         Either way ecos asks for the repository and then for an item, even if it knows the answers. Otherwise
         the delay of its reply would reveal which of the two it is.
         """
-        if (
-            not self._uses_decoy_calls
-            or self._event_repository is None
-            or not self._is_in_ecosystem(name)
-        ):
+        if not self._uses_decoy_calls or self._event_repository is None or not self._is_in_ecosystem(name):
             return False
         repository = self._find_repository(name)
         return repository is None or not may_name_repository(
@@ -528,9 +460,7 @@ class GitHubLookups:
             or stored_item.updated_at != event_item.updated_at
         ):
             return False
-        return stored_item.state is not event_item.state or self._has_different_text(
-            stored_item, event_item
-        )
+        return stored_item.state is not event_item.state or self._has_different_text(stored_item, event_item)
 
     def _has_different_text(self, stored_item: ItemSnapshot, event_item: ItemSnapshot) -> bool:
         get_content = self._get_content
@@ -555,9 +485,7 @@ class GitHubLookups:
         """
         if self._event_item is not None and item == self._event_item.id:
             return self._has_same_second_conflict()
-        may_be_unlisted = self._inputs.fetches and named_at >= get_items_known_until(
-            self._state, item.repo
-        )
+        may_be_unlisted = self._inputs.fetches and named_at >= get_items_known_until(self._state, item.repo)
         return item not in self._state.items and may_be_unlisted
 
     def _find_repository(self, name: RepoName) -> RepositorySnapshot | None:
@@ -569,40 +497,24 @@ class GitHubLookups:
         stored = self._state.resolve_repository_name(name)
         if stored is not None:
             return stored.snapshot
-        if (
-            self._event_repository is not None
-            and name.casefold() == self._event_repository.name.casefold()
-        ):
+        if self._event_repository is not None and name.casefold() == self._event_repository.name.casefold():
             return self._event_repository
         return None
 
     def _choose_installation(self, ref: IssueRef) -> InstallationId | None:
         """Return the installation whose token is used to look up ``ref``, or ``None`` if there is none."""
         owner = ref.repo.owner.casefold()
-        is_same_owner = (
-            self._event_repository is not None
-            and owner == self._event_repository.name.owner.casefold()
-        )
-        installation = (
-            self._installation
-            if is_same_owner
-            else name_lookup.find_owner_installation(owner, self._state)
-        )
+        is_same_owner = self._event_repository is not None and owner == self._event_repository.name.owner.casefold()
+        installation = self._installation if is_same_owner else name_lookup.find_owner_installation(owner, self._state)
         if installation is not None or ref not in self._unserved_refs:
             return installation
-        return self._installation or upstream.pick_reading_installation(
-            self._state, scans=self._is_scanning
-        )
+        return self._installation or upstream.pick_reading_installation(self._state, scans=self._is_scanning)
 
     def _build_snapshot(self, item_id: IssueId, fetched: FetchedItem) -> ItemSnapshot:
         """Return the snapshot of a fetched item. Only the event's item gets a body, since other items'
         webhooks bring theirs.
         """
-        body = (
-            self._choose_current_body(fetched)
-            if self._event_item and self._event_item.id == item_id
-            else None
-        )
+        body = self._choose_current_body(fetched) if self._event_item and self._event_item.id == item_id else None
         return fetched.to_snapshot(item_id.repo, self._store_title(item_id, fetched.title), body)
 
     def _store_title(self, item: IssueId, content: str) -> TextId:

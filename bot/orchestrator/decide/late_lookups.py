@@ -17,12 +17,7 @@ from bot.github.objects import GHOST, GitHubAccount, Pull, parse_shape, to_actor
 from bot.github.port import Call, Outcome
 from bot.github.reconcile import read_date_header
 from bot.github.thumbs import GitHubReaction, build_reactions_call
-from bot.github.writes.marker import (
-    FAILURE_MARK,
-    build_reply_marker,
-    find_marker,
-    parse_counted_commands_mark,
-)
+from bot.github.writes.marker import FAILURE_MARK, build_reply_marker, find_marker, parse_counted_commands_mark
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import CommandSubject, predict_command_item
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
@@ -45,31 +40,16 @@ from bot.record.observed import (
 )
 from bot.state.feature_tables.standing_back import KeptAnswer
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import (
-    HOUR,
-    Duration,
-    InstallationId,
-    Instant,
-    IssueId,
-    IssueRef,
-    ItemState,
-    Permission,
-)
+from bot.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, IssueRef, ItemState, Permission
 
 T = TypeVar("T")
-_HINDRANCE_BY_EVENT = {
-    "reopened": LateCommandSkipReason.REOPENED,
-    "renamed": LateCommandSkipReason.EDITED,
-}
+_HINDRANCE_BY_EVENT = {"reopened": LateCommandSkipReason.REOPENED, "renamed": LateCommandSkipReason.EDITED}
 _REPLY_ORDINAL = 1
 """The position of the reply among the actions for a command. It follows the 👀 reaction."""
 
 
 async def look_up_late_commands(
-    texts: Sequence[TextUpdate],
-    rights: Sequence[PermissionSeen],
-    request: GatherRequest,
-    asking: GatherSources,
+    texts: Sequence[TextUpdate], rights: Sequence[PermissionSeen], request: GatherRequest, asking: GatherSources
 ) -> list[CommandsReadLate]:
     """Return, for each of the ``texts`` that has late commands, what has happened since it was written.
 
@@ -81,10 +61,7 @@ async def look_up_late_commands(
 
 
 async def _look_up_text(
-    read_text: TextUpdate,
-    rights: Sequence[PermissionSeen],
-    request: GatherRequest,
-    asking: GatherSources,
+    read_text: TextUpdate, rights: Sequence[PermissionSeen], request: GatherRequest, asking: GatherSources
 ) -> CommandsReadLate | None:
     """Return what has happened since the commands of one text were written; ``None`` if it has no late
     command to answer.
@@ -98,8 +75,7 @@ async def _look_up_text(
     if request.now - incoming.written_at < LATE_COMMAND_AGE and not is_before_start:
         return None
     has_rights = any(
-        (seen.user, seen.repo) == (incoming.by.id, repository.id)
-        and seen.permission.is_at_least(Permission.TRIAGE)
+        (seen.user, seen.repo) == (incoming.by.id, repository.id) and seen.permission.is_at_least(Permission.TRIAGE)
         for seen in rights
     )
     if request.app.as_user and not has_rights:
@@ -114,9 +90,7 @@ async def _look_up_text(
     )
     call = build_reactions_call(installation, repository.name, incoming.origin)
     reactions = await thread.send(call) if call else None
-    github_time = (
-        read_date_header(reactions) if reactions else None
-    )  # The laptop's clock may be wrong.
+    github_time = read_date_header(reactions) if reactions else None  # The laptop's clock may be wrong.
     age = max(0, (github_time or request.now) - incoming.written_at)
     if age < LATE_COMMAND_AGE and not is_before_start:
         return None
@@ -152,17 +126,10 @@ async def look_up_earlier_answer(
         return None
     origin = kept_answer.origin
     thread = _ItemHistoryReader(
-        id=origin.item,
-        home=repository,
-        installation=installation,
-        since=Instant(0),
-        asked=request,
-        asking=asking,
+        id=origin.item, home=repository, installation=installation, since=Instant(0), asked=request, asking=asking
     )
     if origin.comment:
-        comment_outcome = await thread.send(
-            build_comment_call(installation, repository.name, origin)
-        )
+        comment_outcome = await thread.send(build_comment_call(installation, repository.name, origin))
         if read_comment_body(comment_outcome) is None:
             return None
     call = build_reactions_call(installation, repository.name, origin)
@@ -180,16 +147,11 @@ async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> 
     state = thread.asked.state
     thread_repository = thread.home
     commands = (placed.command for placed in read_text.reading.placed)
-    subjects = [
-        get_command_subject(command) for command in commands if isinstance(command, Command)
-    ]
+    subjects = [get_command_subject(command) for command in commands if isinstance(command, Command)]
     watched: dict[IssueId, set[LateCommandSkipReason]] = {}
     found_changes: list[Change] = []
     for subject in subjects:
-        named_items = (
-            predict_command_item(mention, thread.id, thread_repository, state)
-            for mention in subject.items
-        )
+        named_items = (predict_command_item(mention, thread.id, thread_repository, state) for mention in subject.items)
         relevant = {*subject.hindered_by, *subject.inspects}
         if relevant:
             for item in filter(None, named_items):
@@ -202,11 +164,7 @@ async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> 
             found_changes += await thread.list_changes(hindrances)
             continue
         repository = state.repositories.get(item.repo)
-        if (
-            repository
-            and repository.installation
-            and may_readers_know(state, item.repo, thread_repository.id)
-        ):
+        if repository and repository.installation and may_readers_know(state, item.repo, thread_repository.id):
             other_item = _ItemHistoryReader(
                 id=item,
                 home=repository.snapshot,
@@ -251,9 +209,7 @@ class _ItemHistoryReader:
         for eyes in reactions:
             if eyes.content != action.Reaction.EYES.value or eyes.user is None:
                 continue
-            user_reactions = {
-                reaction.content for reaction in reactions if reaction.user == eyes.user
-            }
+            user_reactions = {reaction.content for reaction in reactions if reaction.user == eyes.user}
             has_failed = action.Reaction.CONFUSED.value in user_reactions
             if not has_failed and action.Reaction.ROCKET.value not in user_reactions:
                 continue
@@ -278,11 +234,7 @@ class _ItemHistoryReader:
         """Return the bodies of the later comments that this or any other installation of ecos wrote."""
         writers = self.asked.app.user, OTHER_STAND_IN_USER_ID
         comments = await self._list_later_comments()
-        return [
-            comment.body or ""
-            for comment in comments
-            if comment.user and comment.user.id in writers
-        ]
+        return [comment.body or "" for comment in comments if comment.user and comment.user.id in writers]
 
     async def is_revoked(self, subject: CommandSubject, origin: Origin) -> bool:
         """Return whether a later comment in this thread, by somebody who may write, revokes the command at
@@ -313,48 +265,28 @@ class _ItemHistoryReader:
         if parsed.updated_at <= self.since:
             return []
         happened = set[LateCommandSkipReason]()
-        is_closed_since = (
-            parsed.state is not ItemState.OPEN and (parsed.closed_at or 0) > self.since
-        )
+        is_closed_since = parsed.state is not ItemState.OPEN and (parsed.closed_at or 0) > self.since
         if is_closed_since and not self._is_ecos(item_json.get("closed_by")):
             happened.add(LateCommandSkipReason.CLOSED)
         if relevant.intersection(_HINDRANCE_BY_EVENT.values()):
             happened |= await self._fetch_event_hindrances()
         if LateCommandSkipReason.EDITED in relevant and await self._is_edited(item.node_id):
             happened.add(LateCommandSkipReason.EDITED)
-        if (
-            LateCommandSkipReason.PUSHED in relevant
-            and item.pull_request
-            and await self._has_new_head()
-        ):
+        if LateCommandSkipReason.PUSHED in relevant and item.pull_request and await self._has_new_head():
             happened.add(LateCommandSkipReason.PUSHED)
-        return [
-            Change(self.id, hindrance)
-            for hindrance in LateCommandSkipReason
-            if hindrance in happened & relevant
-        ]
+        return [Change(self.id, hindrance) for hindrance in LateCommandSkipReason if hindrance in happened & relevant]
 
     async def _list_later_comments(self) -> list[ChangedComment]:
-        call = listing.add_since_filter(
-            changes.build_issue_comments_call(self.installation, self.ref), self.since
-        )
+        call = listing.add_since_filter(changes.build_issue_comments_call(self.installation, self.ref), self.since)
         parse_page = partial(changes.parse_entries, shape=ChangedComment, subject="comments")
         return [listed.read for listed in await self._fetch_all_pages(call, parse_page)]
 
     async def _fetch_event_hindrances(self) -> set[LateCommandSkipReason]:
         """Return whether the item was reopened or renamed after ``since``, as a set of hindrances."""
         parse_page = partial(changes.parse_entries, shape=IssueEvent, subject="issue events")
-        events = await self._fetch_all_pages(
-            changes.build_issue_events_call(self.installation, self.ref), parse_page
-        )
-        later_events = (
-            event.read for event in events if to_instant(event.read.created_at) > self.since
-        )
-        return {
-            _HINDRANCE_BY_EVENT[event.event]
-            for event in later_events
-            if event.event in _HINDRANCE_BY_EVENT
-        }
+        events = await self._fetch_all_pages(changes.build_issue_events_call(self.installation, self.ref), parse_page)
+        later_events = (event.read for event in events if to_instant(event.read.created_at) > self.since)
+        return {_HINDRANCE_BY_EVENT[event.event] for event in later_events if event.event in _HINDRANCE_BY_EVENT}
 
     async def _is_edited(self, node: str) -> bool:
         """Return whether somebody other than ecos last edited the item's body, and did so after ``since``."""
@@ -374,9 +306,7 @@ class _ItemHistoryReader:
         state = self.asked.state
         return state.heads.get(self.id) != pull.head.sha or state.headed[self.id] > self.since
 
-    async def _fetch_all_pages(
-        self, call: Call, parse_page: Callable[[Outcome], Sequence[T]]
-    ) -> Sequence[T]:
+    async def _fetch_all_pages(self, call: Call, parse_page: Callable[[Outcome], Sequence[T]]) -> Sequence[T]:
         """Return the entries of all pages of a list, or none if this GitHub server does not offer it."""
         try:
             return await listing.fetch_all_pages(self.send, call, parse_page)
@@ -388,9 +318,7 @@ class _ItemHistoryReader:
         if person.bot or not person.login:
             return False
         call = reader.build_permission_call(self.installation, self.home.name, person.login)
-        return reader.read_permission(await self.send(call), person.id).is_at_least(
-            Permission.WRITE
-        )
+        return reader.read_permission(await self.send(call), person.id).is_at_least(Permission.WRITE)
 
     def _is_ecos(self, account: Json | None) -> bool:
         return account is not None and account.get("id") == self.asked.app.user

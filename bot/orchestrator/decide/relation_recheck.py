@@ -22,10 +22,7 @@ def contradicts_earlier_webhook(changed: RelationChanged, state: State) -> bool:
     """Return whether an earlier webhook of the same second said the opposite about the relation."""
     record = state.links.get(changed.link)
     native = record.native if record is not None else NO_NATIVE_RELATION
-    return (
-        native.heard_at == get_change_time(changed)
-        and (native.by is not None) is not changed.present
-    )
+    return native.heard_at == get_change_time(changed) and (native.by is not None) is not changed.present
 
 
 def build_relation_query(inbound: Inbound, state: State) -> tuple[Call, IssueRef] | None:

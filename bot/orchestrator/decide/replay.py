@@ -47,9 +47,7 @@ class ReplayResult:
     """The decision as the current rules make it, if that differs."""
 
 
-def replay_decisions(
-    entries: Iterable[CommittedEntry], words: TextLookup
-) -> Iterator[ReplayResult]:
+def replay_decisions(entries: Iterable[CommittedEntry], words: TextLookup) -> Iterator[ReplayResult]:
     """Decide again every decision among ``entries``, which must start at the beginning of the log and have no gaps."""
     state = State()
     inbounds: dict[str, Inbound] = {}
@@ -58,9 +56,7 @@ def replay_decisions(
         if isinstance(payload, Received):
             inbounds[committed.entry.key] = payload.inbound
         if isinstance(payload, Decided):
-            yield _replay_decision(
-                payload, committed.entry.index, inbounds.get(payload.cause), state, words
-            )
+            yield _replay_decision(payload, committed.entry.index, inbounds.get(payload.cause), state, words)
         state = evolve.fold_decoded_entry(state, committed, payload)
         _forget_decided_inbound(inbounds, payload, state)
 
@@ -80,28 +76,20 @@ def _replay_decision(
     return ReplayResult(index, decided.cause, outcome, new_decision)
 
 
-def _decide_again(
-    decided: Decided, inbound: Inbound, state: State, words: TextLookup
-) -> tuple[Decided, bool]:
+def _decide_again(decided: Decided, inbound: Inbound, state: State, words: TextLookup) -> tuple[Decided, bool]:
     """Return the decision as the current rules make it, and whether every text was still available."""
     observed = decided.observed
     state_slice = build_slice(state, (key_read.key for key_read in decided.based_on))
     text_request = build_text_request(inbound, state_slice, observed.app)
     parsed_texts = fetch_and_parse_texts(text_request, words)
-    situation = build_situation_if_current(
-        decided.cause, inbound, observed, state_slice, parsed_texts
-    )
+    situation = build_situation_if_current(decided.cause, inbound, observed, state_slice, parsed_texts)
     assert situation is not None, "every text of the look that is there was read"
     decision = decide(inbound, situation)
-    new_decision = replace(
-        decided, policy=state.policy_hash, facts=decision.facts, actions=decision.actions
-    )
+    new_decision = replace(decided, policy=state.policy_hash, facts=decision.facts, actions=decision.actions)
     return new_decision, len(parsed_texts.contents) == len(text_request.texts)
 
 
-def _forget_decided_inbound(
-    inbounds: dict[str, Inbound], payload: Payload | None, state: State
-) -> None:
+def _forget_decided_inbound(inbounds: dict[str, Inbound], payload: Payload | None, state: State) -> None:
     """Drop the inbound of a cause once it is decided."""
     match payload:
         case Decided(cause) | Parked(cause) | Unparked(cause):

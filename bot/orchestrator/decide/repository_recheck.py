@@ -16,9 +16,7 @@ from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, RepoName
 
 
-async def raise_if_repository_returned(
-    asking: GatherSources, inbound: Inbound, state: State
-) -> None:
+async def raise_if_repository_returned(asking: GatherSources, inbound: Inbound, state: State) -> None:
     """Raise Outage if a webhook comes from a removed repository that ecos serves again.
 
     So the webhook is retried until a survey has recorded the repository.
@@ -40,22 +38,15 @@ async def raise_if_repository_returned(
 
 
 async def is_served(
-    send: Callable[[Call], Awaitable[Outcome]],
-    installation: InstallationId,
-    name: RepoName,
-    policy: Policy,
+    send: Callable[[Call], Awaitable[Outcome]], installation: InstallationId, name: RepoName, policy: Policy
 ) -> bool:
     """Ask GitHub whether ``installation`` reaches the repository, and ``policy`` selects it. Raises Outage."""
-    actual_installation = reader.read_installation(
-        await send(reader.build_repository_installation_call(name))
-    )
+    actual_installation = reader.read_installation(await send(reader.build_repository_installation_call(name)))
     if actual_installation is None or actual_installation.id != installation:
         return False
     if (selection := get_repository_selection(policy, installation)) is None:
         return True
-    return reader.read_is_repository_selected(
-        await send(reader.build_repository_call(installation, name)), selection
-    )
+    return reader.read_is_repository_selected(await send(reader.build_repository_call(installation, name)), selection)
 
 
 async def may_be_out_of_reach(
@@ -67,27 +58,19 @@ async def may_be_out_of_reach(
     """
     if not is_token_installation(installation):
         return False
-    return (
-        reader.read_repository(await send(reader.build_repository_call(installation, name))) is None
-    )
+    return reader.read_repository(await send(reader.build_repository_call(installation, name))) is None
 
 
-async def recheck_visibility(
-    asking: GatherSources, inbound: Inbound, state: State
-) -> VisibilitySeen | None:
+async def recheck_visibility(asking: GatherSources, inbound: Inbound, state: State) -> VisibilitySeen | None:
     """Fetch the visibility of a webhook's repository, if a webhook about something else contradicts the state
     about it.
     """
     stored = _find_disputed_repository(inbound, state)
     if stored is None or stored.installation is None:
         return None
-    (outcome,) = await ask_github(
-        asking, (reader.build_repository_call(stored.installation, stored.snapshot.name),)
-    )
+    (outcome,) = await ask_github(asking, (reader.build_repository_call(stored.installation, stored.snapshot.name),))
     fetched = reader.read_repository(outcome)
-    return (
-        VisibilitySeen(fetched.visibility) if fetched and fetched.id == stored.snapshot.id else None
-    )
+    return VisibilitySeen(fetched.visibility) if fetched and fetched.id == stored.snapshot.id else None
 
 
 def are_lookups_outdated(inbound: Inbound, gathered_state: State, current_state: State) -> bool:
@@ -95,9 +78,9 @@ def are_lookups_outdated(inbound: Inbound, gathered_state: State, current_state:
     removal_changed = is_from_removed_source(inbound, gathered_state) is not is_from_removed_source(
         inbound, current_state
     )
-    return removal_changed or _find_disputed_repository(
-        inbound, gathered_state
-    ) != _find_disputed_repository(inbound, current_state)
+    return removal_changed or _find_disputed_repository(inbound, gathered_state) != _find_disputed_repository(
+        inbound, current_state
+    )
 
 
 def _find_disputed_repository(inbound: Inbound, state: State) -> Repository | None:
@@ -106,8 +89,4 @@ def _find_disputed_repository(inbound: Inbound, state: State) -> Repository | No
         return None
     reported = None if is_imported(inbound) else inbound.source.repository
     stored = state.repositories.get(reported.id) if reported else None
-    return (
-        stored
-        if reported and stored and stored.snapshot.visibility is not reported.visibility
-        else None
-    )
+    return stored if reported and stored and stored.snapshot.visibility is not reported.visibility else None

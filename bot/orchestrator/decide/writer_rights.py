@@ -29,11 +29,7 @@ class PermissionCache:
 
 
 async def fetch_permissions(
-    stored_repository: Repository,
-    writer: Actor,
-    send: Callable[[Call], Awaitable[Outcome]],
-    *,
-    probe: bool = False,
+    stored_repository: Repository, writer: Actor, send: Callable[[Call], Awaitable[Outcome]], *, probe: bool = False
 ) -> PermissionCache:
     """Fetch the permissions in a repository from its list of collaborators. Raises Outage.
 
@@ -50,9 +46,7 @@ async def fetch_permissions(
     except reader.NotOffered:
         if not (probe or is_scan_installation(installation)):
             return PermissionCache()
-        outcome = await send(
-            reader.build_permission_call(installation, repository.name, writer.login)
-        )
+        outcome = await send(reader.build_permission_call(installation, repository.name, writer.login))
         right = reader.read_permission(outcome, writer.id, or_unknown=True)
         if right is Permission.UNKNOWN:
             return PermissionCache({repository.owner: Permission.ADMIN}, right)
@@ -60,14 +54,8 @@ async def fetch_permissions(
     permissions = {user: right for user, right in collaborators.items() if right is not None}
     # An App may not see all members of an organization. A personal account is in its own list.
     sees_all = is_scan_installation(installation) or repository.owner in permissions
-    if (
-        not sees_all
-        or len(permissions) < len(collaborators)
-        or reader.build_next_page_call(call, outcome)
-    ):
+    if not sees_all or len(permissions) < len(collaborators) or reader.build_next_page_call(call, outcome):
         return PermissionCache(permissions)
-    permissions.setdefault(
-        repository.owner, Permission.ADMIN
-    )  # even if a server does not list the owner
+    permissions.setdefault(repository.owner, Permission.ADMIN)  # even if a server does not list the owner
     is_public = repository.visibility is Visibility.PUBLIC
     return PermissionCache(permissions, Permission.READ if is_public else Permission.NONE)

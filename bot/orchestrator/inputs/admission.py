@@ -9,13 +9,7 @@ from collections.abc import Iterable
 from bot.github.reader import FetchedInstallation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
-from bot.record.inbound import (
-    Actor,
-    Inbound,
-    InstallationChanged,
-    RepositoryChange,
-    RepositoryChanged,
-)
+from bot.record.inbound import Actor, Inbound, InstallationChanged, RepositoryChange, RepositoryChanged
 from bot.record.policy import Policy, RepositoryCandidate, RepositorySelection, is_selected
 from bot.state.imports import is_token_installation
 from bot.state.model import State
@@ -25,9 +19,7 @@ SURVEY_DELIVERY = DeliveryId("survey")
 """The placeholder delivery id of the inbounds that a survey makes."""
 
 
-def is_admitted(
-    inbound: Inbound, state: State, candidate: RepositoryCandidate | None = None
-) -> bool:
+def is_admitted(inbound: Inbound, state: State, candidate: RepositoryCandidate | None = None) -> bool:
     """Return whether the event belongs to the ecosystem. ``candidate`` is its repository, as its webhook
     describes it.
     """
@@ -38,19 +30,13 @@ def is_admitted(
     )
 
 
-def get_repository_selection(
-    policy: Policy, installation: InstallationId | None
-) -> RepositorySelection | None:
+def get_repository_selection(policy: Policy, installation: InstallationId | None) -> RepositorySelection | None:
     """Return which repositories ecos serves in ``installation``; ``None`` means all of them.
 
     Without ``select`` in the policy, an App serves the repositories that it is installed in. A user's token,
     which reaches all repositories, gets the default selection.
     """
-    if (
-        policy.selection is None
-        and installation is not None
-        and is_token_installation(installation)
-    ):
+    if policy.selection is None and installation is not None and is_token_installation(installation):
         return RepositorySelection()
     return policy.selection
 
@@ -71,20 +57,14 @@ def must_await_survey(inbound: Inbound, state: State) -> bool:
 def may_change_selection(inbound: Inbound, state: State) -> bool:
     """Return whether a survey may select other repositories after ``inbound``."""
     is_repository_change = isinstance(inbound, RepositoryChanged) and inbound.readers is None
-    return (is_repository_change and state.policy.selection is not None) or must_await_survey(
-        inbound, state
-    )
+    return (is_repository_change and state.policy.selection is not None) or must_await_survey(inbound, state)
 
 
 def _is_deleted_or_still_served(inbound: Inbound, state: State) -> bool:
     """Return whether ``inbound`` deletes its repository, or ecos still serves it. Only a survey ends the service."""
     source = get_inbound_source(inbound)
-    repository = (
-        state.repositories.get(source.repository.id) if source and source.repository else None
-    )
-    is_deleted = (
-        isinstance(inbound, RepositoryChanged) and inbound.change is RepositoryChange.DELETED
-    )
+    repository = state.repositories.get(source.repository.id) if source and source.repository else None
+    is_deleted = isinstance(inbound, RepositoryChanged) and inbound.change is RepositoryChange.DELETED
     return is_deleted or (repository is not None and repository.installation is not None)
 
 
@@ -98,8 +78,7 @@ def _is_from_served_owner(inbound: Inbound, state: State) -> bool:
         return True
     if isinstance(inbound, InstallationChanged):
         return not owners or (
-            inbound.account.login.casefold() in owners
-            and not _is_login_of_other_account(inbound.account, state)
+            inbound.account.login.casefold() in owners and not _is_login_of_other_account(inbound.account, state)
         )
     repository = source.repository if source else None
     return not owners or repository is None or repository.name.owner.casefold() in owners
@@ -142,9 +121,7 @@ def _is_login_of_other_account(account: Actor, state: State) -> bool:
     )
 
 
-def _is_served_installation(
-    installation: InstallationId | None, owners: frozenset[str], state: State
-) -> bool:
+def _is_served_installation(installation: InstallationId | None, owners: frozenset[str], state: State) -> bool:
     """Return whether the installation is known and its owner, who may have another login by now, belongs to
     the ecosystem.
     """

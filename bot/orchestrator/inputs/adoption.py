@@ -27,25 +27,19 @@ def has_adoption_changed(before: State, after: State) -> bool:
     if before.tables is after.tables:
         return False
     has_stop_changed = ADOPTION_STOPS.of(before) is not ADOPTION_STOPS.of(after)
-    return has_stop_changed or any(
-        table.of(before) is not table.of(after) for table in ADOPTION_TABLES.rows
-    )
+    return has_stop_changed or any(table.of(before) is not table.of(after) for table in ADOPTION_TABLES.rows)
 
 
 def find_last_adoption_change(state: State) -> Index | None:
     """Return the index of the last log entry by which an adoption began or ended anywhere, or None."""
     start_indexes = (since for table in ADOPTION_TABLES.rows for since in table.of(state).values())
-    return max(
-        (*start_indexes, *(stop.since for stop in ADOPTION_STOPS.of(state).values())), default=None
-    )
+    return max((*start_indexes, *(stop.since for stop in ADOPTION_STOPS.of(state).values())), default=None)
 
 
 def is_adopted_in_policy(owner: str, state: State) -> bool:
     """Return whether the policy says that ``owner`` has adopted ecos, under its current or a former login."""
     adopted_logins = {login.casefold() for login in state.policy.adopted}
-    accounts = (
-        installation for installation in state.installations.values() if installation.login == owner
-    )
+    accounts = (installation for installation in state.installations.values() if installation.login == owner)
     return owner.casefold() in adopted_logins or any(
         not adopted_logins.isdisjoint(account.former) for account in accounts
     )
@@ -58,9 +52,7 @@ def find_proposal_issue(state: State) -> IssueId | None:
     """
     for item in repo_settings.list_masters_in_order(state):
         repository = state.repositories[item.repo]
-        only_observes = repository.installation is not None and not _is_repository_adopted(
-            repository, state
-        )
+        only_observes = repository.installation is not None and not _is_repository_adopted(repository, state)
         if only_observes and find_adoption_stop(item.repo, state) is None:
             return item
     return None

@@ -26,28 +26,20 @@ def list_stated_blockers(
     evidence_ends = {piece.words.end for piece in evidence}
     # Two names for one item share their evidence.
     end_by_item = {
-        linked_item: piece.words.end
-        for piece in evidence
-        for linked_item in (piece.link.source, piece.link.target)
+        linked_item: piece.words.end for piece in evidence for linked_item in (piece.link.source, piece.link.target)
     }
     blockers = []
     for unknown in update.reading.unknown_blockers:
         # A text that is read again keeps the evidence of a name that is hidden by now.
         kept_end = unknown.end if unknown.end in evidence_ends else 0
-        blockers.append(
-            StatedBlocker(Span(text, unknown.start, unknown.end), unknown.either, kept_end)
-        )
+        blockers.append(StatedBlocker(Span(text, unknown.start, unknown.end), unknown.either, kept_end))
     for claim in claims:
         resolved = name_lookup.look_up_mention(claim.mention, where, state)
         if resolved is not None and resolved[1] == item:
             continue
         words = Span(text, claim.mention.start, claim.mention.end)
         shared_end = end_by_item.get(resolved[1], 0) if resolved else 0
-        blockers.append(
-            StatedBlocker(
-                words, claim.either, claim.end if claim.end in evidence_ends else shared_end
-            )
-        )
+        blockers.append(StatedBlocker(words, claim.either, claim.end if claim.end in evidence_ends else shared_end))
     blockers.sort(key=attrgetter("words"))
     if len(blockers) > MAX_BLOCKERS_PER_TEXT:
         blockers[MAX_BLOCKERS_PER_TEXT:] = [StatedBlocker(blockers[MAX_BLOCKERS_PER_TEXT].words)]

@@ -8,11 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.inputs.visibility import (
-    ReaderVisibility,
-    build_reader_visibility,
-    get_link_repos,
-)
+from bot.orchestrator.inputs.visibility import ReaderVisibility, build_reader_visibility, get_link_repos
 from bot.record.action import Action
 from bot.record.inbound import (
     BackgroundWorkFailed,
@@ -88,16 +84,9 @@ def compute_changes(inbound: Inbound, before: State, after: State) -> DecisionCh
 
     A new ``updated_at`` alone does not count as a change.
     """
-    items = {
-        *table.find_changed_keys(before.items, after.items),
-        *BRANCHES.find_changed_keys(before, after),
-    }
+    items = {*table.find_changed_keys(before.items, after.items), *BRANCHES.find_changed_keys(before, after)}
     changed_items = frozenset(
-        [
-            item
-            for item in items
-            if _get_item_appearance(before, item) != _get_item_appearance(after, item)
-        ]
+        [item for item in items if _get_item_appearance(before, item) != _get_item_appearance(after, item)]
     )
     items_to_recheck = inbound.items if isinstance(inbound, ItemRefreshSweepDue) else ()
     if isinstance(inbound, BackgroundWorkFailed) and inbound.item is not None:
@@ -123,9 +112,7 @@ def _list_visible_changes(
         yield VisibleChange(item, frozenset((item.repo,)), face=True)
     for link in table.find_changed_keys(before.links, after.links):
         if _get_link_appearance(before, link) != _get_link_appearance(after, link):
-            yield VisibleChange(
-                link.source, get_link_repos(link), waits=link.relation is Relation.DEPENDS_ON
-            )
+            yield VisibleChange(link.source, get_link_repos(link), waits=link.relation is Relation.DEPENDS_ON)
             yield VisibleChange(link.target, get_link_repos(link))
     if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
         # Any linked item may show the repository's name, or have readers who may now know more or less.
@@ -139,9 +126,7 @@ def _list_visible_changes(
 def _list_items_with_changed_mute(before: State, after: State) -> Sequence[IssueId]:
     """Return the muted items whose mute ended or changed, since updates were held back there."""
     return sorted(
-        item
-        for item in silence.find_items_with_changed_silence(before, after)
-        if silence.get_silence_end(item, before)
+        item for item in silence.find_items_with_changed_silence(before, after) if silence.get_silence_end(item, before)
     )
 
 

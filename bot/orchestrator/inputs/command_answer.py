@@ -50,9 +50,7 @@ class Speaker:
     def was_answered(self) -> bool:
         """Whether ecos has already finished answering the command, in another installation or before a restore."""
         late = self.late
-        return not (
-            late is None or late.earlier is EarlierCommandOutcome.NONE or late.lacks_reaction
-        )
+        return not (late is None or late.earlier is EarlierCommandOutcome.NONE or late.lacks_reaction)
 
     @property
     def has_run(self) -> bool:
@@ -119,13 +117,9 @@ class CommandHandler(Generic[AnyCommand]):
     """Carries out the command. The caller has checked that the speaker may give it."""
     reads: Callable[[AnyCommand, IssueId | None, State], Iterable[str]] = lambda *_: ()
     """Returns the state keys that the command reads in an item's thread, besides those of the items that it names."""
-    elsewhere: Callable[[AnyCommand, RepositorySnapshot | None, State], Iterable[RepoId]] = (
-        lambda *_: ()
-    )
+    elsewhere: Callable[[AnyCommand, RepositorySnapshot | None, State], Iterable[RepoId]] = lambda *_: ()
     """Returns the other repositories that the command affects. The speaker's right is checked there too."""
-    removes: Callable[[AnyCommand, IssueId, RepositorySnapshot, State], Iterable[Link]] = (
-        lambda *_: ()
-    )
+    removes: Callable[[AnyCommand, IssueId, RepositorySnapshot, State], Iterable[Link]] = lambda *_: ()
     """Returns the links that the command may remove, as far as they are known in advance."""
     in_order: bool = False
     """Whether the command sees the effects of earlier ``in_order`` commands in the same text."""
@@ -139,11 +133,7 @@ class CommandHandler(Generic[AnyCommand]):
 
 def build_submitter_provenance(sender: Actor, repo: RepoId, situation: Situation) -> Provenance:
     """Return the provenance of the person who sent a form of the dashboard, with their right in ``repo``."""
-    right = (
-        Permission.ADMIN
-        if sender == DASHBOARD_OPERATOR
-        else situation.get_permission(sender.id, repo)
-    )
+    right = Permission.ADMIN if sender == DASHBOARD_OPERATOR else situation.get_permission(sender.id, repo)
     return Provenance(sender.id, sender.login, right)
 
 
@@ -160,9 +150,7 @@ def build_claim_holder(speaker: Speaker, state: State) -> ClaimHolder:
         return TERMINAL_HOLDER
     login = speaker.provenance.login
     agent = find_agent_by_bot_login(login, state)
-    return (
-        ClaimHolder(agent.name, login) if agent else ClaimHolder("", login, speaker.provenance.by)
-    )
+    return ClaimHolder(agent.name, login) if agent else ClaimHolder("", login, speaker.provenance.by)
 
 
 def find_other_repository(
@@ -170,12 +158,7 @@ def find_other_repository(
 ) -> Iterator[RepoId]:
     """Yield the repository of ``mention`` if it differs from ``where`` and the readers of ``where`` may know of it."""
     resolved = name_lookup.look_up_mention(mention, where, state) if mention else None
-    if (
-        resolved
-        and where
-        and resolved[1].repo != where.id
-        and may_readers_know(state, resolved[1].repo, where.id)
-    ):
+    if resolved and where and resolved[1].repo != where.id and may_readers_know(state, resolved[1].repo, where.id):
         yield resolved[1].repo
 
 
@@ -193,11 +176,7 @@ def predict_command_item(
 
 
 def resolve_command_item(
-    mention: ItemMention | None,
-    slot: ArgumentSlot,
-    command: Command,
-    speaker: Speaker,
-    situation: Situation,
+    mention: ItemMention | None, slot: ArgumentSlot, command: Command, speaker: Speaker, situation: Situation
 ) -> IssueId | MistakeNoted:
     """Return the item that ``command`` names in ``slot``, or the mistake to report. The default is the thread's item.
 
@@ -206,14 +185,10 @@ def resolve_command_item(
     effect must not be lost.
     """
     if mention is None:
-        missing_argument = MistakeNoted(
-            MistakeKind.MISSING_ARGUMENT, None, get_command_spec(command).name, slot.value
-        )
+        missing_argument = MistakeNoted(MistakeKind.MISSING_ARGUMENT, None, get_command_spec(command).name, slot.value)
         return speaker.origin.item if speaker.origin else missing_argument
     resolved = name_lookup.look_up_mention(mention, speaker.repository, situation.known)
-    no_such_item = MistakeNoted(
-        MistakeKind.NO_SUCH_ITEM, Span(speaker.text, mention.start, mention.end)
-    )
+    no_such_item = MistakeNoted(MistakeKind.NO_SUCH_ITEM, Span(speaker.text, mention.start, mention.end))
     if resolved is None or resolved[1] not in situation.known.items:
         return no_such_item
     repository, item = resolved

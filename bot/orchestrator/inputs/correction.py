@@ -20,9 +20,7 @@ def compute_command_digest(origin: Origin, key: str) -> str:
     return sha256(f"{origin.item}/{origin.comment}/{key}".encode()).hexdigest()[:16]
 
 
-def list_current_mistakes(
-    update: TextUpdate, new_mistakes: Collection[str], state: State
-) -> tuple[str, ...]:
+def list_current_mistakes(update: TextUpdate, new_mistakes: Collection[str], state: State) -> tuple[str, ...]:
     """Return the digests of the commands in a text that are mistakes now.
 
     These are ``new_mistakes``, and the older mistakes that the text still contains.
@@ -30,9 +28,7 @@ def list_current_mistakes(
     origin = update.incoming.origin
     old_mistakes = get_recorded_mistakes(origin, state)
     if update.stands:  # Otherwise a newer version of the text has been checked already.
-        old_mistakes = old_mistakes.intersection(
-            compute_command_digest(origin, key) for key in update.keys
-        )
+        old_mistakes = old_mistakes.intersection(compute_command_digest(origin, key) for key in update.keys)
     return tuple(sorted(old_mistakes.union(new_mistakes)))
 
 
@@ -43,15 +39,11 @@ def find_obsolete_replies(item: IssueId, state: State) -> Iterator[CommentId]:
             yield reply.comment
 
 
-def remove_outdated_reaction(
-    origin: Origin, current_mistakes: Collection[str], state: State
-) -> Iterator[Unreact]:
+def remove_outdated_reaction(origin: Origin, current_mistakes: Collection[str], state: State) -> Iterator[Unreact]:
     """Yield the action that removes ecos's earlier reaction, if it no longer applies after an edit."""
     old_mistakes = get_recorded_mistakes(origin, state)
     if bool(old_mistakes) is not bool(current_mistakes):
-        for reaction_action in add_reaction(
-            origin, Reaction.CONFUSED if old_mistakes else Reaction.ROCKET
-        ):
+        for reaction_action in add_reaction(origin, Reaction.CONFUSED if old_mistakes else Reaction.ROCKET):
             yield Unreact(reaction_action.item, reaction_action.comment, reaction_action.reaction)
 
 
@@ -82,16 +74,9 @@ def skip_obsolete_reply(task: WriteTask, state: State) -> WritePerformed | None:
 def get_recorded_mistakes(origin: Origin, state: State) -> frozenset[str]:
     """Return the digests of the commands in the text at ``origin`` that were mistakes until now."""
     records = state.mistaken.get(origin.item, ())
-    return frozenset(
-        command
-        for record in records
-        if record.comment == origin.comment
-        for command in record.commands
-    )
+    return frozenset(command for record in records if record.comment == origin.comment for command in record.commands)
 
 
 def _get_thread_mistakes(item: IssueId, state: State) -> frozenset[str]:
     """Return the digests of the commands in all comments of ``item`` that are mistakes now."""
-    return frozenset(
-        command for record in state.mistaken.get(item, ()) for command in record.commands
-    )
+    return frozenset(command for record in state.mistaken.get(item, ()) for command in record.commands)

@@ -21,9 +21,7 @@ from bot.vocabulary import Instant, TextId, UserId
 TextContents = Mapping[TextId, str]
 
 
-def list_body_edits(
-    inbound: Inbound, state: State, own_user: UserId
-) -> tuple[ItemBodyTextSeen, ...]:
+def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[ItemBodyTextSeen, ...]:
     """Return the facts that record the edit of a body which ``inbound`` reports, if the edit must be stored.
 
     The first edit of an item is preceded by a fact for the body that was known before.
@@ -36,11 +34,7 @@ def list_body_edits(
     if inbound.change is not ItemChange.EDITED:
         return ()
     if inbound.relayed:  # it counts as a person's edit right after the one that it is based on
-        return (
-            ItemBodyTextSeen(
-                inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)
-            ),
-        )
+        return (ItemBodyTextSeen(inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)),)
     item = inbound.item
     is_own_edit = inbound.source.sender.id == own_user
     known_item = state.items.get(item.id)
@@ -48,9 +42,7 @@ def list_body_edits(
     is_maintained = has_stored_edits or maintains_part_of_body(item.id, state)
     if known_item is None or not (is_own_edit or (is_maintained and inbound.rewritten)):
         return ()
-    edit = ItemBodyTextSeen(
-        item.id, item.body, item.updated_at, is_own_edit, inbound.replaced if is_own_edit else None
-    )
+    edit = ItemBodyTextSeen(item.id, item.body, item.updated_at, is_own_edit, inbound.replaced if is_own_edit else None)
     if has_stored_edits:
         return (edit,)
     # if a webhook newer than this edit has shown that body already, the order of the two is unknown
@@ -66,14 +58,8 @@ def list_texts_to_compare(inbound: Inbound, state: State, own_user: UserId) -> I
     if not (new_edits := list_body_edits(inbound, state, own_user)):
         return
     item = new_edits[0].item
-    text_ids = [
-        text
-        for edit in (*state.bodies.get(item, ()), *new_edits)
-        for text in (edit.text, edit.replaced)
-    ]
-    text_ids += [
-        text for restore in state.restores.get(item, ()) for text in (restore.text, restore.over)
-    ]
+    text_ids = [text for edit in (*state.bodies.get(item, ()), *new_edits) for text in (edit.text, edit.replaced)]
+    text_ids += [text for restore in state.restores.get(item, ()) for text in (restore.text, restore.over)]
     yield from (text for text in text_ids if text is not None)
 
 
@@ -93,9 +79,7 @@ class _BodyEdit:
         return self.seen.at
 
 
-def find_lost_edits(
-    inbound: Inbound, state: State, own_user: UserId, contents: TextContents
-) -> tuple[Restore, ...]:
+def find_lost_edits(inbound: Inbound, state: State, own_user: UserId, contents: TextContents) -> tuple[Restore, ...]:
     """Return the actions that restore people's overwritten edits, or mention them in the thread.
 
     The edit that ``inbound`` reports is considered together with the stored edits.
@@ -122,13 +106,9 @@ def find_lost_edits(
         return ()  # the edit that ecos read before it wrote is not known yet
     earlier_restores = state.restores.get(item, ())
     deliberate_restores = _list_deliberate_restores(earlier_restores, contents)
-    overwritten_edit = _find_overwritten_edit(
-        current_words, human_edits, own_edits, deliberate_restores
-    )
+    overwritten_edit = _find_overwritten_edit(current_words, human_edits, own_edits, deliberate_restores)
     superseded_edit = (
-        _find_superseded_lost_edit(human_edits, own_edits, deliberate_restores)
-        if overwritten_edit is None
-        else None
+        _find_superseded_lost_edit(human_edits, own_edits, deliberate_restores) if overwritten_edit is None else None
     )
     restores = []
     if superseded_edit is not None:
@@ -139,13 +119,9 @@ def find_lost_edits(
     if lost_edit.words not in (None, current_words):
         crossed = any(current_words == text for _, text in deliberate_restores)
         over = own_edits[-1].seen.text
-        restores.append(
-            Restore(item, lost_edit.seen.text, over, crossed, doubted=overwritten_edit is None)
-        )
+        restores.append(Restore(item, lost_edit.seen.text, over, crossed, doubted=overwritten_edit is None))
     return tuple(
-        restore
-        for restore in restores
-        if not any(_is_same_restore(restore, decided) for decided in earlier_restores)
+        restore for restore in restores if not any(_is_same_restore(restore, decided) for decided in earlier_restores)
     )
 
 
@@ -165,44 +141,27 @@ def _find_overwritten_edit(
     replaced_words = {
         write.replaced
         for write in own_edits
-        if write.at >= newest[-1].at
-        and not (is_tied and (write.replaced, write.words) in deliberate_restores)
+        if write.at >= newest[-1].at and not (is_tied and (write.replaced, write.words) in deliberate_restores)
     }
     # Restoring what a restore has just replaced on purpose would make ecos undo its own writes in a loop.
-    replaced_words -= {
-        over for over, text in deliberate_restores if is_tied and text == current_words
-    }
-    overwritten = [
-        edit
-        for edit in newest
-        if edit.words != current_words and edit.words in replaced_words - {None}
-    ]
+    replaced_words -= {over for over, text in deliberate_restores if is_tied and text == current_words}
+    overwritten = [edit for edit in newest if edit.words != current_words and edit.words in replaced_words - {None}]
     return overwritten[-1] if overwritten else None
 
 
 def _find_superseded_lost_edit(
-    human_edits: list[_BodyEdit],
-    own_edits: list[_BodyEdit],
-    deliberate_restores: list[tuple[str | None, str | None]],
+    human_edits: list[_BodyEdit], own_edits: list[_BodyEdit], deliberate_restores: list[tuple[str | None, str | None]]
 ) -> _BodyEdit | None:
     """Return an edit that ecos overwrote with an older text, which somebody then edited before the first
     webhook came.
     """
     restored_words = {text for _, text in deliberate_restores}
-    writes = [
-        write for write in own_edits if (write.replaced, write.words) not in deliberate_restores
-    ]
+    writes = [write for write in own_edits if (write.replaced, write.words) not in deliberate_restores]
     for position, edit in enumerate(human_edits[:-1]):
         older_words = {earlier.words for earlier in human_edits[:position]}
-        words_not_lost = {
-            None,
-            *restored_words,
-            *(later.words for later in human_edits[position + 1 :]),
-        }
+        words_not_lost = {None, *restored_words, *(later.words for later in human_edits[position + 1 :])}
         if edit.words not in words_not_lost and any(
-            write.at >= edit.at
-            and write.replaced == edit.words != write.words
-            and write.words in older_words
+            write.at >= edit.at and write.replaced == edit.words != write.words and write.words in older_words
             for write in writes
         ):
             return edit
@@ -214,10 +173,7 @@ def _list_deliberate_restores(
 ) -> list[tuple[str | None, str | None]]:
     """Return the restores that ecos made on purpose, each as a pair of the body before and the body after."""
     return [
-        (
-            _get_normalized_content(restore.over, contents),
-            _get_normalized_content(restore.text, contents),
-        )
+        (_get_normalized_content(restore.over, contents), _get_normalized_content(restore.text, contents))
         for restore in restores
         if not restore.doubted
     ]

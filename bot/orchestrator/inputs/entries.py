@@ -6,46 +6,29 @@ from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.record.fact import Fact, PlanEntriesParsed, PlanEntry, PlanOrdering, PlanOrderingSide
-from bot.record.inbound import (
-    ItemSnapshot,
-    RepositorySnapshot,
-)
+from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
-from bot.text.entries import (
-    OrderNode,
-    OutlineEntry,
-    PlanOutline,
-    PrecedenceConstraint,
-    WhereCountsAsWork,
-)
+from bot.text.entries import OrderNode, OutlineEntry, PlanOutline, PrecedenceConstraint, WhereCountsAsWork
 from bot.text.mentions import ItemMention
 from bot.vocabulary import IssueId, UserId
 
 
-def record_plan_entries(
-    update: TextUpdate, where: RepositorySnapshot, situation: Situation
-) -> Iterator[Fact]:
+def record_plan_entries(update: TextUpdate, where: RepositorySnapshot, situation: Situation) -> Iterator[Fact]:
     """Yield a fact with the plan entries that a description lists, if they differ from those in the state."""
     state = situation.known
     plan = state.items.get(update.incoming.origin.item)
     if plan is None:
         return
     outline = update.reading.outline or PlanOutline()
-    fact = resolve_outline(
-        outline, replace(plan, body=update.incoming.text), where, state, situation.own_user
-    )
+    fact = resolve_outline(outline, replace(plan, body=update.incoming.text), where, state, situation.own_user)
     if convert_to_plan_entries(fact) != PLAN_ENTRIES.of(state).get(plan.id):
         yield fact
 
 
 def resolve_outline(
-    outline: PlanOutline,
-    plan: ItemSnapshot,
-    where: RepositorySnapshot,
-    state: State,
-    own_user: UserId,
+    outline: PlanOutline, plan: ItemSnapshot, where: RepositorySnapshot, state: State, own_user: UserId
 ) -> PlanEntriesParsed:
     """Look up the items in the ``outline`` of the body of ``plan``.
 
@@ -73,9 +56,7 @@ class _OutlineResolver:
     def resolve_entry(self, entry: OutlineEntry) -> PlanEntry:
         # Other owners' items are followed only as dependencies. Listed as work, they count as plain text.
         own_mentions = [
-            mention
-            for mention in entry.stands
-            if name_lookup.find_foreign_ref(mention, self.where, self.known) is None
+            mention for mention in entry.stands if name_lookup.find_foreign_ref(mention, self.where, self.known) is None
         ]
         items = self._find_items(own_mentions)
         is_unresolved = entry.unknown or self._has_unresolved_mention(own_mentions)
@@ -91,8 +72,7 @@ class _OutlineResolver:
             in_passing=entry.in_passing and bool(items or is_unresolved),
             citing=entry.citing,
             unresolved=is_unresolved,
-            requires_unresolved=entry.requires_unknown
-            or self._has_unresolved_mention(entry.requires),
+            requires_unresolved=entry.requires_unknown or self._has_unresolved_mention(entry.requires),
             step=entry.step,
             finished=entry.finished,
         )
@@ -110,12 +90,8 @@ class _OutlineResolver:
 
     def _find_items(self, mentions: Iterable[ItemMention]) -> tuple[IssueId, ...]:
         """Return the distinct items that ``mentions`` resolve to, without the plan itself."""
-        resolved = (
-            name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions
-        )
+        resolved = (name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions)
         return tuple(dict.fromkeys(item for _, item in filter(None, resolved) if item != self.plan))
 
     def _has_unresolved_mention(self, mentions: Iterable[ItemMention]) -> bool:
-        return not all(
-            name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions
-        )
+        return not all(name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions)

@@ -169,11 +169,7 @@ def get_ordering_item(inbound: Inbound) -> IssueId | None:
         case MergeGroupChanged():
             return inbound.pull
         case (
-            RepositoryChanged()
-            | InstallationChanged()
-            | CheckRerunOrActionRequested()
-            | CommitsPushed()
-            | CiRunEnded()
+            RepositoryChanged() | InstallationChanged() | CheckRerunOrActionRequested() | CommitsPushed() | CiRunEnded()
         ):
             return None
         case FeatureInbound() | BackgroundWorkFailed():
@@ -190,9 +186,7 @@ def get_changed_repositories(inbound: Inbound) -> frozenset[RepoId]:
         case RepositoryChanged(Source(repository=RepositorySnapshot(id=repo))):
             return frozenset((repo,))
         case InstallationChanged(added=added, removed=removed):
-            return frozenset(
-                (*(repository.id for repository in added), *removed, *inbound.out_of_reach)
-            )
+            return frozenset((*(repository.id for repository in added), *removed, *inbound.out_of_reach))
         case _:
             return frozenset()
 
@@ -207,10 +201,7 @@ def is_from_removed_source(inbound: Inbound, state: State) -> bool:
     """Return whether ``inbound`` is a webhook of a removed repository or installation, other than its deletion."""
     if not (state.left or state.uninstalled) or not isinstance(inbound, Webhook):
         return False
-    if (
-        isinstance(inbound, (RepositoryChanged, InstallationChanged))
-        and inbound.change in _DELETIONS
-    ):
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged)) and inbound.change in _DELETIONS:
         return False
     source = inbound.source
     is_repository_removed = source.repository is not None and source.repository.id in state.left
@@ -235,22 +226,14 @@ def _is_source_accessible(source: Source, state: State) -> bool:
     return repository is not None and repository.installation == source.installation
 
 
-def list_incoming_texts(
-    inbound: Inbound, state: State, own_user: UserId
-) -> tuple[IncomingText, ...]:
+def list_incoming_texts(inbound: Inbound, state: State, own_user: UserId) -> tuple[IncomingText, ...]:
     """Return the texts of ``inbound`` that may be new compared with ``state``, the item's body first."""
     if is_stale_import(inbound, state) or is_from_removed_source(inbound, state):
         return ()
-    if (
-        isinstance(inbound, ItemWritten)
-        and inbound.replaced
-        and is_description_edit_by_bot(inbound, state, own_user)
-    ):
+    if isinstance(inbound, ItemWritten) and inbound.replaced and is_description_edit_by_bot(inbound, state, own_user):
         return (_find_displaced_description(inbound, state),)
     texts = _extract_texts(inbound, state, own_user)
-    return tuple(
-        [_mark_if_by_agent(text, state, own_user) if text.by.bot else text for text in texts]
-    )
+    return tuple([_mark_if_by_agent(text, state, own_user) if text.by.bot else text for text in texts])
 
 
 def is_description_edit_by_bot(written: ItemWritten, state: State, own_user: UserId) -> bool:
@@ -298,9 +281,7 @@ def _mark_if_by_agent(text: IncomingText, state: State, own_user: UserId) -> Inc
     return replace(text, by_agent=True) if is_agent else text
 
 
-def find_text_in_inbound(
-    inbound: Inbound, text: TextId, app: AppIdentitySeen | None
-) -> IncomingText | None:
+def find_text_in_inbound(inbound: Inbound, text: TextId, app: AppIdentitySeen | None) -> IncomingText | None:
     """Return the place, writer and time of ``text`` as ``inbound`` contains it, regardless of the state.
 
     Return None if ``inbound`` does not contain the text, or contains it as a comment of ecos. Such a comment
@@ -319,9 +300,7 @@ def find_text_in_inbound(
         ]
         return next(
             (
-                IncomingText(
-                    origin=origin, text=text, before=None, by=by, at=written_at, commands=False
-                )
+                IncomingText(origin=origin, text=text, before=None, by=by, at=written_at, commands=False)
                 for origin, by, written_at in origins
             ),
             None,
@@ -337,22 +316,13 @@ def _extract_texts(inbound: Inbound, state: State, own_user: UserId) -> tuple[In
             return _extract_reread_text(inbound, state)
         case PageListed():
             return tuple(
-                [
-                    text
-                    for due in page_parts.list_page_texts(inbound)
-                    for text in _extract_reread_text(due, state)
-                ]
+                [text for due in page_parts.list_page_texts(inbound) for text in _extract_reread_text(due, state)]
             )
         case CommentWritten():
             is_body_outdated = inbound.imported or (
-                inbound.source.sender.id == own_user
-                and _is_body_replaced_by_ecos(inbound.item, state)
+                inbound.source.sender.id == own_user and _is_body_replaced_by_ecos(inbound.item, state)
             )
-            body = (
-                ()
-                if is_body_outdated
-                else _extract_body_text(inbound.item, inbound.item.author, state)
-            )
+            body = () if is_body_outdated else _extract_body_text(inbound.item, inbound.item.author, state)
             return body + _extract_comment_text(inbound, state, own_user)
         case CommentDeleted(_, item):
             return _extract_body_text(item, item.author, state)
@@ -363,19 +333,13 @@ def _extract_texts(inbound: Inbound, state: State, own_user: UserId) -> tuple[In
         case ItemWritten(source, item, change, rewritten, moved_from=moved_from):
             # a transfer opens the issue elsewhere and says nothing new: its commands ran where it was opened first
             is_opened_by_author = change is ItemChange.OPENED and source.sender.id == item.author.id
-            if (
-                is_opened_by_author
-                and moved_from is None
-                and not have_commands_run(Origin(item.id), state)
-            ):
+            if is_opened_by_author and moved_from is None and not have_commands_run(Origin(item.id), state):
                 return _extract_body_text(item, source.sender, state, opening=True)
             if moved_from is not None and inbound.imported:
                 # a list of its new repository may have come first, where `#8` means another issue
                 body_texts = _extract_body_text(item, item.author, state, opening=True)
                 return tuple(replace(text, commands=False, owed=True) for text in body_texts)
-            if source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(
-                Origin(item.id), state
-            ):
+            if source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(Origin(item.id), state):
                 texts = _extract_body_text(item, source.sender, state, opening=True, rewriting=True)
                 return tuple(replace(text, listed=True) for text in texts)
             if change is ItemChange.EDITED and rewritten:
@@ -392,9 +356,7 @@ def _is_body_replaced_by_ecos(item: ItemSnapshot, state: State) -> bool:
 
     An edit by ecos keeps the body's time, so comparing times cannot tell.
     """
-    return any(
-        edit.planned and edit.replaced == item.body for edit in state.bodies.get(item.id, ())
-    )
+    return any(edit.planned and edit.replaced == item.body for edit in state.bodies.get(item.id, ()))
 
 
 def _extract_reread_text(due: TextRereadDue, state: State) -> tuple[IncomingText, ...]:
@@ -413,18 +375,11 @@ def _extract_reread_text(due: TextRereadDue, state: State) -> tuple[IncomingText
         written_at = statement.at
         is_bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
         author = Actor(writer.by, writer.login, is_bot)
-    return (
-        IncomingText(origin, due.text, due.text, author, written_at, commands=False, owed=True),
-    )
+    return (IncomingText(origin, due.text, due.text, author, written_at, commands=False, owed=True),)
 
 
 def _extract_body_text(
-    item: ItemSnapshot,
-    writer: Actor,
-    state: State,
-    *,
-    opening: bool = False,
-    rewriting: bool = False,
+    item: ItemSnapshot, writer: Actor, state: State, *, opening: bool = False, rewriting: bool = False
 ) -> tuple[IncomingText, ...]:
     """Return the body of ``item`` as a text by ``writer``, or nothing if it brings no news.
 
@@ -457,9 +412,7 @@ def _extract_body_text(
     return (replace(text, created=item.created_at) if opening else text,)
 
 
-def _extract_comment_text(
-    inbound: CommentWritten, state: State, own_user: UserId
-) -> tuple[IncomingText, ...]:
+def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserId) -> tuple[IncomingText, ...]:
     """Return the comment of ``inbound`` as an incoming text, or nothing if it is deleted or ecos wrote or edited it."""
     comment = inbound.comment
     writer = comment.author if inbound.imported else inbound.source.sender
@@ -467,15 +420,9 @@ def _extract_comment_text(
     statement = state.statements.get(origin)
     is_deleted = statement is not None and statement.at == DELETED_TEXT_TIME
     # Another installation edits its comments under the user's name.
-    if (
-        is_deleted
-        or own_user in (comment.author.id, writer.id)
-        or comment.author.id == OTHER_STAND_IN_USER_ID
-    ):
+    if is_deleted or own_user in (comment.author.id, writer.id) or comment.author.id == OTHER_STAND_IN_USER_ID:
         return ()
-    listed = inbound.source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(
-        origin, state
-    )
+    listed = inbound.source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(origin, state)
     return (
         IncomingText(
             origin,
@@ -483,8 +430,7 @@ def _extract_comment_text(
             statement.text if statement else None,
             writer,
             comment.updated_at,
-            commands=not inbound.imported
-            and (inbound.edited or not have_commands_run(origin, state)),
+            commands=not inbound.imported and (inbound.edited or not have_commands_run(origin, state)),
             late=statement is not None and statement.at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,

@@ -28,6 +28,4 @@ def transfer_link_confirmations(
         if moved_link in stated_links and record.is_confirmed_by_text(Origin(old_item)):
             provenance = record.vouched.provenance if record.vouched else old_statement.provenance
             texts = record.vouched.texts if record.vouched else ()
-            yield LinkMentionConfirmed(
-                moved_link, provenance, tuple(sorted({*texts, description.text}))
-            )
+            yield LinkMentionConfirmed(moved_link, provenance, tuple(sorted({*texts, description.text})))

@@ -32,9 +32,7 @@ def list_ecosystem_owners(state: State) -> frozenset[str]:
 
 def _list_scanned_owners(state: State) -> list[str]:
     return [
-        account.login
-        for installation, account in state.installations.items()
-        if is_scan_installation(installation)
+        account.login for installation, account in state.installations.items() if is_scan_installation(installation)
     ]
 
 
@@ -62,11 +60,7 @@ def list_served_owners(state: State) -> frozenset[str]:
 def list_owner_logins(state: State) -> frozenset[str]:
     """Return all logins by which people may refer to the ecosystem's owners, including their former logins."""
     current_logins = list_ecosystem_owners(state)
-    accounts = (
-        account
-        for account in state.installations.values()
-        if account.login.casefold() in current_logins
-    )
+    accounts = (account for account in state.installations.values() if account.login.casefold() in current_logins)
     return current_logins.union(*(account.former for account in accounts))
 
 
@@ -134,9 +128,7 @@ class ShortNameResolver:
             return repo
         matches = list(self._list_repositories_named(alias))
         same_owner_matches = [name for name in matches if name.owner == self.near]
-        candidates = (
-            same_owner_matches or [name for name in matches if name in self.names] or matches
-        )
+        candidates = same_owner_matches or [name for name in matches if name in self.names] or matches
         return candidates[0] if len({*map(self._find_repository_id, candidates)}) == 1 else None
 
     def _list_candidates(self, alias: str) -> Iterator[RepoName]:
@@ -199,9 +191,7 @@ def build_name_resolver(where: RepositorySnapshot | None, state: State) -> Short
     )
 
 
-def get_thread_grammar(
-    state: State, app: AppIdentitySeen, where: RepositorySnapshot | None
-) -> GrammarSettings:
+def get_thread_grammar(state: State, app: AppIdentitySeen, where: RepositorySnapshot | None) -> GrammarSettings:
     """Return the grammar for parsing texts in a thread of ``where``, with its relation words and short names.
 
     The result is cached.
@@ -224,9 +214,7 @@ def get_thread_grammar(
 
 
 MAX_CACHED_GRAMMARS = 64
-_GRAMMAR_CACHE: dict[
-    tuple[AppIdentitySeen, RepositorySnapshot | None], tuple[tuple[object, ...], GrammarSettings]
-] = {}
+_GRAMMAR_CACHE: dict[tuple[AppIdentitySeen, RepositorySnapshot | None], tuple[tuple[object, ...], GrammarSettings]] = {}
 """A cache of the last grammar for each repository, with the objects that it was made from."""
 
 
@@ -236,22 +224,16 @@ def is_in_ecosystem(name: RepoName, where: RepositorySnapshot | None, state: Sta
     return name.owner.casefold() in list_ecosystem_owners(state) | {thread.owner.casefold()}
 
 
-def find_foreign_ref(
-    mention: ItemMention, where: RepositorySnapshot | None, state: State
-) -> IssueRef | None:
+def find_foreign_ref(mention: ItemMention, where: RepositorySnapshot | None, state: State) -> IssueRef | None:
     """Return the item that ``mention`` names if it belongs to an owner outside the ecosystem, or else None."""
     if mention.owner is None or mention.repo is None:
         return None
     name = RepoName(mention.owner, mention.repo)
-    is_inside = mention.owner.casefold() in list_owner_logins(state) or is_in_ecosystem(
-        name, where, state
-    )
+    is_inside = mention.owner.casefold() in list_owner_logins(state) or is_in_ecosystem(name, where, state)
     return None if is_inside else IssueRef(name, mention.number)
 
 
-def resolve_mention(
-    mention: ItemMention, where: RepositorySnapshot | None, state: State
-) -> IssueRef | None:
+def resolve_mention(mention: ItemMention, where: RepositorySnapshot | None, state: State) -> IssueRef | None:
     """Return the repository name and number that ``mention`` refers to when it is written in a thread of ``where``.
 
     A mention of an item outside the ecosystem gives None, unless its repository is known.
@@ -262,8 +244,7 @@ def resolve_mention(
     if mention.owner is not None:
         name = RepoName(mention.owner, mention.repo)
         is_resolvable = (
-            find_foreign_ref(mention, where, state) is None
-            or state.resolve_repository_name(name) is not None
+            find_foreign_ref(mention, where, state) is None or state.resolve_repository_name(name) is not None
         )
         return IssueRef(name, mention.number) if is_resolvable else None
     repo_name = build_name_resolver(where, state).resolve_name(mention.repo.casefold())
@@ -292,8 +273,4 @@ def look_up_ref(ref: IssueRef, state: State) -> tuple[Repository, IssueId] | Non
     item = IssueId(repository.snapshot.id, ref.number)
     moved_item = state.moved.get(item)
     new_repository = state.repositories.get(moved_item.repo) if moved_item is not None else None
-    return (
-        (repository, item)
-        if moved_item is None or new_repository is None
-        else (new_repository, moved_item)
-    )
+    return (repository, item) if moved_item is None or new_repository is None else (new_repository, moved_item)

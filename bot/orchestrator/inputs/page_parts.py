@@ -28,10 +28,7 @@ def split_page(page: PageListed) -> list[PagePart]:
             for listed_item in page.items
         ),
         *list_page_texts(page),
-        *(
-            RelationChanged(source, relation.link, True, relation.ends, relation.other)
-            for relation in page.relations
-        ),
+        *(RelationChanged(source, relation.link, True, relation.ends, relation.other) for relation in page.relations),
     ]
 
 
@@ -65,13 +62,9 @@ def is_overtaken(part: PagePart, page: PageListed, state: State) -> bool:
     """
     match part:
         case ItemWritten(item=item):
-            return (
-                item.id in state.items or state.get_version(keys.make_item_key(item.id)) > page.seen
-            )
+            return item.id in state.items or state.get_version(keys.make_item_key(item.id)) > page.seen
         case RelationChanged(link=link, ends=ends):
             is_end_removed = any(was_removed_after(page.seen, end.id, state) for end in ends)
-            return is_end_removed or (
-                link in state.links and bool(state.links[link].native.heard_at)
-            )
+            return is_end_removed or (link in state.links and bool(state.links[link].native.heard_at))
         case TextRereadDue():
             return False  # a text that is no longer in its place is not read

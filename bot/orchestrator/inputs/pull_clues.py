@@ -9,14 +9,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs.incoming_text import get_inbound_item
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.import_pages import PageListed
-from bot.record.inbound import (
-    Inbound,
-    ItemChange,
-    ItemPollDue,
-    ItemSnapshot,
-    ItemWritten,
-    TextRereadDue,
-)
+from bot.record.inbound import Inbound, ItemChange, ItemPollDue, ItemSnapshot, ItemWritten, TextRereadDue
 from bot.record.link import InferredLinkClue
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.agents import is_unregistered_bot
@@ -112,6 +105,4 @@ def _find_branch_number(pull: ItemSnapshot, shown_branches: Branches | None, sta
         return branches.number
     # The branches of a closed pull request are not kept.
     proofs = find_inferred_proofs(state, pull.id)
-    return next(
-        (link.target.number for link, proof in proofs if proof.clue is InferredLinkClue.BRANCH), 0
-    )
+    return next((link.target.number for link, proof in proofs if proof.clue is InferredLinkClue.BRANCH), 0)

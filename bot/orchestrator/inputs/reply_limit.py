@@ -51,7 +51,5 @@ def decide_reply(item: IssueId, message: Message, situation: Situation) -> Decis
     """
     if get_silence_end(item, situation.known) > situation.now:
         return Decision((ReplyWithheld(item, muted=True),))
-    limit_notices = (
-        () if has_room_for_reply(item, situation) else build_limit_notice(item, situation)
-    )
+    limit_notices = () if has_room_for_reply(item, situation) else build_limit_notice(item, situation)
     return Decision((), (*limit_notices, Reply(item, (message,))))

@@ -13,8 +13,4 @@ def may_rerun_workflows(pull: IssueId, state: State) -> bool:
 
 def needs_person_to_rerun(pull: IssueId, run: RunSnapshot, state: State) -> bool:
     """Return whether ecos will not start ``run`` again: it may not, or that is no workflow of GitHub Actions."""
-    return (
-        run.rerun_refused
-        or run.kind is not RunKind.WORKFLOW
-        or not may_rerun_workflows(pull, state)
-    )
+    return run.rerun_refused or run.kind is not RunKind.WORKFLOW or not may_rerun_workflows(pull, state)

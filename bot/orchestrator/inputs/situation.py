@@ -95,12 +95,7 @@ class TextRequest:
     def is_equivalent_to(self, other: "TextRequest | None") -> bool:
         """Return whether both requests ask for the same texts, and have them parsed in the same way."""
         own_values = (self.texts, self.parse, self.grammar, self.plans)
-        return other is not None and own_values == (
-            other.texts,
-            other.parse,
-            other.grammar,
-            other.plans,
-        )
+        return other is not None and own_values == (other.texts, other.parse, other.grammar, other.plans)
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,43 +171,22 @@ class Situation:
 def build_text_request(inbound: Inbound, state: State, app: AppIdentitySeen) -> TextRequest:
     """Return the request for the texts that are needed to find out what is new in ``inbound``."""
     arriving = list_incoming_texts(inbound, state, app.user)
-    text_ids = {
-        *_get_changed_titles(inbound, state),
-        *edit_conflict.list_texts_to_compare(inbound, state, app.user),
-    }
+    text_ids = {*_get_changed_titles(inbound, state), *edit_conflict.list_texts_to_compare(inbound, state, app.user)}
     text_ids.update(list_pull_titles(inbound, state))
     parse: list[tuple[TextId, TextId | None]] = []
-    plans = tuple(
-        [
-            incoming.text
-            for incoming in arriving
-            if incoming.text and _may_be_plan(incoming, inbound, state)
-        ]
-    )
-    mute = tuple(
-        [incoming.text for incoming in arriving if incoming.text and incoming.is_by_mute_bot]
-    )
-    bodies = tuple(
-        [incoming.text for incoming in arriving if incoming.text and not incoming.origin.comment]
-    )
+    plans = tuple([incoming.text for incoming in arriving if incoming.text and _may_be_plan(incoming, inbound, state)])
+    mute = tuple([incoming.text for incoming in arriving if incoming.text and incoming.is_by_mute_bot])
+    bodies = tuple([incoming.text for incoming in arriving if incoming.text and not incoming.origin.comment])
     pulls = tuple(
-        [
-            incoming.text
-            for incoming in arriving
-            if incoming.text and _is_pull_description(incoming, inbound, state)
-        ]
+        [incoming.text for incoming in arriving if incoming.text and _is_pull_description(incoming, inbound, state)]
     )
     for incoming in arriving:
         text_ids.update((incoming.text, incoming.before, incoming.replaced, incoming.bot_text))
-        if incoming.text is not None and (
-            not incoming.is_by_mute_bot or incoming.text in (*plans, *pulls)
-        ):
+        if incoming.text is not None and (not incoming.is_by_mute_bot or incoming.text in (*plans, *pulls)):
             parse.append((incoming.text, _get_comparable_known_text(incoming)))
         if incoming.replaced is not None and not incoming.is_by_mute_bot:
             parse.append((incoming.replaced, None))
-    thread_grammar = get_thread_grammar(
-        state, app, get_repository_and_installation(inbound, state)[0]
-    )
+    thread_grammar = get_thread_grammar(state, app, get_repository_and_installation(inbound, state)[0])
     return TextRequest(
         texts=tuple(sorted(filter(None, text_ids))),
         parse=tuple(parse),
@@ -233,9 +207,7 @@ def _may_be_plan(text: IncomingText, inbound: Inbound, state: State) -> bool:
     if text.origin.comment:
         return False
     item = get_inbound_item(inbound) or state.items.get(text.origin.item)
-    return item is not None and (
-        item.kind is ItemKind.ISSUE or item.id in find_master_issues(state)
-    )
+    return item is not None and (item.kind is ItemKind.ISSUE or item.id in find_master_issues(state))
 
 
 def _is_pull_description(text: IncomingText, inbound: Inbound, state: State) -> bool:
@@ -246,11 +218,7 @@ def _is_pull_description(text: IncomingText, inbound: Inbound, state: State) -> 
 
 
 def build_situation_if_current(
-    cause: str,
-    inbound: Inbound,
-    observed: DecisionObservations,
-    state: State,
-    parsed_texts: ParsedTexts,
+    cause: str, inbound: Inbound, observed: DecisionObservations, state: State, parsed_texts: ParsedTexts
 ) -> Situation | None:
     """Build the situation for ``inbound``, or return None if the state changed so that ``parsed_texts`` no longer fit.
 
@@ -263,11 +231,7 @@ def build_situation_if_current(
 
 
 def build_situation(
-    cause: str,
-    inbound: Inbound,
-    observed: DecisionObservations,
-    state: State,
-    parsed_texts: ParsedTexts,
+    cause: str, inbound: Inbound, observed: DecisionObservations, state: State, parsed_texts: ParsedTexts
 ) -> Situation:
     """Build the situation for ``inbound``, from a state that has not changed since ``parsed_texts`` were read.
 
@@ -281,13 +245,9 @@ def build_situation(
             equal_texts |= _map_if_equal(incoming.text, incoming.before, parsed_texts.contents)
         if (update := find_text_update(incoming, parsed_texts, observed)) is not None:
             updates.append(update)
-    restores = edit_conflict.find_lost_edits(
-        inbound, state, observed.app.user, parsed_texts.contents
-    )
+    restores = edit_conflict.find_lost_edits(inbound, state, observed.app.user, parsed_texts.contents)
     pulls = (
-        read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.look.grammar)
-        if parsed_texts.look
-        else ()
+        read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.look.grammar) if parsed_texts.look else ()
     )
     return Situation(
         cause=cause,
@@ -300,9 +260,7 @@ def build_situation(
     )
 
 
-def _map_if_equal(
-    new: TextId | None, old: TextId | None, contents: Mapping[TextId, str]
-) -> dict[TextId, TextId]:
+def _map_if_equal(new: TextId | None, old: TextId | None, contents: Mapping[TextId, str]) -> dict[TextId, TextId]:
     """Return ``{new: old}`` if both texts have the same words, or else an empty mapping."""
     if new is None or old is None or new not in contents:
         return {}
@@ -316,20 +274,14 @@ def find_text_update(
 
     ``observed`` is None while it is still being gathered.
     """
-    reading = (
-        parsed_texts.readings.get(incoming.text, EMPTY_PARSED_TEXT)
-        if incoming.text
-        else EMPTY_PARSED_TEXT
-    )
+    reading = parsed_texts.readings.get(incoming.text, EMPTY_PARSED_TEXT) if incoming.text else EMPTY_PARSED_TEXT
     if incoming.unrecorded and reading == EMPTY_PARSED_TEXT:
         return None
     contents = parsed_texts.contents
     placed = _find_added_commands(incoming, reading, parsed_texts)
     keys = frozenset(command.key for command in reading.placed) if reading.placed else _NO_KEYS
     is_current = is_text_new(incoming, contents) and (
-        observed is None
-        or _has_same_words(incoming, contents)
-        or not _is_overtaken(incoming, observed)
+        observed is None or _has_same_words(incoming, contents) or not _is_overtaken(incoming, observed)
     )
     if not is_current and not placed:
         return None
@@ -355,17 +307,13 @@ def _find_added_commands(
     if not incoming.edited:
         return reading.placed
     new_content = parsed_texts.contents.get(incoming.text) if incoming.text is not None else None
-    old_content = (
-        parsed_texts.contents.get(incoming.replaced) if incoming.replaced is not None else None
-    )
+    old_content = parsed_texts.contents.get(incoming.replaced) if incoming.replaced is not None else None
     if new_content is None or old_content is None or incoming.replaced is None:
         return ()
     added_commands = find_added_commands(reading.placed, new_content, old_content)
     old_keys = {placed.key for placed in parsed_texts.readings[incoming.replaced].placed}
     return tuple(
-        placed
-        if placed in added_commands
-        else replace(placed, command=_build_not_added_mistake(placed))
+        placed if placed in added_commands else replace(placed, command=_build_not_added_mistake(placed))
         for placed in reading.placed
         if placed in added_commands or placed.key not in old_keys
     )
@@ -373,9 +321,7 @@ def _find_added_commands(
 
 def _build_not_added_mistake(placed: ParsedLine) -> CommandMistake:
     """Return the mistake for an old line that became a command only because an edit changed the text around it."""
-    return CommandMistake(
-        MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + MAX_QUOTE_CHARS)
-    )
+    return CommandMistake(MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + MAX_QUOTE_CHARS))
 
 
 def is_text_new(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:

@@ -61,43 +61,31 @@ def _list_extra_keys(inbound: Inbound, state: State) -> Iterator[str]:
             yield keys.make_item_key(inbound.to.id)
     if isinstance(inbound, InstallationChanged):
         yield from _list_refused_write_keys(inbound.installation, state)
-    if changed := frozenset(
-        repo for repo in get_changed_repositories(inbound) if not _is_only_scanned(repo, state)
-    ):
+    if changed := frozenset(repo for repo in get_changed_repositories(inbound) if not _is_only_scanned(repo, state)):
         yield from _list_keys_showing_repos(changed, state)
 
 
 def _is_only_scanned(repo: RepoId, state: State) -> bool:
     """Return whether only a scan has read ``repo``. Then ecos shows nothing of it anywhere."""
-    return repo in state.repositories and is_scan_installation(
-        state.repositories[repo].installation
-    )
+    return repo in state.repositories and is_scan_installation(state.repositories[repo].installation)
 
 
 def _list_keys_showing_repos(changed: frozenset[RepoId], state: State) -> Iterator[str]:
     """Yield the keys of the items at which ecos may show something of the ``changed`` repositories."""
     for item, links in state.links_of.items():
         if item.repo in changed:
-            yield from (
-                keys.make_item_key(end) for link in links for end in (link.source, link.target)
-            )
+            yield from (keys.make_item_key(end) for link in links for end in (link.source, link.target))
     for (item, _), own_text in state.own.items():
         if own_text.names and changed.intersection((item.repo, *own_text.names)):
             yield keys.make_item_key(item)
     for item, replies in state.spoken.items():
-        if any(
-            reply.names and changed.intersection((item.repo, *reply.names)) for reply in replies
-        ):
+        if any(reply.names and changed.intersection((item.repo, *reply.names)) for reply in replies):
             yield keys.make_item_key(item)
 
 
 def _list_items_showing_title(item: IssueId, state: State) -> Iterator[IssueId]:
     """Yield the items at which ecos may have written the title of ``item``."""
-    yield from (
-        thread
-        for thread, replies in state.spoken.items()
-        if any(item in reply.titles for reply in replies)
-    )
+    yield from (thread for thread, replies in state.spoken.items() if any(item in reply.titles for reply in replies))
     for (own_thread, _), own_text in state.own.items():
         if item.repo in (own_thread.repo, *own_text.names):
             yield own_thread

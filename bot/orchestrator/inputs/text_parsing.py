@@ -8,12 +8,7 @@ import re
 from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse_commands
-from bot.orchestrator.inputs.situation import (
-    EMPTY_PARSED_TEXT,
-    ParsedText,
-    ParsedTexts,
-    TextRequest,
-)
+from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, ParsedText, ParsedTexts, TextRequest
 from bot.text.entries import PlanOutline
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown as read_text
@@ -30,16 +25,12 @@ _COMMAND_OR_LABEL_CHARS = ("@", "/", "&", "\\", ":", "：", "|")
 """Every command, and every label with a value, contains one of these characters."""
 
 
-def fetch_and_parse_texts(
-    request: TextRequest, get_content: Callable[[TextId], str | None]
-) -> ParsedTexts:
+def fetch_and_parse_texts(request: TextRequest, get_content: Callable[[TextId], str | None]) -> ParsedTexts:
     """Fetch the texts of ``request`` from the side table with ``get_content``, and parse those that need it."""
     return parse_texts(request, fetch_texts(request, get_content))
 
 
-def fetch_texts(
-    request: TextRequest, get_content: Callable[[TextId], str | None]
-) -> dict[TextId, str]:
+def fetch_texts(request: TextRequest, get_content: Callable[[TextId], str | None]) -> dict[TextId, str]:
     """Return the content of each text of ``request`` that is not erased, by its id."""
     return {text: content for text in request.texts if (content := get_content(text)) is not None}
 
@@ -70,11 +61,7 @@ def _restrict_bot_reading(reading: ParsedText, *, pull: bool) -> ParsedText:
     """Reduce ``reading`` to what a bot may state: the outline and, in a pull request, dependencies and closed
     issues.
     """
-    claims = (
-        claim
-        for claim in reading.claims
-        if pull and (claim.is_dependency or claim.closes_mentioned_item)
-    )
+    claims = (claim for claim in reading.claims if pull and (claim.is_dependency or claim.closes_mentioned_item))
     return ParsedText(tuple(claims), outline=reading.outline)
 
 
@@ -97,9 +84,7 @@ def _is_plain(content: str, grammar: GrammarSettings) -> bool:
     )
 
 
-def parse_content(
-    content: str, grammar: GrammarSettings, *, plan: bool, description: bool = True
-) -> ParsedText:
+def parse_content(content: str, grammar: GrammarSettings, *, plan: bool, description: bool = True) -> ParsedText:
     """Parse the links, commands and outline of ``content``.
 
     ``plan`` says that the lists in the text may be work, so that its outline is read.
@@ -113,9 +98,7 @@ def parse_content(
     outline = None if outline == PlanOutline() else outline
     statements = read_links(document, grammar, outline, description=description)
     has_unread_dependency = any(not dependency.inverse for dependency in statements.unread)
-    unknown_blockers = tuple(
-        select_blocking_unresolved_dependencies(statements.unread, content, outline)
-    )
+    unknown_blockers = tuple(select_blocking_unresolved_dependencies(statements.unread, content, outline))
     return ParsedText(
         claims=statements.claims,
         placed=parse_commands(document, grammar),

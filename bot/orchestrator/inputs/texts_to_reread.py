@@ -40,9 +40,7 @@ def find_texts_naming_repo(
     """
     short_names = sorted(_list_short_names(repo, state))
     alternatives = "|".join(map(re.escape, short_names))
-    reference_pattern = re.compile(
-        rf"(?i)(?<![\w.-])(?:{alternatives})(?:\W{{0,4}}#|/(?:issues|pull)/)\d"
-    )
+    reference_pattern = re.compile(rf"(?i)(?<![\w.-])(?:{alternatives})(?:\W{{0,4}}#|/(?:issues|pull)/)\d")
     for after in range(0, since, ENTRIES_PER_SEARCH):
         upto = Index(min(after + ENTRIES_PER_SEARCH, since))
         for text, index in history.search_texts(short_names, Index(after), upto):
@@ -71,12 +69,7 @@ def build_reread_at_origin(origin: Origin, state: State) -> TextRereadDue | None
         return None
     source = Source(REREAD_DELIVERY, repository.installation, repository.snapshot, item.author)
     return TextRereadDue(
-        source=source,
-        origin=origin,
-        text=text,
-        by=item.author,
-        at=item.updated_at,
-        written_in=repository.snapshot,
+        source=source, origin=origin, text=text, by=item.author, at=item.updated_at, written_in=repository.snapshot
     )
 
 
@@ -87,14 +80,8 @@ def build_link_sweeps(repo: RepoId, state: State) -> Iterator[ItemRefreshSweepDu
     """
     retained_links = list_retained_links(repo, state)
     for start in range(0, len(retained_links), SWEEP_CHUNK_SIZE):
-        ends = {
-            end
-            for link in retained_links[start : start + SWEEP_CHUNK_SIZE]
-            for end in (link.source, link.target)
-        }
-        yield ItemRefreshSweepDue(
-            tuple(sorted(end for end in ends if may_readers_know(state, repo, end.repo)))
-        )
+        ends = {end for link in retained_links[start : start + SWEEP_CHUNK_SIZE] for end in (link.source, link.target)}
+        yield ItemRefreshSweepDue(tuple(sorted(end for end in ends if may_readers_know(state, repo, end.repo))))
 
 
 def list_retained_links(repo: RepoId, state: State) -> list[Link]:
@@ -102,9 +89,7 @@ def list_retained_links(repo: RepoId, state: State) -> list[Link]:
     return sorted(link for link in state.away if repo in (link.source.repo, link.target.repo))
 
 
-def prepare_native_link_check(
-    link: Link, state: State
-) -> tuple[Call, IssueRef, RelationChanged] | None:
+def prepare_native_link_check(link: Link, state: State) -> tuple[Call, IssueRef, RelationChanged] | None:
     """Return what is needed to check that a ``link`` which a person had made on GitHub still exists, or None.
 
     The result is the call that checks it, the issue to expect in the answer, and the inbound that records the
@@ -126,10 +111,7 @@ def prepare_native_link_check(
     source = IssueRef(source_repo.snapshot.name, link.source.number)
     target = IssueRef(target_repo.snapshot.name, link.target.number)
     rereading = Source(
-        REREAD_DELIVERY,
-        source_repo.installation,
-        source_repo.snapshot,
-        Actor(creator.by, creator.login),
+        REREAD_DELIVERY, source_repo.installation, source_repo.snapshot, Actor(creator.by, creator.login)
     )
     ends = (items[link.source], items[link.target])
     return (
@@ -147,15 +129,11 @@ def _list_short_names(repo: RepoId, state: State) -> set[str]:
     repos = {repo, *(old.repo for old, item in state.moved.items() if item.repo == repo)}
     all_names = [*state.names.items(), *state.former.items()]
     names = {name for name, named_repo in all_names if named_repo in repos}
-    aliases = {
-        row.alias.casefold() for row in list_all_aliases(state) if row.repo.casefold() in names
-    }
+    aliases = {row.alias.casefold() for row in list_all_aliases(state) if row.repo.casefold() in names}
     return aliases | {name.name for name in names}
 
 
-def build_reread_from_entry(
-    text: TextId, index: Index, state: State, history: HistoryReader
-) -> TextRereadDue | None:
+def build_reread_from_entry(text: TextId, index: Index, state: State, history: HistoryReader) -> TextRereadDue | None:
     """Return the inbound that reads ``text`` of the log entry ``index`` again.
 
     Return None unless the text may state a link and its writer's rights can be fetched.
@@ -166,21 +144,12 @@ def build_reread_from_entry(
         return None
     incoming = find_text_in_inbound(payload.inbound, text, state.app)
     written_in = get_repository_written_in(payload.inbound)
-    if (
-        incoming is None
-        or (incoming.is_by_mute_bot and incoming.origin.comment)
-        or written_in is None
-    ):
+    if incoming is None or (incoming.is_by_mute_bot and incoming.origin.comment) or written_in is None:
         return None
     repository = state.repositories.get(incoming.origin.item.repo)
     if repository is None or repository.installation is None or state.is_inaccessible(repository):
         return None
     source = Source(REREAD_DELIVERY, repository.installation, repository.snapshot, NOBODY)
     return TextRereadDue(
-        source=source,
-        origin=incoming.origin,
-        text=text,
-        by=incoming.by,
-        at=incoming.at,
-        written_in=written_in,
+        source=source, origin=incoming.origin, text=text, by=incoming.by, at=incoming.at, written_in=written_in
     )

@@ -31,25 +31,14 @@ def is_upstream(item: IssueId, state: State) -> bool:
 
 def list_followed_items(state: State) -> Iterator[IssueId]:
     """Yield the upstream items that an open item depends on."""
-    unserved = {
-        repo for repo, repository in state.repositories.items() if repository.installation is None
-    }
+    unserved = {repo for repo, repository in state.repositories.items() if repository.installation is None}
     work = build_work_for_readers(state, None)
     if not unserved:
         return
-    upstream_items = sorted(
-        linked_item for linked_item in state.links_of if linked_item.repo in unserved
-    )
+    upstream_items = sorted(linked_item for linked_item in state.links_of if linked_item.repo in unserved)
     for item in upstream_items:
-        links = (
-            link
-            for link in work.get_neighbours(item).unconfirmed
-            if link.relation is Relation.DEPENDS_ON
-        )
-        dependents = (
-            *work.find_stated_dependents(item),
-            *(link.source for link in links if link.target == item),
-        )
+        links = (link for link in work.get_neighbours(item).unconfirmed if link.relation is Relation.DEPENDS_ON)
+        dependents = (*work.find_stated_dependents(item), *(link.source for link in links if link.target == item))
         if any(work.is_open(other) and other.repo not in unserved for other in dependents):
             yield item
 
@@ -66,9 +55,7 @@ def select_refs_within_limits(
         return []
     followed_items = {*list_followed_items(state)}
     followed_refs = [
-        ref
-        for ref in refs
-        if (resolved := name_lookup.look_up_ref(ref, state)) and resolved[1] in followed_items
+        ref for ref in refs if (resolved := name_lookup.look_up_ref(ref, state)) and resolved[1] in followed_items
     ]
     room = min(MAX_NEW_ITEMS_PER_TEXT, MAX_FOLLOWED_ITEMS - len(followed_items) - already_added)
     if not has_triage_right:
@@ -86,12 +73,5 @@ def select_refs_within_limits(
 
 def pick_reading_installation(state: State, *, scans: bool = False) -> InstallationId | None:
     """Return an installation with which to read upstream items. Any installation can read public repositories."""
-    usable = (
-        installation
-        for installation in state.installations
-        if is_scan_installation(installation) is scans
-    )
-    return min(
-        (installation for installation in usable if not state.is_suspended(installation)),
-        default=None,
-    )
+    usable = (installation for installation in state.installations if is_scan_installation(installation) is scans)
+    return min((installation for installation in usable if not state.is_suspended(installation)), default=None)

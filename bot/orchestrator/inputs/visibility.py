@@ -27,10 +27,7 @@ class ReaderVisibility:
     def can_see_all(self, required_repos: Iterable[RepoId], where: RepoId) -> bool:
         """Return whether the readers of ``where`` may know of all ``required_repos``, before or after the decision."""
         repos = tuple(required_repos)
-        return any(
-            all(may_readers_know(state, repo, where) for repo in repos)
-            for state in (self.before, self.after)
-        )
+        return any(all(may_readers_know(state, repo, where) for repo in repos) for state in (self.before, self.after))
 
     def can_see_event(self, where: RepoId) -> bool:
         """Return whether the readers of ``where`` may know of one of the repositories that the event changes."""
@@ -47,9 +44,7 @@ def build_reader_visibility(inbound: Inbound, before: State, after: State) -> Re
         installation = inbound.installation
         if before.installations.get(installation) != after.installations.get(installation):
             repos |= {
-                repo
-                for repo, repository in before.repositories.items()
-                if repository.installation == installation
+                repo for repo, repository in before.repositories.items() if repository.installation == installation
             }
     return ReaderVisibility(before, after, repos)
 

@@ -28,20 +28,12 @@ def track_idle_updates(inbound: Inbound, situation: Situation) -> Decision:
     if _is_idle_bot_update(inbound, state):
         is_newer = updated_at > known_item.updated_at
         return (
-            Decision(
-                (
-                    BotOnlyActivityObserved(
-                        item, get_last_activity_time(known_item, state), updated_at
-                    ),
-                )
-            )
+            Decision((BotOnlyActivityObserved(item, get_last_activity_time(known_item, state), updated_at),))
             if is_newer
             else EMPTY_DECISION
         )
     idle = IDLE_PERIODS.of(state).get(item)
-    if (
-        idle is not None and idle.since < updated_at <= idle.until
-    ):  # the bot's webhook arrived first
+    if idle is not None and idle.since < updated_at <= idle.until:  # the bot's webhook arrived first
         return Decision((BotOnlyActivityObserved(item, updated_at, idle.until),))
     return EMPTY_DECISION
 

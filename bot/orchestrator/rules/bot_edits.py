@@ -43,9 +43,7 @@ def keep_deleted_dependencies(
     if old_statement is None or deleted.item.kind is not ItemKind.PULL_REQUEST:
         return tombstone
     remover = deleted.source.sender
-    is_by_bot = remover.id != old_statement.provenance.by and is_unregistered_bot(
-        remover, deleted.item.id.repo, state
-    )
+    is_by_bot = remover.id != old_statement.provenance.by and is_unregistered_bot(remover, deleted.item.id.repo, state)
     dependencies = tuple(
         evidence
         for evidence in old_statement.evidence

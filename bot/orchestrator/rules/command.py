@@ -11,12 +11,7 @@ from bot.commands.command_spec import CommandGroup
 from bot.commands.parser import ParsedLine, parse_terminal_command
 from bot.frozen import replace
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
-from bot.orchestrator.inputs.command_answer import (
-    OPERATOR,
-    CommandAnswer,
-    Speaker,
-    build_submitter_provenance,
-)
+from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Speaker, build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, build_mistake_message
@@ -62,31 +57,18 @@ def handle_commands(inbound: Inbound, situation: Situation) -> Decision:
             current_mistakes = correction.list_current_mistakes(update, (), situation.known)
             decision += _record_corrections(origin, current_mistakes, situation)
             decision += Decision(
-                (),
-                tuple(
-                    correction.remove_outdated_reaction(origin, current_mistakes, situation.known)
-                ),
+                (), tuple(correction.remove_outdated_reaction(origin, current_mistakes, situation.known))
             )
     return decision
 
 
-def _record_corrections(
-    origin: Origin, current_mistakes: tuple[str, ...], situation: Situation
-) -> Decision:
+def _record_corrections(origin: Origin, current_mistakes: tuple[str, ...], situation: Situation) -> Decision:
     """Record that an edit or deletion left fewer mistaken commands, and added none."""
-    has_fewer_mistakes = correction.get_recorded_mistakes(origin, situation.known) != {
-        *current_mistakes
-    }
-    return (
-        Decision((CommandsHandled(origin, (), current_mistakes),))
-        if has_fewer_mistakes
-        else EMPTY_DECISION
-    )
+    has_fewer_mistakes = correction.get_recorded_mistakes(origin, situation.known) != {*current_mistakes}
+    return Decision((CommandsHandled(origin, (), current_mistakes),)) if has_fewer_mistakes else EMPTY_DECISION
 
 
-def _handle_text_commands(
-    update: TextUpdate, repository: RepositorySnapshot, situation: Situation
-) -> Decision:
+def _handle_text_commands(update: TextUpdate, repository: RepositorySnapshot, situation: Situation) -> Decision:
     """Carry out the commands of one text, and answer with the reaction 👀, one reply, and the reaction 🚀 or 😕."""
     origin = update.incoming.origin
     text = update.incoming.text
@@ -94,9 +76,7 @@ def _handle_text_commands(
     is_first_version = update.is_known and not update.incoming.edited
     if not (update.stands or is_first_version):
         # A mistake in a text that was edited since needs no answer.
-        commands = tuple(
-            placed for placed in commands if not isinstance(placed.command, syntax.CommandMistake)
-        )
+        commands = tuple(placed for placed in commands if not isinstance(placed.command, syntax.CommandMistake))
     if text is None or not commands:
         return EMPTY_DECISION
     speaker = _make_speaker(update, text, repository, situation)
@@ -112,24 +92,16 @@ def _handle_text_commands(
     )
     current_mistakes = correction.list_current_mistakes(update, failed_digests, situation.known)
     is_first = not update.incoming.edited or update.incoming.listed
-    facts: list[Fact] = [
-        CommandsHandled(origin, tuple(sorted(digests)), current_mistakes, is_first)
-    ]
+    facts: list[Fact] = [CommandsHandled(origin, tuple(sorted(digests)), current_mistakes, is_first)]
     facts += [fact for answered in answers for fact in answered.facts]
-    if situation.observed.app.as_user and not speaker.provenance.right.is_at_least(
-        Permission.TRIAGE
-    ):
+    if situation.observed.app.as_user and not speaker.provenance.right.is_at_least(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
     if speaker.was_answered:
         return Decision(tuple(facts), _look_for_posted_reply(origin, answers, failed_digests))
     removed_reactions = (
-        correction.remove_outdated_reaction(origin, current_mistakes, situation.known)
-        if update.incoming.edited
-        else ()
+        correction.remove_outdated_reaction(origin, current_mistakes, situation.known) if update.incoming.edited else ()
     )
-    has_failed = (
-        bool(current_mistakes) and not speaker.has_run
-    )  # A reply from before a restore still holds.
+    has_failed = bool(current_mistakes) and not speaker.has_run  # A reply from before a restore still holds.
     reaction_actions = (
         *removed_reactions,
         *correction.add_reaction(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET),
@@ -142,9 +114,7 @@ def _handle_text_commands(
     messages = _collect_messages(answers) + truncation_notices
     if messages and may_reply:
         # edits of a body run no commands, so its mistakes are not corrected there
-        only_explains_mistakes = (
-            not truncation_notices and origin.comment and all(map(_has_failed, answers))
-        )
+        only_explains_mistakes = not truncation_notices and origin.comment and all(map(_has_failed, answers))
         mistaken = failed_digests if only_explains_mistakes else ()
         counted = _list_exempt_from_failure(digests, answers)
         actions.append(Reply(origin.item, messages, mistaken, folds=True, counted=counted))
@@ -154,9 +124,7 @@ def _handle_text_commands(
     return Decision(tuple(facts), (*actions, *reaction_actions))
 
 
-def _list_exempt_from_failure(
-    digests: Sequence[str], answers: Sequence[CommandAnswer]
-) -> tuple[str, ...]:
+def _list_exempt_from_failure(digests: Sequence[str], answers: Sequence[CommandAnswer]) -> tuple[str, ...]:
     """Return the digests of the commands that the 😕 reaction is not meant for, or nothing if no command failed."""
     if not any(map(_has_failed, answers)):
         return ()
@@ -167,14 +135,10 @@ def _list_exempt_from_failure(
     )
 
 
-def _make_speaker(
-    update: TextUpdate, text: TextId, repository: RepositorySnapshot, situation: Situation
-) -> Speaker:
+def _make_speaker(update: TextUpdate, text: TextId, repository: RepositorySnapshot, situation: Situation) -> Speaker:
     writer = update.incoming.by
     origin = update.incoming.origin
-    provenance = Provenance(
-        writer.id, writer.login, situation.get_permission(writer.id, repository.id)
-    )
+    provenance = Provenance(writer.id, writer.login, situation.get_permission(writer.id, repository.id))
     late_texts = situation.observed.details.get_all(CommandsReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
     given_at = update.incoming.written_at if late else update.incoming.at
@@ -210,12 +174,8 @@ def _handle_terminal_command(inbound: TerminalCommandSubmitted, situation: Situa
     grammar = name_lookup.get_thread_grammar(situation.known, situation.observed.app, None)
     parsed_command = parse_terminal_command(inbound.words, grammar)
     if isinstance(parsed_command, syntax.CommandMistake):
-        return Decision(
-            (TerminalCommandAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),)
-        )
-    speaker = Speaker(
-        Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TERMINAL_LINE_ID
-    )
+        return Decision((TerminalCommandAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),))
+    speaker = Speaker(Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TERMINAL_LINE_ID)
     answered = _run_and_record_command(parsed_command, speaker, situation)
     return Decision((*answered.facts, TerminalCommandAnswered(_collect_messages((answered,)))))
 
@@ -265,15 +225,11 @@ def _check_and_run_command(
     """Carry out a command, unless it is a mistake, is not permitted, is left to another ecos, or comes too late."""
     if isinstance(parsed_command, syntax.CommandMistake):
         is_unread = parsed_command.kind is MistakeKind.EDITED_UNREAD
-        return CommandAnswer(
-            _EDITED_UNREAD if is_unread else build_mistake_message(parsed_command, speaker.text)
-        )
+        return CommandAnswer(_EDITED_UNREAD if is_unread else build_mistake_message(parsed_command, speaker.text))
     row = get_command_spec(parsed_command)
     required_right = Permission.READ if row.only_asks(parsed_command) else row.permission
     if not speaker.provenance.right.is_at_least(required_right):
-        return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, required_right.name.lower())
-        )
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, required_right.name.lower()))
     is_left_to_rival = speaker.origin is not None and is_standing_back(situation.known)
     if is_left_to_rival and row.group is CommandGroup.DRAFTS:  # A draft would be made twice.
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, row.name))
@@ -282,9 +238,7 @@ def _check_and_run_command(
     return _run_and_record_command(parsed_command, speaker, situation)
 
 
-def _run_and_record_command(
-    parsed_command: syntax.Command, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def _run_and_record_command(parsed_command: syntax.Command, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Carry out a command. If it succeeds and another command could undo it, add the fact that it ran."""
     answered = execute_command(parsed_command, speaker, situation)
     if _has_failed(answered):

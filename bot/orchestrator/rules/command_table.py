@@ -57,16 +57,12 @@ class LinkGuard:
 LINK_GUARDS = Registry[LinkGuard]()
 
 
-def execute_command(
-    command: syntax.Command, speaker: Speaker, situation: Situation
-) -> CommandAnswer:
+def execute_command(command: syntax.Command, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Carry out one command that the speaker may give, and let the link guards check the result."""
     answered = _get_handler(command).answer(command, speaker, situation)
     if speaker.origin is None or speaker.repository is None:
         return answered
-    regrouped = _list_regrouped_items(
-        command, speaker.origin.item, speaker.repository, situation.known
-    )
+    regrouped = _list_regrouped_items(command, speaker.origin.item, speaker.repository, situation.known)
     for guard in LINK_GUARDS.rows:
         answered = guard.check(answered, regrouped, speaker, situation)
     return answered
@@ -78,16 +74,11 @@ def _list_regrouped_items(
     """Return the visible items whose parts, parents or originals ``command`` may change."""
     mentions = _get_handler(command).regroups(command)
     items = (predict_command_item(mention, thread_item, where, state) for mention in mentions)
-    return [
-        item for item in items if item is not None and may_readers_know(state, item.repo, where.id)
-    ]
+    return [item for item in items if item is not None and may_readers_know(state, item.repo, where.id)]
 
 
 def list_command_keys(
-    command: syntax.Command,
-    thread_item: IssueId | None,
-    where: RepositorySnapshot | None,
-    state: State,
+    command: syntax.Command, thread_item: IssueId | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[str]:
     """Yield the state keys that ``command`` reads in the thread of ``thread_item``.
 
@@ -101,16 +92,11 @@ def list_command_keys(
     if thread_item is not None and where is not None:
         regrouped = _list_regrouped_items(command, thread_item, where, state)
         for guard in LINK_GUARDS.rows:
-            yield from guard.reads(
-                handler.removes(command, thread_item, where, state), regrouped, where.id, state
-            )
+            yield from guard.reads(handler.removes(command, thread_item, where, state), regrouped, where.id, state)
 
 
 def list_other_affected_repos(
-    command: syntax.Command,
-    thread_item: IssueId | None,
-    where: RepositorySnapshot | None,
-    state: State,
+    command: syntax.Command, thread_item: IssueId | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
     """Yield the repositories other than ``where`` in which ``command`` needs a right."""
     handler = _get_handler(command)
@@ -118,9 +104,7 @@ def list_other_affected_repos(
     if thread_item is not None and where is not None:
         regrouped = _list_regrouped_items(command, thread_item, where, state)
         for guard in LINK_GUARDS.rows:
-            yield from guard.elsewhere(
-                handler.removes(command, thread_item, where, state), regrouped, where.id, state
-            )
+            yield from guard.elsewhere(handler.removes(command, thread_item, where, state), regrouped, where.id, state)
 
 
 def list_added_dependencies(command: syntax.Command) -> Iterable[ItemMention]:
@@ -163,9 +147,7 @@ def _handle_graph(command: syntax.Graph, speaker: Speaker, situation: Situation)
 def _handle_doctor(command: syntax.Doctor, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="doctor"))
-    return CommandAnswer(
-        SetupReportShown(speaker.origin.item, situation.observed.details.get(MissingAppPermissions))
-    )
+    return CommandAnswer(SetupReportShown(speaker.origin.item, situation.observed.details.get(MissingAppPermissions)))
 
 
 def _handle_why(command: syntax.Why, speaker: Speaker, situation: Situation) -> CommandAnswer:

@@ -21,9 +21,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
-def apply_earlier_outcome(
-    command: Command | CommandMistake, digest: str, speaker: Speaker
-) -> Speaker:
+def apply_earlier_outcome(command: Command | CommandMistake, digest: str, speaker: Speaker) -> Speaker:
     """Return ``speaker``, marked so that ``command`` counts as run if an earlier reply says that it did not fail.
 
     Such a reply exempts the command from the 😕 reaction on its text. A reply of another installation cannot
@@ -37,9 +35,7 @@ def apply_earlier_outcome(
     return replace(speaker, late=replace(late, earlier=EarlierCommandOutcome.RAN))
 
 
-def find_refusal(
-    command: Command, speaker: Speaker, situation: Situation
-) -> LateCommandSkipped | None:
+def find_refusal(command: Command, speaker: Speaker, situation: Situation) -> LateCommandSkipped | None:
     """Return the message that says why ``command`` does not run, if it is late and no longer fits; otherwise None.
 
     A command that ran before a restore runs again whatever its age, even at an item that was closed since, so
@@ -51,9 +47,7 @@ def find_refusal(
     if late is None:
         return None
     if late.earlier is EarlierCommandOutcome.FAILED and get_command_spec(command).acting:
-        return LateCommandSkipped(
-            LateCommandSkipReason.OVERRULED, name
-        )  # by the answer that it got
+        return LateCommandSkipped(LateCommandSkipReason.OVERRULED, name)  # by the answer that it got
     if late.age >= MAX_COMMAND_AGE and not speaker.has_run:
         return LateCommandSkipped(LateCommandSkipReason.TOO_OLD, name)
     if subject.lasts is not None and late.age >= subject.lasts:
@@ -69,9 +63,7 @@ def find_refusal(
     if subject.revoked_by is not None:
         hindrances.add(LateCommandSkipReason.OVERRULED)
     items = _resolve_subject_items(command, speaker, situation) or []
-    watched = [
-        other for item in items for other in list_watched_items(item, subject, situation.known)
-    ]
+    watched = [other for item in items for other in list_watched_items(item, subject, situation.known)]
     for change in late.changes:
         if change.item in watched and change.what in hindrances:
             return LateCommandSkipped(change.what, name, change.item)
@@ -103,9 +95,7 @@ def list_watched_items(item: IssueId, subject: CommandSubject, state: State) -> 
     return [item, *sorted(pull for pull in pulls if pull in state.heads)]
 
 
-def _resolve_subject_items(
-    command: Command, speaker: Speaker, situation: Situation
-) -> list[IssueId] | None:
+def _resolve_subject_items(command: Command, speaker: Speaker, situation: Situation) -> list[IssueId] | None:
     """Return the items that ``command`` refers to, or None if one of them is unknown or hidden.
 
     The command's handler reports such an item.

@@ -21,10 +21,7 @@ from bot.orchestrator.inputs.moved_description import transfer_link_confirmation
 from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.orchestrator.inputs.text_limits import list_truncation_notices
 from bot.orchestrator.inputs.texts_to_reread import REVEALED_DELIVERY
-from bot.orchestrator.rules.bot_edits import (
-    keep_deleted_dependencies,
-    keep_dependencies_on_bot_edit,
-)
+from bot.orchestrator.rules.bot_edits import keep_deleted_dependencies, keep_dependencies_on_bot_edit
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.fact import DELETED_TEXT_TIME, Fact, LinkEvidenceStated
 from bot.record.inbound import (
@@ -68,9 +65,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
     if source is None or source.repository is None or written_in is None:
         return EMPTY_DECISION
     # the webhook of a deleted comment may be the first that brings a new body
-    facts = (
-        _record_comment_deletion(inbound, situation) if isinstance(inbound, CommentDeleted) else []
-    )
+    facts = _record_comment_deletion(inbound, situation) if isinstance(inbound, CommentDeleted) else []
     edited = isinstance(inbound, CommentWritten) and inbound.edited
     was_transferred = written_in.id != source.repository.id
     repository = situation.known.repositories.get(written_in.id)
@@ -80,11 +75,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
             continue
         origin = update.incoming.origin
         reading = update.reading
-        resolved_claims = (
-            [*_resolve_link_statements(update, inbound, where, situation.known)]
-            if reading.claims
-            else []
-        )
+        resolved_claims = [*_resolve_link_statements(update, inbound, where, situation.known)] if reading.claims else []
         evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
         missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
         waits = reading.unread or bool(reading.dependency_mentions) or reading.has_order
@@ -92,27 +83,16 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
             evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
         is_partly_read = bool(list_truncation_notices(update, where, situation))
         has_statement = origin in situation.known.statements or update.incoming.displaced
-        if (
-            evidence
-            or is_partly_read
-            or missing
-            or waits
-            or has_statement
-            or (edited and origin.comment)
-        ):
+        if evidence or is_partly_read or missing or waits or has_statement or (edited and origin.comment):
             right = situation.get_permission(update.incoming.by.id, source.repository.id)
             if was_transferred:
-                right_before_transfer = situation.get_permission(
-                    update.incoming.by.id, written_in.id
-                )
+                right_before_transfer = situation.get_permission(update.incoming.by.id, written_in.id)
                 right = max(right, right_before_transfer, key=attrgetter("value"))
             old_statement = situation.known.statements.get(origin)
             if isinstance(inbound, TextRereadDue) and old_statement is not None:
                 # its links count with the author's earlier right, if that was higher
                 right = max(right, old_statement.provenance.right, key=attrgetter("value"))
-                old_evidence = _drop_misattributed_links(
-                    old_statement.evidence, update, situation.known
-                )
+                old_evidence = _drop_misattributed_links(old_statement.evidence, update, situation.known)
                 old_evidence = _drop_bare_numbers(inbound, old_evidence, evidence)
                 evidence = _merge_reread_evidence(old_evidence, evidence, origin, situation.known)
             provenance = Provenance(update.incoming.by.id, update.incoming.by.login, right)
@@ -132,17 +112,13 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
             stated = keep_dependencies_on_bot_edit(stated, inbound, situation)
             facts.append(stated)
             if was_transferred and not origin.comment:
-                facts += transfer_link_confirmations(
-                    origin.item, origin.item, stated, situation.known
-                )
+                facts += transfer_link_confirmations(origin.item, origin.item, stated, situation.known)
         if not origin.comment:
             facts += record_plan_entries(update, where, situation)
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
-def _downgrade_to_mentions(
-    new_evidence: Iterable[Evidence], origin: Origin, state: State
-) -> Iterator[Evidence]:
+def _downgrade_to_mentions(new_evidence: Iterable[Evidence], origin: Origin, state: State) -> Iterator[Evidence]:
     """Downgrade links to newly named items to plain mentions, so that nothing new is mirrored on GitHub."""
     statement = state.statements.get(origin)
     old_evidence = statement.evidence if statement else ()
@@ -183,9 +159,7 @@ def _drop_bare_numbers(
         return evidence.link.source.repo == evidence.link.target.repo
 
     cross_repo_ends = {evidence.words.end for evidence in new_evidence if not is_local(evidence)}
-    return tuple(
-        old for old in old_evidence if not (is_local(old) and old.words.end in cross_repo_ends)
-    )
+    return tuple(old for old in old_evidence if not (is_local(old) and old.words.end in cross_repo_ends))
 
 
 def _restore_retained_links(state: State) -> Iterator[Fact]:
@@ -200,19 +174,14 @@ def _restore_retained_links(state: State) -> Iterator[Fact]:
         record = state.links.get(link)
         declaration = retained.declaration
         if declaration is not None and not (record is not None and record.declined):
-            yield LinkAddedByCommand(
-                link, declaration.origin, declaration.provenance, declaration.at
-            )
+            yield LinkAddedByCommand(link, declaration.origin, declaration.provenance, declaration.at)
         if retained.vouched is not None:
             yield LinkMentionConfirmed(link, retained.vouched.provenance, retained.vouched.texts)
         yield RetainedLinkDataRestored(link)
 
 
 def _merge_reread_evidence(
-    old_evidence: tuple[Evidence, ...],
-    new_evidence: tuple[Evidence, ...],
-    origin: Origin,
-    state: State,
+    old_evidence: tuple[Evidence, ...], new_evidence: tuple[Evidence, ...], origin: Origin, state: State
 ) -> tuple[Evidence, ...]:
     """Return the evidence of a text that is read again: ``old_evidence``, plus what ``new_evidence`` adds.
 
@@ -220,9 +189,7 @@ def _merge_reread_evidence(
     their relation too, since another relation could be copied to GitHub. In a pull request they do not, since
     its check must follow today's reading.
     """
-    item_by_end = {
-        evidence.words.end: get_other_end(evidence.link, origin.item) for evidence in old_evidence
-    }
+    item_by_end = {evidence.words.end: get_other_end(evidence.link, origin.item) for evidence in old_evidence}
     same_item_evidence = [
         evidence
         for evidence in new_evidence
@@ -234,10 +201,7 @@ def _merge_reread_evidence(
             *same_item_evidence,
             *(evidence for evidence in old_evidence if evidence.words.end not in renewed_ends),
         )
-    return (
-        *old_evidence,
-        *(evidence for evidence in new_evidence if evidence.words.end not in item_by_end),
-    )
+    return (*old_evidence, *(evidence for evidence in new_evidence if evidence.words.end not in item_by_end))
 
 
 def _record_comment_deletion(inbound: CommentDeleted, situation: Situation) -> list[Fact]:
@@ -249,9 +213,7 @@ def _record_comment_deletion(inbound: CommentDeleted, situation: Situation) -> l
     return [keep_deleted_dependencies(tombstone, inbound, situation.known)]
 
 
-def _list_link_statements(
-    update: TextUpdate, inbound: Inbound, state: State
-) -> tuple[LinkStatement, ...]:
+def _list_link_statements(update: TextUpdate, inbound: Inbound, state: State) -> tuple[LinkStatement, ...]:
     """Return the links that the text states.
 
     Closing keywords count only where GitHub reads them, which is in the description of a pull request.
@@ -261,11 +223,7 @@ def _list_link_statements(
     item = item or state.items.get(update.incoming.origin.item)
     if item is None or item.kind is not ItemKind.PULL_REQUEST:
         return claims
-    return (
-        apply_github_closing_keywords(claims)
-        if update.incoming.origin == Origin(item.id)
-        else claims
-    )
+    return apply_github_closing_keywords(claims) if update.incoming.origin == Origin(item.id) else claims
 
 
 def _resolve_link_statements(
@@ -280,19 +238,10 @@ def _resolve_link_statements(
         resolved = name_lookup.look_up_mention(claim.mention, where, state)
         if resolved is None or resolved[1] == update.incoming.origin.item:
             continue
-        is_required_by_entry = (
-            claim.relation is Relation.RELATES and not claim.guess and claim.mention in dependencies
-        )
-        is_known_dependency = resolved[1] in state.items and (
-            claim.is_dependency or is_required_by_entry
-        )
+        is_required_by_entry = claim.relation is Relation.RELATES and not claim.guess and claim.mention in dependencies
+        is_known_dependency = resolved[1] in state.items and (claim.is_dependency or is_required_by_entry)
         if is_known_dependency or name_lookup.find_foreign_ref(claim.mention, where, state) is None:
-            yield (
-                _downgrade_if_pull_is_parent(
-                    claim, update.incoming.origin.item, resolved[1], state
-                ),
-                resolved[1],
-            )
+            yield (_downgrade_if_pull_is_parent(claim, update.incoming.origin.item, resolved[1], state), resolved[1])
 
 
 def _downgrade_if_pull_is_parent(
@@ -324,16 +273,10 @@ def _build_evidence(
     """
     item = incoming.origin.item
     evidence_by_link = dict[tuple[Link, int], Evidence]()
-    items_with_relation = {
-        other for claim, other in resolved_claims if claim.relation is not Relation.RELATES
-    }
+    items_with_relation = {other for claim, other in resolved_claims if claim.relation is not Relation.RELATES}
     for claim, other in resolved_claims:
         is_plain_mention = claim.relation is Relation.RELATES
-        if (
-            incoming.text is None
-            or other not in state.items
-            or (is_plain_mention and other in items_with_relation)
-        ):
+        if incoming.text is None or other not in state.items or (is_plain_mention and other in items_with_relation):
             continue
         source, target = (other, item) if claim.inverse else (item, other)
         new = Evidence(

@@ -29,9 +29,7 @@ def warn_of_too_many_items(inbound: Inbound, situation: Situation) -> Decision:
         if (
             not update.reading.placed
             and has_skipped_items(update, source.repository, situation)
-            and situation.get_permission(writer, source.repository.id).is_at_least(
-                Permission.TRIAGE
-            )
+            and situation.get_permission(writer, source.repository.id).is_at_least(Permission.TRIAGE)
             and not _has_partly_read_text(item, situation)
             and is_adopted(item.repo, situation.known)
             and get_silence_end(item, situation.known) <= situation.now

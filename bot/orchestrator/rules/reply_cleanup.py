@@ -25,20 +25,14 @@ from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Visibility
 
 
-def clean_up_replies(
-    inbound: Inbound, before: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def clean_up_replies(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield the actions that delete what ecos wrote on a transferred issue, and its replies that no longer apply."""
     yield from _clean_up_transferred_issue(inbound)
-    if isinstance(
-        inbound, (ItemRefreshSweepDue, RepositoryChanged, InstallationChanged, ItemTransferred)
-    ):
+    if isinstance(inbound, (ItemRefreshSweepDue, RepositoryChanged, InstallationChanged, ItemTransferred)):
         yield from _list_reply_withdrawals(changes.after)
     elif isinstance(inbound, (CommentWritten, CommentDeleted)):
         item = inbound.item.id
-        obsolete = {*find_obsolete_replies(item, changes.after)} - {
-            *find_obsolete_replies(item, changes.before)
-        }
+        obsolete = {*find_obsolete_replies(item, changes.after)} - {*find_obsolete_replies(item, changes.before)}
         yield from (WithdrawOwnComment(item, comment) for comment in sorted(obsolete))
 
 
@@ -55,16 +49,6 @@ def _list_reply_withdrawals(state: State) -> Iterator[WithdrawOwnComment]:
     """
     for item in sorted(state.spoken):
         if item.repo in state.repositories:
-            obsolete = {
-                *find_replies_naming_hidden_repos(item, state),
-                *find_obsolete_replies(item, state),
-            }
-            until = {
-                reply.comment: reply.at
-                for reply in state.spoken[item]
-                if reply.comment == TRANSFERRED_REPLIES_ID
-            }
-            yield from (
-                WithdrawOwnComment(item, comment, until.get(comment))
-                for comment in sorted(obsolete)
-            )
+            obsolete = {*find_replies_naming_hidden_repos(item, state), *find_obsolete_replies(item, state)}
+            until = {reply.comment: reply.at for reply in state.spoken[item] if reply.comment == TRANSFERRED_REPLIES_ID}
+            yield from (WithdrawOwnComment(item, comment, until.get(comment)) for comment in sorted(obsolete))

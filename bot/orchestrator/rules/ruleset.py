@@ -90,9 +90,7 @@ def _apply_rules_to_page(page: Inbound, situation: Situation) -> tuple[Decision,
     decision, current = _apply_rules(page, replace(situation, heard=()))
     for part in split_page(page):
         if not is_overtaken(part, page, situation.known):
-            part_updates = (
-                updates_by_origin.get(part.origin, ()) if isinstance(part, TextRereadDue) else ()
-            )
+            part_updates = updates_by_origin.get(part.origin, ()) if isinstance(part, TextRereadDue) else ()
             part_decision, current = _apply_rules(part, replace(current, heard=part_updates))
             decision += part_decision
     return decision, current
@@ -111,8 +109,6 @@ def _is_plain_comment(inbound: Inbound, decision: Decision, before: State) -> bo
     match decision.facts:
         case (ItemObserved(item, None),) if item.state is ItemState.OPEN:
             known_item = before.items.get(item.id)
-            return known_item is not None and item == replace(
-                known_item, updated_at=item.updated_at
-            )
+            return known_item is not None and item == replace(known_item, updated_at=item.updated_at)
         case _:
             return False

@@ -5,12 +5,7 @@ from collections.abc import Iterator
 from bot.frozen import replace
 from bot.orchestrator.inputs.admission import must_await_survey
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.incoming_text import (
-    get_inbound_item,
-    get_inbound_source,
-    is_imported,
-    is_stale_import,
-)
+from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source, is_imported, is_stale_import
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.fact import (
@@ -84,11 +79,7 @@ def _list_tracking_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
             if inbound.to is not None and new_item not in situation.known.items:
                 yield ItemObserved(replace(inbound.to, body=None))  # that webhook brings its text
             yield ItemRemoved(
-                inbound.item,
-                new_item,
-                followed=has_destination,
-                linked=has_destination,
-                carried=has_destination,
+                inbound.item, new_item, followed=has_destination, linked=has_destination, carried=has_destination
             )
         case _:
             yield from _record_repository_and_item(inbound, source, situation)
@@ -96,9 +87,7 @@ def _list_tracking_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
         yield from _record_fetched_items(situation, source)
 
 
-def _record_repository_and_item(
-    inbound: Inbound, source: Source | None, situation: Situation
-) -> Iterator[Fact]:
+def _record_repository_and_item(inbound: Inbound, source: Source | None, situation: Situation) -> Iterator[Fact]:
     """Yield the facts that record the repository and the item as ``inbound`` shows them."""
     if source is not None and not is_imported(inbound):
         if isinstance(inbound, RepositoryChanged):
@@ -106,9 +95,7 @@ def _record_repository_and_item(
                 source, situation, is_repository_event=True, former_name=inbound.former
             )
         else:
-            yield from _record_source_repository(
-                source, situation, is_repository_event=False, former_name=None
-            )
+            yield from _record_source_repository(source, situation, is_repository_event=False, former_name=None)
     item = get_inbound_item(inbound)
     if item is not None and not _is_echo(inbound, source, situation):
         item = _prefer_fetched_snapshot(item, situation)
@@ -145,9 +132,7 @@ def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> b
     if source is None or source.sender.id != situation.own_user:
         return False
     real_changes = (ItemChange.OPENED, *_CLOSE_OR_REOPEN)
-    return not (
-        isinstance(inbound, ItemWritten) and (inbound.change in real_changes or inbound.relayed)
-    )
+    return not (isinstance(inbound, ItemWritten) and (inbound.change in real_changes or inbound.relayed))
 
 
 _VISIBILITIES_BY_STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)
@@ -166,10 +151,10 @@ def _record_source_repository(
     installation = source.installation
     assert repository is not None, "only news of an installation concerns no single repository"
     known_repository = situation.known.repositories.get(repository.id)
-    is_unchanged = known_repository and (
-        known_repository.snapshot,
-        known_repository.installation,
-    ) == (repository, installation)
+    is_unchanged = known_repository and (known_repository.snapshot, known_repository.installation) == (
+        repository,
+        installation,
+    )
     if is_unchanged and not is_repository_event and installation in situation.known.installations:
         return
     if known_repository is not None and not is_repository_event:
@@ -201,13 +186,9 @@ def _record_repository(
     known_repository = situation.known.repositories.get(repository.id)
     if known_repository is not None:
         # not every payload contains the enterprise or the installation; known values stay
-        repository = replace(
-            repository, enterprise=repository.enterprise or known_repository.snapshot.enterprise
-        )
+        repository = replace(repository, enterprise=repository.enterprise or known_repository.snapshot.enterprise)
         installation = installation or known_repository.installation
-    is_former_name_known = (
-        former_name is None or situation.known.resolve_repository_name(former_name) is not None
-    )
+    is_former_name_known = former_name is None or situation.known.resolve_repository_name(former_name) is not None
     if (
         not is_former_name_known
         or known_repository is None
@@ -228,8 +209,7 @@ def _record_item(item: ItemSnapshot, situation: Situation, since: Instant | None
     known_item = situation.known.items.get(item.id)
     has_new_state_time = since is not None and since != situation.known.since.get(item.id)
     if known_item is None or (
-        known_item.updated_at <= item.updated_at
-        and (known_item != deduplicated or has_new_state_time)
+        known_item.updated_at <= item.updated_at and (known_item != deduplicated or has_new_state_time)
     ):
         yield ItemObserved(deduplicated, since)
 
@@ -245,9 +225,7 @@ def _record_head_commit(written: ItemWritten, situation: Situation) -> Iterator[
         return
     known_item = state.items.get(item.id)
     was_closed_later = (
-        known_item is not None
-        and known_item.state is not ItemState.OPEN
-        and known_item.updated_at > updated_at
+        known_item is not None and known_item.state is not ItemState.OPEN and known_item.updated_at > updated_at
     )
     if not was_closed_later and state.headed.get(item.id, 0) <= updated_at:
         yield PullHeadObserved(item.id, commit, updated_at)
@@ -268,24 +246,13 @@ def _record_fetched_items(situation: Situation, source: Source | None) -> Iterat
     """Yield the facts that record the items and repositories which were fetched from GitHub while gathering."""
     source_repository = source.repository if source is not None else None
     for fetched in situation.observed.items:
-        if (
-            fetched.repository is not None
-            and situation.known.resolve_repository_name(fetched.ref.repo) is None
-        ):
+        if fetched.repository is not None and situation.known.resolve_repository_name(fetched.ref.repo) is None:
             known_repository = situation.known.repositories.get(fetched.repository.id)
             snapshot = known_repository.snapshot if known_repository else fetched.repository
-            former_name = (
-                fetched.ref.repo
-                if fetched.ref.repo.casefold() != snapshot.name.casefold()
-                else None
-            )
+            former_name = fetched.ref.repo if fetched.ref.repo.casefold() != snapshot.name.casefold() else None
             # the repository's own webhooks say which installation may write there
             installation = known_repository.installation if known_repository else None
-            if (
-                source is not None
-                and source_repository is not None
-                and source_repository.id == snapshot.id
-            ):
+            if source is not None and source_repository is not None and source_repository.id == snapshot.id:
                 installation = installation or source.installation
             yield RepositoryObserved(snapshot, installation, former_name)
         elif (
@@ -324,10 +291,7 @@ def _record_installation(changed: InstallationChanged, situation: Situation) -> 
     for repo in changed.removed:
         known_repository = situation.known.repositories.get(repo)
         # A repository that has moved to another installation stays.
-        if known_repository is None or known_repository.installation in (
-            None,
-            changed.installation,
-        ):
+        if known_repository is None or known_repository.installation in (None, changed.installation):
             yield RepositoryRemoved(repo, returns=True)
 
 
@@ -363,25 +327,17 @@ def _record_account(changed: InstallationChanged, situation: Situation) -> Itera
             # end are both known.
             for was_suspended, observed_at in ((True, changed_at), (False, known_account.at)):
                 yield InstallationObserved(
-                    changed.installation,
-                    known_account.id,
-                    known_account.login,
-                    was_suspended,
-                    observed_at,
+                    changed.installation, known_account.id, known_account.login, was_suspended, observed_at
                 )
             return
         suspended = known_account.suspended
         changed_at = known_account.at
     is_newer_change = (
-        changed.change is InstallationChange.CHANGED
-        and known_account is not None
-        and changed_at > known_account.at
+        changed.change is InstallationChange.CHANGED and known_account is not None and changed_at > known_account.at
     )
     if (
         known_account is None
         or is_newer_change
         or (known_account.login, known_account.suspended) != (account.login, suspended)
     ):
-        yield InstallationObserved(
-            changed.installation, account.id, account.login, suspended, changed_at
-        )
+        yield InstallationObserved(changed.installation, account.id, account.login, suspended, changed_at)

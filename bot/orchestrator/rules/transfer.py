@@ -17,8 +17,4 @@ def confirm_arrived_description(inbound: Inbound, situation: Situation) -> Decis
     new_statement = situation.known.statements.get(Origin(inbound.to.id))
     if new_statement is None:
         return EMPTY_DECISION
-    return Decision(
-        tuple(
-            transfer_link_confirmations(inbound.item, inbound.to.id, new_statement, situation.known)
-        )
-    )
+    return Decision(tuple(transfer_link_confirmations(inbound.item, inbound.to.id, new_statement, situation.known)))

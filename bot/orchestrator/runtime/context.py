@@ -35,13 +35,7 @@ from bot.orchestrator.runtime.text_cache import TextCache
 from bot.record.action import RefreshItemAspect
 from bot.record.draft import ModelUsage
 from bot.record.entry import CommittedEntry, Proposal
-from bot.record.inbound import (
-    Inbound,
-    InstallationChanged,
-    ItemDeleted,
-    ItemTransferred,
-    RepositoryChanged,
-)
+from bot.record.inbound import Inbound, InstallationChanged, ItemDeleted, ItemTransferred, RepositoryChanged
 from bot.record.payload import Payload, Received, TextsErased
 from bot.record.text import Place, Text
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -50,17 +44,7 @@ from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.state.repo_settings import find_master_issues
 from bot.system.notifier import Notifier
-from bot.vocabulary import (
-    DraftId,
-    Duration,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    RepoId,
-    Term,
-    TextId,
-)
+from bot.vocabulary import DraftId, Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
 ERASING_INBOUNDS = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """The types of inbounds after which texts may be erased."""
@@ -212,9 +196,7 @@ class WorkerContext:
         """
         self.state = state
         self.inbounds = inbounds
-        self.erasing_causes = {
-            cause for cause, inbound in inbounds.items() if isinstance(inbound, ERASING_INBOUNDS)
-        }
+        self.erasing_causes = {cause for cause, inbound in inbounds.items() if isinstance(inbound, ERASING_INBOUNDS)}
 
     @property
     def now(self) -> Instant:
@@ -282,15 +264,11 @@ class WorkerContext:
         """
         wait = self.limits.compute_backoff(failures)
         polling = self.limits.polling
-        if (
-            polling and self.contact.is_polling_only and self.contact.is_taking_over
-        ):  # no poller ends the wait
+        if polling and self.contact.is_polling_only and self.contact.is_taking_over:  # no poller ends the wait
             wait = min(wait, polling.retry)
         retry_at = Instant(self.now + wait)
         self.delays.record_delay(work, reason, retry_at, self.now)
-        self.contact.warn_of_failure(
-            f"{name or work}: {reason}", f"; asked again in {wait / 1000:.0f} s"
-        )
+        self.contact.warn_of_failure(f"{name or work}: {reason}", f"; asked again in {wait / 1000:.0f} s")
         return retry_at
 
     async def wait_for_retry(self, retry_at: Instant) -> None:
@@ -312,9 +290,7 @@ class WorkerContext:
                 return text
         return None
 
-    def watch_state(
-        self, select: Callable[[State], object], signal: WakeSignal | None = None
-    ) -> WakeSignal:
+    def watch_state(self, select: Callable[[State], object], signal: WakeSignal | None = None) -> WakeSignal:
         """Return a signal that is set whenever ``select``, applied to the state, returns another object than before."""
         signal = signal or WakeSignal(self.scheduler)
         self._watches.append(_StateWatch(select, select(self.state), signal))
@@ -437,13 +413,10 @@ class WorkerContext:
         is_short = sum(map(len, contents.values())) <= MAX_INLINE_PARSE_CHARS
         if (
             is_short
-            or sum(len(contents[text]) for text in list_texts_to_parse(request, contents))
-            <= MAX_INLINE_PARSE_CHARS
+            or sum(len(contents[text]) for text in list_texts_to_parse(request, contents)) <= MAX_INLINE_PARSE_CHARS
         ):
             return parse_texts(request, contents)
-        return await asyncio.get_running_loop().run_in_executor(
-            self._parse_executor, parse_texts, request, contents
-        )
+        return await asyncio.get_running_loop().run_in_executor(self._parse_executor, parse_texts, request, contents)
 
     async def run_in_thread(self, work: Callable[[], Result]) -> Result:
         return await run_in_thread(work)
@@ -455,17 +428,13 @@ class WorkerContext:
         """
         return len(self.state.links) >= MANY_LINKS and item in find_master_issues(self.state)
 
-    async def render_in_thread(
-        self, render: Callable[[Callable[[TextId], str | None]], Result]
-    ) -> Result:
+    async def render_in_thread(self, render: Callable[[Callable[[TextId], str | None]], Result]) -> Result:
         """Call ``render`` in the rendering thread with a function that reads texts, and return its result.
 
         All rendering shares one thread, since each further thread delays the event loop.
         """
         with self.words.open_thread_reader() as words:
-            return await asyncio.get_running_loop().run_in_executor(
-                self._render_executor, render, words
-            )
+            return await asyncio.get_running_loop().run_in_executor(self._render_executor, render, words)
 
     def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         """Return an iterator over the batches of entries committed after the index ``after``, which waits for

@@ -32,9 +32,7 @@ class WorkDelays:
         self._delays_by_work: dict[str, WorkDelay] = {}
         self._prune_threshold = MIN_PRUNE_THRESHOLD
 
-    def record_delay(
-        self, work: str, reason: str, until: Instant, now: Instant, *, planned: bool = False
-    ) -> None:
+    def record_delay(self, work: str, reason: str, until: Instant, now: Instant, *, planned: bool = False) -> None:
         self._delays_by_work[work] = WorkDelay(reason, until, planned)
         if len(self._delays_by_work) > self._prune_threshold:
             self._delays_by_work = dict(self.list_active(now))

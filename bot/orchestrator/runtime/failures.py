@@ -28,11 +28,7 @@ def describe_error_location(error: Exception) -> str:
 
 
 def park_failed_work(
-    context: WorkerContext,
-    error: Exception,
-    activity: str,
-    item: IssueId | None = None,
-    repo: RepoId | None = None,
+    context: WorkerContext, error: Exception, activity: str, item: IssueId | None = None, repo: RepoId | None = None
 ) -> None:
     """Park the work that raised ``error``, unless the same failure is parked already.
 
@@ -42,15 +38,11 @@ def park_failed_work(
     if failed not in context.inbounds.values():
         digest = sha256(codec.to_bytes(failed)).hexdigest()[:8]
         cause = f"failed:{context.state.applied}:{digest}"
-        context.warn(
-            f"parked {cause}: {failed.reason} ({describe_error_location(error)}); see `ecos parked`"
-        )
+        context.warn(f"parked {cause}: {failed.reason} ({describe_error_location(error)}); see `ecos parked`")
         context.scheduler.start(context.propose(Received(failed), cause))
 
 
-async def run_with_restarts(
-    context: WorkerContext, name: str, run: Callable[[], Awaitable[None]]
-) -> None:
+async def run_with_restarts(context: WorkerContext, name: str, run: Callable[[], Awaitable[None]]) -> None:
     """Run a worker. If it raises an exception, park the failure and run the worker again, with growing pauses."""
     for failures in count():
         try:
@@ -59,7 +51,5 @@ async def run_with_restarts(
             raise
         except Exception as error:  # noqa: BLE001 whatever it is, the other workers go on
             park_failed_work(context, error, f"{name} ran")
-            await context.scheduler.sleep_until(
-                Instant(context.now + context.limits.compute_backoff(failures))
-            )
+            await context.scheduler.sleep_until(Instant(context.now + context.limits.compute_backoff(failures)))
     return None

@@ -143,23 +143,15 @@ class FreshnessTracker:
         if not reasons:
             is_leading = self._context.fence is not None and not self.is_exempt
             is_unknown = is_leading and not (state.repositories or self._context.has_surveyed)
-            return (
-                StalenessSummary("ecos has not listed the repositories yet.")
-                if is_unknown
-                else None
-            )
+            return StalenessSummary("ecos has not listed the repositories yet.") if is_unknown else None
         is_lasting = all(map(self._is_failing_persistently, reasons))
         visible_stale = [repo for repo in reasons if visible is None or repo in visible]
         if not visible_stale:
             return StalenessSummary("ecos has not caught up with GitHub.", is_lasting)
-        first = min(
-            visible_stale, key=lambda repo: (repo not in self._context.contact.poll_failures, repo)
-        )
+        first = min(visible_stale, key=lambda repo: (repo not in self._context.contact.poll_failures, repo))
         name = state.repositories[first].snapshot.name
         others_note = f" and {len(visible_stale) - 1} more" if visible_stale[1:] else ""
-        return StalenessSummary(
-            f"ecos has not caught up with {name} ({reasons[first]}){others_note}.", is_lasting
-        )
+        return StalenessSummary(f"ecos has not caught up with {name} ({reasons[first]}){others_note}.", is_lasting)
 
     def find_end_of_hold(self) -> Instant | None:
         """Return the latest time until which roll-ups, labels and checks wait for polling, or None if they
@@ -172,8 +164,7 @@ class FreshnessTracker:
         if not context.contact.is_polling_only or self._has_released_hold or context.now >= end:
             return None
         self._has_released_hold = all(
-            repo in context.contact.poll_failures
-            or (repo in self._read_repos and repo not in self._undecided_causes)
+            repo in context.contact.poll_failures or (repo in self._read_repos and repo not in self._undecided_causes)
             for repo in context.state.repositories
             if can_repo_change(repo, context.state)
         )
@@ -236,15 +227,9 @@ class FreshnessTracker:
 
     def build_leader_report(self) -> LeaderReport:
         state = self._context.state
-        reasons = tuple(
-            (repo, reason)
-            for repo in state.repositories
-            if (reason := self.explain_staleness(repo))
-        )
+        reasons = tuple((repo, reason) for repo in state.repositories if (reason := self.explain_staleness(repo)))
         lasting = tuple(repo for repo, _ in reasons if self._is_failing_persistently(repo))
-        partly_imported = tuple(
-            repo for repo in state.imports if not self._is_waiting_for_import(repo)
-        )
+        partly_imported = tuple(repo for repo in state.imports if not self._is_waiting_for_import(repo))
         return LeaderReport(state.term, reasons, lasting, partly_imported)
 
     def receive_leader_report(self, report: LeaderReport) -> None:
@@ -311,9 +296,7 @@ class FreshnessTracker:
         if failure is None or failure.began != state.imports.get(repo):
             return None
         import_progress = get_import_progress(state, repo)
-        return (
-            None if import_progress is not None and import_progress.at > failure.since else failure
-        )
+        return None if import_progress is not None and import_progress.at > failure.since else failure
 
     def _is_failing_persistently(self, repo: RepoId) -> bool:
         """Return whether polling or importing ``repo`` has failed for so long that nobody should wait for it."""

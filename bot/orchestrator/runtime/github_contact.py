@@ -58,11 +58,7 @@ class GitHubContact:
 
         Repositories whose poll fails are left out.
         """
-        times = (
-            polled_at
-            for repo, polled_at in self.get_poll_times().items()
-            if repo not in self.poll_failures
-        )
+        times = (polled_at for repo, polled_at in self.get_poll_times().items() if repo not in self.poll_failures)
         return min(times, default=self._answered_at)
 
     def warn_of_failure(self, failure: str, retry_note: str = "") -> None:
@@ -91,9 +87,7 @@ class GitHubContact:
         self._pending_warnings.clear()
         if earlier_reason is None:
             self.lost_at = now
-        if earlier_reason is None or (
-            TOKEN_REFUSED_PHRASE in reason and TOKEN_REFUSED_PHRASE not in earlier_reason
-        ):
+        if earlier_reason is None or (TOKEN_REFUSED_PHRASE in reason and TOKEN_REFUSED_PHRASE not in earlier_reason):
             self._warn(f"{reason}; ecos keeps trying, and then catches up")
         elif TOKEN_REFUSED_PHRASE in earlier_reason:
             self.outage_reason = earlier_reason

@@ -15,9 +15,7 @@ DOI = re.compile(r"(?!\S*/\.\.?(?:/|$))10\.[0-9]{4,9}/[\w.;:()<>/+-]{1,150}", re
 """Matches a DOI that has no dot segments, which would lead to another path in a URL."""
 
 _ASCII_REPLACEMENTS = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe"})
-_STOP_WORDS = re.compile(
-    "an?|the|of|in|on|for|to|and|or|not|andnot|with|by|via|l[ae]?|les|d[eu]?|des|et"
-)
+_STOP_WORDS = re.compile("an?|the|of|in|on|for|to|and|or|not|andnot|with|by|via|l[ae]?|les|d[eu]?|des|et")
 
 
 @dataclass(frozen=True, slots=True)

@@ -30,9 +30,7 @@ def _log_warning(text: str) -> None:
 
 
 class SessionReader(Protocol):
-    def __call__(
-        self, session: SessionId, until: Instant | None = None, /
-    ) -> Awaitable[SessionContents]:
+    def __call__(self, session: SessionId, until: Instant | None = None, /) -> Awaitable[SessionContents]:
         """Read a session; with ``until``, as it was at that time."""
 
 

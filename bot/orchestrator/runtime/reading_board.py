@@ -70,22 +70,13 @@ class ReadingBoard:
 
     def list_takeable(self) -> list[Reading]:
         """List the readings that wait for a runner. A profile does one at a time."""
-        return [
-            reading
-            for reading in self.readings
-            if not (reading.failure or self._is_busy(reading.job.profile))
-        ]
+        return [reading for reading in self.readings if not (reading.failure or self._is_busy(reading.job.profile))]
 
     def _is_busy(self, profile: str) -> bool:
         return any(reading.token and reading.job.profile == profile for reading in self.readings)
 
     async def order_step(
-        self,
-        reading: Reading,
-        now: Callable[[], Instant],
-        *,
-        prompt: str = "",
-        texts: tuple[str, ...] = (),
+        self, reading: Reading, now: Callable[[], Instant], *, prompt: str = "", texts: tuple[str, ...] = ()
     ) -> ReadingResult:
         """Give the runner its next order, and wait for the result. It has a fault if no runner answers."""
         reading.order = ReadingOrder(reading.order.number + 1, prompt, texts)

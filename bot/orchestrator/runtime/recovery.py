@@ -74,9 +74,7 @@ def load_waiting_inbounds(history: HistoryReader, state: State) -> dict[str, Inb
     return {cause: load_inbound(history, cause) for cause in causes}
 
 
-def find_time_if_before_term(
-    history: HistoryReader, cause: str, term: Term, term_began: Instant
-) -> Instant | None:
+def find_time_if_before_term(history: HistoryReader, cause: str, term: Term, term_began: Instant) -> Instant | None:
     """Return when ``cause`` happened if that may be before ``term``, which started at ``term_began``; otherwise None.
 
     The log may be a restored backup, so such a cause may have been answered although no entry says so.
@@ -91,9 +89,7 @@ def find_time_if_before_term(
         case _:
             happened_at = arrival.recorded_at
     was_missed = entries[0] is not arrival
-    may_be_earlier = (
-        was_missed or arrival.term != term or happened_at < term_began - term_began % 1000
-    )
+    may_be_earlier = was_missed or arrival.term != term or happened_at < term_began - term_began % 1000
     return min(happened_at, term_began) if may_be_earlier else None
 
 

@@ -73,9 +73,7 @@ class Scheduler:
     ``on_error`` is called with any error that a coroutine did not handle.
     """
 
-    def __init__(
-        self, now: Callable[[], Instant], on_error: Callable[[BaseException], None]
-    ) -> None:
+    def __init__(self, now: Callable[[], Instant], on_error: Callable[[BaseException], None]) -> None:
         self._now = now
         self._on_error = on_error
         self._tasks: dict[asyncio.Task[Any], bool] = {}
@@ -88,9 +86,7 @@ class Scheduler:
         self.waiting_count = 0
         """The number of coroutines that wait for a signal or a time."""
 
-    def start(
-        self, work: Coroutine[Any, Any, Result], *, persistent: bool = False
-    ) -> "asyncio.Task[Result]":
+    def start(self, work: Coroutine[Any, Any, Result], *, persistent: bool = False) -> "asyncio.Task[Result]":
         """Start the coroutine ``work`` as a task. A ``persistent`` task keeps running when the others are restarted."""
         task = self._loop.create_task(work)
         self._tasks[task] = persistent
@@ -101,9 +97,7 @@ class Scheduler:
         """Schedule ``call`` to run after everything that is ready now."""
         self._loop.call_soon(self._call_and_report_errors, call)
 
-    async def run_concurrently(
-        self, coroutines: Sequence[Coroutine[Any, Any, Result]]
-    ) -> tuple[Result, ...]:
+    async def run_concurrently(self, coroutines: Sequence[Coroutine[Any, Any, Result]]) -> tuple[Result, ...]:
         """Run ``coroutines`` concurrently, and return their results in order. None of them may raise."""
         if len(coroutines) == 1:
             return (await coroutines[0],)

@@ -42,16 +42,12 @@ def _can_name_repo(state: State, where: RepositorySnapshot | None, repo: RepoId)
     return not state.is_out_of_reach(repo) and _can_name_repo_ignoring_reach(state, where, repo)
 
 
-def _can_name_repo_ignoring_reach(
-    state: State, where: RepositorySnapshot | None, repo: RepoId
-) -> bool:
+def _can_name_repo_ignoring_reach(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
     """Return whether a text in ``where`` could name ``repo`` if that repository were in reach."""
     repository = state.repositories.get(repo)
     if repository is None:
         return False
-    return where is None or may_name_repository(
-        repository.snapshot, where, state.policy, state.repositories
-    )
+    return where is None or may_name_repository(repository.snapshot, where, state.policy, state.repositories)
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,17 +108,10 @@ class Audience:
     def has_lost_links(self, item: IssueId) -> bool:
         """Return whether ``item`` has a link that is hidden here only because its other end is out of reach."""
         full_state = self.state.include_unreachable_repos()
-        links = (
-            link
-            for link in full_state.list_links_in_effect(item)
-            if full_state.links[link].is_confirmed
-        )
+        links = (link for link in full_state.list_links_in_effect(item) if full_state.links[link].is_confirmed)
         repos = {get_other_end(link, item).repo for link in links}
         unreachable_repos = filter(full_state.is_out_of_reach, repos)
-        return any(
-            _can_name_repo_ignoring_reach(full_state, self.where, repo)
-            for repo in unreachable_repos
-        )
+        return any(_can_name_repo_ignoring_reach(full_state, self.where, repo) for repo in unreachable_repos)
 
     def list_visible_links(self, item: IssueId, *, confirmed: bool = True) -> list[Link]:
         """Return the confirmed links at ``item`` whose other end may be named here.
@@ -132,8 +121,7 @@ class Audience:
         return [
             link
             for link in self.state.list_links_in_effect(item)
-            if self.can_see_item(get_other_end(link, item))
-            and (self.state.links[link].is_confirmed or not confirmed)
+            if self.can_see_item(get_other_end(link, item)) and (self.state.links[link].is_confirmed or not confirmed)
         ]
 
     def build_successor_lookup(self, relation: Relation) -> SuccessorFunction:

@@ -83,9 +83,7 @@ class DependencyFindings:
     @property
     def relies_on_waiver(self) -> bool:
         """Whether the pull request would have to wait without the waiver."""
-        has_waived_references = not self.misread and any(
-            not reference.inverse for reference in self.unread
-        )
+        has_waived_references = not self.misread and any(not reference.inverse for reference in self.unread)
         return bool(self.waived) or has_waived_references
 
     @property
@@ -124,17 +122,12 @@ def collect_dependency_findings(
         misread=tuple(
             reference
             for reference in unread
-            if not reference.inverse
-            and not are_unresolved_references_in_text_waived(item, reference.origin, state)
+            if not reference.inverse and not are_unresolved_references_in_text_waived(item, reference.origin, state)
         ),
         guessed=tuple(
-            guess
-            for guess in _list_guessed_dependencies(item, audience)
-            if guess[0].target not in stated_items
+            guess for guess in _list_guessed_dependencies(item, audience) if guess[0].target not in stated_items
         ),
-        based_on=tuple(
-            base_pull for base_pull in list_base_pulls(item, state) if base_pull not in stated_items
-        ),
+        based_on=tuple(base_pull for base_pull in list_base_pulls(item, state) if base_pull not in stated_items),
         left_open=tuple(closing for closing in closers if not closing[1].closes_issue),
         closed=tuple(issue for issue, closer in closers if closer is IssueClosingOutcome.ECOS),
         circle=_find_dependency_cycle(item, unmet, audience),
@@ -161,20 +154,11 @@ def _list_inherited_and_own_dependencies(
     state = audience.state
     for dependency, closes in audience.work.find_merge_dependencies(item):
         record = state.links[dependency.link]
-        done = (
-            audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
-        )
+        done = audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
         yield DependencyFinding(
             item=dependency.item,
             state=audience.get_item_state(dependency.item),
-            proof=next(
-                (
-                    proof
-                    for proof in record.active_proofs
-                    if audience.can_see_item(proof.origin.item)
-                ),
-                None,
-            ),
+            proof=next((proof for proof in record.active_proofs if audience.can_see_item(proof.origin.item)), None),
             done=done,
             since=record.began_at,
             closes=closes,
@@ -183,21 +167,16 @@ def _list_inherited_and_own_dependencies(
         )
 
 
-def _find_dependency_cycle(
-    item: IssueId, unmet: list[DependencyFinding], audience: Audience
-) -> ItemPath | None:
+def _find_dependency_cycle(item: IssueId, unmet: list[DependencyFinding], audience: Audience) -> ItemPath | None:
     """Return a cycle of open items that leads through ``item`` and one of its ``unmet`` dependencies, or None."""
 
     def list_open_dependencies(step: IssueId) -> Iterator[IssueId]:
         return filter(
-            audience.is_open,
-            (dependency.item for dependency in audience.work.find_direct_dependencies(step)),
+            audience.is_open, (dependency.item for dependency in audience.work.find_direct_dependencies(step))
         )
 
     for dependency in unmet:
-        path = find_cycle_through_link(
-            Link(item, Relation.DEPENDS_ON, dependency.item), list_open_dependencies
-        )
+        path = find_cycle_through_link(Link(item, Relation.DEPENDS_ON, dependency.item), list_open_dependencies)
         if path is not None:
             return path
     return None
@@ -207,12 +186,8 @@ def _list_guessed_dependencies(item: IssueId, audience: Audience) -> Iterator[tu
     """Yield the guessed open dependencies of ``item``, from texts by its author or by people with triage rights."""
     state = audience.state
     snapshot = state.items.get(item)
-    for link, proof in find_guessed_links(
-        audience.list_visible_links(item, confirmed=False), state
-    ).items():
-        is_trusted = proof.has_triage_rights or (
-            snapshot is not None and proof.provenance.by == snapshot.author.id
-        )
+    for link, proof in find_guessed_links(audience.list_visible_links(item, confirmed=False), state).items():
+        is_trusted = proof.has_triage_rights or (snapshot is not None and proof.provenance.by == snapshot.author.id)
         is_dependency = link.source == item and link.relation is Relation.DEPENDS_ON
         if is_dependency and is_trusted and audience.is_open(link.target):
             yield link, proof
@@ -236,9 +211,7 @@ def _has_lost_dependency(item: IssueId, audience: Audience) -> bool:
     }
     if not lost_repos:
         return False
-    work = WorkModel(
-        state, lambda repo: repo in lost_repos or audience.can_name_repo(repo), audience.now
-    )
+    work = WorkModel(state, lambda repo: repo in lost_repos or audience.can_name_repo(repo), audience.now)
     return any(
         dependency.item.repo in lost_repos and not work.is_dependency_met(item, dependency)
         for dependency, _ in work.find_merge_dependencies(item)

@@ -18,8 +18,7 @@ MAX_SEARCHED_ITEMS = 10_000
 _BODY_PREFIX_CHARS = 4_000
 """The number of code points of a body that are read to find its first visible words."""
 _TEMPLATE_BOILERPLATE = re.compile(
-    r"^(?:#{1,6} [^<>\n]*|\*\*[^*<>\n]+\*\*:?|- \[[ xX]\] (?:I|Je?)[ '’][^<>\n]*|_No response_)\r?$",
-    re.MULTILINE,
+    r"^(?:#{1,6} [^<>\n]*|\*\*[^*<>\n]+\*\*:?|- \[[ xX]\] (?:I|Je?)[ '’][^<>\n]*|_No response_)\r?$", re.MULTILINE
 )
 """Matches the lines that a form or template puts into every description, such as headings and "I have searched…".
 
@@ -30,9 +29,7 @@ It never matches the end of an HTML comment.
 def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, TermCounts]]:
     """Yield the newest items that ``audience`` may see, each with its search terms, the newest first."""
     repos = {*filter(audience.can_name_repo, audience.state.repositories)}
-    visible_items = (
-        snapshot for snapshot in audience.state.items.values() if snapshot.id.repo in repos
-    )
+    visible_items = (snapshot for snapshot in audience.state.items.values() if snapshot.id.repo in repos)
     for item in heapq.nlargest(MAX_SEARCHED_ITEMS, visible_items, key=get_creation_sort_key):
         yield item.id, extract_item_terms(item, audience)
 

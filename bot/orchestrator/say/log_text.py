@@ -38,16 +38,10 @@ class LogFormatter:
     def format_origin(self, origin: Origin) -> str:
         """Return a phrase that names the comment or the description at ``origin``."""
         item = self.format_item(origin.item)
-        return (
-            f"{describe_comment(origin.comment)} of {item}"
-            if origin.comment
-            else f"the text of {item}"
-        )
+        return f"{describe_comment(origin.comment)} of {item}" if origin.comment else f"the text of {item}"
 
     def format_link(self, link: Link) -> str:
-        return (
-            f"{self.format_item(link.source)} {link.relation.value} {self.format_item(link.target)}"
-        )
+        return f"{self.format_item(link.source)} {link.relation.value} {self.format_item(link.target)}"
 
     def quote_text(self, text: TextId | None) -> str:
         words = self.audience.words(text) if text else None

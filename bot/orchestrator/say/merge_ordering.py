@@ -13,11 +13,7 @@ from typing import Any
 
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import (
-    DependencyFinding,
-    collect_dependency_findings,
-    list_dependencies,
-)
+from bot.orchestrator.say.dependency_findings import DependencyFinding, collect_dependency_findings, list_dependencies
 from bot.state.cycles import ItemPath, find_cycles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import find_reachable
@@ -62,9 +58,7 @@ def compute_merge_order_around(item: IssueId, audience: Audience) -> MergeOrder:
     """
     work = audience.work
     list_successors = _list_waiting_items if is_pull(item, audience) else list_contributing_items
-    return compute_merge_order(
-        [item, *find_reachable(item, partial(list_successors, work=work))], audience
-    )
+    return compute_merge_order([item, *find_reachable(item, partial(list_successors, work=work))], audience)
 
 
 def compute_merge_order(
@@ -103,13 +97,9 @@ def list_contributing_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]
     entries cite.
     """
     yield from (*work.find_child_work_items(item), *work.get_neighbours(item).closed_by)
-    cited = (
-        cited_item for entry in work.list_plan_work_entries(item) for cited_item in entry.cites
-    )
+    cited = (cited_item for entry in work.list_plan_work_entries(item) for cited_item in entry.cites)
     snapshots = (
-        work.state.items.get(cited_item)
-        for cited_item in cited
-        if cited_item in work.get_neighbours(item).named
+        work.state.items.get(cited_item) for cited_item in cited if cited_item in work.get_neighbours(item).named
     )
     yield from (snapshot.id for snapshot in snapshots if snapshot and snapshot.is_open_pull)
 
@@ -142,28 +132,20 @@ def _build_step(item: IssueId, audience: Audience) -> MergeStep:
     state = audience.state
     work = audience.work
     waits = tuple(
-        dependency
-        for dependency in list_dependencies(item, audience)
-        if not dependency.done and not dependency.waived
+        dependency for dependency in list_dependencies(item, audience) if not dependency.done and not dependency.waived
     )
     if not is_pull(item, audience):
         closers = work.get_neighbours(item).closed_by
-        return MergeStep(
-            item, waits, 0, tuple(closer for closer in closers if audience.is_open(closer))
-        )
+        return MergeStep(item, waits, 0, tuple(closer for closer in closers if audience.is_open(closer)))
     # a short name such as #12 means an item of the repository where it was written
     home_audience = replace(audience, where=state.repositories[item.repo].snapshot)
     misread = collect_dependency_findings(
-        item,
-        home_audience,
-        {dependency.item for dependency in list_dependencies(item, home_audience)},
+        item, home_audience, {dependency.item for dependency in list_dependencies(item, home_audience)}
     ).misread
     return MergeStep(item, waits, len(misread), tuple(wait.item for wait in waits))
 
 
-def _sort_finishable_items(
-    steps: dict[IssueId, MergeStep], audience: Audience, rank: ItemSortKey
-) -> Iterator[IssueId]:
+def _sort_finishable_items(steps: dict[IssueId, MergeStep], audience: Audience, rank: ItemSortKey) -> Iterator[IssueId]:
     """Yield the items that can be finished, in topological order."""
     sorter = TopologicalSorter({item: step.first for item, step in steps.items()})
     with suppress(CycleError):  # it sorts what is in no cycle all the same
@@ -178,9 +160,7 @@ def _sort_finishable_items(
 
 def _waits_only_for_open_pulls(step: MergeStep, audience: Audience) -> bool:
     """Return whether only other open pull requests stop ``step``."""
-    return not step.unread and all(
-        wait.state is ItemState.OPEN and is_pull(wait.item, audience) for wait in step.waits
-    )
+    return not step.unread and all(wait.state is ItemState.OPEN and is_pull(wait.item, audience) for wait in step.waits)
 
 
 def _find_partly_merged_cycles(pulls: Iterable[IssueId], audience: Audience) -> Iterator[ItemPath]:
@@ -189,11 +169,7 @@ def _find_partly_merged_cycles(pulls: Iterable[IssueId], audience: Audience) -> 
     open_or_merged = {ItemState.OPEN, ItemState.MERGED}
     paths = find_cycles(
         pulls,
-        lambda item: (
-            target
-            for target in list_targets(item)
-            if audience.get_item_state(target) in open_or_merged
-        ),
+        lambda item: (target for target in list_targets(item) if audience.get_item_state(target) in open_or_merged),
     )
     for path in islice(paths, MAX_REPORTED_CYCLES):
         states = [audience.get_item_state(item) for item in path]

@@ -24,21 +24,14 @@ MAX_TITLE_CHARS = 40
 ZERO_WIDTH_JOINERS = "\u200c\u200d"
 """Characters that are kept although they are invisible, since they are parts of Persian words and of emoji."""
 
-_REVERSED_RELATIONS = (
-    Relation.DEPENDS_ON,
-    Relation.COORDINATES,
-    Relation.USES,
-    Relation.INTEGRATES,
-)
+_REVERSED_RELATIONS = (Relation.DEPENDS_ON, Relation.COORDINATES, Relation.USES, Relation.INTEGRATES)
 """The relations whose source needs their target, so that the arrow leads from the target to the source."""
 _CLASS_DEFINITIONS = """\
   classDef open fill:#dafbe1,stroke:#1a7f37,color:#1f2328
   classDef done fill:#ddd6fe,stroke:#8250df,color:#1f2328
   classDef blocked fill:#ffebe9,stroke:#cf222e,color:#1f2328"""
 _DROPPED_CLASS_DEFINITION = "  classDef dropped fill:#eaeef2,stroke:#6e7781,color:#1f2328"
-_CLASS_BY_STATUS = {
-    status: status.value for status in (Status.DONE, Status.DROPPED, Status.BLOCKED)
-}
+_CLASS_BY_STATUS = {status: status.value for status in (Status.DONE, Status.DROPPED, Status.BLOCKED)}
 
 
 def find_neighbours(item: IssueId, audience: Audience) -> list[IssueId]:
@@ -65,9 +58,7 @@ def render_neighbourhood(item: IssueId, neighbours: Sequence[IssueId], audience:
     """
     nodes = [item, *neighbours[: MAX_NODES - 1]]
     return (
-        render_item_flowchart(nodes, list_outgoing_links(nodes, audience), audience, verbs=True)
-        if neighbours
-        else ""
+        render_item_flowchart(nodes, list_outgoing_links(nodes, audience), audience, verbs=True) if neighbours else ""
     )
 
 
@@ -82,8 +73,7 @@ def render_item_flowchart(
     inner_links = (link for link in links if link.source in names and link.target in names)
     lines = ["flowchart LR"]
     lines += [
-        f'  {names[node]}["{_render_node_label(node, audience)}"]:::{_get_node_class(node, audience)}'
-        for node in nodes
+        f'  {names[node]}["{_render_node_label(node, audience)}"]:::{_get_node_class(node, audience)}' for node in nodes
     ]
     for link in islice(inner_links, MAX_EDGES):
         inward = link.relation in _REVERSED_RELATIONS
@@ -91,11 +81,7 @@ def render_item_flowchart(
         verb = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
         label = f'|"{verb}"|' if verbs else ""
         lines.append(f"  {names[start]} -->{label} {names[end]}")
-    dropped = (
-        [_DROPPED_CLASS_DEFINITION]
-        if Status.DROPPED in map(audience.work.get_status, nodes)
-        else []
-    )
+    dropped = [_DROPPED_CLASS_DEFINITION] if Status.DROPPED in map(audience.work.get_status, nodes) else []
     return "\n".join(("```mermaid", *lines, _CLASS_DEFINITIONS, *dropped, "```"))
 
 
@@ -103,12 +89,9 @@ def render_label_flowchart(labels: Mapping[str, str], arrows: Sequence[tuple[str
     """Render a Mermaid block whose nodes are ``labels`` and need not be items. ``arrows`` join keys of ``labels``."""
     names = {key: f"n{position}" for position, key in enumerate(islice(labels, MAX_NODES))}
     lines = [
-        f'  {name}["{_escape_label(truncate_line(labels[key], 2 * MAX_TITLE_CHARS))}"]'
-        for key, name in names.items()
+        f'  {name}["{_escape_label(truncate_line(labels[key], 2 * MAX_TITLE_CHARS))}"]' for key, name in names.items()
     ]
-    inner_arrows = (
-        (names[start], names[end]) for start, end in arrows if {start, end} <= names.keys()
-    )
+    inner_arrows = ((names[start], names[end]) for start, end in arrows if {start, end} <= names.keys())
     lines += (f"  {start} --> {end}" for start, end in islice(inner_arrows, MAX_EDGES))
     return "\n".join(("```mermaid", "flowchart LR", *lines, "```"))
 
@@ -129,9 +112,7 @@ def _render_node_label(item: IssueId, audience: Audience) -> str:
     With a ``<br/>`` between them, Mermaid would read the title as Markdown.
     """
     title = (audience.get_title_text(item) or "").strip()
-    return _escape_label(
-        f"{audience.render_short_name(item)} {truncate_line(title, MAX_TITLE_CHARS)}".strip()
-    )
+    return _escape_label(f"{audience.render_short_name(item)} {truncate_line(title, MAX_TITLE_CHARS)}".strip())
 
 
 def _escape_label(words: str) -> str:

@@ -26,17 +26,13 @@ def suggest_reference(written: str, audience: Audience) -> str | None:
     owner, name, number = match.groups()
     resolver = build_name_resolver(audience.where, audience.state)
     exact_name = resolver.resolve_name(name.casefold()) if owner is None else RepoName(owner, name)
-    exact_repository = (
-        audience.state.find_repository_by_name(exact_name) if exact_name is not None else None
-    )
+    exact_repository = audience.state.find_repository_by_name(exact_name) if exact_name is not None else None
     if exact_repository is not None and audience.can_name_repo(exact_repository.snapshot.id):
         return None
     similar_name = suggest_similar_word(name, _list_visible_repo_names(audience))
     suggested_name = resolver.resolve_name(similar_name) if similar_name is not None else None
     suggested_repository = (
-        audience.state.find_repository_by_name(suggested_name)
-        if suggested_name is not None
-        else None
+        audience.state.find_repository_by_name(suggested_name) if suggested_name is not None else None
     )
     if suggested_repository is None or similar_name is None:
         return None
@@ -51,13 +47,11 @@ def _list_visible_repo_names(audience: Audience) -> set[str]:
     repo_names = {
         repository.snapshot.name.name.casefold()
         for repo, repository in state.repositories.items()
-        if audience.can_name_repo(repo)
-        and is_in_ecosystem(repository.snapshot.name, audience.where, state)
+        if audience.can_name_repo(repo) and is_in_ecosystem(repository.snapshot.name, audience.where, state)
     }
     aliases = {
         row.alias.casefold()
         for row in resolve_settings(state, audience.where).aliases
-        if (repo := state.names.get(row.repo.casefold())) is not None
-        and audience.can_name_repo(repo)
+        if (repo := state.names.get(row.repo.casefold())) is not None and audience.can_name_repo(repo)
     }
     return repo_names | aliases

@@ -37,23 +37,17 @@ ADOPTION_PREVIEWS = Registry[AdoptionPreview]()
 
 def render_adoption_proposal(item: IssueId, audience: Audience) -> str:
     """Render the adoption proposal that is shown on the master issue ``item``, below its roll-up."""
-    lines = render_adoption_previews(
-        {audience.state.repositories[item.repo].installation}, audience
-    )
+    lines = render_adoption_previews({audience.state.repositories[item.repo].installation}, audience)
     return str(TEXTS[audience.language].proposal(previews=lines))
 
 
-def render_adoption_previews(
-    installations: Collection[InstallationId | None], audience: Audience
-) -> list[Markdown]:
+def render_adoption_previews(installations: Collection[InstallationId | None], audience: Audience) -> list[Markdown]:
     """Return a line from each feature on what ecos would maintain in the repositories of ``installations``."""
     scope = _build_adoption_scope(installations, audience)
     return [line for preview in ADOPTION_PREVIEWS.rows if (line := preview(scope))]
 
 
-def _build_adoption_scope(
-    installations: Collection[InstallationId | None], audience: Audience
-) -> AdoptionScope:
+def _build_adoption_scope(installations: Collection[InstallationId | None], audience: Audience) -> AdoptionScope:
     state = audience.state
 
     @cache
@@ -63,20 +57,12 @@ def _build_adoption_scope(
         if repository is None or repository.installation not in installations:
             return None
         is_visible = audience.can_see_item(IssueId(repo, 0))
-        return (
-            Audience(state, audience.words, audience.pages, repository.snapshot)
-            if is_visible
-            else None
-        )
+        return Audience(state, audience.words, audience.pages, repository.snapshot) if is_visible else None
 
     def would_show_link(item: IssueId, link: Link) -> bool:
         item_audience = get_repo_audience(item.repo)
         other = get_other_end(link, item)
-        return (
-            item_audience is not None
-            and item_audience.can_see_item(other)
-            and audience.can_see_item(other)
-        )
+        return item_audience is not None and item_audience.can_see_item(other) and audience.can_see_item(other)
 
     links = tuple(
         link
@@ -84,6 +70,4 @@ def _build_adoption_scope(
         if record.is_in_effect and record.is_confirmed
         if would_show_link(link.source, link) or would_show_link(link.target, link)
     )
-    return AdoptionScope(
-        audience, links, would_show_link, lambda item: get_repo_audience(item.repo) is not None
-    )
+    return AdoptionScope(audience, links, would_show_link, lambda item: get_repo_audience(item.repo) is not None)

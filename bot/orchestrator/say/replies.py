@@ -19,11 +19,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_e
 from bot.orchestrator.say.guesses import find_guessed_links
 from bot.orchestrator.say.log_text import hide_ghost_login
 from bot.orchestrator.say.name_suggestion import suggest_reference
-from bot.orchestrator.say.unresolved import (
-    UnresolvedCause,
-    find_unresolved_dependencies,
-    locate_reference,
-)
+from bot.orchestrator.say.unresolved import UnresolvedCause, find_unresolved_dependencies, locate_reference
 from bot.orchestrator.say.wording import (
     TEXTS,
     format_end_time,
@@ -106,24 +102,18 @@ def _find_items_in(value: object) -> Iterator[IssueId]:
     elif isinstance(value, tuple):
         yield from (item for element in value for item in _find_items_in(element))
     elif is_dataclass(value):
-        yield from (
-            item for field in fields(value) for item in _find_items_in(getattr(value, field.name))
-        )
+        yield from (item for field in fields(value) for item in _find_items_in(getattr(value, field.name)))
 
 
 def _render_help(message: HelpShown, audience: Audience) -> str:
     language = audience.language
     row = find_command_spec(message.topic) if message.topic else None
     if row is None and audience.where is None:
-        commands = [
-            {"usage": row.usage, "help": row.render_help(language)} for row in list_command_specs()
-        ]
+        commands = [{"usage": row.usage, "help": row.render_help(language)} for row in list_command_specs()]
         return TEXTS[language].help_list(commands=commands)
     if row is None:
         common = [_build_help_line(spec, language) for spec in list_command_specs() if spec.common]
-        others = [
-            _build_help_line(spec, language) for spec in list_command_specs() if not spec.common
-        ]
+        others = [_build_help_line(spec, language) for spec in list_command_specs() if not spec.common]
         return TEXTS[language].help_folded(common=common, others=others)
     return TEXTS[language].help_one(
         usage=row.usage,
@@ -145,11 +135,7 @@ def _render_doctor(message: SetupReportShown, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     repository = state.repositories[item.repo]
     mute_end = audience.get_mute_end(item)
-    parked_causes = [
-        waiting
-        for waiting in state.waiting.values()
-        if waiting.repo == item.repo and waiting.parked
-    ]
+    parked_causes = [waiting for waiting in state.waiting.values() if waiting.repo == item.repo and waiting.parked]
     faults = (
         "" if repository.installation in state.installations else texts.not_installed(),
         *_render_missing_grants(message.lacks, audience),
@@ -179,9 +165,7 @@ def _render_config_mistakes(where: RepositorySnapshot, audience: Audience) -> It
             yield TEXTS[audience.language].file_wrong(path=place.path, name=str(name), lines=lines)
 
 
-def _render_missing_grants(
-    lacks: MissingAppPermissions | None, audience: Audience
-) -> Iterator[str]:
+def _render_missing_grants(lacks: MissingAppPermissions | None, audience: Audience) -> Iterator[str]:
     """Yield the lines that name the permissions and events which the App lacks, or say that this is unknown."""
     texts = TEXTS[audience.language]
     if lacks is None:
@@ -192,9 +176,7 @@ def _render_missing_grants(
             (texts.events_missing, lacks.events),
         ):
             if missing:
-                yield render_problem(
-                    missing=Markdown(", ").join(Markdown("`{}`").format(name) for name in missing)
-                )
+                yield render_problem(missing=Markdown(", ").join(Markdown("`{}`").format(name) for name in missing))
 
 
 def _render_status(message: StatusShown, audience: Audience) -> str:
@@ -220,15 +202,9 @@ def _render_status(message: StatusShown, audience: Audience) -> str:
     if not links:
         return f"{heading} {notice_text or texts.unlinked()}"
     rows = "\n".join(
-        truncate_list(
-            [*dict.fromkeys(_render_link_row(item, link, audience) for link in links)], audience
-        )
+        truncate_list([*dict.fromkeys(_render_link_row(item, link, audience) for link in links)], audience)
     )
-    return "\n\n".join(
-        part
-        for part in (heading, rows, _render_guesses(item, links, audience), notice_text)
-        if part
-    )
+    return "\n\n".join(part for part in (heading, rows, _render_guesses(item, links, audience), notice_text) if part)
 
 
 def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
@@ -242,8 +218,7 @@ def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
     reasons = standing.reasons
     if not _may_quote_references(audience):
         reasons = tuple(
-            replace(reason, quotes=()) if reason.why is ReasonKind.UNRESOLVED else reason
-            for reason in reasons
+            replace(reason, quotes=()) if reason.why is ReasonKind.UNRESOLVED else reason for reason in reasons
         )
     return TEXTS[language].standing(
         status=render_status(standing.status, language),
@@ -271,24 +246,19 @@ def _render_link_row(item: IssueId, link: Link, audience: Audience) -> str:
     state_suffix = f" · {texts.state(value=snapshot.state.value)}" if snapshot else ""
     if get_end_reason(other, audience.state) is ReasonKind.UNMERGED:
         state_suffix = f" · {texts.unmerged()}"
-    return (
-        f"- {render_link_phrase(item, link, audience)}{audience.render_title(other)}{state_suffix}"
-    )
+    return f"- {render_link_phrase(item, link, audience)}{audience.render_title(other)}{state_suffix}"
 
 
 def _render_unresolved_notice(item: IssueId, audience: Audience) -> str:
     """Render the notice about stated dependencies of ``item`` that its own readers cannot find."""
     if references := audience.work.list_unresolved_blocker_references(item):
         places = dict.fromkeys(
-            _describe_reference_location(reference, audience)
-            for reference in references[:MAX_LISTED_NAMES]
+            _describe_reference_location(reference, audience) for reference in references[:MAX_LISTED_NAMES]
         )
         return TEXTS[audience.language].check_references(places=Markdown(", ").join(places))
     repository = audience.state.repositories[item.repo].snapshot
     unresolved_dependencies = (
-        find_unresolved_dependencies(item, replace(audience, where=repository))
-        if audience.is_open(item)
-        else ()
+        find_unresolved_dependencies(item, replace(audience, where=repository)) if audience.is_open(item) else ()
     )
     named = (
         dependency
@@ -304,9 +274,7 @@ def _render_unresolved_notice(item: IssueId, audience: Audience) -> str:
 
 def _render_unresolved_entries(plan: IssueId, audience: Audience) -> str:
     """Render the entries of ``plan`` whose item is missing or hidden. They have no link that could show them."""
-    entries = [
-        entry for entry in audience.work.get_plan_entry_listing(plan).entries if entry.unresolved
-    ]
+    entries = [entry for entry in audience.work.get_plan_entry_listing(plan).entries if entry.unresolved]
     if not entries:
         return ""
     texts = TEXTS[audience.language]
@@ -340,16 +308,11 @@ def _render_guesses(item: IssueId, links: list[Link], audience: Audience) -> str
     texts = TEXTS[audience.language]
     rows = [
         texts.guess(
-            link=render_link_phrase(item, link, audience),
-            command=render_link_command(link, audience, "confirm"),
+            link=render_link_phrase(item, link, audience), command=render_link_command(link, audience, "confirm")
         )
         for link in find_guessed_links(links, audience.state)
     ]
-    return (
-        "\n".join((texts.guesses(), *truncate_list(rows, audience, MAX_LISTED_NAMES)))
-        if rows
-        else ""
-    )
+    return "\n".join((texts.guesses(), *truncate_list(rows, audience, MAX_LISTED_NAMES))) if rows else ""
 
 
 def _render_unconfirmed_notice(item: IssueId, audience: Audience) -> str:
@@ -360,9 +323,7 @@ def _render_unconfirmed_notice(item: IssueId, audience: Audience) -> str:
         for link in audience.list_visible_links(item, confirmed=False)
         if link not in confirmed
     }
-    names = Markdown(", ").join(
-        audience.render_item_link(other) for other in sorted(others)[:MAX_LISTED_NAMES]
-    )
+    names = Markdown(", ").join(audience.render_item_link(other) for other in sorted(others)[:MAX_LISTED_NAMES])
     left_out = max(0, len(others) - MAX_LISTED_NAMES)
     return TEXTS[audience.language].unconfirmed(names=names, more=left_out) if others else ""
 
@@ -383,16 +344,10 @@ def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
     item = message.item
     texts = TEXTS[audience.language]
     links = audience.list_visible_links(item, confirmed=False)
-    rows = truncate_list(
-        ["\n".join(_render_link_reasons(item, link, audience)) for link in links], audience
-    )
+    rows = truncate_list(["\n".join(_render_link_reasons(item, link, audience)) for link in links], audience)
     name = audience.render_item_link(item)
-    link_section = (
-        texts.why(name=name, rows=map(Markdown, rows)) if rows else texts.why_not(name=name)
-    )
-    feature_lines = "\n".join(
-        line for explain in WHY_EXPLAINERS.rows for line in explain(item, audience)
-    )
+    link_section = texts.why(name=name, rows=map(Markdown, rows)) if rows else texts.why_not(name=name)
+    feature_lines = "\n".join(line for explain in WHY_EXPLAINERS.rows for line in explain(item, audience))
     return "\n\n".join(
         part
         for part in (
@@ -407,11 +362,7 @@ def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
 
 def _explain_order(item: IssueId, audience: Audience) -> str:
     """Quote the words by which a plan's order makes ``item`` wait. Such an order is not stored as a link."""
-    reasons = [
-        reason
-        for reason in audience.work.explain_status(item).reasons
-        if reason.why is ReasonKind.ORDER
-    ]
+    reasons = [reason for reason in audience.work.explain_status(item).reasons if reason.why is ReasonKind.ORDER]
     words = render_reasons(reasons, audience.render_item_link, audience.language, audience.words)
     return f"{audience.render_item_link(item)} {words}." if reasons else ""
 
@@ -419,25 +370,16 @@ def _explain_order(item: IssueId, audience: Audience) -> str:
 def _render_partly_read_notice(item: IssueId, audience: Audience) -> str:
     """Render the notice about texts of ``item`` that were read or linked only in part."""
     templates = TEXTS[audience.language]
-    statements = (
-        (origin, audience.state.statements[origin])
-        for origin in audience.state.origins_of.get(item, ())
-    )
+    statements = ((origin, audience.state.statements[origin]) for origin in audience.state.origins_of.get(item, ()))
     texts = [
         templates.partly_read(
-            comment=bool(origin.comment),
-            login=statement.provenance.login,
-            at=format_minute(statement.at),
+            comment=bool(origin.comment), login=statement.provenance.login, at=format_minute(statement.at)
         )
         for origin, statement in statements
         if statement.partly
     ]
     joined_texts = Markdown("; ").join(texts[:MAX_LISTED_NAMES])
-    return (
-        templates.partly(texts=joined_texts, more=max(0, len(texts) - MAX_LISTED_NAMES))
-        if texts
-        else ""
-    )
+    return templates.partly(texts=joined_texts, more=max(0, len(texts) - MAX_LISTED_NAMES)) if texts else ""
 
 
 def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
@@ -449,34 +391,21 @@ def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Itera
     reasons = []
     if record.declaration is not None:
         provenance = record.declaration.provenance
-        reasons.append(
-            texts.by_command(login=provenance.login, right=provenance.right.name.lower())
-        )
+        reasons.append(texts.by_command(login=provenance.login, right=provenance.right.name.lower()))
     if record.vouched is not None:
         provenance = record.vouched.provenance
-        reasons.append(
-            texts.confirmed_by(login=provenance.login, right=provenance.right.name.lower())
-        )
+        reasons.append(texts.confirmed_by(login=provenance.login, right=provenance.right.name.lower()))
     if record.native.by is not None:
         login = hide_ghost_login(record.native.by.login)
-        reasons.append(
-            texts.made_native(login=login, native=render_native_relation(link, audience))
-        )
+        reasons.append(texts.made_native(login=login, native=render_native_relation(link, audience)))
     if audience.where is None and record.native.mirror_failure:
         # the reason may be hidden from the readers of a thread
         quote = record.native.refusal and quote_as_code(record.native.refusal, MAX_REASON_LENGTH)
-        reasons.append(
-            texts.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote))
-        )
+        reasons.append(texts.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote)))
     reasons += [
-        _render_proof(proof, audience)
-        for proof in record.active_proofs
-        if audience.can_see_item(proof.origin.item)
+        _render_proof(proof, audience) for proof in record.active_proofs if audience.can_see_item(proof.origin.item)
     ]
-    yield from (
-        f"  {row}"
-        for row in truncate_list([f"- {reason}" for reason in reasons], audience, MAX_LISTED_NAMES)
-    )
+    yield from (f"  {row}" for row in truncate_list([f"- {reason}" for reason in reasons], audience, MAX_LISTED_NAMES))
 
 
 def _render_proof(proof: Proof, audience: Audience) -> Markdown:
@@ -500,9 +429,7 @@ def _render_proof(proof: Proof, audience: Audience) -> Markdown:
 def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     words = audience.words(mistake.words.text) if mistake.words else None
-    wrong_words = (
-        words[mistake.words.start : mistake.words.end] if words and mistake.words else None
-    )
+    wrong_words = words[mistake.words.start : mistake.words.end] if words and mistake.words else None
     row = find_command_spec(mistake.command) if mistake.command else None
     suggestion = mistake.suggestion
     usage = row.usage if row else ""
@@ -515,17 +442,13 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
         form=texts.form(usage=usage if audience.where else usage.removeprefix("/")),
         command=mistake.command or "",
         suggestion=mistake.suggestion or "",
-        relations=Markdown(", ").join(
-            Markdown("`{}`").format(word) for word in list_canonical_relation_words()
-        ),
+        relations=Markdown(", ").join(Markdown("`{}`").format(word) for word in list_canonical_relation_words()),
     )
 
 
 def _render_not_run(message: LateCommandSkipped, audience: Audience) -> str:
     item = message.item
-    name = (
-        audience.render_item_link(item) if item is not None and audience.can_see_item(item) else ""
-    )
+    name = audience.render_item_link(item) if item is not None and audience.can_see_item(item) else ""
     return TEXTS[audience.language].not_run(
         why=message.why.value, command=message.command, name=name, days=MAX_COMMAND_AGE // DAY
     )
@@ -540,8 +463,7 @@ MESSAGE_RENDERERS = Registry[MessageRenderer[Any]](
     MessageRenderer(LinkOriginsShown, _render_why),
     MessageRenderer(SetupReportShown, _render_doctor),
     MessageRenderer(
-        HourlyReplyLimitReached,
-        lambda _, audience: TEXTS[audience.language].limit_reached(most=MAX_REPLIES_PER_HOUR),
+        HourlyReplyLimitReached, lambda _, audience: TEXTS[audience.language].limit_reached(most=MAX_REPLIES_PER_HOUR)
     ),
     MessageRenderer(LateCommandSkipped, _render_not_run),
     MessageRenderer(MistakeNoted, _render_mistake),

@@ -53,6 +53,4 @@ def find_link_stated_time(item: IssueId, link: Link, state: State) -> Instant | 
     command_thread = command.origin.item if command is not None and command.origin else None
     if command is not None and command_thread != get_other_end(link, item):
         return command.at
-    return min(
-        (proof.at for proof in record.active_proofs if proof.origin.item == item), default=None
-    )
+    return min((proof.at for proof in record.active_proofs if proof.origin.item == item), default=None)

@@ -82,9 +82,7 @@ def find_dependency_texts(item: IssueId, state: State) -> dict[Origin, TextId]:
     return texts
 
 
-def find_unresolved_dependencies(
-    item: IssueId, audience: Audience
-) -> Iterator[UnresolvedDependency]:
+def find_unresolved_dependencies(item: IssueId, audience: Audience) -> Iterator[UnresolvedDependency]:
     """Yield the dependencies that the texts of ``item`` state and that lead to no link."""
     state = audience.state
     if state.app is None:
@@ -92,9 +90,7 @@ def find_unresolved_dependencies(
     grammar = name_lookup.get_thread_grammar(state, state.app, audience.where)
     for origin, text in find_dependency_texts(item, state).items():
         if source := audience.words(text):
-            by_bot = not origin.comment and is_unregistered_bot(
-                state.items[item].author, item.repo, state
-            )
+            by_bot = not origin.comment and is_unregistered_bot(state.items[item].author, item.repo, state)
             yield from _find_unresolved_in_text(
                 blank_out_details(source) if by_bot else source, origin, grammar, audience
             )
@@ -114,9 +110,7 @@ def locate_reference(reference: BlockerReference, audience: Audience) -> Unresol
     span = reference.words
     source = audience.words(span.text) or ""
     line = source.count("\n", 0, span.start) + 1
-    return UnresolvedDependency(
-        reference.origin, line, source[span.start : span.end], UnresolvedCause.UNKNOWN
-    )
+    return UnresolvedDependency(reference.origin, line, source[span.start : span.end], UnresolvedCause.UNKNOWN)
 
 
 def _find_unresolved_in_text(
@@ -131,19 +125,12 @@ def _find_unresolved_in_text(
     ) -> UnresolvedDependency:
         line = source.count("\n", 0, start) + 1
         return UnresolvedDependency(
-            origin=origin,
-            line=line,
-            words=source[start:end],
-            cause=cause,
-            meant=meant,
-            inverse=inverse,
+            origin=origin, line=line, words=source[start:end], cause=cause, meant=meant, inverse=inverse
         )
 
     by_start: dict[int, UnresolvedDependency] = {}
     for unread in statements.unread:
-        unread_cause = _classify_unread_words(
-            source[unread.start : unread.end], looks_like_reference=unread.shaped
-        )
+        unread_cause = _classify_unread_words(source[unread.start : unread.end], looks_like_reference=unread.shaped)
         by_start[unread.start] = build_unresolved(
             unread.start, unread.end, unread_cause, unread.meant, inverse=unread.inverse
         )
@@ -157,20 +144,14 @@ def _find_unresolved_in_text(
                 )
     yield from (by_start[start] for start in sorted(by_start))
     if _may_state_dependency_after(source, document.read_to, grammar):
-        yield build_unresolved(
-            document.read_to, document.read_to, UnresolvedCause.CUT, None, inverse=False
-        )
+        yield build_unresolved(document.read_to, document.read_to, UnresolvedCause.CUT, None, inverse=False)
 
 
 def _may_state_dependency_after(source: str, read_to: int, grammar: GrammarSettings) -> bool:
     """Return whether the part of ``source`` after the offset ``read_to``, which was not read, may state a
     dependency.
     """
-    rest = (
-        "\n\n".join(_POSSIBLE_DEPENDENCY_LINE.findall(source, read_to))
-        if read_to < len(source)
-        else ""
-    )
+    rest = "\n\n".join(_POSSIBLE_DEPENDENCY_LINE.findall(source, read_to)) if read_to < len(source) else ""
     if not rest:
         return False
     document = parse_markdown(rest)
@@ -186,16 +167,10 @@ def _classify_unread_words(words: str, *, looks_like_reference: bool) -> Unresol
     """Return why ``words``, which state a dependency but are not a mention of an item, lead to no link."""
     if not looks_like_reference:
         return UnresolvedCause.WORDS
-    return (
-        UnresolvedCause.ADDRESS
-        if "://" in words or words.startswith("www.")
-        else UnresolvedCause.UNKNOWN
-    )
+    return UnresolvedCause.ADDRESS if "://" in words or words.startswith("www.") else UnresolvedCause.UNKNOWN
 
 
-def _find_unresolved_cause(
-    mention: ItemMention, origin: Origin, audience: Audience
-) -> UnresolvedCause | None:
+def _find_unresolved_cause(mention: ItemMention, origin: Origin, audience: Audience) -> UnresolvedCause | None:
     """Return why ``mention``, in the text at ``origin``, leads to no dependency link.
 
     Return None if the text does prove a dependency on that item, even one that somebody overruled.

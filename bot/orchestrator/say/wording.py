@@ -29,9 +29,7 @@ def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdow
         open_ends = [audience.work.is_open(end) for end in (link.source, link.target)]
         if any(open_ends) or is_dropped(link.source, audience.state):
             verb = texts.not_closed_by(pending=all(open_ends))
-    return Markdown("{} {}").format(
-        verb, audience.render_item_link(link.source if inward else link.target)
-    )
+    return Markdown("{} {}").format(verb, audience.render_item_link(link.source if inward else link.target))
 
 
 def render_link_sentence(link: Link, audience: Audience) -> Markdown:
@@ -74,9 +72,7 @@ def take_rows_that_fit(rows: Iterable[str], max_chars: int) -> list[str]:
     return fitting
 
 
-def truncate_list(
-    rows: Sequence[str], audience: Audience, max_rows: int = MAX_LIST_ROWS
-) -> Sequence[str]:
+def truncate_list(rows: Sequence[str], audience: Audience, max_rows: int = MAX_LIST_ROWS) -> Sequence[str]:
     """Return at most the first ``max_rows`` of ``rows``, followed by a row that says how many more there are.
 
     Only a list in a thread is shortened. The terminal gets all rows.

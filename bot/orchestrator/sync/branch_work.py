@@ -98,11 +98,7 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     branch = _Branch(history, whole, reading.head, delivered)
     verdicts = {work.issue: await branch.has_work(work) for work in delivered}
     kept = tuple(issue for issue in verdicts if verdicts[issue])
-    lost = tuple(
-        LostWork(issue, branch.list_named_commits(issue))
-        for issue in verdicts
-        if verdicts[issue] is False
-    )
+    lost = tuple(LostWork(issue, branch.list_named_commits(issue)) for issue in verdicts if verdicts[issue] is False)
     if lost and not reading.is_final:
         # For a moment after a push, GitHub still shows the pull request with its earlier head.
         newer = await history.compare(reading.head, shown.head.ref)
@@ -175,20 +171,14 @@ class _Branch:
     """Judges the work of each issue on a branch, whose commits and changes are in ``whole``."""
 
     def __init__(
-        self,
-        history: _History,
-        whole: CommitComparison,
-        head: str,
-        delivered: Sequence[DeliveredWork],
+        self, history: _History, whole: CommitComparison, head: str, delivered: Sequence[DeliveredWork]
     ) -> None:
         self._history = history
         self._whole = whole
         self._whole_change = count_changed_lines(whole.files)
         self._head = head
         self._first_commits = {work.commit for work in delivered}
-        self._issue_by_commit = {
-            sha: work.issue for work in delivered for sha in (work.commit, *work.repairs)
-        }
+        self._issue_by_commit = {sha: work.issue for work in delivered for sha in (work.commit, *work.repairs)}
         self._commits = {commit.sha: self._name_issue(commit) for commit in whole.commits}
         self._in_effect = find_issue_commits([*self._commits.values()])
 
@@ -201,9 +191,7 @@ class _Branch:
         return BranchCommit(commit.sha, f"{named.message}\n\n{ISSUE_TRAILER}: {issue.number}")
 
     def list_named_commits(self, issue: IssueId) -> tuple[str, ...]:
-        return tuple(
-            sha for sha, commit in self._commits.items() if issue.number in commit.list_issues()
-        )
+        return tuple(sha for sha, commit in self._commits.items() if issue.number in commit.list_issues())
 
     async def has_work(self, work: DeliveredWork) -> bool | None:
         """Return whether the branch has ``work``, or ``None`` if GitHub does not show what that was."""
@@ -228,10 +216,7 @@ class _Branch:
         # The base may have got the same change, which the pull request then no longer shows.
         since_then = await self._history.fetch_difference(original.parents[0].sha, self._head)
         from_base = change & (since_then - self._whole_change)
-        return (
-            sum(from_base[line] for line in from_base if line.text)
-            > change.total() * MIN_KEPT_SHARE
-        )
+        return sum(from_base[line] for line in from_base if line.text) > change.total() * MIN_KEPT_SHARE
 
     async def find_strays(self, present: Sequence[DeliveredWork]) -> list[int]:
         """Find the issues, other than those of the ``present`` work, of which a commit still shows in the files."""
@@ -251,9 +236,7 @@ class _Branch:
 
     def list_unreported(self, present: Sequence[DeliveredWork]) -> tuple[UnreportedCommit, ...]:
         """List the other commits that follow any of the ``present`` work, without merges and what cancels out."""
-        ignored = self._find_commits_of_runners(present) | find_cancelling_commits(
-            [*self._commits.values()]
-        )
+        ignored = self._find_commits_of_runners(present) | find_cancelling_commits([*self._commits.values()])
         later = {*self._commits}
         unreported = []
         for commit in self._whole.commits:
@@ -272,16 +255,12 @@ class _Branch:
         return delivered | {
             sha
             for sha, commit in self._commits.items()
-            if commit.subject.endswith(repair_endings)
-            or commit.list_issues()
-            or commit.list_issues(DROP_TRAILER)
+            if commit.subject.endswith(repair_endings) or commit.list_issues() or commit.list_issues(DROP_TRAILER)
         }
 
     def _was_dropped_by_agent(self, issue: IssueId) -> bool:
         of_agents = self._commits.keys() & self._issue_by_commit.keys()
-        return any(
-            issue.number in self._commits[sha].list_issues(DROP_TRAILER) for sha in of_agents
-        )
+        return any(issue.number in self._commits[sha].list_issues(DROP_TRAILER) for sha in of_agents)
 
     def _has_only_plain_commits_of_runners(self) -> bool:
         """Return whether runners made all commits, and none is a merge, which can lose any issue's lines."""
@@ -308,9 +287,7 @@ class _Branch:
     async def _subtract_others(self, work: DeliveredWork) -> Change:
         """Return the branch's change without the lines that its other issues account for."""
         present = (
-            sha
-            for sha in self._list_commits_of_others(work)
-            if self._issue_by_commit[sha].number in self._in_effect
+            sha for sha in self._list_commits_of_others(work) if self._issue_by_commit[sha].number in self._in_effect
         )
         return self._whole_change - await self._history.sum_changes(present)
 
@@ -325,10 +302,7 @@ class _Branch:
             return True
         order = [*self._commits]
         of_others = {
-            commit
-            for issue, commits in self._in_effect.items()
-            if issue != work.issue.number
-            for commit in commits
+            commit for issue, commits in self._in_effect.items() if issue != work.issue.number for commit in commits
         }
         for later in order[order.index(sha) + 1 :]:
             later_change = await history.fetch_change_after(later, change)

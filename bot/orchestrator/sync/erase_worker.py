@@ -52,9 +52,7 @@ class EraseWorker:
         self._wake_signal.set()
 
 
-def find_notes_to_copy(
-    place: Place, state: State, history: HistoryReader
-) -> dict[IssueId, set[Span]]:
+def find_notes_to_copy(place: Place, state: State, history: HistoryReader) -> dict[IssueId, set[Span]]:
     """Return the words of the logged notes that must be copied before ``place`` is erased, by their sessions' item.
 
     There are some only if ``place`` is the old place of a transferred issue that still exists. The notes of

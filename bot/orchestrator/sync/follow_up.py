@@ -82,16 +82,11 @@ class FollowUps(FeatureWorker):
             return
         items = dict.fromkeys(find_items_touched_by_log_entry(state, decided), state.applied)
         self._touched |= items
-        if decided.cause.startswith(
-            f"{CAUSE_PREFIX}:"
-        ):  # the item may have changed again meanwhile
+        if decided.cause.startswith(f"{CAUSE_PREFIX}:"):  # the item may have changed again meanwhile
             self._dirty |= items
         for position, action in enumerate(decided.actions):
             if type(action) is RefreshItemAspect:
-                self._refresh_requests[action] = (
-                    state.applied,
-                    make_action_id(decided.cause, position),
-                )
+                self._refresh_requests[action] = (state.applied, make_action_id(decided.cause, position))
 
     async def run(self) -> None:
         context = self._context
@@ -125,40 +120,27 @@ class FollowUps(FeatureWorker):
         if before is not None and (seeds := find_changed_items(touched_items, before, state)):
             work = build_work_for_readers(state, None, now)
             earlier = build_work_for_readers(before, None, now)
-            reshaped = find_affected_items(
-                seeds, partial(compute_graph_fingerprint, work=earlier), work
-            )
+            reshaped = find_affected_items(seeds, partial(compute_graph_fingerprint, work=earlier), work)
             affected_items = {*reshaped}
             changed_items = await self._find_visibly_changed(reshaped, earlier, work)
             affected_items.update(
-                closer
-                for item in [*affected_items]
-                for closer in work.get_neighbours(item).closed_by
+                closer for item in [*affected_items] for closer in work.get_neighbours(item).closed_by
             )
-            affected_items.update(
-                [master for master in work.masters if self._may_show_any(master, changed_items)]
-            )
+            affected_items.update([master for master in work.masters if self._may_show_any(master, changed_items)])
             since = max(index for item, index in touched_items.items() if item in seeds)
             self._dirty |= dict.fromkeys(affected_items, since)
         if (
             before is None
             or previous_day != self._day
             or not all(
-                map(
-                    is_,
-                    get_state_parts_affecting_all_items(before),
-                    get_state_parts_affecting_all_items(state),
-                )
+                map(is_, get_state_parts_affecting_all_items(before), get_state_parts_affecting_all_items(state))
             )
         ):
             work = build_work_for_readers(state, None, now)
             self._consulted.clear()
             maintained = (item for item, _ in state.own)
             with_references = find_items_whose_texts_state_blockers(state)
-            self._dirty = (
-                dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references))
-                | self._dirty
-            )
+            self._dirty = dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references)) | self._dirty
 
     async def _find_visibly_changed(
         self, reshaped: dict[IssueId, bool], earlier: WorkModel, work: WorkModel
@@ -171,9 +153,7 @@ class FollowUps(FeatureWorker):
         self._is_comparing = True
         try:
             for item, differs in reshaped.items():
-                if differs or compute_display_fingerprint(
-                    item, earlier
-                ) != compute_display_fingerprint(item, work):
+                if differs or compute_display_fingerprint(item, earlier) != compute_display_fingerprint(item, work):
                     changed_items.add(item)
                 if _has_many_links(item, work.state):
                     await self._context.scheduler.yield_control()
@@ -198,14 +178,8 @@ class FollowUps(FeatureWorker):
         for position, (item, since) in enumerate(due_items.items(), 1):
             repository = state.repositories.get(item.repo)
             try:
-                if (
-                    repository is not None
-                    and repository.installation is not None
-                    and item in state.items
-                ):
-                    inbounds |= dict.fromkeys(
-                        await self._follow_up_item(item, since, audience_of(item.repo))
-                    )
+                if repository is not None and repository.installation is not None and item in state.items:
+                    inbounds |= dict.fromkeys(await self._follow_up_item(item, since, audience_of(item.repo)))
             except Exception as error:  # noqa: BLE001 whatever it is, the other items go on
                 park_failed_work(context, error, "following up on a change", item)
             if position % ITEMS_PER_YIELD == 0:
@@ -216,9 +190,7 @@ class FollowUps(FeatureWorker):
             if self._dirty[item] is since:
                 del self._dirty[item]
 
-    async def _follow_up_item(
-        self, item: IssueId, since: Index | None, audience: Audience
-    ) -> Iterable[Inbound]:
+    async def _follow_up_item(self, item: IssueId, since: Index | None, audience: Audience) -> Iterable[Inbound]:
         """Return the inbounds that the follow-ups ask for at ``item``. A slow master issue is handled in a thread."""
         context = self._context
         if item in audience.work.masters:
@@ -226,15 +198,11 @@ class FollowUps(FeatureWorker):
             audience = self._build_audience(audience.state, item.repo)
             if context.is_slow_to_render(item):
                 return await context.render_in_thread(
-                    lambda words: [
-                        *self._run_follow_ups(item, since, replace(audience, words=words))
-                    ]
+                    lambda words: [*self._run_follow_ups(item, since, replace(audience, words=words))]
                 )
         return self._run_follow_ups(item, since, audience)
 
-    def _run_follow_ups(
-        self, item: IssueId, since: Index | None, audience: Audience
-    ) -> Iterator[Inbound]:
+    def _run_follow_ups(self, item: IssueId, since: Index | None, audience: Audience) -> Iterator[Inbound]:
         """Yield the inbound of each follow-up that has one for ``item``, skipping those that a refresh
         already covers.
         """
@@ -264,32 +232,20 @@ class FollowUps(FeatureWorker):
         if since is None:
             return True
         requests = (
-            self._refresh_requests.get(RefreshItemAspect(item, row.aspect))
-            for row in FOLLOW_UPS.rows
-            if row.aspect
+            self._refresh_requests.get(RefreshItemAspect(item, row.aspect)) for row in FOLLOW_UPS.rows if row.aspect
         )
-        earlier = (
-            outbox.get(action)
-            for requested_at, action in filter(None, requests)
-            if requested_at < since
-        )
+        earlier = (outbox.get(action) for requested_at, action in filter(None, requests) if requested_at < since)
         return all(pending is None or pending.settle_at is not None for pending in earlier)
 
-    def _is_covered_by_refresh(
-        self, refresh: RefreshItemAspect, since: Index | None, state: State
-    ) -> bool:
+    def _is_covered_by_refresh(self, refresh: RefreshItemAspect, since: Index | None, state: State) -> bool:
         """Return whether ``refresh`` was requested or written at or after the change in the log entry ``since``.
 
         If ``since`` is None, there was no change: then return whether the refresh is pending or has failed.
         """
         own_text = state.own.get((refresh.item, refresh.aspect))
-        requested_at = (
-            self._refresh_requests[refresh][0] if refresh in self._refresh_requests else 0
-        )
+        requested_at = self._refresh_requests[refresh][0] if refresh in self._refresh_requests else 0
         written_at = own_text.as_of if own_text else 0
-        return (
-            written_at < requested_at if since is None else max(requested_at, written_at) >= since
-        )
+        return written_at < requested_at if since is None else max(requested_at, written_at) >= since
 
     def _build_audience(self, state: State, repo: RepoId) -> Audience:
         context = self._context
@@ -306,12 +262,7 @@ def _batch_sweeps(inbounds: Collection[Inbound], state: State) -> Iterator[Inbou
 
     An item with many links is swept alone, since a decision reads all of its links on the event loop.
     """
-    items = [
-        item
-        for inbound in inbounds
-        if isinstance(inbound, ItemRefreshSweepDue)
-        for item in inbound.items
-    ]
+    items = [item for inbound in inbounds if isinstance(inbound, ItemRefreshSweepDue) for item in inbound.items]
     alone = {item for item in items if _has_many_links(item, state)}
     swept = [item for item in items if item not in alone]
     yield from (ItemRefreshSweepDue((item,)) for item in sorted(alone))

@@ -18,19 +18,9 @@ from bot.github.reader import (
     read_repository,
     require_answer,
 )
-from bot.orchestrator.sync.repository_import import (
-    ImportedInbound,
-    RepositoryImport,
-    build_import_source,
-)
+from bot.orchestrator.sync.repository_import import ImportedInbound, RepositoryImport, build_import_source
 from bot.record.comment import CommentKind, split_comment_id
-from bot.record.inbound import (
-    CommentDeleted,
-    ItemChange,
-    ItemDeleted,
-    ItemTransferred,
-    ItemWritten,
-)
+from bot.record.inbound import CommentDeleted, ItemChange, ItemDeleted, ItemTransferred, ItemWritten
 from bot.record.link import Origin
 from bot.record.text import Place
 from bot.state.feature_tables.holds import find_open_question
@@ -62,9 +52,7 @@ async def log_removed_items_and_comments(
             await log_deleted_comments(repo_import, listed_item)
 
 
-async def fetch_item_or_log_removal(
-    repo_import: RepositoryImport, item: IssueId
-) -> FetchedItem | None:
+async def fetch_item_or_log_removal(repo_import: RepositoryImport, item: IssueId) -> FetchedItem | None:
     """Fetch a known item. If it is not in its place, log that it was deleted or transferred, and return None."""
     ref = repo_import.build_issue_ref(item.number)
     outcome = await repo_import.send_request(build_item_call(repo_import.installation, ref))
@@ -72,16 +60,10 @@ async def fetch_item_or_log_removal(
         return None
     fetched_item = None if _is_gone(outcome) else read_item(outcome)
     if fetched_item is None:
-        if _is_gone(
-            await repo_import.send_request(
-                build_repository_call(repo_import.installation, ref.repo)
-            )
-        ):
+        if _is_gone(await repo_import.send_request(build_repository_call(repo_import.installation, ref.repo))):
             raise Outage(f"GitHub does not show {ref.repo}")
         await repo_import.log_inbounds(
-            ImportedInbound(
-                f"gone/{item.number}", ItemDeleted(repo_import.build_source(GHOST), item)
-            )
+            ImportedInbound(f"gone/{item.number}", ItemDeleted(repo_import.build_source(GHOST), item))
         )
     elif is_item_at_ref(fetched_item, ref):
         return fetched_item
@@ -90,9 +72,7 @@ async def fetch_item_or_log_removal(
     return None
 
 
-async def find_or_fetch_repository(
-    repo_import: RepositoryImport, name: RepoName
-) -> Repository | None:
+async def find_or_fetch_repository(repo_import: RepositoryImport, name: RepoName) -> Repository | None:
     """Return the repository ``name`` from the state or else from GitHub, or None if it does not exist."""
     if (repository := repo_import.state.find_repository_by_name(name)) is not None:
         return repository
@@ -103,39 +83,25 @@ async def find_or_fetch_repository(
 
 def is_item_at_ref(fetched_item: FetchedItem, ref: IssueRef) -> bool:
     """Return whether ``fetched_item`` has the repository and number of ``ref``, which a transferred item has not."""
-    return (fetched_item.repository.casefold(), fetched_item.number) == (
-        ref.repo.casefold(),
-        ref.number,
-    )
+    return (fetched_item.repository.casefold(), fetched_item.number) == (ref.repo.casefold(), ref.number)
 
 
-async def _log_transfer(
-    repo_import: RepositoryImport, item: IssueId, fetched_item: FetchedItem
-) -> None:
+async def _log_transfer(repo_import: RepositoryImport, item: IssueId, fetched_item: FetchedItem) -> None:
     """Log a transfer as GitHub reports it, with two inbounds: the item left, and it opened elsewhere."""
     new_repository = await find_or_fetch_repository(repo_import, fetched_item.repository)
     piece_name = f"gone/{item.number}"
     if new_repository is None:
         await repo_import.log_inbounds(
-            ImportedInbound(
-                piece_name, ItemTransferred(repo_import.build_source(GHOST), item, None, None)
-            )
+            ImportedInbound(piece_name, ItemTransferred(repo_import.build_source(GHOST), item, None, None))
         )
         return
-    texts = repo_import.create_text_collector(
-        Place(new_repository.snapshot.id, fetched_item.number)
-    )
+    texts = repo_import.create_text_collector(Place(new_repository.snapshot.id, fetched_item.number))
     departure = ItemTransferred(
-        repo_import.build_source(GHOST),
-        item,
-        texts.build_item_snapshot(fetched_item),
-        new_repository.snapshot,
+        repo_import.build_source(GHOST), item, texts.build_item_snapshot(fetched_item), new_repository.snapshot
     )
     await repo_import.log_inbounds(ImportedInbound(piece_name, departure, texts.all))
     if new_repository.installation is not None:
-        texts = repo_import.create_text_collector(
-            Place(new_repository.snapshot.id, fetched_item.number)
-        )
+        texts = repo_import.create_text_collector(Place(new_repository.snapshot.id, fetched_item.number))
         opened = ItemWritten(
             build_import_source(new_repository, GHOST),
             texts.build_item_snapshot(fetched_item),
@@ -148,9 +114,7 @@ async def _log_transfer(
 
 
 async def log_deleted_comments(
-    repo_import: RepositoryImport,
-    fetched_item: FetchedItem,
-    thread: list[listing.FetchedComment] | None = None,
+    repo_import: RepositoryImport, fetched_item: FetchedItem, thread: list[listing.FetchedComment] | None = None
 ) -> None:
     """Find and log the deleted comments of an item that state links, or whose texts are stored.
 
@@ -160,14 +124,10 @@ async def log_deleted_comments(
     relevant_comments = list_comments_to_check(repo_import, item)
     if thread is None and len(relevant_comments) > 2:
         try:
-            thread = await listing.fetch_item_comments(
-                repo_import.send_request, repo_import.installation, fetched_item
-            )
+            thread = await listing.fetch_item_comments(repo_import.send_request, repo_import.installation, fetched_item)
         except NotOffered:
             thread = None
-    await confirm_deleted_comments(
-        repo_import, item, relevant_comments - {comment.id for comment in thread or ()}
-    )
+    await confirm_deleted_comments(repo_import, item, relevant_comments - {comment.id for comment in thread or ()})
 
 
 def list_comments_to_check(repo_import: RepositoryImport, item: IssueId) -> set[CommentId]:
@@ -183,11 +143,7 @@ def list_comments_to_check(repo_import: RepositoryImport, item: IssueId) -> set[
             find_maintained_comment(item, state) or CommentId(0),
         }
         comments |= {question.comment} if (question := find_open_question(item, state)) else set()
-    return {
-        comment
-        for comment in comments
-        if comment and split_comment_id(comment)[0] is not CommentKind.REVIEW
-    }
+    return {comment for comment in comments if comment and split_comment_id(comment)[0] is not CommentKind.REVIEW}
 
 
 async def confirm_deleted_comments(
@@ -195,24 +151,18 @@ async def confirm_deleted_comments(
 ) -> None:
     """Ask GitHub for each of ``comments``, and log those that are gone."""
     for origin in (Origin(item, comment) for comment in sorted(comments)):
-        call = build_comment_call(
-            repo_import.installation, repo_import.repository.snapshot.name, origin
-        )
+        call = build_comment_call(repo_import.installation, repo_import.repository.snapshot.name, origin)
         known_item = repo_import.state.items.get(item)
         if known_item is not None and _is_gone(await repo_import.send_request(call)):
             deleted = CommentDeleted(repo_import.build_source(GHOST), known_item, origin.comment)
-            await repo_import.log_inbounds(
-                ImportedInbound(f"gone/{item.number}/{origin.comment}", deleted)
-            )
+            await repo_import.log_inbounds(ImportedInbound(f"gone/{item.number}/{origin.comment}", deleted))
 
 
 def _is_gone(outcome: Outcome) -> bool:
     """Return whether GitHub's answer says that the requested thing is gone. Raise Outage if GitHub cannot
     answer now.
     """
-    return require_answer(
-        outcome, "what may be gone"
-    ).status in GONE_STATUSES and not _are_issues_disabled(outcome)
+    return require_answer(outcome, "what may be gone").status in GONE_STATUSES and not _are_issues_disabled(outcome)
 
 
 def _are_issues_disabled(outcome: Outcome) -> bool:

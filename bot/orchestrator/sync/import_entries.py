@@ -71,9 +71,7 @@ class ImportEntryWriter:
     _rights_waiters: list[WakeSignal] | None = None
     """One signal for each coroutine that waits while the rights are being fetched; None if no fetch is running."""
 
-    async def log_items(
-        self, page: Sequence[FetchedItem], step: ImportProgressAfterPage | None = None
-    ) -> None:
+    async def log_items(self, page: Sequence[FetchedItem], step: ImportProgressAfterPage | None = None) -> None:
         """Log a page of items. The bodies of new items are read later, by :meth:`log_bodies`.
 
         After lost webhooks, a new open pull request's body is read now, since its check may be written at
@@ -83,13 +81,9 @@ class ImportEntryWriter:
         batch = Batch(self.work.state.applied)
         for listed_item in filter(self._needs_logging, page):
             await import_commands.log_description_with_commands(repo_import, listed_item)
-            is_open_pull = (
-                listed_item.kind is ItemKind.PULL_REQUEST and listed_item.state is ItemState.OPEN
-            )
+            is_open_pull = listed_item.kind is ItemKind.PULL_REQUEST and listed_item.state is ItemState.OPEN
             is_known = IssueId(repo_import.repo, listed_item.number) in repo_import.state.items
-            if is_known or (
-                is_open_pull and repo_import.changed is not None and not repo_import.is_scan
-            ):
+            if is_known or (is_open_pull and repo_import.changed is not None and not repo_import.is_scan):
                 await self._log_single_item(listed_item)
                 continue
             if batch.is_large:
@@ -97,9 +91,7 @@ class ImportEntryWriter:
                 batch = Batch(batch.seen)
             texts = repo_import.create_text_collector(Place(repo_import.repo, listed_item.number))
             marks = listed_item.marks if listed_item.kind is ItemKind.ISSUE else None
-            batch.items.append(
-                ListedItem(texts.build_item_snapshot(listed_item), listed_item.closed_at, marks)
-            )
+            batch.items.append(ListedItem(texts.build_item_snapshot(listed_item), listed_item.closed_at, marks))
             batch.new += texts.all
         batch.step = step
         await repo_import.log_batch("items", batch)
@@ -107,9 +99,7 @@ class ImportEntryWriter:
         for listed_item in filter(self._needs_logging, page):
             await self._log_single_item(listed_item)
 
-    async def log_bodies(
-        self, numbers: Iterable[int], step: ImportProgressAfterPage | None = None
-    ) -> None:
+    async def log_bodies(self, numbers: Iterable[int], step: ImportProgressAfterPage | None = None) -> None:
         """Log the stored bodies of the items with these numbers, so that they are read for links."""
         repo_import = self.work
         pending = []
@@ -118,16 +108,10 @@ class ImportEntryWriter:
             if item is not None and item.body is not None and self._may_read_text(Origin(item.id)):
                 text = ListedText(Origin(item.id), item.body, item.author, item.updated_at)
                 body = repo_import.context.words(item.body) or ""
-                pending.append(
-                    _PendingText(
-                        text, count_possible_mentions(body) + count_possible_checkboxes(body)
-                    )
-                )
+                pending.append(_PendingText(text, count_possible_mentions(body) + count_possible_checkboxes(body)))
         await self._log_texts("bodies", pending, step)
 
-    async def log_comments(
-        self, page: Sequence[FetchedComment], step: ImportProgressAfterPage | None = None
-    ) -> None:
+    async def log_comments(self, page: Sequence[FetchedComment], step: ImportProgressAfterPage | None = None) -> None:
         """Log the comments of a page that may state a link or concern a question, and answer new commands.
 
         Comments of bots, including ecos, are no proof of a link. A comment on an unknown item is skipped:
@@ -148,25 +132,16 @@ class ImportEntryWriter:
             if self._is_about_question(comment, comment.body):
                 await self._log_single_comment(cause_suffix, comment, comment.body)
             elif comment.author.bot:
-                if comment.id == find_maintained_comment(
-                    item, state
-                ):  # somebody may have edited it
-                    await repo_import.log_inbounds(
-                        ImportedInbound(cause_suffix, ItemRefreshSweepDue((item,)))
-                    )
+                if comment.id == find_maintained_comment(item, state):  # somebody may have edited it
+                    await repo_import.log_inbounds(ImportedInbound(cause_suffix, ItemRefreshSweepDue((item,))))
             elif statement is None:
                 mentions = count_possible_mentions(comment.body)
                 if mentions or self.has_unknown_blocker(comment.body, state.items[item]):
-                    texts = repo_import.create_text_collector(
-                        Place(repo_import.repo, comment.number, comment.id)
-                    )
+                    texts = repo_import.create_text_collector(Place(repo_import.repo, comment.number, comment.id))
                     text = texts.add_text(comment.body)
                     listed_text = ListedText(origin, text, comment.author, comment.updated_at)
                     pending.append(_PendingText(listed_text, mentions, texts.all))
-            elif (
-                statement.text is not None
-                and repo_import.context.words(statement.text) == comment.body
-            ):
+            elif statement.text is not None and repo_import.context.words(statement.text) == comment.body:
                 if self._may_read_text(origin):
                     listed_text = ListedText(origin, statement.text, comment.author, statement.at)
                     pending.append(_PendingText(listed_text, count_possible_mentions(comment.body)))
@@ -186,10 +161,7 @@ class ImportEntryWriter:
         pieces = []
         for pull in page:
             item = repo_import.state.items.get(IssueId(repo_import.repo, pull.number))
-            stored_head = item and (
-                repo_import.state.heads.get(item.id),
-                BRANCHES.of(repo_import.state).get(item.id),
-            )
+            stored_head = item and (repo_import.state.heads.get(item.id), BRANCHES.of(repo_import.state).get(item.id))
             if item is not None and stored_head != (pull.commit, pull.branches):
                 snapshot = replace(item, updated_at=min(item.updated_at, pull.updated_at))
                 written = ItemWritten(
@@ -200,9 +172,7 @@ class ImportEntryWriter:
                     head=pull.commit,
                     branches=pull.branches,
                 )
-                pieces.append(
-                    ImportedInbound(f"head/{pull.number}@{pull.commit}/{pull.updated_at}", written)
-                )
+                pieces.append(ImportedInbound(f"head/{pull.number}@{pull.commit}/{pull.updated_at}", written))
         await repo_import.log_inbounds(*pieces)
         await repo_import.log_batch("heads", Batch(repo_import.state.applied, step=step))
 
@@ -215,32 +185,18 @@ class ImportEntryWriter:
         repo_import = self.work
         if repo_import.repo not in SCANS.of(repo_import.state):
             return
-        removed_names = (
-            set[str]() if repo_import.is_scan else _find_uninstalled_repo_names(repo_import.state)
-        )
+        removed_names = set[str]() if repo_import.is_scan else _find_uninstalled_repo_names(repo_import.state)
         texts = [
-            ListedText(
-                origin,
-                statement.text,
-                Actor(statement.provenance.by, statement.provenance.login),
-                statement.at,
-            )
+            ListedText(origin, statement.text, Actor(statement.provenance.by, statement.provenance.login), statement.at)
             for origin, statement in repo_import.state.statements.items()
             if origin.item.repo == repo_import.repo and statement.text is not None
             if statement.provenance.right is Permission.UNKNOWN
-            or (
-                removed_names
-                and _contains_any_name(
-                    repo_import.context.words(statement.text) or "", removed_names
-                )
-            )
+            or (removed_names and _contains_any_name(repo_import.context.words(statement.text) or "", removed_names))
         ]
         if texts and (await self.fetch_rights(texts[0].by)).others is not Permission.UNKNOWN:
             texts.sort(key=lambda text: text.origin)
             pending = (
-                _PendingText(
-                    text, count_possible_mentions(repo_import.context.words(text.text) or "")
-                )
+                _PendingText(text, count_possible_mentions(repo_import.context.words(text.text) or ""))
                 for text in texts
             )
             await self._log_texts("rights", [*pending], None)
@@ -286,9 +242,7 @@ class ImportEntryWriter:
         text names.
         """
         state = self.work.state
-        return (
-            origin not in state.statements or self.work.is_scan or self.work.repo in SCANS.of(state)
-        )
+        return origin not in state.statements or self.work.is_scan or self.work.repo in SCANS.of(state)
 
     async def _log_texts(
         self, list_name: str, pending: list[_PendingText], step: ImportProgressAfterPage | None
@@ -299,9 +253,7 @@ class ImportEntryWriter:
         for batch in _split_into_batches(pending, step, applied_index):
             repo_import.context.words.add_texts(batch.new)
             if batch.texts:
-                texts = (
-                    repo_import.context.words(listed_text.text) or "" for listed_text in batch.texts
-                )
+                texts = (repo_import.context.words(listed_text.text) or "" for listed_text in batch.texts)
                 await self.prefetch_for_texts(batch.texts[0].by, texts)
             await repo_import.log_batch(list_name, batch)
 
@@ -319,34 +271,21 @@ class ImportEntryWriter:
         item = texts.build_item_snapshot(listed_item)
         closed_at = listed_item.closed_at
         written = ItemWritten(
-            repo_import.build_source(),
-            item,
-            ItemChange.OTHER,
-            imported=True,
-            since=closed_at,
-            marks=listed_item.marks,
+            repo_import.build_source(), item, ItemChange.OTHER, imported=True, since=closed_at, marks=listed_item.marks
         )
         if self._needs_logging(listed_item):
             await repo_import.log_inbounds(
-                ImportedInbound(
-                    f"{listed_item.number}@{listed_item.updated_at}", written, texts.all
-                )
+                ImportedInbound(f"{listed_item.number}@{listed_item.updated_at}", written, texts.all)
             )
 
-    async def _log_single_comment(
-        self, cause_suffix: str, comment: FetchedComment, body: str
-    ) -> None:
+    async def _log_single_comment(self, cause_suffix: str, comment: FetchedComment, body: str) -> None:
         """Log one comment in an entry of its own, like a late webhook."""
         repo_import = self.work
         item = repo_import.state.items[IssueId(repo_import.repo, comment.number)]
         await self.prefetch_for_texts(comment.author, [body])
-        texts = repo_import.create_text_collector(
-            Place(repo_import.repo, comment.number, comment.id)
-        )
+        texts = repo_import.create_text_collector(Place(repo_import.repo, comment.number, comment.id))
         fields = comment.author, texts.add_text(body), comment.created_at, comment.updated_at
-        written = CommentWritten(
-            repo_import.build_source(), item, CommentSnapshot(comment.id, *fields), imported=True
-        )
+        written = CommentWritten(repo_import.build_source(), item, CommentSnapshot(comment.id, *fields), imported=True)
         await repo_import.log_inbounds(ImportedInbound(cause_suffix, written, texts.all))
 
     def has_unknown_blocker(self, text: str, item: FetchedItem | ItemSnapshot) -> bool:
@@ -364,18 +303,12 @@ class ImportEntryWriter:
     def _needs_logging(self, listed_item: FetchedItem) -> bool:
         """Return whether ``listed_item`` still exists and has information that the state lacks."""
         item = IssueId(self.work.repo, listed_item.number)
-        return item not in self.work.gone and _has_new_information(
-            listed_item, item, self.work.state
-        )
+        return item not in self.work.gone and _has_new_information(listed_item, item, self.work.state)
 
 
 def _find_uninstalled_repo_names(state: State) -> set[str]:
     """Return the case-folded names of the repositories that were removed, or of which only single items are known."""
-    installed = {
-        repo
-        for repo, repository in state.repositories.items()
-        if repository.installation is not None
-    }
+    installed = {repo for repo, repository in state.repositories.items() if repository.installation is not None}
     names = (*state.former.items(), *state.names.items())
     return {name.name for name, repo in names if repo not in installed}
 
@@ -412,16 +345,8 @@ def _has_new_information(listed_item: FetchedItem, item_id: IssueId, state: Stat
     stored = state.items.get(item_id)
     if stored is None or stored.updated_at < listed_item.updated_at:
         return True
-    if (
-        listed_item.kind is ItemKind.ISSUE
-        and listed_item.marks != get_stored_marks(item_id, state).marks
-    ):
+    if listed_item.kind is ItemKind.ISSUE and listed_item.marks != get_stored_marks(item_id, state).marks:
         return True
-    has_same_details = (stored.body is None, stored.draft) == (
-        listed_item.body is None,
-        listed_item.draft,
-    )
+    has_same_details = (stored.body is None, stored.draft) == (listed_item.body is None, listed_item.draft)
     has_same_close_time = listed_item.closed_at in (None, state.since.get(item_id))
-    return stored.updated_at == listed_item.updated_at and not (
-        has_same_details and has_same_close_time
-    )
+    return stored.updated_at == listed_item.updated_at and not (has_same_details and has_same_close_time)

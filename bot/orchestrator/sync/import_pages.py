@@ -76,9 +76,7 @@ class Importer:
         self.repo_import = repo_import
         self.lists = lists
         self.entry_writer = ImportEntryWriter(repo_import)
-        if (
-            progress := imports.get_import_progress(repo_import.state, repo_import.repo)
-        ) is not None:
+        if (progress := imports.get_import_progress(repo_import.state, repo_import.repo)) is not None:
             lists.read |= progress.finished_lists
 
     async def list_items(self) -> None:
@@ -87,21 +85,15 @@ class Importer:
         name = self.repo_import.repository.snapshot.name
         if repo_import.changed is None or not repo_import.is_scan:
             await self._import_list(
-                ITEM_LIST_NAME,
-                listing.build_items_call(repo_import.installation, name),
-                self._import_item_page,
+                ITEM_LIST_NAME, listing.build_items_call(repo_import.installation, name), self._import_item_page
             )
             return
         closed_items_call = listing.build_items_call(repo_import.installation, name, "closed")
         await self._import_list(
-            "open issues",
-            listing.build_items_call(repo_import.installation, name, "open"),
-            self._import_item_page,
+            "open issues", listing.build_items_call(repo_import.installation, name, "open"), self._import_item_page
         )
         await self._import_list(
-            ITEM_LIST_NAME,
-            listing.add_since_filter(closed_items_call, repo_import.changed),
-            self._import_item_page,
+            ITEM_LIST_NAME, listing.add_since_filter(closed_items_call, repo_import.changed), self._import_item_page
         )
 
     async def resolve_links(self) -> None:
@@ -111,9 +103,7 @@ class Importer:
         if ITEM_LIST_NAME in lists.read:
             if lists.followed is None:
                 await self._sync_relations_and_deletions()
-            await repo_import.way.run_import_jobs(
-                self._import_bodies, *self._build_remaining_list_jobs()
-            )
+            await repo_import.way.run_import_jobs(self._import_bodies, *self._build_remaining_list_jobs())
         if lists.followed != lists.read:
             await self.entry_writer.reread_texts_with_unknown_rights()
             await PullImporter(self.entry_writer, partial(self._parse_page, PULLS)).run()
@@ -130,9 +120,7 @@ class Importer:
                 ImportedInbound("end", ImportEnded(self.repo_import.repo, self.repo_import.since))
             )
 
-    async def _import_item_page(
-        self, page: Sequence[FetchedItem], step: ImportProgressAfterPage
-    ) -> None:
+    async def _import_item_page(self, page: Sequence[FetchedItem], step: ImportProgressAfterPage) -> None:
         """Log a page of items, and remember which bodies and relations must be read later."""
         repo_import = self.repo_import
         stored_items = self.repo_import.state.items
@@ -141,28 +129,19 @@ class Importer:
             item
             for item in page
             if item.body
-            if _may_name_items_or_list_work(item, item.body)
-            or self.entry_writer.has_unknown_blocker(item.body, item)
+            if _may_name_items_or_list_work(item, item.body) or self.entry_writer.has_unknown_blocker(item.body, item)
         ]
         if changed_since is None:
             bodies = tuple(listed_item.number for listed_item in items_to_read)
-            relatives = tuple(
-                listed_item.relatives for listed_item in page if listed_item.relatives.has_relations
-            )
-            await self.entry_writer.log_items(
-                page, replace(step, bodies=bodies, relatives=relatives)
-            )
+            relatives = tuple(listed_item.relatives for listed_item in page if listed_item.relatives.has_relations)
+            await self.entry_writer.log_items(page, replace(step, bodies=bodies, relatives=relatives))
             return
         moved = {*repo_import.state.moved.values()}  # their texts keep the meaning that they had
         for listed_item in items_to_read:
             item = IssueId(repo_import.repo, listed_item.number)
-            if (
-                listed_item.updated_at >= changed_since or item not in stored_items
-            ) and item not in moved:
+            if (listed_item.updated_at >= changed_since or item not in stored_items) and item not in moved:
                 self.lists.bodies.add(listed_item.number)
-        self.lists.items |= {
-            listed_item.number: replace(listed_item, title="", body=None) for listed_item in page
-        }
+        self.lists.items |= {listed_item.number: replace(listed_item, title="", body=None) for listed_item in page}
         await self.entry_writer.log_items(page)
 
     async def _sync_relations_and_deletions(self) -> None:
@@ -172,9 +151,7 @@ class Importer:
         if repo_import.changed is not None:
             await log_removed_items_and_comments(repo_import, repo_import.changed, self.lists.items)
             await relations.sync_changed_issues(self.lists.items.values(), repo_import.changed)
-        elif (
-            progress := imports.get_import_progress(repo_import.state, repo_import.repo)
-        ) is not None:
+        elif (progress := imports.get_import_progress(repo_import.state, repo_import.repo)) is not None:
             await relations.sync_relations(progress.relatives)
 
     async def _import_bodies(self) -> None:
@@ -194,26 +171,16 @@ class Importer:
         """
         repo_import = self.repo_import
         entry_writer = self.entry_writer
-        items = [
-            item for item in repo_import.state.items.values() if item.id.repo == repo_import.repo
-        ]
+        items = [item for item in repo_import.state.items.values() if item.id.repo == repo_import.repo]
         call_arguments = (repo_import.installation, repo_import.repository.snapshot.name)
         jobs = list[ImportJob]()
         if items:
             jobs.append(
-                partial(
-                    self._import_comments,
-                    COMMENTS,
-                    listing.build_repository_comments_call(*call_arguments),
-                )
+                partial(self._import_comments, COMMENTS, listing.build_repository_comments_call(*call_arguments))
             )
         if any(item.kind is ItemKind.PULL_REQUEST for item in items):
             jobs.append(
-                partial(
-                    self._import_comments,
-                    REVIEW_COMMENTS,
-                    listing.build_review_comments_call(*call_arguments),
-                )
+                partial(self._import_comments, REVIEW_COMMENTS, listing.build_review_comments_call(*call_arguments))
             )
         if not repo_import.is_scan and any(item.is_open_pull for item in items):
             jobs.append(
@@ -230,24 +197,18 @@ class Importer:
         """Import a list of comments, or only those that changed if this import reads only changes."""
         changed_since = self.repo_import.changed
 
-        async def handle_page(
-            page: Sequence[listing.FetchedComment], step: ImportProgressAfterPage
-        ) -> None:
+        async def handle_page(page: Sequence[listing.FetchedComment], step: ImportProgressAfterPage) -> None:
             # The last step of a list of changes is not worth a log entry.
             is_last_page_of_changes = changed_since is not None and step.onward is None
             await self.entry_writer.log_comments(page, None if is_last_page_of_changes else step)
 
         await self._import_list(
             list_name,
-            first_call
-            if changed_since is None
-            else listing.add_since_filter(first_call, changed_since),
+            first_call if changed_since is None else listing.add_since_filter(first_call, changed_since),
             handle_page,
         )
 
-    async def _import_list(
-        self, list_name: str, first_call: Call, handle_page: PageHandler[Found]
-    ) -> None:
+    async def _import_list(self, list_name: str, first_call: Call, handle_page: PageHandler[Found]) -> None:
         """Import one list, starting at its next unread page. If GitHub refuses the list, the import goes on
         without it.
         """
@@ -257,11 +218,7 @@ class Importer:
         progress = imports.get_import_progress(self.repo_import.state, self.repo_import.repo)
         later_page_call = replace(first_call, imports=repo_import.repository.snapshot.name)
         resume_query = dict(progress.pages).get(list_name) if progress else None
-        if (
-            progress
-            and resume_query
-            and repo_import.context.now > progress.at + MAX_PAUSE_WITHOUT_REWIND_MS
-        ):
+        if progress and resume_query and repo_import.context.now > progress.at + MAX_PAUSE_WITHOUT_REWIND_MS:
             resume_query = _build_previous_page_query(resume_query)
         outcomes = [
             await repo_import.send_request(
@@ -269,9 +226,7 @@ class Importer:
             )
         ]
         if resume_query and isinstance(outcomes[0], GitHubAnswer) and outcomes[0].status == 422:
-            outcomes = [
-                await repo_import.send_request(first_call)
-            ]  # GitHub no longer knows that page
+            outcomes = [await repo_import.send_request(first_call)]  # GitHub no longer knows that page
 
         async def fetch_page(next_call: Call | None) -> None:
             if next_call is not None:
@@ -288,9 +243,7 @@ class Importer:
                 return
             next_call = reader.build_next_page_call(later_page_call, outcome)
             step = ImportProgressAfterPage(list_name, next_call.query if next_call else None)
-            await repo_import.way.run_import_jobs(
-                partial(handle_page, page, step), partial(fetch_page, next_call)
-            )
+            await repo_import.way.run_import_jobs(partial(handle_page, page, step), partial(fetch_page, next_call))
         self.lists.read.add(list_name)
         self.lists.unread.pop(list_name, None)
 
@@ -300,11 +253,7 @@ class Importer:
         try:
             return parse(outcome)
         except Exception as error:
-            body = (
-                outcome.body
-                if isinstance(outcome, GitHubAnswer) and outcome.status == 200
-                else None
-            )
+            body = outcome.body if isinstance(outcome, GitHubAnswer) and outcome.status == 200 else None
             elements: list[Any] = []
             if isinstance(body, list):
                 for element in body:
@@ -313,10 +262,7 @@ class Importer:
             if isinstance(error, Outage) and not elements:
                 raise
             park_failed_work(
-                self.repo_import.context,
-                error,
-                f"reading a page of {list_name}",
-                repo=self.repo_import.repo,
+                self.repo_import.context, error, f"reading a page of {list_name}", repo=self.repo_import.repo
             )
             return elements
 
@@ -344,9 +290,7 @@ class Importer:
                 rights.pop(repo, None)
         await self._restore_former_relations()
         for sweep in texts_to_reread.build_link_sweeps(repo_import.repo, repo_import.state):
-            await repo_import.log_inbounds(
-                ImportedInbound(f"links/{repo_import.state.applied}", sweep)
-            )
+            await repo_import.log_inbounds(ImportedInbound(f"links/{repo_import.state.applied}", sweep))
 
     async def _restore_former_relations(self) -> None:
         """Log again the GitHub relations that people had made earlier and that still exist.
@@ -359,16 +303,13 @@ class Importer:
             if relation_check is not None:
                 call, target, relation = relation_check
                 if await has_native_relation(repo_import.way.send, call, target):
-                    await repo_import.log_inbounds(
-                        ImportedInbound(f"relation/{repo_import.state.applied}", relation)
-                    )
+                    await repo_import.log_inbounds(ImportedInbound(f"relation/{repo_import.state.applied}", relation))
 
 
 def _build_previous_page_query(query: Query) -> Query:
     """Return the query of the previous page, to which deletions may have shifted elements. A cursor is unchanged."""
     return tuple(
-        (name, str(max(1, int(value) - 1)) if name == "page" and value.isdecimal() else value)
-        for name, value in query
+        (name, str(max(1, int(value) - 1)) if name == "page" and value.isdecimal() else value) for name, value in query
     )
 
 
@@ -381,6 +322,4 @@ _PAGE_PARSERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
 
 def _may_name_items_or_list_work(item: FetchedItem, body: str) -> bool:
     """Return whether the ``body`` of ``item`` may name other items, or is that of an issue and may list work."""
-    return bool(
-        count_possible_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body))
-    )
+    return bool(count_possible_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body)))

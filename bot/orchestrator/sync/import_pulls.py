@@ -53,10 +53,7 @@ class PullImporter:
 
     def _find_pulls(self) -> list[ItemSnapshot]:
         items = self._repo_import.state.items
-        repo_items = (
-            items[item]
-            for item in sorted(item for item in items if item.repo == self._repo_import.repo)
-        )
+        repo_items = (items[item] for item in sorted(item for item in items if item.repo == self._repo_import.repo))
         return [item for item in repo_items if item.kind is ItemKind.PULL_REQUEST]
 
     def _needs_import(self, pull: ItemSnapshot) -> bool:
@@ -78,29 +75,15 @@ class PullImporter:
         stored = BRANCHES.of(repo_import.state)
         listed: list[FetchedPullHead] = []
         with suppress(reader.NotOffered):
-            if (
-                repo_import.is_scan and due
-            ):  # A server has stored the open ones, with their commits.
-                call = listing.build_open_pulls_call(
-                    repo_import.installation, repo_import.repository.snapshot.name
-                )
-                listed += await listing.fetch_all_pages(
-                    repo_import.send_request, call, self.read_page
-                )
+            if repo_import.is_scan and due:  # A server has stored the open ones, with their commits.
+                call = listing.build_open_pulls_call(repo_import.installation, repo_import.repository.snapshot.name)
+                listed += await listing.fetch_all_pages(repo_import.send_request, call, self.read_page)
             if not all(pull.is_open_pull for pull in due):
                 listed += await self._list_closed_pulls()
         stored_for_due = {pull.id: stored[pull.id] for pull in due if pull.id in stored}
-        fetched = {
-            IssueId(repo_import.repo, pull.number): pull.branches
-            for pull in listed
-            if pull.branches
-        }
+        fetched = {IssueId(repo_import.repo, pull.number): pull.branches for pull in listed if pull.branches}
         # A stored merge also says where its change was carried since.
-        return (
-            stored_for_due
-            | fetched
-            | {pull: merge for pull, merge in stored_for_due.items() if merge.merged_at}
-        )
+        return stored_for_due | fetched | {pull: merge for pull, merge in stored_for_due.items() if merge.merged_at}
 
     async def _list_closed_pulls(self) -> list[FetchedPullHead]:
         """List the closed pull requests, until many in a row have branches that reveal nothing."""
@@ -134,20 +117,12 @@ class PullImporter:
     ) -> Iterator[ListedPull]:
         """Yield the pull requests that may imply a link, or whose change is on another branch than the state says."""
         repo_import = self._repo_import
-        changes = trace_merged_changes(
-            {pull: row for pull, row in branches.items() if row.merged_at}
-        )
-        open_pulls = [
-            branches[pull.id] for pull in due if pull.is_open_pull and pull.id in branches
-        ]
+        changes = trace_merged_changes({pull: row for pull, row in branches.items() if row.merged_at})
+        open_pulls = [branches[pull.id] for pull in due if pull.is_open_pull and pull.id in branches]
         waiting = find_pulls_on_side_branches(changes, open_pulls, repo_import.context.now)
         for pull in due:
             change = changes.get(pull.id)
-            if (
-                change
-                and pull.id not in waiting
-                and not self._must_wait_for_side_branch_merge(pull.id)
-            ):
+            if change and pull.id not in waiting and not self._must_wait_for_side_branch_merge(pull.id):
                 change = replace(change, base="", onward=())
             row = change if change and change.base else None
             has_moved = change is not None and row != BRANCHES.of(repo_import.state).get(pull.id)
@@ -161,9 +136,7 @@ class PullImporter:
         """
         state = self._repo_import.state
         links = state.list_links_in_effect(pull)
-        is_dependency = any(
-            link.relation is Relation.DEPENDS_ON and link.target == pull for link in links
-        )
+        is_dependency = any(link.relation is Relation.DEPENDS_ON and link.target == pull for link in links)
         return is_on_side_branch(pull, state) and (is_dependency or not self._repo_import.is_scan)
 
     def _may_name_issue(self, pull: ItemSnapshot, branches: Branches | None) -> bool:
@@ -185,8 +158,7 @@ class PullImporter:
         await self.entries.prefetch_for_texts(items[0].author, titles)
         for start in range(0, len(pulls), MAX_TEXTS_PER_ENTRY):
             await repo_import.log_batch(
-                "pulls",
-                Batch(repo_import.state.applied, pulls=pulls[start : start + MAX_TEXTS_PER_ENTRY]),
+                "pulls", Batch(repo_import.state.applied, pulls=pulls[start : start + MAX_TEXTS_PER_ENTRY])
             )
 
 

@@ -9,11 +9,7 @@ from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
 
 from bot.github import listing
-from bot.github.native_relations import (
-    build_related_items_call,
-    has_native_relation,
-    read_related_items,
-)
+from bot.github.native_relations import build_related_items_call, has_native_relation, read_related_items
 from bot.github.objects import GHOST, FetchedItem
 from bot.github.reader import build_item_call, read_item
 from bot.orchestrator.inputs import name_lookup
@@ -41,9 +37,7 @@ class RelationImporter:
     Its methods raise Outage when GitHub cannot answer now.
     """
 
-    def __init__(
-        self, repo_import: RepositoryImport, should_skip: SkipRelationPredicate | None = None
-    ) -> None:
+    def __init__(self, repo_import: RepositoryImport, should_skip: SkipRelationPredicate | None = None) -> None:
         self.repo_import = repo_import
         self._should_skip = should_skip
         self._pending_batch = Batch(repo_import.state.applied)
@@ -58,9 +52,7 @@ class RelationImporter:
         changed = {issue.number for issue in issues if issue.updated_at >= since}
         await self.sync_relations([issue.relatives for issue in issues], changed)
 
-    async def sync_relations(
-        self, listed: Sequence[RelationSummary], changed: Iterable[int] = ()
-    ) -> None:
+    async def sync_relations(self, listed: Sequence[RelationSummary], changed: Iterable[int] = ()) -> None:
         """Make the state agree with the parents, sub-issues and blockers that GitHub listed for these issues."""
         repo_import = self.repo_import
         changed = {*changed}
@@ -72,42 +64,26 @@ class RelationImporter:
                 )
             known_blockers = len(self._find_outgoing_links(item, Relation.DEPENDS_ON))
             if relatives.blockers is not None and (
-                relatives.blockers != known_blockers
-                or (known_blockers and relatives.number in changed)
+                relatives.blockers != known_blockers or (known_blockers and relatives.number in changed)
             ):
                 call = build_related_items_call(
-                    repo_import.installation,
-                    repo_import.build_issue_ref(relatives.number),
-                    Relation.DEPENDS_ON,
+                    repo_import.installation, repo_import.build_issue_ref(relatives.number), Relation.DEPENDS_ON
                 )
-                blockers = await listing.fetch_all_pages(
-                    repo_import.send_request, call, read_related_items
-                )
+                blockers = await listing.fetch_all_pages(repo_import.send_request, call, read_related_items)
                 await self._sync_item_links(item, Relation.DEPENDS_ON, _index_by_ref(blockers))
         await self._flush_batch()
         for relatives in listed:  # parts in other repositories, which may not be imported
             item = IssueId(repo_import.repo, relatives.number)
-            if relatives.parts is not None and relatives.parts != len(
-                self._find_sub_issue_links(item)
-            ):
+            if relatives.parts is not None and relatives.parts != len(self._find_sub_issue_links(item)):
                 call = listing.build_sub_issues_call(
                     repo_import.installation, repo_import.build_issue_ref(relatives.number)
                 )
-                parts = await listing.fetch_all_pages(
-                    repo_import.send_request, call, read_related_items
-                )
-                await self._sync_item_links(
-                    item, Relation.PART_OF, _index_by_ref(parts), inward=True
-                )
+                parts = await listing.fetch_all_pages(repo_import.send_request, call, read_related_items)
+                await self._sync_item_links(item, Relation.PART_OF, _index_by_ref(parts), inward=True)
         await self._flush_batch()
 
     async def _sync_item_links(
-        self,
-        item: IssueId,
-        relation: Relation,
-        other_ends: dict[IssueRef, FetchedItem | None],
-        *,
-        inward: bool = False,
+        self, item: IssueId, relation: Relation, other_ends: dict[IssueRef, FetchedItem | None], *, inward: bool = False
     ) -> None:
         """Add and remove links so that ``item`` has this ``relation`` with exactly the ``other_ends`` that
         GitHub lists.
@@ -116,19 +92,10 @@ class RelationImporter:
         out.
         """
         repo_import = self.repo_import
-        unconfirmed = (
-            self._find_sub_issue_links(item)
-            if inward
-            else self._find_outgoing_links(item, relation)
-        )
+        unconfirmed = self._find_sub_issue_links(item) if inward else self._find_outgoing_links(item, relation)
         for ref, listed_item in other_ends.items():
-            is_in_ecosystem = ref.repo.owner.casefold() in name_lookup.list_ecosystem_owners(
-                repo_import.state
-            )
-            if (
-                is_in_ecosystem
-                and (other_repository := await self._find_repository(ref.repo)) is not None
-            ):
+            is_in_ecosystem = ref.repo.owner.casefold() in name_lookup.list_ecosystem_owners(repo_import.state)
+            if is_in_ecosystem and (other_repository := await self._find_repository(ref.repo)) is not None:
                 other = IssueId(other_repository.snapshot.id, ref.number)
                 link = Link(other, relation, item) if inward else Link(item, relation, other)
                 if link not in unconfirmed and other != item:
@@ -139,21 +106,13 @@ class RelationImporter:
 
     async def _find_repository(self, name: RepoName) -> Repository | None:
         """Return the repository called ``name``, or None if it cannot be read. A failed look-up is not repeated."""
-        repository = (
-            None
-            if name in self._unreadable_repos
-            else await find_or_fetch_repository(self.repo_import, name)
-        )
+        repository = None if name in self._unreadable_repos else await find_or_fetch_repository(self.repo_import, name)
         if repository is None:
             self._unreadable_repos.add(name)
         return repository
 
     async def _add_link(
-        self,
-        link: Link,
-        other: IssueId,
-        other_repository: RepositorySnapshot,
-        listed_item: FetchedItem | None,
+        self, link: Link, other: IssueId, other_repository: RepositorySnapshot, listed_item: FetchedItem | None
     ) -> None:
         """Add ``link`` to the pending batch, unless ecos is writing it, still has a record of it, or must skip it.
 
@@ -162,12 +121,9 @@ class RelationImporter:
         repo_import = self.repo_import
         dormant_record = self.repo_import.state.away.get(link)
         # A server removes what a scan read without the App; nothing else would bring this end back.
-        is_end_lost = (
-            repo_import.repo in SCANS.of(repo_import.state) and other not in repo_import.state.items
-        )
+        is_end_lost = repo_import.repo in SCANS.of(repo_import.state) and other not in repo_import.state.items
         is_remembered = dormant_record is not None and (
-            dormant_record.native.is_made_by_ecos
-            or (dormant_record.native.is_made_by_others and not is_end_lost)
+            dormant_record.native.is_made_by_ecos or (dormant_record.native.is_made_by_others and not is_end_lost)
         )
         if self._is_being_written(link) or is_remembered:
             return
@@ -189,13 +145,8 @@ class RelationImporter:
         source, target = ends.values()
         if source is not None and target is not None:
             ends_without_bodies = replace(source, body=None), replace(target, body=None)
-            self._pending_batch.relations.append(
-                ListedRelation(link, ends_without_bodies, other_repository)
-            )
-        if (
-            len(self._pending_batch.relations) >= MAX_RELATIONS_PER_ENTRY
-            or other not in repo_import.state.items
-        ):
+            self._pending_batch.relations.append(ListedRelation(link, ends_without_bodies, other_repository))
+        if len(self._pending_batch.relations) >= MAX_RELATIONS_PER_ENTRY or other not in repo_import.state.items:
             await self._flush_batch()
 
     def _may_have_been_removed(self, link: Link, other: IssueId) -> bool:
@@ -206,9 +157,7 @@ class RelationImporter:
         """
         repo_import = self.repo_import
         state = self.repo_import.state
-        was_text_read = repo_import.changed is not None or any(
-            map(state.origins_of.get, (link.source, link.target))
-        )
+        was_text_read = repo_import.changed is not None or any(map(state.origins_of.get, (link.source, link.target)))
         return bool(self._get_native_state(link).heard_at) or (
             was_text_read and other in state.items and not repo_import.is_scan
         )
@@ -226,14 +175,10 @@ class RelationImporter:
         repo_import = self.repo_import
         before = self._get_native_state(link)
         other = link.target if link.source.repo == repo_import.repo else link.source
-        other_ref, source, target = (
-            get_issue_ref(repo_import.state, end) for end in (other, link.source, link.target)
-        )
+        other_ref, source, target = (get_issue_ref(repo_import.state, end) for end in (other, link.source, link.target))
         if other_ref is None or source is None or target is None:
             return
-        other_item = read_item(
-            await repo_import.send_request(build_item_call(repo_import.installation, other_ref))
-        )
+        other_item = read_item(await repo_import.send_request(build_item_call(repo_import.installation, other_ref)))
         if other_item is None or not is_item_at_ref(other_item, other_ref):
             return
         call = build_related_items_call(repo_import.installation, source, link.relation)
@@ -252,38 +197,25 @@ class RelationImporter:
         own_end = replace(own_item, body=None, updated_at=updated_at)
         other_end = texts.build_item_snapshot(replace(other_item, body=None))
         ends = (own_end, other_end) if other == link.target else (other_end, own_end)
-        change = RelationChanged(
-            repo_import.build_source(GHOST), link, present, ends, other_repository.snapshot
-        )
-        await repo_import.log_inbounds(
-            ImportedInbound(f"relation/{repo_import.state.applied}", change, texts.all)
-        )
+        change = RelationChanged(repo_import.build_source(GHOST), link, present, ends, other_repository.snapshot)
+        await repo_import.log_inbounds(ImportedInbound(f"relation/{repo_import.state.applied}", change, texts.all))
 
     def _find_outgoing_links(self, source: IssueId, relation: Relation) -> set[Link]:
         """Return the links by which ``source`` has this relation on GitHub, as far as ecos knows."""
         return {link for link in self._find_native_links(source, relation) if link.source == source}
 
     def _find_sub_issue_links(self, parent: IssueId) -> set[Link]:
-        return {
-            link
-            for link in self._find_native_links(parent, Relation.PART_OF)
-            if link.target == parent
-        }
+        return {link for link in self._find_native_links(parent, Relation.PART_OF) if link.target == parent}
 
     def _find_native_links(self, item: IssueId, relation: Relation) -> list[Link]:
         """Return the links of ``item`` with this relation that also exist as GitHub's own relations, as far
         as ecos knows.
         """
-        links = (
-            link
-            for link in self.repo_import.state.links_of.get(item, ())
-            if link.relation is relation
-        )
+        links = (link for link in self.repo_import.state.links_of.get(item, ()) if link.relation is relation)
         return [
             link
             for link in links
-            if self._get_native_state(link).is_made_by_ecos
-            or self._get_native_state(link).is_made_by_others
+            if self._get_native_state(link).is_made_by_ecos or self._get_native_state(link).is_made_by_others
         ]
 
     def _get_native_state(self, link: Link) -> Native:
@@ -297,11 +229,7 @@ class RelationImporter:
         if self._attempted_writes_cache[0] is not outbox:
             self._attempted_writes_cache = (
                 outbox,
-                {
-                    pending.action.affected_threads
-                    for pending in outbox.values()
-                    if pending.attempts
-                },
+                {pending.action.affected_threads for pending in outbox.values() if pending.attempts},
             )
         return (link.source, link.target) in self._attempted_writes_cache[1]
 

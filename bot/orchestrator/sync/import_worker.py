@@ -16,13 +16,7 @@ from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
 from bot.orchestrator.sync.repository_import import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
-from bot.record.inbound import (
-    Inbound,
-    InstallationChanged,
-    ItemDeleted,
-    ItemTransferred,
-    RepositorySnapshot,
-)
+from bot.record.inbound import Inbound, InstallationChanged, ItemDeleted, ItemTransferred, RepositorySnapshot
 from bot.state.backlog import format_import_name
 from bot.state.imports import ITEM_LIST_NAME
 from bot.state.reachability import find_unreachable_repos, is_cause_out_of_reach
@@ -113,9 +107,7 @@ class _RunningImport:
         for job in jobs:
             await job()
 
-    async def prefetch_named_repositories(
-        self, home: RepositorySnapshot, texts: Iterable[str]
-    ) -> None:
+    async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Do nothing, since the survey has already found all repositories that ``texts`` may name."""
 
     def should_skip_refused_list(self, what: str) -> bool:
@@ -135,9 +127,7 @@ class _RunningImport:
         state = self._context.state
         repo = self.repo_import.repo
         repository = state.repositories.get(repo)
-        is_same_installation = (
-            repository is not None and repository.installation == self._installation
-        )
+        is_same_installation = repository is not None and repository.installation == self._installation
         return (
             is_same_installation
             and not state.is_out_of_reach(repo)
@@ -176,18 +166,12 @@ class ImportWorker:
                     self._active_installations.add(installation)
                     # Register the first import at once, since updates on GitHub must wait for it.
                     first_import = self._register_next_import(installation)
-                    self.context.scheduler.start(
-                        self._run_installation_imports(installation, first_import)
-                    )
+                    self.context.scheduler.start(self._run_installation_imports(installation, first_import))
             retry_times = (progress.again for progress in self._progress.values())
-            future_retry_times = (
-                retry_at for retry_at in retry_times if self.context.now < retry_at < NEVER
-            )
+            future_retry_times = (retry_at for retry_at in retry_times if self.context.now < retry_at < NEVER)
             await self._wake_up.wait(min(future_retry_times, default=None))
 
-    async def _run_installation_imports(
-        self, installation: InstallationId, current: _RunningImport | None
-    ) -> None:
+    async def _run_installation_imports(self, installation: InstallationId, current: _RunningImport | None) -> None:
         """Import the pending repositories of ``installation`` one after another, beginning with ``current``."""
         freshness = self.context.freshness
         while current is not None:
@@ -231,8 +215,7 @@ class ImportWorker:
             for repo, since in self.context.state.imports.items()
             if self._get_installation(repo) == installation
             and not self.context.state.is_out_of_reach(repo)
-            and (earlier := self._progress.get((repo, since), fresh_progress)).again
-            <= self.context.now
+            and (earlier := self._progress.get((repo, since), fresh_progress)).again <= self.context.now
         )
         first = min(candidates, default=None)
         if first is None:
@@ -257,9 +240,7 @@ class ImportWorker:
             progress.ends += 1
             progress.again = Instant(now + pause)
             reason = f"not complete: {'; '.join(unread.values())}"
-            self.context.delays.record_delay(
-                format_import_name(repo), reason, progress.again, now, planned=True
-            )
+            self.context.delays.record_delay(format_import_name(repo), reason, progress.again, now, planned=True)
             self._report_refused_lists()
             self._wake_up.set()
 
@@ -267,9 +248,7 @@ class ImportWorker:
         """Report each list once per account while GitHub refuses it for some of the account's repositories."""
         imports = self.context.state.imports
         self._progress = {
-            (repo, since): progress
-            for (repo, since), progress in self._progress.items()
-            if imports.get(repo) == since
+            (repo, since): progress for (repo, since), progress in self._progress.items() if imports.get(repo) == since
         }
         unread = {
             self._format_notice_name(repo, list_name): reason
@@ -295,17 +274,13 @@ class ImportWorker:
 
     def _format_notice_name(self, repo: RepoId, list_name: str) -> str:
         """Return the name under which a refused list appears in notices."""
-        return (
-            f"import of {list_name} for {self.context.state.repositories[repo].snapshot.name.owner}"
-        )
+        return f"import of {list_name} for {self.context.state.repositories[repo].snapshot.name.owner}"
 
     async def _back_off(self, repo: RepoId, progress: _ImportProgress, reason: str) -> None:
         """Record that the import of ``repo`` is delayed by an outage, and sleep until its retry is due."""
         self._notify_progress()
         name = f"import of {self.context.state.repositories[repo].snapshot.name}"
-        retry_at = self.context.postpone_work(
-            format_import_name(repo), reason, progress.failures, name
-        )
+        retry_at = self.context.postpone_work(format_import_name(repo), reason, progress.failures, name)
         progress.failures += 1
         await self.context.wait_for_retry(retry_at)
 
@@ -344,11 +319,7 @@ class ImportWorker:
         """
         waiting = self.context.state.waiting.get(cause)
         was_load_low = self.is_load_low()
-        is_open = (
-            waiting
-            and waiting.parked is None
-            and not is_cause_out_of_reach(waiting, self.context.state)
-        )
+        is_open = waiting and waiting.parked is None and not is_cause_out_of_reach(waiting, self.context.state)
         if is_open and not cause.startswith(IMPORT_CAUSE_PREFIX):
             self._undecided_causes.add(cause)
         else:
@@ -370,17 +341,12 @@ class ImportWorker:
         state = self.context.state
         repository = state.repositories.get(repo)
         installation = repository.installation if repository is not None else None
-        running_import = (
-            self._running_imports.get(installation) if installation is not None else None
-        )
+        running_import = self._running_imports.get(installation) if installation is not None else None
         return (
             running_import is not None
             and self.is_load_low()
             and self.context.now < running_import.last_progress_at + STALL_TIMEOUT_MS
-            and (
-                repo in state.imports
-                or may_readers_know(state, running_import.repo_import.repo, repo)
-            )
+            and (repo in state.imports or may_readers_know(state, running_import.repo_import.repo, repo))
         )
 
     def list_stall_deadlines(self) -> Iterator[Instant]:

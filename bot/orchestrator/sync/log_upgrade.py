@@ -37,11 +37,7 @@ UPGRADE_MARKER_CAUSE = f"entries-{ENTRIES_RULES_VERSION}:all"
 
 def is_log_older_than_rules(rules_version: int, history: HistoryReader) -> bool:
     """Return whether the first decision in ``history`` was made by rules older than ``rules_version``."""
-    decisions = (
-        committed
-        for committed in history.read()
-        if committed.entry.kind == codec.get_kind_name(Decided)
-    )
+    decisions = (committed for committed in history.read() if committed.entry.kind == codec.get_kind_name(Decided))
     first = next((codec.decode(committed.entry) for committed in decisions), None)
     return isinstance(first, Decided) and first.rules < rules_version
 
@@ -98,9 +94,7 @@ def _reread_plan_entries(
         where = state.repositories[item.id.repo].snapshot
         grammar = name_lookup.get_thread_grammar(state, state.app, where)
         outline = parse_content(text, grammar, plan=True).outline if may_list_work(text) else None
-        fact = resolve_outline(
-            outline or PlanOutline(), replace(item, body=body), where, state, state.app.user
-        )
+        fact = resolve_outline(outline or PlanOutline(), replace(item, body=body), where, state, state.app.user)
         yield None if convert_to_plan_entries(fact) == PLAN_ENTRIES.of(state).get(item.id) else fact
 
 
@@ -144,13 +138,9 @@ class EarlierEntries(FeatureWorker):
         state = context.state
         origins = {*_find_texts_with_dependencies(state)} if context.is_upgrading else set()
         pulls = [
-            item
-            for item in find_master_issues(state)
-            if item in state.heads and item not in PLAN_ENTRIES.of(state)
+            item for item in find_master_issues(state) if item in state.heads and item not in PLAN_ENTRIES.of(state)
         ]
-        for fact in _reread_plan_entries(
-            state.items if context.is_upgrading else pulls, state, context.words
-        ):
+        for fact in _reread_plan_entries(state.items if context.is_upgrading else pulls, state, context.words):
             await context.scheduler.yield_control()
             if fact is not None:
                 origins.add(Origin(fact.item))

@@ -56,11 +56,7 @@ def get_fetch_priority(missed: DeliveryMissed) -> int:
     if missed.event in _ACCESS_EVENTS:
         return 0
     is_pull_edit = (missed.event, missed.action) == ("pull_request", "edited")
-    return (
-        1
-        if missed.event in _ORDERED_EVENTS or missed.action in _ORDERED_ACTIONS or is_pull_edit
-        else 2
-    )
+    return 1 if missed.event in _ORDERED_EVENTS or missed.action in _ORDERED_ACTIONS or is_pull_edit else 2
 
 
 class MissedWebhookFetcher:
@@ -70,9 +66,7 @@ class MissedWebhookFetcher:
     ``is_logged`` tells whether the log has a cause, or says that the cause is ignored.
     """
 
-    def __init__(
-        self, context: WorkerContext, is_logged: Callable[[str], bool], receive: PayloadReceiver
-    ) -> None:
+    def __init__(self, context: WorkerContext, is_logged: Callable[[str], bool], receive: PayloadReceiver) -> None:
         self._context = context
         self._is_logged = is_logged
         self._receive_payload = receive
@@ -100,8 +94,7 @@ class MissedWebhookFetcher:
         state = self._context.state
         oldest = self._context.now - get_redelivery_window(state)
         return any(
-            oldest <= missed.at <= until and cause not in self._given_up
-            for cause, missed in state.missed.items()
+            oldest <= missed.at <= until and cause not in self._given_up for cause, missed in state.missed.items()
         )
 
     @contextmanager
@@ -156,9 +149,7 @@ class MissedWebhookFetcher:
         batch = dict[str, DeliveryMissed]()
         while self._heap and len(batch) < MAX_CONCURRENT_READS:
             _, sent_at, _, cause = heappop(self._heap)
-            if cause in state.missed and sent_at >= self._context.now - get_redelivery_window(
-                state
-            ):
+            if cause in state.missed and sent_at >= self._context.now - get_redelivery_window(state):
                 batch[cause] = state.missed[cause]
             else:
                 self._forget_delivery(cause)
@@ -185,9 +176,7 @@ class MissedWebhookFetcher:
         """Read the payload from GitHub's record. If GitHub does not offer it, request a redelivery or give up."""
         context = self._context
         try:
-            return read_delivery_payload(
-                await context.send(build_delivery_call(missed.attempt), background=True)
-            )
+            return read_delivery_payload(await context.send(build_delivery_call(missed.attempt), background=True))
         except NotOffered as refusal:
             if self._redelivery_counts[cause] < MAX_REDELIVERY_REQUESTS:
                 await self._request_redelivery(cause, missed, context.limits.reconcile)
@@ -198,9 +187,7 @@ class MissedWebhookFetcher:
 
     async def _request_redelivery(self, cause: str, missed: DeliveryMissed, wait: Duration) -> None:
         """Request a redelivery, and retry if the webhook is still missing after ``wait``. Raises Outage."""
-        is_promised = is_redelivery_accepted(
-            await self._context.send(build_redelivery_call(missed.attempt))
-        )
+        is_promised = is_redelivery_accepted(await self._context.send(build_redelivery_call(missed.attempt)))
         self._redelivery_counts[cause] += 1
         pause = wait if is_promised else self._context.limits.first_retry
         self._context.scheduler.start(self._requeue_after(cause, missed, pause))

@@ -58,9 +58,7 @@ def match_parts_to_entries(plan: IssueId, state: State, words: TextLookup) -> Pa
     plan_entries = PLAN_ENTRIES.of(state)[plan]
     lines = read_entry_texts(words(plan_entries.text) or "", MAX_TASK_CHARS)
     entries = [
-        (position, entry)
-        for position, entry in enumerate(plan_entries.entries)
-        if _is_entry_without_reference(entry)
+        (position, entry) for position, entry in enumerate(plan_entries.entries) if _is_entry_without_reference(entry)
     ]
     wordings = {
         position: prepare_title_for_comparison(lines.get(entry.start, ""))

@@ -9,12 +9,7 @@ from collections.abc import Callable
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.reader import NotOffered
-from bot.github.reconcile import (
-    DeliveryAttempt,
-    DeliveryWindow,
-    MissedDeliveryReport,
-    find_missed_deliveries,
-)
+from bot.github.reconcile import DeliveryAttempt, DeliveryWindow, MissedDeliveryReport, find_missed_deliveries
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.missed_webhooks import MissedWebhookFetcher, PayloadReceiver
@@ -48,9 +43,7 @@ class WebhookInbox:
 
     def is_accounted_for(self, attempt: DeliveryAttempt) -> bool:
         """Return whether the delivery of ``attempt`` is in the log, or is of an event that ecos does not handle."""
-        return not self.handles_event(attempt.event, attempt.action) or self.has_cause(
-            self.build_cause(attempt)
-        )
+        return not self.handles_event(attempt.event, attempt.action) or self.has_cause(self.build_cause(attempt))
 
 
 class ReconcileWorker:
@@ -109,13 +102,9 @@ class ReconcileWorker:
                     await self._log_checkpoint(context.now)
                     return
                 await self._log_missing_deliveries(comparison)
-                self._awaited_attempts = [
-                    attempt for attempt in comparison.awaited if attempt.at < online_since
-                ]
+                self._awaited_attempts = [attempt for attempt in comparison.awaited if attempt.at < online_since]
                 if self._awaited_attempts:
-                    next_check_at = min(
-                        next_check_at, Instant(started_at + context.limits.grace + SECOND_MS)
-                    )
+                    next_check_at = min(next_check_at, Instant(started_at + context.limits.grace + SECOND_MS))
                 self._note_check_finished(started_at)
             if next_check_at > context.now:
                 await resumed.wait(next_check_at)
@@ -128,15 +117,11 @@ class ReconcileWorker:
         """Report all repositories as up to date once the webhooks sent while ecos was last offline are in the log."""
         context = self._context
         freshness = self._context.freshness
-        context.watch_state(
-            lambda state: state if self._awaited_attempts else state.missed, self._progressed
-        )
+        context.watch_state(lambda state: state if self._awaited_attempts else state.missed, self._progressed)
         context.watch_state(lambda _: context.active_since, self._progressed)
         while True:
             self._awaited_attempts = [
-                attempt
-                for attempt in self._awaited_attempts
-                if not self._inbox.is_accounted_for(attempt)
+                attempt for attempt in self._awaited_attempts if not self._inbox.is_accounted_for(attempt)
             ]
             is_waiting = self._awaited_attempts or self._catch_up.is_fetching(freshness.since)
             if not self._has_delivery_list:
@@ -154,9 +139,7 @@ class ReconcileWorker:
         context = self._context
         limits = self._context.limits
         checked_until = max(self._checked_until, self._get_checkpoint())
-        overlap_start = max(
-            checked_until - limits.overlap, min(checked_until, self._find_log_start_time())
-        )
+        overlap_start = max(checked_until - limits.overlap, min(checked_until, self._find_log_start_time()))
         since = Instant(max(overlap_start, context.now - get_redelivery_window(context.state)))
         window = DeliveryWindow(since, Instant(context.now - limits.grace), limits.grace)
         if window.since >= window.before and context.term == FIRST_TERM:
@@ -179,18 +162,13 @@ class ReconcileWorker:
         context = self._context
         missing = {self._inbox.build_cause(attempt): attempt for attempt in comparison.missing}
         not_yet_logged = {
-            cause: attempt
-            for cause, attempt in missing.items()
-            if not context.history.find_entries_by_key(cause)
+            cause: attempt for cause, attempt in missing.items() if not context.history.find_entries_by_key(cause)
         }
         with self._catch_up.pause_fetching():
             await context.scheduler.run_concurrently(
                 [
                     context.propose(
-                        DeliveryMissed(
-                            attempt.delivery, attempt.id, attempt.event, attempt.action, attempt.at
-                        ),
-                        cause,
+                        DeliveryMissed(attempt.delivery, attempt.id, attempt.event, attempt.action, attempt.at), cause
                     )
                     for cause, attempt in not_yet_logged.items()
                 ]
@@ -205,13 +183,9 @@ class ReconcileWorker:
         only from time to time.
         """
         lost_since = find_start_of_lost_deliveries(self._context.state, self._context.now)
-        if lost_since is not None or (
-            periodic and upto - self._get_checkpoint() >= CHECKPOINT_INTERVAL_MS
-        ):
+        if lost_since is not None or (periodic and upto - self._get_checkpoint() >= CHECKPOINT_INTERVAL_MS):
             self._last_logged_checkpoint = upto
-            await self._context.propose(
-                WebhookDeliveriesReconciled(upto, lost_since), CHECKPOINT_KEY
-            )
+            await self._context.propose(WebhookDeliveriesReconciled(upto, lost_since), CHECKPOINT_KEY)
 
     def _get_checkpoint(self) -> Instant:
         """Return the time up to which deliveries were checked, according to the log.
@@ -219,8 +193,4 @@ class ReconcileWorker:
         If a clock was ahead when that was logged, only this term's own entries count.
         """
         checkpoint = self._context.state.reconciled
-        return (
-            self._last_logged_checkpoint
-            if is_beyond_clock_skew(checkpoint, self._context.now)
-            else checkpoint
-        )
+        return self._last_logged_checkpoint if is_beyond_clock_skew(checkpoint, self._context.now) else checkpoint

@@ -25,16 +25,7 @@ from bot.record.payload import Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
 from bot.state.imports import is_scan_installation, make_scan_installation_id
 from bot.state.model import Repository, State
-from bot.vocabulary import (
-    DeliveryId,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    IssueRef,
-    RepoId,
-    TextId,
-)
+from bot.vocabulary import DeliveryId, Index, InstallationId, Instant, IssueId, IssueRef, RepoId, TextId
 
 IMPORT_CAUSE_PREFIX = "import:"
 """The prefix of the cause of each log entry that an import writes."""
@@ -57,9 +48,7 @@ class ImportPacing(Protocol):
     async def run_import_jobs(self, *jobs: ImportJob) -> None:
         """Run all ``jobs``, either in their order or concurrently."""
 
-    async def prefetch_named_repositories(
-        self, home: RepositorySnapshot, texts: Iterable[str]
-    ) -> None:
+    async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Fetch the repositories that ``texts`` may name. It is called before these texts of ``home`` are
         read for links.
         """
@@ -169,9 +158,7 @@ class RepositoryImport:
 
         A scan has one token, which it also uses for repositories that it does not import.
         """
-        return self.repository.installation or make_scan_installation_id(
-            self.repository.snapshot.owner
-        )
+        return self.repository.installation or make_scan_installation_id(self.repository.snapshot.owner)
 
     @property
     def is_scan(self) -> bool:
@@ -227,9 +214,7 @@ class RepositoryImport:
     async def split_parked_pages(self) -> None:
         """Split up the pages that were parked just before a restart, as :meth:`log_batch` does."""
         for cause in [
-            waiting_cause
-            for waiting_cause in self.context.inbounds
-            if waiting_cause.startswith(self._build_cause(""))
+            waiting_cause for waiting_cause in self.context.inbounds if waiting_cause.startswith(self._build_cause(""))
         ]:
             await self._split_page_if_parked(cause)
 
@@ -240,9 +225,7 @@ class RepositoryImport:
         if not isinstance(page, PageListed) or waiting is None or waiting.parked is None:
             return
         inbounds: list[Inbound] = [
-            page_part
-            for page_part in split_page(page)
-            if not is_overtaken(page_part, page, self.state)
+            page_part for page_part in split_page(page) if not is_overtaken(page_part, page, self.state)
         ]
         if page.step is not None and split_page(page):
             inbounds.append(PageListed(page.source, page.since, page.seen, step=page.step))
@@ -264,19 +247,11 @@ class RepositoryImport:
         return Batch(
             seen=batch.seen,
             items=[listed_item for listed_item in batch.items if still_exists(listed_item.item.id)],
-            texts=[
-                listed_text for listed_text in batch.texts if still_exists(listed_text.origin.item)
-            ],
-            relations=[
-                relation
-                for relation in batch.relations
-                if all(still_exists(end.id) for end in relation.ends)
-            ],
+            texts=[listed_text for listed_text in batch.texts if still_exists(listed_text.origin.item)],
+            relations=[relation for relation in batch.relations if all(still_exists(end.id) for end in relation.ends)],
             step=batch.step,
             new=[
-                text
-                for text in batch.new
-                if text.place and still_exists(IssueId(text.place.repo, text.place.number))
+                text for text in batch.new if text.place and still_exists(IssueId(text.place.repo, text.place.number))
             ],
             pulls=[pull for pull in batch.pulls if still_exists(pull.item)],
         )

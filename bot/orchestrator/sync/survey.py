@@ -18,19 +18,9 @@ from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import FetchedInstallation, NotOffered
 from bot.orchestrator.decide.repository_recheck import is_served
-from bot.orchestrator.inputs.admission import (
-    SURVEY_DELIVERY,
-    filter_ecosystem_installations,
-    get_repository_selection,
-)
+from bot.orchestrator.inputs.admission import SURVEY_DELIVERY, filter_ecosystem_installations, get_repository_selection
 from bot.orchestrator.inputs.name_lookup import list_served_owners
-from bot.record.inbound import (
-    Actor,
-    InstallationChange,
-    InstallationChanged,
-    RepositorySnapshot,
-    Source,
-)
+from bot.record.inbound import Actor, InstallationChange, InstallationChanged, RepositorySnapshot, Source
 from bot.record.policy import Policy, RepositorySelection, is_repository_excluded_by_name
 from bot.state.imports import (
     is_scan_installation,
@@ -72,26 +62,16 @@ async def survey_installations(
     Raises Outage when GitHub cannot answer now. With ``complete``, it also raises when GitHub refuses an
     installation's list of repositories.
     """
-    installations = await _fetch_all_pages(
-        send, reader.build_installations_call(), reader.read_installations
-    )
+    installations = await _fetch_all_pages(send, reader.build_installations_call(), reader.read_installations)
     surveyed: list[Found] = []
     for installation in filter_ecosystem_installations(installations or (), get_state()):
-        listing = await _fetch_installation_repositories(
-            send, installation, get_state().policy, complete
-        )
+        listing = await _fetch_installation_repositories(send, installation, get_state().policy, complete)
         surveyed.append(await _drop_stale_repositories(send, listing, get_state()))
-    all_repositories = {
-        repository.id: repository for result in surveyed for repository in result.repositories
-    }
+    all_repositories = {repository.id: repository for result in surveyed for repository in result.repositories}
     for position, result in enumerate(surveyed):
         if result.unlisted is None:
-            gone = await _find_removed_repositories(
-                send, result.installation, all_repositories, get_state()
-            )
-            out_of_reach = [
-                repo for repo in gone if await _is_out_of_reach(send, repo, get_state())
-            ]
+            gone = await _find_removed_repositories(send, result.installation, all_repositories, get_state())
+            out_of_reach = [repo for repo in gone if await _is_out_of_reach(send, repo, get_state())]
             gone = tuple(repo for repo in gone if repo not in out_of_reach)
             surveyed[position] = replace(result, gone=gone, out_of_reach=tuple(out_of_reach))
     return tuple(surveyed)
@@ -107,9 +87,7 @@ async def _fetch_installation_repositories(
     if installation.suspended:
         return Found(installation, ())
     call = reader.build_installation_repositories_call(installation.id)
-    parse_page = partial(
-        reader.read_repositories, selection=get_repository_selection(policy, installation.id)
-    )
+    parse_page = partial(reader.read_repositories, selection=get_repository_selection(policy, installation.id))
     try:
         repositories = await _fetch_all_pages(send, call, parse_page)
     except NotOffered as refusal:
@@ -118,9 +96,7 @@ async def _fetch_installation_repositories(
         return Found(installation, (), unlisted=str(refusal))
     if repositories is None:
         return Found(replace(installation, suspended=True), ())
-    return Found(
-        installation, tuple({repository.id: repository for repository in repositories}.values())
-    )
+    return Found(installation, tuple({repository.id: repository for repository in repositories}.values()))
 
 
 async def _drop_stale_repositories(send: Send, surveyed: Found, state: State) -> Found:
@@ -153,10 +129,7 @@ async def _fetch_all_pages(
 
 
 async def _find_removed_repositories(
-    send: Send,
-    installation: FetchedInstallation,
-    listed: dict[RepoId, RepositorySnapshot],
-    state: State,
+    send: Send, installation: FetchedInstallation, listed: dict[RepoId, RepositorySnapshot], state: State
 ) -> tuple[RepoId, ...]:
     """Return the unlisted repositories that ``installation`` does not serve any more, as GitHub confirms."""
     names_in_use = {snapshot.name.casefold() for snapshot in listed.values()}
@@ -166,9 +139,7 @@ async def _find_removed_repositories(
             continue
         name = repository.snapshot.name
         # If another repository has this name now, a request by name would ask about that one.
-        if name.casefold() in names_in_use or not await is_served(
-            send, installation.id, name, state.policy
-        ):
+        if name.casefold() in names_in_use or not await is_served(send, installation.id, name, state.policy):
             gone.append(repo)
     return tuple(gone)
 
@@ -176,24 +147,16 @@ async def _find_removed_repositories(
 async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
     """Return whether a repository that is not served any more only needs a token with wider access. Raises Outage."""
     repository = state.repositories.get(repo)
-    if (
-        repository is None
-        or repository.installation is None
-        or not is_token_installation(repository.installation)
-    ):
+    if repository is None or repository.installation is None or not is_token_installation(repository.installation):
         return False
     if is_repository_excluded_by_name(state.policy.selection, repository.snapshot.name):
         return False
-    outcome = await send(
-        reader.build_repository_call(repository.installation, repository.snapshot.name)
-    )
+    outcome = await send(reader.build_repository_call(repository.installation, repository.snapshot.name))
     snapshot = reader.read_repository(outcome)
     if snapshot is None or snapshot.id != repo:
         return True
     selection = state.policy.selection or RepositorySelection()
-    return snapshot.owner == repository.snapshot.owner and reader.read_is_repository_selected(
-        outcome, selection
-    )
+    return snapshot.owner == repository.snapshot.owner and reader.read_is_repository_selected(outcome, selection)
 
 
 def mark_overdue_as_gone(surveyed: Found, state: State, now: Instant) -> Found:
@@ -217,14 +180,8 @@ def build_installation_changes(surveyed: Found, state: State) -> tuple[Installat
         or stored[repository.id].is_out_of_reach
         or not has_same_listed_fields(stored[repository.id].snapshot, repository)
     ]
-    removed = tuple(
-        repo
-        for repo in surveyed.gone
-        if repo in stored and stored[repo].installation == installation_id
-    )
-    newly_out_of_reach = tuple(
-        repo for repo in surveyed.out_of_reach if not state.is_out_of_reach(repo)
-    )
+    removed = tuple(repo for repo in surveyed.gone if repo in stored and stored[repo].installation == installation_id)
+    newly_out_of_reach = tuple(repo for repo in surveyed.out_of_reach if not state.is_out_of_reach(repo))
     if (
         not added
         and not removed
@@ -233,8 +190,7 @@ def build_installation_changes(surveyed: Found, state: State) -> tuple[Installat
     ):
         return ()
     chunks = [
-        added[start : start + MAX_REPOSITORIES_PER_ENTRY]
-        for start in range(0, len(added), MAX_REPOSITORIES_PER_ENTRY)
+        added[start : start + MAX_REPOSITORIES_PER_ENTRY] for start in range(0, len(added), MAX_REPOSITORIES_PER_ENTRY)
     ] or [[]]
     first, *others = (_build_change(surveyed.installation, tuple(chunk)) for chunk in chunks)
     return replace(first, removed=removed, out_of_reach=newly_out_of_reach), *others
@@ -247,14 +203,8 @@ def require_app_for_token_owners(surveyed: Iterable[Found], state: State) -> Non
     """
     installed = {result.installation.account.id for result in surveyed if result.repositories}
     for installation_id, account in sorted(state.installations.items()):
-        by_token = is_synthetic_installation(installation_id) and not is_scan_installation(
-            installation_id
-        )
-        if (
-            by_token
-            and account.id not in installed
-            and account.login.casefold() in list_served_owners(state)
-        ):
+        by_token = is_synthetic_installation(installation_id) and not is_scan_installation(installation_id)
+        if by_token and account.id not in installed and account.login.casefold() in list_served_owners(state):
             raise Outage(
                 f"the App has no repository of {account.login}, which was served with a token: "
                 "install it there, or take that owner out of ecosystem.yml"
@@ -269,10 +219,7 @@ def build_take_over_removals(state: State, *, as_user: bool) -> list[Installatio
     """
 
     def should_remove(repository: Repository, installation: InstallationId) -> bool:
-        is_unreadable = (
-            repository.installation is None
-            and repository.snapshot.visibility is not Visibility.PUBLIC
-        )
+        is_unreadable = repository.installation is None and repository.snapshot.visibility is not Visibility.PUBLIC
         return is_unreadable or repository.installation == installation
 
     return [
@@ -307,16 +254,10 @@ def has_same_listed_fields(stored: RepositorySnapshot, listed: RepositorySnapsho
 
     The enterprise is not compared, since lists do not contain it.
     """
-    return (
-        stored.name == listed.name
-        and stored.visibility is listed.visibility
-        and stored.archived == listed.archived
-    )
+    return stored.name == listed.name and stored.visibility is listed.visibility and stored.archived == listed.archived
 
 
-def _build_change(
-    installation: FetchedInstallation, added: tuple[RepositorySnapshot, ...]
-) -> InstallationChanged:
+def _build_change(installation: FetchedInstallation, added: tuple[RepositorySnapshot, ...]) -> InstallationChanged:
     source = Source(SURVEY_DELIVERY, installation.id, None, NOBODY)
     change = InstallationChange.REPOSITORIES
     return InstallationChanged(

@@ -82,9 +82,7 @@ class SurveyWorker:
             self._left_at_last_survey = context.state.left
             try:
                 complete = self._refusals < MAX_LIST_REFUSALS
-                results = await survey_installations(
-                    lambda: context.state, context.send, complete=complete
-                )
+                results = await survey_installations(lambda: context.state, context.send, complete=complete)
                 if not context.as_user:
                     require_app_for_token_owners(results, context.state)
             except Outage as outage:
@@ -137,13 +135,10 @@ class SurveyWorker:
         repository that left, since it may have returned; and if the policy may select other repositories now.
         """
         suspension_may_differ = (
-            isinstance(inbound, InstallationChanged)
-            and inbound.change is InstallationChange.CHANGED
+            isinstance(inbound, InstallationChanged) and inbound.change is InstallationChange.CHANGED
         )
         state = self._context.state
-        repositories_may_differ = is_from_removed_source(inbound, state) or may_change_selection(
-            inbound, state
-        )
+        repositories_may_differ = is_from_removed_source(inbound, state) or may_change_selection(inbound, state)
         if suspension_may_differ or repositories_may_differ or self._is_owner_renamed(inbound):
             self._request_survey()
 
@@ -151,9 +146,7 @@ class SurveyWorker:
         """Request a survey to learn whether ``installation``, which gets no token, is suspended, unless one
         was just made.
         """
-        was_just_surveyed = (
-            self._context.now < self._last_survey_at + self._context.limits.longest_retry
-        )
+        was_just_surveyed = self._context.now < self._last_survey_at + self._context.limits.longest_retry
         if not was_just_surveyed and not self._context.state.is_suspended(installation):
             self._request_survey()
 
@@ -216,24 +209,15 @@ class SurveyWorker:
         context = self._context
         self._holds_all_causes = True
         cause_prefix = f"{SURVEY_WORK_NAME}:{context.term}:{context.now}"
-        changes = {
-            f"{cause_prefix}:{number}": change
-            for number, change in enumerate(self._list_changes(results))
-        }
-        await context.scheduler.run_concurrently(
-            [self._log_change(cause, change) for cause, change in changes.items()]
-        )
-        for number, change in enumerate(
-            build_take_over_removals(context.state, as_user=context.as_user), len(changes)
-        ):
+        changes = {f"{cause_prefix}:{number}": change for number, change in enumerate(self._list_changes(results))}
+        await context.scheduler.run_concurrently([self._log_change(cause, change) for cause, change in changes.items()])
+        for number, change in enumerate(build_take_over_removals(context.state, as_user=context.as_user), len(changes)):
             await self._log_change(f"{cause_prefix}:{number}", change)
         self._holds_all_causes = False
         context.has_surveyed = True
         context.on_caught_up()
         if not self._is_survey_requested:
-            self._installations_not_found |= self._unknown_installations - set(
-                context.state.installations
-            )
+            self._installations_not_found |= self._unknown_installations - set(context.state.installations)
             self._unknown_installations.clear()
         self.opened()
 
@@ -249,8 +233,6 @@ class SurveyWorker:
         """
         state = self._context.state
         for result in results:
-            for change in build_installation_changes(
-                mark_overdue_as_gone(result, state, self._last_survey_at), state
-            ):
+            for change in build_installation_changes(mark_overdue_as_gone(result, state, self._last_survey_at), state):
                 if is_admitted(change, state):
                     yield change

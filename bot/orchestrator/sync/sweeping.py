@@ -46,12 +46,8 @@ def _find_maintained_items(state: State) -> set[IssueId]:
     maintained = {item for item, _ in state.own} | repo_settings.find_master_issues(state)
     maintained |= {link.source for link in state.links if link.relation in MIRRORED_RELATIONS}
     maintained.update(CLAIMS.of(state))
-    gated_repos = {
-        repo for repo in state.repositories if get_check_level(state, repo) is CheckLevel.GATE
-    }
+    gated_repos = {repo for repo in state.repositories if get_check_level(state, repo) is CheckLevel.GATE}
     # a required check must be on every pull request
     return maintained | {
-        item
-        for item, snapshot in state.items.items()
-        if snapshot.is_open_pull and item.repo in gated_repos
+        item for item, snapshot in state.items.items() if snapshot.is_open_pull and item.repo in gated_repos
     }

@@ -48,9 +48,7 @@ def find_cause(subject: str, history: HistoryReader) -> str | None:
     return None
 
 
-def find_decisions_about_item(
-    item: IssueId, history: HistoryReader
-) -> Iterator[tuple[str, Received | None, Decided]]:
+def find_decisions_about_item(item: IssueId, history: HistoryReader) -> Iterator[tuple[str, Received | None, Decided]]:
     """Yield the decisions that have a fact or an action about ``item``, each with its cause and its inbound."""
     for committed in history.read():
         if committed.entry.kind == _DECIDED_KIND:
@@ -73,9 +71,7 @@ def contains_item(value: Any, item: IssueId) -> bool:
             return False
 
 
-def did_decision_take_effect(
-    event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: HistoryReader
-) -> bool:
+def did_decision_take_effect(event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: HistoryReader) -> bool:
     """Return whether the decision in ``event`` had an effect.
 
     It had one if the state that it had read was unchanged, and its cause was not decided before.
@@ -84,9 +80,7 @@ def did_decision_take_effect(
     if sum(isinstance(other.payload, Decided) for other in cause_events) == 1:
         return True
     state_before = recover_state(history, Index(event.entry.index - 1))
-    return event.payload.cause in state_before.waiting and evolve.is_decision_current(
-        state_before, event.payload
-    )
+    return event.payload.cause in state_before.waiting and evolve.is_decision_current(state_before, event.payload)
 
 
 def find_term_leader(term: Term, history: HistoryReader) -> str | None:
@@ -95,17 +89,10 @@ def find_term_leader(term: Term, history: HistoryReader) -> str | None:
     This is a binary search, since terms never decrease along the log.
     """
     index_before_term = bisect_left(
-        range(history.get_head().index),
-        term,
-        key=lambda index: history.read_page(Index(index), 1)[0].entry.term,
+        range(history.get_head().index), term, key=lambda index: history.read_page(Index(index), 1)[0].entry.term
     )
-    first_entries = (
-        committed.entry for committed in history.read_page(Index(index_before_term), 8)
-    )
-    return next(
-        (entry.key for entry in first_entries if (entry.kind, entry.term) == (TERM_STARTED, term)),
-        None,
-    )
+    first_entries = (committed.entry for committed in history.read_page(Index(index_before_term), 8))
+    return next((entry.key for entry in first_entries if (entry.kind, entry.term) == (TERM_STARTED, term)), None)
 
 
 def _find_received_payload(cause: str, history: HistoryReader) -> Received | None:
@@ -122,6 +109,4 @@ def _decode_event(committed: CommittedEntry) -> CauseEvent:
 def _list_action_ids(committed: CommittedEntry) -> tuple[str, ...]:
     decided = codec.decode(committed.entry)
     assert isinstance(decided, Decided)
-    return tuple(
-        make_action_id(decided.cause, position) for position in range(len(decided.actions))
-    )
+    return tuple(make_action_id(decided.cause, position) for position in range(len(decided.actions)))

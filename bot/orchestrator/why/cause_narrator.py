@@ -5,11 +5,7 @@ from collections.abc import Iterator, Mapping
 from bot.frozen import dataclass
 from bot.log.history import HistoryReader
 from bot.orchestrator.say.log_text import format_timestamp
-from bot.orchestrator.why.cause_history import (
-    CauseEvent,
-    did_decision_take_effect,
-    find_term_leader,
-)
+from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, find_term_leader
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import make_action_id
 from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
@@ -47,9 +43,7 @@ class CauseNarrator:
     replay: bool = True
     """Whether to find out which of several decisions had an effect. Doing so reads the whole log."""
 
-    def describe_entries(
-        self, cause_events: tuple[CauseEvent, ...]
-    ) -> Iterator[tuple[Entry, Iterator[str]]]:
+    def describe_entries(self, cause_events: tuple[CauseEvent, ...]) -> Iterator[tuple[Entry, Iterator[str]]]:
         """Yield each log entry of one cause with the lines that describe it. The first line is a summary."""
         actions: dict[str, str] = {}
         for event in cause_events:
@@ -82,8 +76,7 @@ class CauseNarrator:
                 yield f"everything that GitHub sent before {format_timestamp(upto)} has arrived, or is noted as missed"
                 if lost is not None:
                     yield (
-                        f"but not what was lost since {format_timestamp(lost)}, "
-                        "so what changed since then is imported"
+                        f"but not what was lost since {format_timestamp(lost)}, so what changed since then is imported"
                     )
             case Decided():
                 yield from self._describe_decision(event, event.payload, cause_events)
@@ -94,9 +87,7 @@ class CauseNarrator:
             case RepeatedWriteChecked(_, action, term, twins):
                 yield f"checked again ({action}, {self._describe_term(term)}): {twins} late copies removed"
             case Failed(_, action, reason, retry_at, uncertain):
-                next_step = (
-                    f"tried again from {format_timestamp(retry_at)}" if retry_at else "given up"
-                )
+                next_step = f"tried again from {format_timestamp(retry_at)}" if retry_at else "given up"
                 doubt = "; it may show on GitHub all the same" if uncertain else ""
                 yield f"could not {actions.get(action, 'act')} ({action}): {reason}; {next_step}{doubt}"
             case Parked(_, reason):
@@ -109,9 +100,7 @@ class CauseNarrator:
                 yield "configuration files read"
                 for place, file in files:
                     repository = self.say.audience.state.repositories.get(place.repo)
-                    name = (
-                        str(repository.snapshot.name) if repository else "a repository that is gone"
-                    )
+                    name = str(repository.snapshot.name) if repository else "a repository that is gone"
                     if file is None:
                         summary = "gone"
                     else:
@@ -139,29 +128,20 @@ class CauseNarrator:
         describer = self.say
         policy = decided.policy[:12] or "none"
         yield f"decided by rules {decided.rules}, policy {policy}"
-        if (
-            not self.replay
-            and sum(isinstance(other.payload, Decided) for other in cause_events) > 1
-        ):
+        if not self.replay and sum(isinstance(other.payload, Decided) for other in cause_events) > 1:
             yield "at most one of the decisions here had an effect: `ecos why` says which"
         elif not did_decision_take_effect(event, cause_events, self.history):
             yield "no effect: something that it had read changed, or it was decided already"
         keys_read = ", ".join(
-            f"{describer.describe_state_key(dependency.key)} at {dependency.version}"
-            for dependency in decided.based_on
+            f"{describer.describe_state_key(dependency.key)} at {dependency.version}" for dependency in decided.based_on
         )
         yield f"based on: {keys_read}"
         yield from (
             f"GitHub said: {line}"
-            for line in describer.describe_observations(
-                decided.observed, _find_inbound(cause_events)
-            )
+            for line in describer.describe_observations(decided.observed, _find_inbound(cause_events))
         )
         yield from (f"found: {describer.describe_fact(fact)}" for fact in decided.facts)
-        yield from (
-            f"to do: {words} ({action})"
-            for action, words in self._describe_actions(decided).items()
-        )
+        yield from (f"to do: {words} ({action})" for action, words in self._describe_actions(decided).items())
         if not decided.facts and not decided.actions:
             yield "nothing followed"
 
@@ -177,10 +157,7 @@ class CauseNarrator:
         was_unneeded = done.already and not (done.refused and done.status)
         parts = [
             "it was so already" if was_unneeded else f"GitHub answered {done.status}",
-            *(
-                self.say.describe_write_result(detail)
-                for detail in done.details.get_all(WriteOutcomeDetail)
-            ),
+            *(self.say.describe_write_result(detail) for detail in done.details.get_all(WriteOutcomeDetail)),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",
             f"{done.twins_removed} late copies removed" if done.twins_removed else "",

@@ -3,12 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
-from bot.orchestrator.say.log_text import (
-    LogDescription,
-    LogFormatter,
-    format_provenance,
-    format_timestamp,
-)
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance, format_timestamp
 from bot.record.detail import CheckKept, WriteOutcomeDetail
 from bot.record.fact import (
     DELETED_TEXT_TIME,
@@ -31,18 +26,11 @@ from bot.record.fact import (
     TerminalCommandAnswered,
 )
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound, ItemPollDue
-from bot.record.link import (
-    LinkAddedByCommand,
-    LinkDeclinedByCommand,
-    LinkMentionConfirmed,
-    RetainedLinkDataRestored,
-)
+from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, LinkMentionConfirmed, RetainedLinkDataRestored
 from bot.registry import Registry, cache_until_registries_change
 
 
-def describe_record(
-    record: Fact | WriteOutcomeDetail | FeatureInbound, log_text: LogFormatter
-) -> str:
+def describe_record(record: Fact | WriteOutcomeDetail | FeatureInbound, log_text: LogFormatter) -> str:
     """Return the sentence that describes a fact, the result of a write, or an inbound of a feature."""
     return _index_describers_by_type()[type(record)](record, log_text)
 
@@ -67,9 +55,7 @@ def _describe_repository_observed(fact: RepositoryObserved, log_text: LogFormatt
 
 def _describe_body_seen(fact: ItemBodyTextSeen, log_text: LogFormatter) -> str:
     writer = "ecos" if fact.ours else "a person"
-    return (
-        f"{writer} wrote the body of {log_text.format_item(fact.item)}, {format_timestamp(fact.at)}"
-    )
+    return f"{writer} wrote the body of {log_text.format_item(fact.item)}, {format_timestamp(fact.at)}"
 
 
 def _describe_item_removed(fact: ItemRemoved, log_text: LogFormatter) -> str:
@@ -101,9 +87,7 @@ def _describe_reply_withheld(fact: ReplyWithheld, log_text: LogFormatter) -> str
 
 LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
     LogDescription(InstallationObserved, _describe_installation_observed),
-    LogDescription(
-        InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"
-    ),
+    LogDescription(InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"),
     LogDescription(RepositoryObserved, _describe_repository_observed),
     LogDescription(
         RepositoryAccessChanged,
@@ -123,13 +107,9 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
             f"on the dashboard, {form.by.login} chose `{' '.join(form.words)}` for {log_text.format_item(form.item)}"
         ),
     ),
+    LogDescription(ItemPollDue, lambda due, log_text: f"ecos asks GitHub about {log_text.format_item(due.item)} again"),
     LogDescription(
-        ItemPollDue,
-        lambda due, log_text: f"ecos asks GitHub about {log_text.format_item(due.item)} again",
-    ),
-    LogDescription(
-        RepositoryImportCompleted,
-        lambda fact, log_text: f"{log_text.format_repository(fact.repo)} is imported",
+        RepositoryImportCompleted, lambda fact, log_text: f"{log_text.format_repository(fact.repo)} is imported"
     ),
     LogDescription(
         ItemObserved,
@@ -139,9 +119,7 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
     ),
     LogDescription(
         PullHeadObserved,
-        lambda fact, log_text: (
-            f"the newest commit of {log_text.format_item(fact.item)} is {fact.commit[:7]}"
-        ),
+        lambda fact, log_text: f"the newest commit of {log_text.format_item(fact.item)} is {fact.commit[:7]}",
     ),
     LogDescription(CheckKept, lambda ended, _: f"check run {ended.run} on {ended.commit[:7]}"),
     LogDescription(ItemBodyTextSeen, _describe_body_seen),
@@ -155,24 +133,18 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
     ),
     LogDescription(
         LinkAddedByCommand,
-        lambda fact, log_text: (
-            f"{format_provenance(fact.provenance)} linked: {log_text.format_link(fact.link)}"
-        ),
+        lambda fact, log_text: f"{format_provenance(fact.provenance)} linked: {log_text.format_link(fact.link)}",
     ),
     LogDescription(
         LinkDeclinedByCommand,
-        lambda fact, log_text: (
-            f"{format_provenance(fact.provenance)} unlinked: {log_text.format_link(fact.link)}"
-        ),
+        lambda fact, log_text: f"{format_provenance(fact.provenance)} unlinked: {log_text.format_link(fact.link)}",
     ),
     LogDescription(LinkMentionConfirmed, _describe_link_vouched),
     LogDescription(
-        RetainedLinkDataRestored,
-        lambda fact, log_text: f"both ends are known again: {log_text.format_link(fact.link)}",
+        RetainedLinkDataRestored, lambda fact, log_text: f"both ends are known again: {log_text.format_link(fact.link)}"
     ),
     LogDescription(
-        CommandSetOrUndidSomething,
-        lambda fact, log_text: f"the command was written {format_timestamp(fact.at)}",
+        CommandSetOrUndidSomething, lambda fact, log_text: f"the command was written {format_timestamp(fact.at)}"
     ),
     LogDescription(
         CommandsHandled,

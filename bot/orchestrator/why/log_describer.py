@@ -7,9 +7,7 @@ from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source
 from bot.orchestrator.say.log_text import LogFormatter, format_permission, hide_ghost_login
 from bot.orchestrator.why.descriptions import describe_record
-from bot.record.action import (
-    Action,
-)
+from bot.record.action import Action
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.fact import Fact
 from bot.record.import_pages import PageListed
@@ -62,15 +60,8 @@ class LogDescriber(LogFormatter):
             case ItemWritten(_, item, imported=True):
                 return f"listed: {self.format_item(item.id)}"
             case PageListed(source, _, _, items, texts, relations, _, pulls):
-                counts = {
-                    "items": items,
-                    "texts": texts,
-                    "relations": relations,
-                    "pull requests": pulls,
-                }
-                summary = ", ".join(
-                    f"{name}: {len(parts)}" for name, parts in counts.items() if parts
-                )
+                counts = {"items": items, "texts": texts, "relations": relations, "pull requests": pulls}
+                summary = ", ".join(f"{name}: {len(parts)}" for name, parts in counts.items() if parts)
                 name = source.repository.name if source.repository else "a repository"
                 return f"listed in {name}: {summary or 'nothing new'}"
             case CommentWritten(source, item, comment, edited):
@@ -85,9 +76,7 @@ class LogDescriber(LogFormatter):
                 return f"{_get_sender_name(source)} deleted {self.format_item(item)}"
             case ItemTransferred(source, item, to):
                 destination = f" to {self.format_item(to.id)}" if to else ""
-                return (
-                    f"{_get_sender_name(source)} transferred {self.format_item(item)}{destination}"
-                )
+                return f"{_get_sender_name(source)} transferred {self.format_item(item)}{destination}"
             case RelationChanged(source, link, present):
                 verb = "made" if present else "took away"
                 return f"{_get_sender_name(source)} {verb} GitHub's own relation: {self.format_link(link)}"
@@ -102,11 +91,7 @@ class LogDescriber(LogFormatter):
                 suspension = ", suspended" if inbound.suspended else ""
                 return f"{sender}: installation of {account.login} {change.value}{suspension}, {repository_counts}"
             case (
-                ReviewDismissed()
-                | CheckRerunOrActionRequested()
-                | MergeGroupChanged()
-                | CommitsPushed()
-                | CiRunEnded()
+                ReviewDismissed() | CheckRerunOrActionRequested() | MergeGroupChanged() | CommitsPushed() | CiRunEnded()
             ):
                 return self._describe_code_event(inbound)
             case TerminalCommandSubmitted(operator, words):
@@ -125,12 +110,7 @@ class LogDescriber(LogFormatter):
                 assert_never(inbound)
 
     def _describe_code_event(
-        self,
-        inbound: ReviewDismissed
-        | CheckRerunOrActionRequested
-        | MergeGroupChanged
-        | CommitsPushed
-        | CiRunEnded,
+        self, inbound: ReviewDismissed | CheckRerunOrActionRequested | MergeGroupChanged | CommitsPushed | CiRunEnded
     ) -> str:
         """Describe an inbound about a review, a check, the merge queue, a push or a workflow run."""
         match inbound:
@@ -153,9 +133,7 @@ class LogDescriber(LogFormatter):
                     outcome = "failed" if run.failed else "passed"
                 return f"{run.kind}{name} {outcome} on {run.commit[:7]}"
 
-    def describe_observations(
-        self, observed: DecisionObservations, inbound: Inbound | None
-    ) -> list[str]:
+    def describe_observations(self, observed: DecisionObservations, inbound: Inbound | None) -> list[str]:
         """Return one line for each permission and item that GitHub was asked about, with GitHub's answer.
 
         The names of people are taken from ``inbound``.

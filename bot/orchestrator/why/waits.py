@@ -45,9 +45,7 @@ class Wait:
         return f"{counted}, since {_format_to_minute(self.since)}: {self.why}"
 
 
-def list_pending_work(
-    state: State, history: HistoryReader, report: Mapping[str, Any] | None
-) -> Iterator[Wait]:
+def list_pending_work(state: State, history: HistoryReader, report: Mapping[str, Any] | None) -> Iterator[Wait]:
     """Yield the pending work, grouped by kind and installation.
 
     ``report`` is the running bot's report, or None for a state in the past.
@@ -58,10 +56,7 @@ def list_pending_work(
 
 
 def _explain_wait(
-    group: InstallationBacklog,
-    state: State,
-    history: HistoryReader,
-    report: Mapping[str, Any] | None,
+    group: InstallationBacklog, state: State, history: HistoryReader, report: Mapping[str, Any] | None
 ) -> str:
     """Return the reason why a group of pending work is waiting."""
     if group.what is BacklogKind.PARKED:
@@ -75,10 +70,7 @@ def _explain_wait(
         return OFFLINE_REASON
     call_kinds = ("read", "write") if group.what is BacklogKind.UPDATES else ("read",)
     rate_limited_until = report.get("held", {})
-    until = max(
-        (rate_limited_until.get(f"{call_kind} {group.home}", 0) for call_kind in call_kinds),
-        default=0,
-    )
+    until = max((rate_limited_until.get(f"{call_kind} {group.home}", 0) for call_kind in call_kinds), default=0)
     if until:
         return f"GitHub's rate limit until {_format_to_minute(until)}"
     delays = report.get("delays", {})
@@ -90,19 +82,13 @@ def _explain_wait(
     return IN_PROGRESS_REASON
 
 
-def _find_failure_reason(
-    group: InstallationBacklog, state: State, history: HistoryReader
-) -> str | None:
+def _find_failure_reason(group: InstallationBacklog, state: State, history: HistoryReader) -> str | None:
     """Return why the oldest postponed action of ``group`` failed according to the log, or None if there is none."""
     for action in map(ActionId, group.works):
         pending = state.outbox[action]
         if pending.postponed and pending.retry_at is not None:
             for committed in reversed([*history.find_entries_by_key(pending.cause)]):
-                payload = (
-                    codec.decode(committed.entry)
-                    if committed.entry.index <= state.applied
-                    else None
-                )
+                payload = codec.decode(committed.entry) if committed.entry.index <= state.applied else None
                 if isinstance(payload, Failed) and payload.action == action:
                     return f"{payload.reason}; tried again at {_format_to_minute(pending.retry_at)}"
     return None

@@ -22,11 +22,7 @@ from bot.system.terminal import ALTERNATIVE_PROGRAM_NAME
 _CANCEL_GRACE_SECONDS = 3
 """How long an agent may take to end a cancelled turn. Some agents report their cost only at the end of a turn."""
 _SIGN_IN_REQUIRED_CODE = acp.RequestError.auth_required().code
-_KINDS_BY_STOP_REASON: dict[str, ExitKind] = {
-    "end_turn": "exited",
-    "max_tokens": "limit",
-    "max_turn_requests": "limit",
-}
+_KINDS_BY_STOP_REASON: dict[str, ExitKind] = {"end_turn": "exited", "max_tokens": "limit", "max_turn_requests": "limit"}
 
 
 class AcpSession:
@@ -60,22 +56,14 @@ class AcpSession:
             version = (await agent.initialize(acp.PROTOCOL_VERSION)).protocol_version
             if version != acp.PROTOCOL_VERSION:
                 return "crashed", f"it speaks ACP {version}, and ecos {acp.PROTOCOL_VERSION}"
-            created = await agent.new_session(
-                str(job.workspace), mcp_servers=[*_list_mcp_servers(job)]
-            )
+            created = await agent.new_session(str(job.workspace), mcp_servers=[*_list_mcp_servers(job)])
             session = created.session_id
-            turn = asyncio.create_task(
-                agent.prompt(session, [schema.TextContentBlock(text=prompt)])
-            )
+            turn = asyncio.create_task(agent.prompt(session, [schema.TextContentBlock(text=prompt)]))
             answer = await self._wait_for_turn(session, turn)
-            return _KINDS_BY_STOP_REASON.get(
-                answer.stop_reason, "crashed"
-            ), f"turn ended: {answer.stop_reason}"
+            return _KINDS_BY_STOP_REASON.get(answer.stop_reason, "crashed"), f"turn ended: {answer.stop_reason}"
         except acp.RequestError as error:
             message = f"{error} {error.data or ''}"
-            default_kind: ExitKind = (
-                "sign-in" if error.code == _SIGN_IN_REQUIRED_CODE else "crashed"
-            )
+            default_kind: ExitKind = "sign-in" if error.code == _SIGN_IN_REQUIRED_CODE else "crashed"
             return classify_error(message) or default_kind, message
         except ConnectionError:
             return None, "it closed its output before the turn ended"
@@ -84,9 +72,7 @@ class AcpSession:
         finally:
             await agent.close()
 
-    async def _wait_for_turn(
-        self, session: str, turn: "asyncio.Task[schema.PromptResponse]"
-    ) -> schema.PromptResponse:
+    async def _wait_for_turn(self, session: str, turn: "asyncio.Task[schema.PromptResponse]") -> schema.PromptResponse:
         """Return the agent's answer. If this call is cancelled, first give the agent a moment to end its turn."""
         try:
             await asyncio.wait([turn])

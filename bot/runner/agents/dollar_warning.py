@@ -7,12 +7,7 @@ def build_dollar_limit_warning(profile: AgentLaunchProfile) -> str | None:
     """Return the warning that a limit in dollars may not stop the agent of ``profile``, or None if such a
     limit works.
     """
-    settings = (
-        *profile.wrapper,
-        *profile.command,
-        *profile.arguments,
-        *profile.environment.values(),
-    )
+    settings = (*profile.wrapper, *profile.command, *profile.arguments, *profile.environment.values())
     agent_enforces_limit = any("{dollars}" in setting for setting in settings)
     reports_each_step = profile.output == "mini" and not profile.acp
     if agent_enforces_limit or reports_each_step:

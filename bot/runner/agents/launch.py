@@ -12,12 +12,7 @@ from pathlib import Path
 from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.runner.agents import environment
-from bot.runner.agents.profiles import (
-    PLACEHOLDER_PATTERN,
-    AgentLaunchProfile,
-    SharedPaths,
-    is_relative_program,
-)
+from bot.runner.agents.profiles import PLACEHOLDER_PATTERN, AgentLaunchProfile, SharedPaths, is_relative_program
 from bot.system.places import find_command, find_unsafe_batch_argument
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
@@ -62,17 +57,13 @@ def list_secret_values(
     They come from ``tokens``, from the runner's environment, and from the variables and command
     lines of the profile and its reviewer.
     """
-    profile_variables = {
-        name: runner_environment[name] for name in profile.variables if name in runner_environment
-    }
+    profile_variables = {name: runner_environment[name] for name in profile.variables if name in runner_environment}
     secret_values = [*tokens, *environment.read_credentials(runner_environment)]
     secret_values += extract_secrets_from_variables(profile_variables)
     secret_values += extract_secrets_from_variables(profile.environment)
     for previous_word, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
         is_option_value = re.fullmatch(r"--[\w-]+", previous_word) and not word.startswith("-")
-        secret_values += extract_secrets_from_variables(
-            {previous_word if is_option_value else "": word}
-        )
+        secret_values += extract_secrets_from_variables({previous_word if is_option_value else "": word})
     if profile.reviewer_profile:
         secret_values += list_secret_values(profile.reviewer_profile, runner_environment, ())
     return secret_values
@@ -119,9 +110,7 @@ class LaunchJob:
     def format_for_people(self, command: Command) -> str:
         """Return ``command`` as one line without secrets, and without the folders that lead to the workspace."""
         shortened = (
-            self.secrets.mask(word)
-            .replace(str(self.workspace), ".")
-            .replace(str(self.workspace.parent), "..")
+            self.secrets.mask(word).replace(str(self.workspace), ".").replace(str(self.workspace.parent), "..")
             for word in command
         )
         return shell_join([*shortened])
@@ -194,9 +183,7 @@ class LaunchJob:
         """
         words: list[str] = []
         for word in command:
-            repeated_values = (
-                [*self._build_portable_variables(agent=agent)] if "{variable}" in word else [""]
-            )
+            repeated_values = [*self._build_portable_variables(agent=agent)] if "{variable}" in word else [""]
             if "{sibling}" in word:
                 repeated_values = [str(path) for path in self.siblings]
             if "{dollars}" in word and self.dollars is None:
@@ -211,9 +198,7 @@ class LaunchJob:
         """Return ``command`` with the name of its program replaced by the program's path. Raises CannotStart."""
         name = "".join(command[:1])
         folders = os.get_exec_path(self.build_environment(agent=False))
-        program = find_command(
-            name, [str(self.workspace)] if is_relative_program(name) else folders
-        )
+        program = find_command(name, [str(self.workspace)] if is_relative_program(name) else folders)
         if program is None and is_relative_program(name):
             raise ProgramNotInWorkspace(f"the repository has no program {quote_for_error(name)}")
         if program is None:
@@ -243,14 +228,10 @@ class LaunchJob:
     def _build_portable_variables(self, *, agent: bool) -> dict[str, str]:
         """Build the environment variables that do not depend on this machine, and so make sense in a container too."""
         try:
-            passed_through = environment.select_named_variables(
-                self.profile.variables, self.environment
-            )
+            passed_through = environment.select_named_variables(self.profile.variables, self.environment)
         except Misconfigured as error:
             raise CannotStart(str(error)) from None
-        from_profile = {
-            name: self._expand_placeholders(text) for name, text in self.profile.environment.items()
-        }
+        from_profile = {name: self._expand_placeholders(text) for name, text in self.profile.environment.items()}
         return (
             environment.FIXED_VARIABLES
             | environment.build_git_variables(self.git_settings)
@@ -287,9 +268,7 @@ class LaunchJob:
         }
         home = self.environment.get("USERPROFILE") or self.environment.get("HOME", "~")
         prefix, rest = (home, word[1:]) if word.startswith(("~/", "~\\")) else ("", word)
-        return prefix + PLACEHOLDER_PATTERN.sub(
-            lambda match: str(values.get(match[1], match[0])), rest
-        )
+        return prefix + PLACEHOLDER_PATTERN.sub(lambda match: str(values.get(match[1], match[0])), rest)
 
     def _build_bubblewrap_arguments(self, shared_paths: SharedPaths) -> Iterator[str]:
         """Yield the words of the ``bwrap`` command that sandboxes a program.

@@ -18,16 +18,12 @@ MAX_LINE_CHARACTERS = 20_000
 TAIL_CHARACTERS = 6_000
 """The number of characters at the end of the log that are kept for the agent's next prompt."""
 _SOURCES_SUFFIX = ".sources"
-_CONTROL_CHARACTERS = re.compile(
-    r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]"
-)
+_CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
 def strip_control_characters(text: str) -> str:
     """Return ``text`` with Unix line ends, and without the escapes and control characters that a terminal obeys."""
-    return _CONTROL_CHARACTERS.sub(
-        "", strip_terminal_escapes(text).replace("\r\n", "\n").replace("\r", "\n")
-    )
+    return _CONTROL_CHARACTERS.sub("", strip_terminal_escapes(text).replace("\r\n", "\n").replace("\r", "\n"))
 
 
 def _get_rotated_path(path: Path) -> Path:
@@ -127,10 +123,7 @@ class LogReader:
         data = b""
         with ExitStack() as stack:
             files = []
-            for path in (
-                self._path,
-                _get_rotated_path(self._path),
-            ):  # so a rotation in between hides no file
+            for path in (self._path, _get_rotated_path(self._path)):  # so a rotation in between hides no file
                 with suppress(FileNotFoundError):
                     files.append(stack.enter_context(path.open("rb")))
             for file in reversed(files):

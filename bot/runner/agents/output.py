@@ -163,9 +163,7 @@ class JsonEventReader(OutputReader):
             return "\n".join(filter(None, (self.flush_partial_line(), text))) or None
         complete_text, _, self._words = (self._words + text).rpartition("\n")
         if not complete_text and len(self._words) > 2_000:
-            complete_text, _, self._words = self._words.rpartition(
-                " "
-            )  # half a key would not be masked
+            complete_text, _, self._words = self._words.rpartition(" ")  # half a key would not be masked
             # The log keeps less of a line than this.
             self._words = self._words[:_MAX_MESSAGE_CHARACTERS]
         return complete_text or None
@@ -225,9 +223,7 @@ class _GeminiReader(JsonEventReader):
     def _handle_event(self, event: dict[str, Any]) -> None:
         if event.get("type") == "result":
             failed = event.get("status") == "error"
-            self.end = (
-                (classify_error(str(event.get("error"))) or "crashed") if failed else "exited"
-            )
+            self.end = (classify_error(str(event.get("error"))) or "crashed") if failed else "exited"
         elif event.get("type") == "tool_use":
             self._begin_message()
         elif event.get("type") == "message" and event.get("role") == "assistant":
@@ -250,9 +246,7 @@ class AcpUpdateReader(JsonEventReader):
         tool_call_id = get_nested_value(event, "params", "update", "toolCallId")
         if tool_call_id is None:
             return texts
-        already_logged = (
-            self._logged_texts if tool_call_id == self._last_tool_call_id else frozenset()
-        )
+        already_logged = self._logged_texts if tool_call_id == self._last_tool_call_id else frozenset()
         self._last_tool_call_id = tool_call_id
         self._logged_texts = frozenset(texts) or already_logged
         return [text for text in dict.fromkeys(texts) if text and text not in already_logged]

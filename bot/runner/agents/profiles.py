@@ -13,13 +13,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from bot.config.document import (
-    ConfigMistake,
-    ConfigMistakes,
-    Entry,
-    find_number_read_as_comment,
-    read_document,
-)
+from bot.config.document import ConfigMistake, ConfigMistakes, Entry, find_number_read_as_comment, read_document
 from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, is_credential
@@ -183,9 +177,7 @@ class AgentLaunchProfile:
         matching_keys = [key for key in reversed([*self.repositories]) if fnmatchcase(name, key)]
         matching_keys.sort(key=lambda key: key != name)
         applicable_steps = [self.repositories[key] for key in matching_keys]
-        applicable_steps.append(
-            RepositorySteps(self.setup or None, self.test or None, link=self.link, pin=self.pin)
-        )
+        applicable_steps.append(RepositorySteps(self.setup or None, self.test or None, link=self.link, pin=self.pin))
         if name in self.accepted and all(steps.test is None for steps in applicable_steps):
             applicable_steps.append(self.accepted[name])
         return applicable_steps
@@ -201,25 +193,17 @@ def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
     return next(filter(Path.exists, candidates), candidates[0])
 
 
-def load_profiles(
-    file: Path | None, environment: Mapping[str, str]
-) -> dict[str, AgentLaunchProfile]:
+def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, AgentLaunchProfile]:
     """Load the shipped profiles and those of ``file``, which defaults to the user's file. Raises Misconfigured."""
     profiles = _read_profiles_file(_SHIPPED_PROFILES_FILE, {})
-    if (
-        file is None
-        and (default_file := locate_user_profiles(environment))
-        and default_file.exists()
-    ):
+    if file is None and (default_file := locate_user_profiles(environment)) and default_file.exists():
         file = default_file
     if file is not None:
         profiles = _read_profiles_file(file, profiles)
     profiles = _add_chosen_reviewer(profiles, environment)
     accepted = load_accepted_tests(environment)
     return {
-        name: replace(
-            profile, accepted=accepted, reviewer_profile=_resolve_reviewer(profile, profiles)
-        )
+        name: replace(profile, accepted=accepted, reviewer_profile=_resolve_reviewer(profile, profiles))
         for name, profile in profiles.items()
     }
 
@@ -251,11 +235,7 @@ def _resolve_reviewer(
         return reviewer
     # The reviewer runs the author's code, which must not get out of its wrapper that way.
     return replace(
-        reviewer,
-        wrapper=author.wrapper,
-        bubblewrap=author.bubblewrap,
-        cleanup=author.cleanup,
-        folder=author.folder,
+        reviewer, wrapper=author.wrapper, bubblewrap=author.bubblewrap, cleanup=author.cleanup, folder=author.folder
     )
 
 
@@ -280,15 +260,11 @@ def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
     return [profile.name for profile in profiles if not profile.is_shipped]
 
 
-def load_profile(
-    name: str, file: Path | None, environment: Mapping[str, str]
-) -> AgentLaunchProfile:
+def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> AgentLaunchProfile:
     """Load the profile called ``name``. Raises Misconfigured if there is none, or if a file has a mistake."""
     profiles = load_profiles(file, environment)
     if name not in profiles:
-        location = (
-            file or locate_user_profiles(environment) or "a file that you name with --profiles"
-        )
+        location = file or locate_user_profiles(environment) or "a file that you name with --profiles"
         raise Misconfigured(
             f"there is no profile {quote_for_error(name)}: "
             f"take one of {', '.join(sorted(profiles))}, or add it to {location}"
@@ -296,9 +272,7 @@ def load_profile(
     return profiles[name]
 
 
-def _read_profiles_file(
-    file: Path, shipped: Mapping[str, AgentLaunchProfile]
-) -> dict[str, AgentLaunchProfile]:
+def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -> dict[str, AgentLaunchProfile]:
     """Return the ``shipped`` profiles together with those of ``file``. All mistakes in the file are raised at once."""
     profiles = dict(shipped)
     mistakes = list[ConfigMistake]()
@@ -332,19 +306,14 @@ def _collect_mistake(mistakes: list[ConfigMistake]) -> Iterator[None]:
 
 
 def _parse_profile(
-    name: str,
-    entry: Entry,
-    earlier_profiles: Mapping[str, AgentLaunchProfile],
-    mistakes: list[ConfigMistake],
+    name: str, entry: Entry, earlier_profiles: Mapping[str, AgentLaunchProfile], mistakes: list[ConfigMistake]
 ) -> AgentLaunchProfile:
     """Parse one profile, on top of the earlier profile that it extends or whose name it has.
 
     A mistake in a single key is appended to ``mistakes``. A mistake in the profile as a whole is raised.
     """
     if name in _PARSERS_BY_KEY and not isinstance(entry.value, dict):
-        raise entry.build_key_mistake(
-            "put this below a profile's name, such as claude:, and indent it"
-        )
+        raise entry.build_key_mistake("put this below a profile's name, such as claude:, and indent it")
     if not AGENT_NAME_PATTERN.fullmatch(name):
         raise entry.build_key_mistake(
             "a profile's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
@@ -352,24 +321,18 @@ def _parse_profile(
         )
     settings = dict(entry.iter_mapping("{command: [my-agent, --yes]}"))
     earlier_mistake_count = len(mistakes)
-    parent_name = (
-        settings.pop("extends").parse_choice(earlier_profiles) if "extends" in settings else name
-    )
+    parent_name = settings.pop("extends").parse_choice(earlier_profiles) if "extends" in settings else name
     profile = replace(earlier_profiles.get(parent_name, AgentLaunchProfile(name)), name=name)
     for key, value in settings.items():
         with _collect_mistake(mistakes):
-            parsed_value = _PARSERS_BY_KEY[
-                _validate_key(key, value, (*_PARSERS_BY_KEY, "extends"))
-            ](value)
+            parsed_value = _PARSERS_BY_KEY[_validate_key(key, value, (*_PARSERS_BY_KEY, "extends"))](value)
             if key == "variables":
                 parsed_value = (*profile.variables, *parsed_value)
             elif isinstance(parsed_value, dict):
                 parsed_value = {**getattr(profile, key), **parsed_value}
             profile = replace(profile, **{key: parsed_value})
     if not profile.command and len(mistakes) == earlier_mistake_count:
-        raise entry.build_key_mistake(
-            "say what to start, such as command: [my-agent, --yes], or extends: claude"
-        )
+        raise entry.build_key_mistake("say what to start, such as command: [my-agent, --yes], or extends: claude")
     if profile.wrapper and profile.bubblewrap:
         raise entry.build_key_mistake("a profile has either wrapper or bubblewrap: remove one")
     return profile
@@ -379,11 +342,7 @@ def _validate_key(key: str, entry: Entry, valid_keys: tuple[str, ...]) -> str:
     """Return ``key`` if it is one of ``valid_keys``, and otherwise raise a Mistake with a hint."""
     if key not in valid_keys:
         close_matches = get_close_matches(key.lower(), valid_keys, 1)
-        hint = (
-            f"did you mean {close_matches[0]}?"
-            if close_matches
-            else f"known are {', '.join(valid_keys)}"
-        )
+        hint = f"did you mean {close_matches[0]}?" if close_matches else f"known are {', '.join(valid_keys)}"
         raise entry.build_key_mistake(f"unknown key; {hint}")
     return key
 
@@ -405,12 +364,8 @@ def _parse_argument(entry: Entry) -> str:
                 f"no text of an issue goes into a command: remove {{{name}}}, and read the prompt from "
                 "standard input or {prompt_file}"
             )
-        if name not in PLACEHOLDER_NAMES and (
-            close_matches := get_close_matches(name, PLACEHOLDER_NAMES, 1, 0.85)
-        ):
-            raise entry.build_mistake(
-                f"{{{name}}} is no placeholder; did you mean {{{close_matches[0]}}}?"
-            )
+        if name not in PLACEHOLDER_NAMES and (close_matches := get_close_matches(name, PLACEHOLDER_NAMES, 1, 0.85)):
+            raise entry.build_mistake(f"{{{name}}} is no placeholder; did you mean {{{close_matches[0]}}}?")
     return str(text)
 
 
@@ -449,12 +404,8 @@ def is_relative_program(program: str) -> bool:
 
 def _parse_commands(entry: Entry) -> tuple[Command, ...]:
     """Parse an entry that holds either one command or a list of commands."""
-    has_several = isinstance(entry.value, list) and any(
-        isinstance(element, list) for element in entry.value
-    )
-    return tuple(
-        filter(None, map(_parse_command, entry.iter_list("") if has_several else (entry,)))
-    )
+    has_several = isinstance(entry.value, list) and any(isinstance(element, list) for element in entry.value)
+    return tuple(filter(None, map(_parse_command, entry.iter_list("") if has_several else (entry,))))
 
 
 def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
@@ -462,15 +413,10 @@ def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
     steps_by_repository = {}
     for name, steps in entry.iter_mapping("acme/web: {test: [npm, test]}"):
         if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in steps_by_repository:
-            raise steps.build_key_mistake(
-                'name each repository once, with its owner, such as acme/web or "acme/web-*"'
-            )
+            raise steps.build_key_mistake('name each repository once, with its owner, such as acme/web or "acme/web-*"')
         settings = steps.iter_mapping("{test: [npm, test]}")
         steps_by_repository[name.casefold()] = RepositorySteps(
-            **{
-                key: _PARSERS_BY_KEY[_validate_key(key, value, _REPOSITORY_KEYS)](value)
-                for key, value in settings
-            }
+            **{key: _PARSERS_BY_KEY[_validate_key(key, value, _REPOSITORY_KEYS)](value) for key, value in settings}
         )
     return steps_by_repository
 
@@ -499,9 +445,7 @@ def _parse_limits(entry: Entry) -> dict[str, float]:
         pattern = r"[0-9]{1,6}(\.[0-9]{1,2})?" if is_money else "[0-9]{1,6}"
         if not re.fullmatch(pattern, text) or not float(text):
             example = "5 or 2.50" if is_money else "3"
-            raise value.build_mistake(
-                f"write a number above 0, such as {example}, or remove the line"
-            )
+            raise value.build_mistake(f"write a number above 0, such as {example}, or remove the line")
         if key == "slots" and int(text) > MAX_SLOTS:
             raise value.build_mistake(f"a runner has at most {MAX_SLOTS} slots")
         limits[key] = float(text) if is_money else int(text)
@@ -521,9 +465,7 @@ def _validate_variable_name(name: str, entry: Entry, value: str = "") -> str:
     if not re.fullmatch(r"[A-Za-z_][\w()]*", name, re.ASCII):
         raise entry.build_key_mistake("write only the variable's name, such as OPENAI_API_KEY")
     if is_credential(name, value):
-        raise entry.build_key_mistake(
-            f"an agent gets no credential for GitHub or ecos: remove {name}"
-        )
+        raise entry.build_key_mistake(f"an agent gets no credential for GitHub or ecos: remove {name}")
     return name
 
 
@@ -563,9 +505,7 @@ def _parse_path_pattern(entry: Entry) -> str:
     """Parse a pattern for paths as git writes them. A folder with a final slash stands for everything in it."""
     pattern = entry.parse_name().replace("\\", "/").removeprefix("./")
     if not pattern or re.match("~?/|[A-Za-z]:/", pattern) or ".." in pattern.split("/"):
-        raise entry.build_mistake(
-            "write a path from the repository's root, such as tests/keys/*.pem"
-        )
+        raise entry.build_mistake("write a path from the repository's root, such as tests/keys/*.pem")
     return f"{pattern}*" if pattern.endswith("/") else pattern
 
 

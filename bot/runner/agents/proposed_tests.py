@@ -31,15 +31,11 @@ def is_read_for_proposal(path: str) -> bool:
     return path in MAKEFILE_NAMES or is_manifest(path)
 
 
-def propose_tests(
-    files: ProjectFiles, has_program: Callable[[str], bool]
-) -> RepositorySteps | None:
+def propose_tests(files: ProjectFiles, has_program: Callable[[str], bool]) -> RepositorySteps | None:
     """Return the commands of the first toolchain that can test a repository with ``files``, or else ``make test``."""
     setup: tuple[Command, ...] = ()
     for toolchain in TOOLCHAINS:
-        if toolchain.is_used(files) and (
-            proposal := toolchain.propose_commands(files, has_program)
-        ):
+        if toolchain.is_used(files) and (proposal := toolchain.propose_commands(files, has_program)):
             # A proposal without tests, as for submodules, prepares the checkout for the next one.
             setup += proposal.setup
             if proposal.test:
@@ -80,29 +76,19 @@ def accept_tests(proposals: Mapping[str, RepositorySteps], environment: Mapping[
         raise Misconfigured("There is no home folder in which to save the test commands: set HOME")
     already_accepted = load_accepted_tests(environment)
     entries = [
-        _format_yaml_entry(name, steps)
-        for name, steps in proposals.items()
-        if name.casefold() not in already_accepted
+        _format_yaml_entry(name, steps) for name, steps in proposals.items() if name.casefold() not in already_accepted
     ]
     temporary_file = file.with_name(f"{file.name}.{os.getpid()}.new")
     try:
         file.parent.mkdir(parents=True, exist_ok=True)
         existing_lines = read_text(file).splitlines() if file.exists() else []
-        temporary_file.write_text(
-            "".join(f"{line}\n" for line in (*existing_lines, *entries)), "utf-8"
-        )
+        temporary_file.write_text("".join(f"{line}\n" for line in (*existing_lines, *entries)), "utf-8")
         replace_file(temporary_file, file)
     except OSError as error:
-        raise Misconfigured(
-            f"{file} cannot be written ({error.strerror}): fix this, and try again"
-        ) from None
+        raise Misconfigured(f"{file} cannot be written ({error.strerror}): fix this, and try again") from None
 
 
 def _format_yaml_entry(repository: str, steps: RepositorySteps) -> str:
     commands_by_key = {"setup": steps.setup, "test": steps.test}
-    mapping = {
-        key: [list(command) for command in commands]
-        for key, commands in commands_by_key.items()
-        if commands
-    }
+    mapping = {key: [list(command) for command in commands] for key, commands in commands_by_key.items() if commands}
     return f"{repository}: {yaml.safe_dump(mapping, default_flow_style=True, width=sys.maxsize).strip()}"

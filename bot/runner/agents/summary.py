@@ -59,9 +59,7 @@ class SummaryStore:
         """Return the summary of ``turn`` with the decisions of all agents that did its work."""
         if _read_file(self._turn_file) != str(turn):
             return AgentReport((), "")
-        return read_agent_report(
-            f"{_read_file(self._decisions_file)}\n\n{self.read_text(turn)}".strip()
-        )
+        return read_agent_report(f"{_read_file(self._decisions_file)}\n\n{self.read_text(turn)}".strip())
 
     def read_reason_for_changed_tests(self, turn: int) -> str:
         """Return why tests were changed in ``turn``, in the words of the last agent that has said so."""

@@ -116,9 +116,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     with os.fdopen(create_private_file(job.prompt_file), "wb") as file:
         file.write(prompt_bytes)
     profile = job.profile
-    reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(
-        job.agent_files_folder
-    )
+    reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(job.agent_files_folder)
     run = _SupervisedProgram(job, "the agent", job.build_agent_command(), reader, progress)
     run.max_silence_seconds = profile.silence
     progress.most_dollars = job.dollars
@@ -127,9 +125,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
         run.session = await asyncio.to_thread(_create_acp_session, run.process.write)
         ending = await run.run(lambda: run.run_acp_turn(prompt_bytes.decode()))
     else:
-        ending = await run.run(
-            lambda: run.wait_for_exit(prompt_bytes if job.reads_prompt_from_stdin else b"")
-        )
+        ending = await run.run(lambda: run.wait_for_exit(prompt_bytes if job.reads_prompt_from_stdin else b""))
     SummaryStore(job.folder).save_message(job.secrets.mask(reader.find_summary()))
     return ending
 
@@ -161,21 +157,13 @@ async def run_tests(job: LaunchJob) -> ProgramEnding:
         counting_command = ask_for_counts(command)
         ending = await run_commands(job, "the test command", (counting_command,), output)
         text = await asyncio.to_thread(output.read_text, job)
-        report = await asyncio.to_thread(
-            read_test_output, text, command, is_complete=output.is_complete
-        )
+        report = await asyncio.to_thread(read_test_output, text, command, is_complete=output.is_complete)
         if counting_command != command:
             text = await asyncio.to_thread(shorten_output, text, command)
-            ending = replace(
-                ending, command=command, output=text[-TAIL_CHARACTERS:] or ending.output
-            )
+            ending = replace(ending, command=command, output=text[-TAIL_CHARACTERS:] or ending.output)
         tail = (tail + text)[-TAIL_CHARACTERS:]
         reports.append(report)
-        if (
-            ending.kind == "crashed"
-            and ending.exit_code == _NO_TEST_EXIT_CODE
-            and report.had_no_test
-        ):
+        if ending.kind == "crashed" and ending.exit_code == _NO_TEST_EXIT_CODE and report.had_no_test:
             ending = replace(ending, kind="exited")
         if ending.kind != "exited":
             break
@@ -219,9 +207,7 @@ async def _run_cleanup_command(job: LaunchJob) -> None:
     """
     if job.profile.cleanup:
         progress = ProgramProgress(most_seconds=_CLEANUP_TIMEOUT_SECONDS)
-        run = _SupervisedProgram(
-            job, "the clean-up command", job.expand_command(job.profile.cleanup), None, progress
-        )
+        run = _SupervisedProgram(job, "the clean-up command", job.expand_command(job.profile.cleanup), None, progress)
         run.is_cleanup = True
         await run.run(run.wait_for_exit)
 
@@ -260,12 +246,7 @@ class _SupervisedProgram:
     suite_output: SuiteOutput | None = None
 
     def __init__(
-        self,
-        job: LaunchJob,
-        name: str,
-        command: Command,
-        reader: OutputReader | None,
-        progress: ProgramProgress,
+        self, job: LaunchJob, name: str, command: Command, reader: OutputReader | None, progress: ProgramProgress
     ) -> None:
         self._job = job
         self._name = name
@@ -344,9 +325,7 @@ class _SupervisedProgram:
                 await asyncio.wait([work], timeout=_POLL_SECONDS)
                 if (elapsed_seconds := time.monotonic() - poll_started_at) > _MACHINE_SLEEP_SECONDS:
                     self._started_at += elapsed_seconds
-                    self._last_alive_at = min(
-                        self._last_alive_at + elapsed_seconds, time.monotonic()
-                    )
+                    self._last_alive_at = min(self._last_alive_at + elapsed_seconds, time.monotonic())
                 for task in (*self._reader_tasks, work):
                     if task.done():
                         task.result()
@@ -369,11 +348,7 @@ class _SupervisedProgram:
                 if progress.most_seconds is not None and progress.seconds >= progress.most_seconds:
                     return "limit", f"was stopped after {_format_duration(progress.most_seconds)}"
                 spent_dollars = None if reported_end else progress.dollars
-                if (
-                    progress.most_dollars is not None
-                    and spent_dollars
-                    and spent_dollars >= progress.most_dollars
-                ):
+                if progress.most_dollars is not None and spent_dollars and spent_dollars >= progress.most_dollars:
                     return "limit", f"was stopped after it had spent ${spent_dollars:.2f}"
         except asyncio.CancelledError:
             # It is stopped from outside, so its silence so far was allowed.
@@ -419,9 +394,7 @@ class _SupervisedProgram:
         if not exit_code and not self.session:
             return "exited", _EXIT_DESCRIPTIONS["exited"]
         errors = "\n".join(self._last_error_lines)
-        is_wrapper_error = (
-            "bwrap: " in errors if profile.bubblewrap else exit_code in (125, 126, 127)
-        )
+        is_wrapper_error = "bwrap: " in errors if profile.bubblewrap else exit_code in (125, 126, 127)
         if profile.has_wrapper and is_wrapper_error and not (self._has_printed or self.is_cleanup):
             raise CannotStart(
                 f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "
@@ -435,9 +408,7 @@ class _SupervisedProgram:
             return "exited", _EXIT_DESCRIPTIONS["exited"]
         return "crashed", f"exited with code {exit_code}"
 
-    async def _read_stream(
-        self, stream: asyncio.StreamReader, handle_lines: Callable[[list[str], bool], None]
-    ) -> None:
+    async def _read_stream(self, stream: asyncio.StreamReader, handle_lines: Callable[[list[str], bool], None]) -> None:
         """Read ``stream`` to its end, and pass its lines to ``handle_lines``, with a flag that marks the last call.
 
         Any byte counts as a sign of life, even if its line never ends.

@@ -75,12 +75,7 @@ class AgentFailures:
         return self._read_history().outage
 
     async def blame_profile(
-        self,
-        attempt: FailedAttempt,
-        trial: TrialRunner | None,
-        *,
-        did_work: bool,
-        is_decisive: bool,
+        self, attempt: FailedAttempt, trial: TrialRunner | None, *, did_work: bool, is_decisive: bool
     ) -> list[int]:
         """Record a failed attempt, and return the tokens of the attempts that failed because of the profile.
 
@@ -93,9 +88,7 @@ class AgentFailures:
                 return []
             history.failed = [*history.failed, attempt][-MAX_ATTEMPTS_GIVEN_BACK:]
             similar_tokens = [past.token for past in history.list_similar_failures(attempt.failure)]
-            is_known_outage = history.outage and is_same_error(
-                history.outage.failure, attempt.failure
-            )
+            is_known_outage = history.outage and is_same_error(history.outage.failure, attempt.failure)
             if is_known_outage and (trial is None or history.excused < FAILURES_PER_TRIAL):
                 history.excused += 1
                 return similar_tokens
@@ -112,9 +105,7 @@ class AgentFailures:
             history.excused = 0
             return similar_tokens
 
-    async def record_success(
-        self, item: str, outage: FailedAttempt | None, trial: TrialRunner | None
-    ) -> None:
+    async def record_success(self, item: str, outage: FailedAttempt | None, trial: TrialRunner | None) -> None:
         """Record that the agent has finished work on ``item``, which clears the profile's recent failures.
 
         ``outage`` is the outage that was known when that agent started.

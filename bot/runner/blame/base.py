@@ -13,12 +13,7 @@ from bot.runner.parts import RunnerParts
 
 
 async def run_checks_on_base(
-    parts: RunnerParts,
-    base: BaseCommit,
-    log: Path,
-    *,
-    with_tests: bool,
-    siblings: Sequence[Sibling] | None = None,
+    parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool, siblings: Sequence[Sibling] | None = None
 ) -> CommandFailure | None:
     """Return the failure of :func:`run_suite_on_base`, or ``None`` if it passes."""
     run = await run_suite_on_base(parts, base, log, with_tests=with_tests, siblings=siblings)
@@ -26,12 +21,7 @@ async def run_checks_on_base(
 
 
 async def run_suite_on_base(
-    parts: RunnerParts,
-    base: BaseCommit,
-    log: Path,
-    *,
-    with_tests: bool,
-    siblings: Sequence[Sibling] | None = None,
+    parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool, siblings: Sequence[Sibling] | None = None
 ) -> SuiteRun:
     """Run the set-up on ``base``, and the tests if ``with_tests``.
 
@@ -53,12 +43,7 @@ async def gather_base_surroundings(
         fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
         siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
     return await gather_surroundings(
-        parts,
-        base.repository,
-        base.remote,
-        base.commit,
-        siblings,
-        with_stand_ins=base.with_stand_ins,
+        parts, base.repository, base.remote, base.commit, siblings, with_stand_ins=base.with_stand_ins
     )
 
 

@@ -83,9 +83,7 @@ class BaseBranchWatcher:
         if name not in self._reported_as_untried:
             self._reported_as_untried.add(name)
             detail = f"{name} still waits, since its base could not be tried: {error}"
-            self._parts.report(
-                RunnerEvent(event="notice", detail=self._parts.gather_secrets().mask(detail))
-            )
+            self._parts.report(RunnerEvent(event="notice", detail=self._parts.gather_secrets().mask(detail)))
 
     async def _retry_base_if_due(self, repository: runs.WaitingRepository) -> bool:
         """Test the repository's base if that is due, or if its commit or the profile is new. Return whether
@@ -124,9 +122,7 @@ class BaseBranchWatcher:
         clone = self._parts.workspaces.get_clone(base.remote)
         clone.make_folder()  # A person may have removed the clone meanwhile.
         refs = await clone.fetch(base.remote, base.branch)
-        branch = (
-            base.branch if ORIGIN_REF_PREFIX + base.branch in refs else base.remote.default_branch
-        )
+        branch = base.branch if ORIGIN_REF_PREFIX + base.branch in refs else base.remote.default_branch
         return replace(base, branch=branch, commit=refs[ORIGIN_REF_PREFIX + branch])
 
     async def _test_base_and_report(self, base: BaseCommit) -> bool:

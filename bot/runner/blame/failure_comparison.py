@@ -32,9 +32,7 @@ class FailureSignature:
     """The number of further lines that the program printed, and that a second run did not repeat."""
 
 
-def build_failure_signature(
-    ending: supervise.ProgramEnding, job: launch.LaunchJob
-) -> FailureSignature:
+def build_failure_signature(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> FailureSignature:
     """Normalize a failed program's output for comparison: remove the job's folders, and replace numbers and ids."""
     output = ending.output
     for folder in (job.workspace, *job.siblings, job.folder):
@@ -43,9 +41,7 @@ def build_failure_signature(
     return FailureSignature(ending.detail, tuple(filter(None, lines)))
 
 
-def build_agent_failure_signature(
-    ending: supervise.ProgramEnding, job: launch.LaunchJob
-) -> FailureSignature:
+def build_agent_failure_signature(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> FailureSignature:
     """Build the signature of an agent's failure from its last lines only, since the earlier ones are about its task."""
     if ending.kind == "silent":
         return FailureSignature(ending.detail, ())  # It has named no error.
@@ -88,6 +84,5 @@ def _resembles_last_line_of(failure: FailureSignature, other: FailureSignature) 
     """Return whether a line of ``failure`` has at least half of the words of the last line of ``other``."""
     words = set(other.lines[-1].split())
     return any(
-        len(words.intersection(line.split())) >= _MIN_SHARE_OF_COMMON_WORDS * len(words)
-        for line in failure.lines
+        len(words.intersection(line.split())) >= _MIN_SHARE_OF_COMMON_WORDS * len(words) for line in failure.lines
     )

@@ -35,9 +35,7 @@ class FailureJudge:
     Each method returns the attempt's result if the work is not to blame, and otherwise ``None``.
     """
 
-    def __init__(
-        self, parts: RunnerParts, job: RunnerJob, trial_progress: supervise.ProgramProgress
-    ) -> None:
+    def __init__(self, parts: RunnerParts, job: RunnerJob, trial_progress: supervise.ProgramProgress) -> None:
         self._parts = parts
         self._job = job
         self._log = parts.folder.get_issue_files(job.item).log
@@ -47,12 +45,7 @@ class FailureJudge:
         self._trial_progress = trial_progress
 
     async def judge_agent(
-        self,
-        job: launch.LaunchJob,
-        ending: supervise.ProgramEnding,
-        *,
-        did_work: bool,
-        is_decisive: bool,
+        self, job: launch.LaunchJob, ending: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
     ) -> AttemptResult | None:
         """Return a result that does not count against the issue if the agent failed because of its profile.
 
@@ -64,21 +57,15 @@ class FailureJudge:
             await self._failures.record_success(item, self._known_outage, trial)
             return None
         attempt = FailedAttempt(item, self._job.token, build_agent_failure_signature(ending, job))
-        tokens = await self._failures.blame_profile(
-            attempt, trial, did_work=did_work, is_decisive=is_decisive
-        )
+        tokens = await self._failures.blame_profile(attempt, trial, did_work=did_work, is_decisive=is_decisive)
         if not tokens:
             return None
-        detail = (
-            f"{ending.detail}, and does no better on a trivial task, so this uses up no attempt"
-        )
+        detail = f"{ending.detail}, and does no better on a trivial task, so this uses up no attempt"
         return AttemptResult(AgentAttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
     def _may_run_trial(self, job: launch.LaunchJob) -> bool:
         """Return whether ``job`` has time and money left for a trial, and this is not the day's last attempt."""
-        is_spent = any(
-            remainder is not None and remainder <= 0 for remainder in (job.minutes, job.dollars)
-        )
+        is_spent = any(remainder is not None and remainder <= 0 for remainder in (job.minutes, job.dollars))
         return not (is_spent or self._job.is_last_today)
 
     async def _run_trial(self, job: launch.LaunchJob, item: str) -> FailureSignature | None:
@@ -87,9 +74,7 @@ class FailureJudge:
         trial = replace(prepare_trial(job), variables={**job.variables, "ECOS_ITEM": item})
         return await run_trial(trial, self._parts.workspaces.git, self._trial_progress)
 
-    async def judge_set_up(
-        self, workspace: Workspace, failure: CommandFailure
-    ) -> AttemptResult | None:
+    async def judge_set_up(self, workspace: Workspace, failure: CommandFailure) -> AttemptResult | None:
         """Return a result that does not count against the issue if the failed set-up also fails on the base."""
         if self._job.despite_base:
             return None
@@ -122,12 +107,9 @@ class FailureJudge:
         on_base = build_failure_signature(base_failure.ending, base_failure.job)
         if not contains_base_failure(on_base, on_work):
             # The output may differ with each run, as a random path does. A second run shows which lines do.
-            second = await run_checks_on_base(
-                self._parts, base, self._log, with_tests=not failure.is_set_up
-            )
+            second = await run_checks_on_base(self._parts, base, self._log, with_tests=not failure.is_set_up)
             if not second or not contains_base_failure(
-                keep_stable_lines(on_base, build_failure_signature(second.ending, second.job)),
-                on_work,
+                keep_stable_lines(on_base, build_failure_signature(second.ending, second.job)), on_work
             ):
                 add_to_log(self._log, f"=== {base.branch} fails too, but in another way")
                 return None
@@ -137,11 +119,7 @@ class FailureJudge:
 
     def get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(
-            self._job.repository,
-            workspace.remote,
-            workspace.base,
-            workspace.base_commit,
-            workspace.issues,
+            self._job.repository, workspace.remote, workspace.base, workspace.base_commit, workspace.issues
         )
 
 
@@ -149,6 +127,4 @@ def _blame_repository(detail: str, base: BaseCommit, failure: CommandFailure) ->
     if not failure.is_set_up:
         return AttemptResult(AgentAttemptEnding.BASE_FAILED, detail, base=base)
     failed_command = describe_failed_command(failure)
-    return AttemptResult(
-        AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command
-    )
+    return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)

@@ -6,11 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.failure_comparison import (
-    FailureSignature,
-    build_agent_failure_signature,
-    is_same_error,
-)
+from bot.runner.blame.failure_comparison import FailureSignature, build_agent_failure_signature, is_same_error
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git
 from bot.system.files import remove_tree
@@ -47,9 +43,7 @@ def prepare_trial(job: launch.LaunchJob) -> launch.LaunchJob:
     return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=())
 
 
-async def run_trial(
-    job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress
-) -> FailureSignature | None:
+async def run_trial(job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress) -> FailureSignature | None:
     """Run the trivial task with a job from :func:`prepare_trial`, and return how the agent failed.
 
     The result is ``None`` if the agent changed anything, however it ended.
@@ -59,10 +53,7 @@ async def run_trial(
 
 
 async def does_trial_fail_alike(
-    job: launch.LaunchJob,
-    ending: supervise.ProgramEnding,
-    git: Git,
-    progress: supervise.ProgramProgress,
+    job: launch.LaunchJob, ending: supervise.ProgramEnding, git: Git, progress: supervise.ProgramProgress
 ) -> bool:
     """Return whether the trivial task fails like ``ending``. The agent has then not reached its model."""
     failure = await run_trial(prepare_trial(job), git, progress)
@@ -84,9 +75,7 @@ async def _create_scratch_repository(job: launch.LaunchJob, git: Git) -> None:
     for folder in (job.folder.parent, job.folder, job.workspace):
         make_private_folder(folder)
     (job.workspace / _README).write_bytes(_README_TEXT)
-    scratch_git = git.in_folder(
-        job.workspace, GIT_CONFIG_GLOBAL=NULL_DEVICE, GIT_CONFIG_NOSYSTEM="1"
-    )
+    scratch_git = git.in_folder(job.workspace, GIT_CONFIG_GLOBAL=NULL_DEVICE, GIT_CONFIG_NOSYSTEM="1")
     await scratch_git("init", "--quiet", "--template=", "--initial-branch=main")
     for key, value in _AUTHOR_SETTINGS.items():
         await scratch_git("config", key, value)

@@ -86,9 +86,7 @@ class EarlierTestsChecker:
             return EarlierTestsCheck(EarlierTestsOutcome.CANNOT_TELL)
         return None
 
-    async def _confirm_failure(
-        self, first: EarlierTestsCheck, before: str, earlier_commit: str
-    ) -> EarlierTestsCheck:
+    async def _confirm_failure(self, first: EarlierTestsCheck, before: str, earlier_commit: str) -> EarlierTestsCheck:
         """Run the tests of ``earlier_commit`` again. Only a failure that is new and that happens twice counts."""
         second = _describe_run(await self.run_suite(earlier_commit))
         if has_passed(second):

@@ -17,9 +17,7 @@ MAX_READ_BYTES = 2_000_000
 _SCRATCH_AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
 
 
-async def read_earlier_suite(
-    git: Git, before: str, commit: str, commands: Sequence[Command]
-) -> EarlierSuite:
+async def read_earlier_suite(git: Git, before: str, commit: str, commands: Sequence[Command]) -> EarlierSuite:
     """Read what ``commit`` has changed about the tests that ``commands`` ran in ``before``. Raises Outage."""
     old_entries = await read_entries(git, before)
     new_entries = await read_entries(git, commit)
@@ -66,9 +64,7 @@ async def replace_entries(git: Git, commit: str, entries: Mapping[str, TreeEntry
     return (await git.with_settings(_SCRATCH_AUTHOR)("commit-tree", *options, tree)).strip()
 
 
-async def _read_contents(
-    git: Git, entries: Mapping[str, TreeEntry], paths: Collection[str]
-) -> dict[str, bytes]:
+async def _read_contents(git: Git, entries: Mapping[str, TreeEntry], paths: Collection[str]) -> dict[str, bytes]:
     """Read ``paths``. One that is absent or huge is empty."""
     ids = {path: entries[path].object_id for path in paths if path in entries}
     sizes = await read_blob_sizes(git, ids.values())

@@ -57,9 +57,7 @@ class WorkChecker:
         starts = await self._starts.find_starts(self._commit)
         if dropped_issue := self._job.issue_to_revert:
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
-        checks = [
-            await self._checker.check(start, self._commit, self._own_report) for start in starts
-        ]
+        checks = [await self._checker.check(start, self._commit, self._own_report) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
         if (self._job.turn or self._job.joint) and has_passed(check):
@@ -100,16 +98,12 @@ class WorkChecker:
         counts = get_counts(run.report) if run and run.is_complete else None
         return counts or check.before
 
-    async def _credit_restoration(
-        self, check: EarlierTestsCheck, weakening: str
-    ) -> EarlierTestsCheck:
+    async def _credit_restoration(self, check: EarlierTestsCheck, weakening: str) -> EarlierTestsCheck:
         """Add the commit ``weakening`` to those that ``check`` has restored, if the tests from before it pass again."""
         starts = await self._starts.find_starts(weakening)
         for start in starts:
             before = await self._starts.add_base(start)
-            restoration = await self._single_run_checker.check(
-                before, self._commit, self._own_report
-            )
+            restoration = await self._single_run_checker.check(before, self._commit, self._own_report)
             if not has_passed(restoration):
                 return check
         check = replace(check, restored_commits=(*check.restored_commits, weakening))
@@ -124,11 +118,7 @@ def _find_new_failure(now: EarlierTestsCheck, then: EarlierTestsCheck) -> Earlie
     """Return ``now`` with only the tests that did not fail ``then``, or ``None`` if no failure is known to be new."""
     names = tuple(name for name in now.failed_tests if name not in then.failed_tests)
     is_new = has_passed(then) or bool(names and then.failed_tests)
-    return (
-        replace(now, failed_tests=names)
-        if is_new and now.outcome is EarlierTestsOutcome.FAIL
-        else None
-    )
+    return replace(now, failed_tests=names) if is_new and now.outcome is EarlierTestsOutcome.FAIL else None
 
 
 def _rank_doubt(check: EarlierTestsCheck) -> tuple[bool, bool, bool]:
@@ -136,9 +126,7 @@ def _rank_doubt(check: EarlierTestsCheck) -> tuple[bool, bool, bool]:
     return has_failed, not has_passed(check), bool(check.changed_files)
 
 
-def _excuse_weakened_tests(
-    check: EarlierTestsCheck, undone: EarlierTestsCheck
-) -> EarlierTestsCheck:
+def _excuse_weakened_tests(check: EarlierTestsCheck, undone: EarlierTestsCheck) -> EarlierTestsCheck:
     """Remove from a repair's ``check`` the failures of those tests whose weakening it has ``undone``.
 
     Their weakened versions expect the wrong behaviour. If the output names no tests, the files decide.

@@ -18,9 +18,7 @@ _USER_SETTINGS_PATTERN = (
 )
 """Matches the keys that are read from the user's git configuration."""
 _FALSE_VALUES = ("false", "no", "off", "0", "")
-_NONINTERACTIVE_GPG_SCRIPT = (
-    b'#!/bin/sh\nexec "$ECOS_GPG" --batch --no-tty --pinentry-mode error "$@"\n'
-)
+_NONINTERACTIVE_GPG_SCRIPT = b'#!/bin/sh\nexec "$ECOS_GPG" --batch --no-tty --pinentry-mode error "$@"\n'
 """A script that runs gpg so that it never asks for a passphrase.
 
 Git cannot pass options to gpg by itself. Git for Windows runs such a script too.
@@ -47,24 +45,16 @@ class UserCommitMaker:
         ``core.autocrlf`` is adjusted so that the workspace's files keep the line ends of the repository.
         """
         settings = await self._read_user_settings()
-        copied_settings = {
-            key: settings[key]
-            for key in (*_DEFAULT_IDENTITY, "core.excludesfile")
-            if key in settings
-        }
+        copied_settings = {key: settings[key] for key in (*_DEFAULT_IDENTITY, "core.excludesfile") if key in settings}
         converts_line_ends = settings.get("core.autocrlf", "").lower() not in _FALSE_VALUES
         return copied_settings | {"core.autocrlf": "input" if converts_line_ends else "false"}
 
     async def _read_user_settings(self) -> dict[str, str]:
         if self._settings is None:
-            output = await self._git(
-                "config", "-z", "--get-regexp", _USER_SETTINGS_PATTERN, ok=(0, 1)
-            )
+            output = await self._git("config", "-z", "--get-regexp", _USER_SETTINGS_PATTERN, ok=(0, 1))
             rows = (row.partition("\n") for row in output.split("\0") if row)
             configured = {key: value if has_value else "true" for key, has_value, value in rows}
-            self._settings = _DEFAULT_IDENTITY | {
-                key: value for key, value in configured.items() if value
-            }
+            self._settings = _DEFAULT_IDENTITY | {key: value for key, value in configured.items() if value}
         return self._settings
 
     async def create_commit(self, tree: str, parents: Sequence[str], message: str) -> str:
@@ -83,23 +73,17 @@ class UserCommitMaker:
         try:
             async with asyncio.timeout(SIGNING_TIMEOUT_SECONDS):
                 noninteractive_git = self._disable_passphrase_prompts(git, settings)
-                return (
-                    await noninteractive_git("commit-tree", "-S", *arguments, stdin=message)
-                ).strip()
+                return (await noninteractive_git("commit-tree", "-S", *arguments, stdin=message)).strip()
         except (GitFailed, TimeoutError) as error:
             reason = str(error) or f"no answer within {SIGNING_TIMEOUT_SECONDS} s"
-            raise SigningFailed(
-                f"git cannot sign the commit without asking you ({reason}). Unlock your key"
-            ) from None
+            raise SigningFailed(f"git cannot sign the commit without asking you ({reason}). Unlock your key") from None
 
     def _disable_passphrase_prompts(self, git: Git, settings: dict[str, str]) -> Git:
         """Return a ``git`` whose signing fails instead of asking for a passphrase."""
         script = self._clone.parent / "quiet-gpg"
         write_script(script, _NONINTERACTIVE_GPG_SCRIPT)
         program = settings.get("gpg.openpgp.program") or settings.get("gpg.program", "gpg")
-        git = git.in_folder(
-            self._clone.parent, ECOS_GPG=program, SSH_ASKPASS="false", SSH_ASKPASS_REQUIRE="force"
-        )
+        git = git.in_folder(self._clone.parent, ECOS_GPG=program, SSH_ASKPASS="false", SSH_ASKPASS_REQUIRE="force")
         if Path(program).stem.lower() not in ("gpg", "gpg2"):
             return git  # Another program may not know these options.
         return git.with_settings({"gpg.openpgp.program": script.as_posix()})

@@ -58,27 +58,19 @@ async def check_not_rejected(pulls: PullRequestClient, ref: IssueRef, joint_bran
 
 def list_earlier_branches(refs: Iterable[str], number: int) -> list[str]:
     """List the branches that runners made for an issue, under any title. Those on GitHub come before local ones."""
-    branch_pattern = re.compile(
-        f"(?:refs/heads/|{ORIGIN_REF_PREFIX})({BRANCH_PREFIX}{number}(?:-[a-z0-9-]+)?)"
-    )
+    branch_pattern = re.compile(f"(?:refs/heads/|{ORIGIN_REF_PREFIX})({BRANCH_PREFIX}{number}(?:-[a-z0-9-]+)?)")
     matches = map(branch_pattern.fullmatch, sorted(refs, reverse=True))
     return [match[1] for match in matches if match]
 
 
 async def choose_branch(
-    pulls: PullRequestClient,
-    ref: IssueRef,
-    remote: RemoteRepository,
-    earlier_branches: Iterable[str],
-    name: str,
+    pulls: PullRequestClient, ref: IssueRef, remote: RemoteRepository, earlier_branches: Iterable[str], name: str
 ) -> tuple[str, str]:
     """Return the first branch whose pull request has not ended, together with its base branch.
 
     The candidates are ``earlier_branches``, then ``name``, then ``name-2``, ``name-3`` and so on.
     """
-    candidates = chain(
-        dict.fromkeys((*earlier_branches, name)), (f"{name}-{suffix}" for suffix in count(2))
-    )
+    candidates = chain(dict.fromkeys((*earlier_branches, name)), (f"{name}-{suffix}" for suffix in count(2)))
     while True:
         branch = next(candidates)
         if base := await find_base_branch(pulls, ref, remote, branch):

@@ -13,11 +13,7 @@ from bot.runner.git.program import Git, sanitize_message
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import SERVED_ADDRESS_PATTERN
 from bot.runner.git.sibling_paths import find_named_siblings, is_dependency_file
-from bot.text.credential_files import (
-    is_credential_file_name,
-    is_example_file_name,
-    starts_with_private_key_header,
-)
+from bot.text.credential_files import is_credential_file_name, is_example_file_name, starts_with_private_key_header
 from bot.text.secrets import SecretScanner
 
 MEBIBYTE = 2**20
@@ -44,9 +40,7 @@ class PathProblem(Enum):
     NESTED = "is a git repository of its own: delete its .git, or the folder"
     LFS = "belongs in Git LFS, whose files cannot be pushed: undo its change"
     SIBLING_PATH = "has a path to a sibling, which no other checkout has: undo that, since ecos links siblings itself"
-    SERVED_ADDRESS = (
-        "has the address of the runner's copy of a repository: write its address on GitHub"
-    )
+    SERVED_ADDRESS = "has the address of the runner's copy of a repository: write its address on GitHub"
 
 
 Findings = Mapping[str, PathProblem]
@@ -65,10 +59,7 @@ class PublishRules:
 
     def is_allowed(self, path: str) -> bool:
         """Return whether ``path`` matches one of the ``allowed`` patterns, or lies in an allowed folder."""
-        return any(
-            fnmatchcase(path, pattern) or path.startswith(f"{pattern.rstrip('/')}/")
-            for pattern in self.allowed
-        )
+        return any(fnmatchcase(path, pattern) or path.startswith(f"{pattern.rstrip('/')}/") for pattern in self.allowed)
 
 
 def is_workflow_file(path: str) -> bool:
@@ -77,10 +68,7 @@ def is_workflow_file(path: str) -> bool:
 
 
 async def check_changes(
-    git: Git,
-    diffs_by_parent: Mapping[str, Mapping[str, FileChange]],
-    workspace_findings: Findings,
-    rules: PublishRules,
+    git: Git, diffs_by_parent: Mapping[str, Mapping[str, FileChange]], workspace_findings: Findings, rules: PublishRules
 ) -> Findings:
     """Return the problems that forbid publishing a tree. Content that GitHub already has is no problem.
 
@@ -102,9 +90,7 @@ async def check_changes(
     for versions in changed_files:
         if problem := _check_name_and_size(versions, sizes, rules):
             findings[versions[0].path] = problem
-        elif (
-            versions[0].new_id not in ids_on_github
-        ):  # A file that was only moved shows nothing new.
+        elif versions[0].new_id not in ids_on_github:  # A file that was only moved shows nothing new.
             files_to_read.append(versions)
     for batch in _split_into_batches(files_to_read, sizes):
         contents = await read_blob_contents(git, _collect_object_ids(batch) & sizes.keys())
@@ -112,9 +98,7 @@ async def check_changes(
     return findings
 
 
-async def _exempt_known_siblings(
-    git: Git, parents: Iterable[str], rules: PublishRules
-) -> PublishRules:
+async def _exempt_known_siblings(git: Git, parents: Iterable[str], rules: PublishRules) -> PublishRules:
     """Return ``rules`` without the siblings to which a manifest on GitHub has a path already."""
     siblings = set(rules.siblings)
     for parent in parents:
@@ -126,10 +110,7 @@ async def _exempt_known_siblings(
 
 def describe_findings(findings: Findings, secrets: SecretScanner) -> str:
     """Format ``findings`` as one line for the agent, with secrets masked in the paths."""
-    lines = [
-        f"{sanitize_message(secrets.mask(path))} {problem.value}"
-        for path, problem in findings.items()
-    ]
+    lines = [f"{sanitize_message(secrets.mask(path))} {problem.value}" for path, problem in findings.items()]
     if len(lines) > MAX_FINDINGS_PER_MESSAGE:
         lines[MAX_FINDINGS_PER_MESSAGE:] = [f"and {len(lines) - MAX_FINDINGS_PER_MESSAGE} more"]
     return "; ".join(lines)
@@ -191,22 +172,17 @@ def _check_contents(
         path = versions[0].path
         text = _decode_content(contents[versions[0].new_id])
         earlier_texts = [_decode_content(contents.get(change.old_id, b"")) for change in versions]
-        find_secrets = (
-            rules.secrets.find_known_secret_values if rules.is_allowed(path) else rules.secrets.find
-        )
+        find_secrets = rules.secrets.find_known_secret_values if rules.is_allowed(path) else rules.secrets.find
         secrets = find_secrets(text)
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
         if secrets and secrets.difference(*map(find_secrets, earlier_texts)):
             findings[path] = PathProblem.SECRET
         elif (
-            starts_with_private_key_header(text)
-            and not any(earlier_texts)
-            and not _is_example_or_allowed(path, rules)
+            starts_with_private_key_header(text) and not any(earlier_texts) and not _is_example_or_allowed(path, rules)
         ):
             findings[path] = PathProblem.PRIVATE_FILE
         elif marker_count and all(
-            marker_count > len(_CONFLICT_MARKER_PATTERN.findall(earlier_text))
-            for earlier_text in earlier_texts
+            marker_count > len(_CONFLICT_MARKER_PATTERN.findall(earlier_text)) for earlier_text in earlier_texts
         ):
             findings[path] = PathProblem.MARKERS
         elif problem := _check_local_paths(path, text, earlier_texts, rules):
@@ -214,9 +190,7 @@ def _check_contents(
     return findings
 
 
-def _check_local_paths(
-    path: str, text: str, earlier_texts: Sequence[str], rules: PublishRules
-) -> PathProblem | None:
+def _check_local_paths(path: str, text: str, earlier_texts: Sequence[str], rules: PublishRules) -> PathProblem | None:
     """Return the problem of a file that has come to depend on a folder which only this machine has."""
     had_address = any(map(SERVED_ADDRESS_PATTERN.search, earlier_texts))
     if SERVED_ADDRESS_PATTERN.search(text) and not had_address:

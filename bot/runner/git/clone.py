@@ -25,12 +25,9 @@ BRANCH_PREFIX = "ecos/"
 """The prefix of the branches that the runner names."""
 ORIGIN_REF_PREFIX = "refs/remotes/origin/"
 """The prefix of the refs that mirror GitHub's branches."""
-_PULL_TEMPLATE_PATTERN = re.compile(
-    r"(?:\.github/|docs/)?pull_request_template(?:\.md|\.txt)?", re.IGNORECASE
-)
+_PULL_TEMPLATE_PATTERN = re.compile(r"(?:\.github/|docs/)?pull_request_template(?:\.md|\.txt)?", re.IGNORECASE)
 _CONTENT_REJECTION_PATTERN = re.compile(
-    r"\bGH00[1289]\b|push protection|contain secrets|file (?:path|size|extension)|too large",
-    re.IGNORECASE,
+    r"\bGH00[1289]\b|push protection|contain secrets|file (?:path|size|extension)|too large", re.IGNORECASE
 )
 """Matches those of GitHub's reasons for rejecting a push that an agent can fix by changing files.
 
@@ -79,12 +76,8 @@ class PushRejected(GitFailed):
 
     def describe_reason(self, secrets: SecretScanner) -> str:
         """Return GitHub's own explanation of the rejection as one line, with ``secrets`` masked."""
-        lines = (
-            line for line in secrets.mask(self.errors).splitlines() if line.startswith("remote:")
-        )
-        words = filter(
-            None, (sanitize_message(line.removeprefix("remote:")).strip("—- ") for line in lines)
-        )
+        lines = (line for line in secrets.mask(self.errors).splitlines() if line.startswith("remote:"))
+        words = filter(None, (sanitize_message(line.removeprefix("remote:")).strip("—- ") for line in lines))
         return " ".join(words)[:_MAX_REASON_CHARACTERS]
 
 
@@ -136,9 +129,7 @@ class BareClone:
             await asyncio.sleep(seconds)
         return await remote_git(*arguments)
 
-    async def fetch(
-        self, remote: RemoteRepository, branch: str = BRANCH_PREFIX, base: str = ""
-    ) -> dict[str, str]:
+    async def fetch(self, remote: RemoteRepository, branch: str = BRANCH_PREFIX, base: str = "") -> dict[str, str]:
         """Fetch from GitHub, and return the commit of each ref of the clone.
 
         The default branch, the runner's branches, ``branch`` and ``base`` are fetched. Slots that wait
@@ -171,9 +162,7 @@ class BareClone:
         if not self.path.exists():
             async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
                 await self._create_if_missing(git)
-        branches_by_ref = {
-            f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name
-        }
+        branches_by_ref = {f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name}
         output = await self._read_remote(
             self.unbound_git, remote, "ls-remote", "--", remote.clone_url, *branches_by_ref
         )
@@ -194,9 +183,7 @@ class BareClone:
             self._remove_stale_locks("*.lock", "refs/**/*.lock")
             refspecs = ("+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*")
             options = ("--quiet", "--prune", "--no-write-fetch-head")
-            await self._read_remote(
-                git, remote, "fetch", *options, "--", remote.clone_url, *refspecs
-            )
+            await self._read_remote(git, remote, "fetch", *options, "--", remote.clone_url, *refspecs)
             return await self.read_refs()
 
     async def list_remote_tags(self, remote: RemoteRepository) -> dict[str, str]:
@@ -221,15 +208,11 @@ class BareClone:
         refspecs = (f"+refs/heads/{name}:{ORIGIN_REF_PREFIX}{name}" for name in branch_patterns)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
         try:
-            await self._read_remote(
-                git, remote, "fetch", *options, "--", remote.clone_url, *refspecs
-            )
+            await self._read_remote(git, remote, "fetch", *options, "--", remote.clone_url, *refspecs)
         except GitFailed as failure:
             if "couldn't find remote ref" not in str(failure):
                 raise
-            raise GitFailed(
-                f"its repository has no branch {remote.default_branch}: push a first commit"
-            ) from None
+            raise GitFailed(f"its repository has no branch {remote.default_branch}: push a first commit") from None
         return await self.read_refs()
 
     async def read_refs(self) -> dict[str, str]:
@@ -261,9 +244,7 @@ class BareClone:
         """Fetch ``commit`` from another clone, without giving it a ref here."""
         async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
             # Older protocols give out only the commits that have a ref.
-            await self._fetch_locally(
-                git.with_settings({"protocol.version": "2"}), source.path, commit
-            )
+            await self._fetch_locally(git.with_settings({"protocol.version": "2"}), source.path, commit)
 
     async def _fetch_from_tree(self, git: Git, tree: Path, *refspecs: str) -> None:
         await self._fetch_locally(git, tree / ".git", *refspecs)
@@ -303,9 +284,7 @@ class BareClone:
             return True
         if record.joint_branch:  # Another issue's push may have won, or the round has ended.
             return False
-        git = self._bind_with_credentials(self.unbound_git, record.remote).with_settings(
-            {"protocol.version": "2"}
-        )
+        git = self._bind_with_credentials(self.unbound_git, record.remote).with_settings({"protocol.version": "2"})
         options = ("--negotiate-only", f"--negotiation-tip={record.sent}")
         try:
             common_commits = await git("fetch", *options, "--", record.remote.clone_url)
@@ -346,15 +325,9 @@ class BareClone:
         lease_option = f"--force-with-lease={ref}:{record.pushed}"
         target = (record.remote.clone_url, f"{commit}:{ref}")
         try:
-            await self._bind_with_credentials(git, record.remote)(
-                "push", "--porcelain", lease_option, "--", *target
-            )
+            await self._bind_with_credentials(git, record.remote)("push", "--porcelain", lease_option, "--", *target)
         except GitFailed as failure:
-            reasons = [
-                line.split("\t")[-1] for line in failure.output.split("\n") if "rejected]" in line
-            ]
+            reasons = [line.split("\t")[-1] for line in failure.output.split("\n") if "rejected]" in line]
             if not reasons:
                 raise
-            raise PushRejected(
-                sanitize_message(f"{failure} {reasons[0]}"), failure.output, failure.errors
-            ) from None
+            raise PushRejected(sanitize_message(f"{failure} {reasons[0]}"), failure.output, failure.errors) from None

@@ -4,12 +4,7 @@ from collections.abc import Collection
 
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord
-from bot.text.issue_commits import (
-    ISSUE_TRAILER,
-    WHOLE_REPAIR_LINE,
-    BranchCommit,
-    find_issue_commits,
-)
+from bot.text.issue_commits import ISSUE_TRAILER, WHOLE_REPAIR_LINE, BranchCommit, find_issue_commits
 
 
 def add_issue_trailer(message: str, issue: int, *, repairs_whole_pull: bool = False) -> str:

@@ -46,9 +46,7 @@ def find_litter(new_files: Iterable[str]) -> dict[str, str]:
     """
     paths = [*new_files]
     parts = (path.rpartition("/") for path in paths)
-    marked_folders = [
-        f"{folder}/" for folder, _, name in parts if folder and name in _LITTER_FOLDER_MARKERS
-    ]
+    marked_folders = [f"{folder}/" for folder, _, name in parts if folder and name in _LITTER_FOLDER_MARKERS]
     litter = {}
     for path in paths:
         if folder := next(filter(path.startswith, marked_folders), ""):
@@ -63,14 +61,10 @@ def find_litter(new_files: Iterable[str]) -> dict[str, str]:
 def find_source_files(root: Path, ignored: Iterable[str]) -> tuple[str, ...]:
     """Find the files that look written by hand among the ``ignored`` files and folders."""
     paths = [
-        path
-        for entry in ignored
-        for path in islice(_list_candidate_files(root, entry), MAX_FILES_PER_IGNORED_FOLDER)
+        path for entry in ignored for path in islice(_list_candidate_files(root, entry), MAX_FILES_PER_IGNORED_FOLDER)
     ]
     litter = find_litter(paths)
-    return tuple(
-        sorted({path for path in paths if _SOURCE_FILE_PATTERN.search(path) and path not in litter})
-    )
+    return tuple(sorted({path for path in paths if _SOURCE_FILE_PATTERN.search(path) and path not in litter}))
 
 
 def _list_candidate_files(root: Path, entry: str) -> Iterator[str]:

@@ -21,9 +21,7 @@ async def find_missing_submodules(git: Git, tree: Path, files: Sequence[str]) ->
     if not missing_paths or not _exists_or_is_link(tree / ".gitmodules"):
         return set()
     entries = split_nul_separated(await git("ls-files", "-z", "--stage"))
-    return missing_paths & {
-        entry.partition("\t")[2] for entry in entries if entry.startswith("160000 ")
-    }
+    return missing_paths & {entry.partition("\t")[2] for entry in entries if entry.startswith("160000 ")}
 
 
 async def find_lfs_contents(git: Git, tree: Path, files: Sequence[str]) -> dict[str, bool]:
@@ -34,19 +32,13 @@ async def find_lfs_contents(git: Git, tree: Path, files: Sequence[str]) -> dict[
     folders = {folder for name in files for folder in Path(name).parents}
     if not any(_exists_or_is_link(tree / folder / ".gitattributes") for folder in folders):
         return {}
-    output = await git(
-        "ls-files", "-z", "--cached", "--others", "--exclude-standard", _LFS_PATHSPEC
-    )
+    output = await git("ls-files", "-z", "--cached", "--others", "--exclude-standard", _LFS_PATHSPEC)
     if not (lfs_paths := {*files} & {*split_nul_separated(output)}):
         return {}
     pointers = await git("grep", "--cached", "-z", "^oid sha256:", "--", _LFS_PATHSPEC, ok=(0, 1))
     pointer_lines = set(pointers.split("\n"))
     digests = {name: await asyncio.to_thread(_hash_lfs_content, tree / name) for name in lfs_paths}
-    return {
-        name: f"{name}\0oid sha256:{digest}" not in pointer_lines
-        for name, digest in digests.items()
-        if digest
-    }
+    return {name: f"{name}\0oid sha256:{digest}" not in pointer_lines for name, digest in digests.items() if digest}
 
 
 def _exists_or_is_link(path: Path) -> bool:

@@ -62,9 +62,7 @@ def check_git_version(min_version: tuple[int, int] = MIN_GIT_VERSION) -> None:
             result = subprocess.run([program, "version"], capture_output=True, check=False)  # noqa: S603
             version_match = re.search(rb"(\d+)\.(\d+)", result.stdout)
     if version_match is None or (int(version_match[1]), int(version_match[2])) < min_version:
-        raise Misconfigured(
-            "This needs git {}.{} or newer on the PATH: install it.".format(*min_version)
-        )
+        raise Misconfigured("This needs git {}.{} or newer on the PATH: install it.".format(*min_version))
 
 
 @lru_cache(maxsize=1)
@@ -160,9 +158,7 @@ class Git:
                 raw_output, errors = await asyncio.gather(child.stdout.read(), child.stderr.read())
                 exit_code = await child.wait()
         except TimeoutError:
-            raise GitFailed(
-                f"git {arguments[0]} did not end within {GIT_TIMEOUT_SECONDS} s"
-            ) from None
+            raise GitFailed(f"git {arguments[0]} did not end within {GIT_TIMEOUT_SECONDS} s") from None
         finally:
             await child.stop()
         output = raw_output.decode(errors="surrogateescape")
@@ -190,6 +186,4 @@ def sanitize_message(text: str) -> str:
     """Return the end of a message from git or a server as one line, without hints or terminal escapes."""
     lines = (line for line in text.splitlines() if not line.startswith("hint:"))
     single_line = " ".join(" ".join(lines).split())
-    return "".join(
-        character if character.isprintable() else "?" for character in single_line[-500:]
-    )
+    return "".join(character if character.isprintable() else "?" for character in single_line[-500:])

@@ -13,9 +13,7 @@ MAX_MANIFESTS = 500
 """The largest number of manifests that are read of one commit. Those nearest to the root come first."""
 
 
-async def read_project_files(
-    git: Git, commit: str, is_wanted: Callable[[str], bool] = is_manifest
-) -> ProjectFiles:
+async def read_project_files(git: Git, commit: str, is_wanted: Callable[[str], bool] = is_manifest) -> ProjectFiles:
     """Read the names in the root of ``commit``, its manifests and lock files, and its submodules. Raises Outage."""
     names = set()
     manifest_ids = {}
@@ -27,8 +25,6 @@ async def read_project_files(
         elif mode.startswith("100") and is_wanted(path):
             manifest_ids[path] = object_id
     paths = sorted(manifest_ids, key=lambda path: path.count("/"))[:MAX_MANIFESTS]
-    contents = (
-        await read_blob_contents(git, {manifest_ids[path] for path in paths}) if paths else {}
-    )
+    contents = await read_blob_contents(git, {manifest_ids[path] for path in paths}) if paths else {}
     texts = {path: decode_manifest(path, contents[manifest_ids[path]]) for path in paths}
     return ProjectFiles(names, texts, submodules)

@@ -23,16 +23,10 @@ async def rebase_work(
     """Apply the work of ``record`` on top of ``tip`` with ``base`` merged in, and return the updated record."""
     start, base_conflicts = await _make_start_commit(tree, tip, base, base_name)
     commit = start
-    conflicts = {
-        path: conflict for path, conflict in record.conflicts.items() if not conflict.is_with_base
-    }
+    conflicts = {path: conflict for path, conflict in record.conflicts.items() if not conflict.is_with_base}
     if record.commit != record.start:
-        work_commit = await tree.git(
-            "commit-tree", "-p", record.start, "-m", "Your work", f"{record.commit}^{{tree}}"
-        )
-        commit, new_conflicts = await apply_and_commit(
-            tree, start, "cherry-pick", "--no-commit", work_commit.strip()
-        )
+        work_commit = await tree.git("commit-tree", "-p", record.start, "-m", "Your work", f"{record.commit}^{{tree}}")
+        commit, new_conflicts = await apply_and_commit(tree, start, "cherry-pick", "--no-commit", work_commit.strip())
         conflicts |= new_conflicts
     rebased_record = replace(
         record,
@@ -59,9 +53,7 @@ async def recover_start_commit(tree: WorkingTree, record: WorkspaceRecord, defau
         return (await tree.git("merge-base", record.commit, other)).strip()
 
     tip = await find_merge_base(record.pushed) if record.pushed else ""
-    start, _ = await _make_start_commit(
-        tree, tip, await find_merge_base(default_tip), record.remote.default_branch
-    )
+    start, _ = await _make_start_commit(tree, tip, await find_merge_base(default_tip), record.remote.default_branch)
     return start
 
 
@@ -77,14 +69,10 @@ async def _make_start_commit(
         return base, {}
     # With the same name, a conflict has the same markers each time, and its resolution carries over.
     tree.write_remote_refs({ORIGIN_REF_PREFIX + base_name: base}, base_name)
-    return await apply_and_commit(
-        tree, tip, "merge", "--no-ff", "--no-commit", ORIGIN_REF_PREFIX + base_name
-    )
+    return await apply_and_commit(tree, tip, "merge", "--no-ff", "--no-commit", ORIGIN_REF_PREFIX + base_name)
 
 
-async def apply_and_commit(
-    tree: WorkingTree, head: str, *command: str
-) -> tuple[str, dict[str, FileConflict]]:
+async def apply_and_commit(tree: WorkingTree, head: str, *command: str) -> tuple[str, dict[str, FileConflict]]:
     """Run a merge or a cherry-pick on ``head``, and commit the result even if it has conflicts.
 
     Return the new commit and its conflicts by path.
@@ -97,9 +85,7 @@ async def apply_and_commit(
         if not (unmerged := await read_unmerged_entries(tree)):
             raise
     await clear_unmerged_entries(tree, unmerged)
-    files = [
-        path for path, entries in unmerged.items() if not entries[-1].startswith(SUBMODULE_MODE)
-    ]
+    files = [path for path, entries in unmerged.items() if not entries[-1].startswith(SUBMODULE_MODE)]
     message = "Merge the base" if is_merge else "Unpublished work"
     commit = await tree.commit_index(message, head, files)
     object_ids = await read_object_ids(tree, unmerged)
@@ -126,15 +112,11 @@ async def mark_conflicts_in_index(tree: WorkingTree, record: WorkspaceRecord) ->
     record.shows_conflicts = True
 
 
-async def record_remaining_conflicts(
-    tree: WorkingTree, record: WorkspaceRecord, unmerged: UnmergedEntries
-) -> None:
+async def record_remaining_conflicts(tree: WorkingTree, record: WorkspaceRecord, unmerged: UnmergedEntries) -> None:
     """Update ``record`` with the conflicts that the agent has left in git's index."""
     if record.shows_conflicts:  # The agent has resolved those that it staged.
         record.conflicts = {
-            path: conflict
-            for path, conflict in record.conflicts.items()
-            if path in unmerged or conflict.is_deleted
+            path: conflict for path, conflict in record.conflicts.items() if path in unmerged or conflict.is_deleted
         }
     record.shows_conflicts = False
     # The agent's own merge or `git stash pop` may have left others. Where git writes no markers, it keeps one side.

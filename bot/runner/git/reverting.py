@@ -17,11 +17,7 @@ async def list_commits_to_revert(git: Git, head: str, base: str, issue: int) -> 
     A repair of the whole pull request stays, although it names the issue in whose run it was made.
     """
     commits = list_commits_in_effect(await read_branch_commits(git, head, base))
-    return [
-        commit
-        for commit in commits
-        if issue in commit.list_issues() and not commit.repairs_whole_pull
-    ]
+    return [commit for commit in commits if issue in commit.list_issues() and not commit.repairs_whole_pull]
 
 
 def build_revert_message(commits: Sequence[BranchCommit], issue: int) -> str:
@@ -62,9 +58,7 @@ async def revert_commits(
     }
 
 
-async def restart_with_revert(
-    tree: WorkingTree, record: WorkspaceRecord, issue: int | None
-) -> WorkspaceRecord:
+async def restart_with_revert(tree: WorkingTree, record: WorkspaceRecord, issue: int | None) -> WorkspaceRecord:
     """Make the revert of ``issue`` part of a workspace's unpublished work, and return the updated record.
 
     Work on the revert of another issue is given up, since that was reopened or is out by now.
@@ -73,13 +67,9 @@ async def restart_with_revert(
     conflicts = dict(record.conflicts)
     if record.reverted_issue:
         commit = record.start
-        conflicts = {
-            path: conflict for path, conflict in conflicts.items() if conflict.is_with_base
-        }
+        conflicts = {path: conflict for path, conflict in conflicts.items() if conflict.is_with_base}
         await tree.check_out(commit, clean=False)
-    if issue and (
-        commits := await list_commits_to_revert(tree.git, record.pushed, record.base, issue)
-    ):
+    if issue and (commits := await list_commits_to_revert(tree.git, record.pushed, record.base, issue)):
         commit, new_conflicts = await revert_commits(tree, commit, commits)
         conflicts |= new_conflicts
     return replace(record, commit=commit, conflicts=conflicts, reverted_issue=issue, set_up=False)

@@ -18,9 +18,7 @@ _OTHER_DEPENDENCY_FILES = (
 _RELATIVE_PATH_PATTERN = re.compile(r"(?<![\w/.-])(?:\./+)*((?:\.\./+)+[\w.-]+)")
 _PATH_PREFIX_PATTERN = re.compile(r"\{[\w:]+\}/|(?:file://|(?<!\S)-e)(?=\.)")
 """Matches what may touch the start of a relative path: ``file://``, ``-e``, or a variable such as ``{root:uri}/``."""
-_STRING_OR_COMMENT_PATTERN = re.compile(
-    r"""("(?:\\.|[^"\\\n])*"|'[^'\n]*')|(?:#|^[ \t]*;|(?<!\S)//).*""", re.MULTILINE
-)
+_STRING_OR_COMMENT_PATTERN = re.compile(r"""("(?:\\.|[^"\\\n])*"|'[^'\n]*')|(?:#|^[ \t]*;|(?<!\S)//).*""", re.MULTILINE)
 
 
 def is_dependency_file(path: str) -> bool:
@@ -37,8 +35,7 @@ def find_named_siblings(path: str, text: str, siblings: Iterable[Path]) -> set[P
     # The paths in `.cargo/config.toml` begin in the folder above its own.
     folder = posixpath.dirname(path.removesuffix("/config.toml"))
     targets = {
-        posixpath.normpath(posixpath.join(folder, relative))
-        for relative in _RELATIVE_PATH_PATTERN.findall(text)
+        posixpath.normpath(posixpath.join(folder, relative)) for relative in _RELATIVE_PATH_PATTERN.findall(text)
     }
     return {
         sibling

@@ -22,38 +22,27 @@ async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -
     litter = find_litter(change.path for change in changes if change.is_new)
     nested = await _find_nested_repositories(tree, diff)
     linked = [
-        path
-        for path, change in diff.items()
-        if change.old_mode == SUBMODULE_MODE and change.new_id in record.stand_ins
+        path for path, change in diff.items() if change.old_mode == SUBMODULE_MODE and change.new_id in record.stand_ins
     ]
     ignored = await _find_newly_ignored(tree, diff, record.commit, commit)
-    edited = [
-        change for change in changes if change.has_content and change.old_mode == change.new_mode
-    ]
+    edited = [change for change in changes if change.has_content and change.old_mode == change.new_mode]
     pointless_edits = await _find_pointless_edits(tree, edited, start, commit)
     # Git converts line ends only if the index has none with CR, which the agent's own git may have put there.
     handled_paths = {*litter, *ignored, *pointless_edits, *tree.uncommittable_paths}
     paths_to_restage: list[str] = []
     if tree.has_agent_committed and tree.converts_line_ends:
         paths_to_restage = [
-            change.path
-            for change in changes
-            if change.new_mode == "100644" and change.path not in handled_paths
+            change.path for change in changes if change.new_mode == "100644" and change.path not in handled_paths
         ]
     changes_to_reset = [
-        diff[path]
-        for path in (*litter, *nested, *linked, *ignored, *pointless_edits, *paths_to_restage)
+        diff[path] for path in (*litter, *nested, *linked, *ignored, *pointless_edits, *paths_to_restage)
     ]
     if not changes_to_reset:
         return commit
-    entries = "".join(
-        f"{change.old_mode} {change.old_id}\t{change.path}\0" for change in changes_to_reset
-    )
+    entries = "".join(f"{change.old_mode} {change.old_id}\t{change.path}\0" for change in changes_to_reset)
     await tree.git("update-index", "-z", "--index-info", stdin=entries)
     if pointless_edits:
-        await tree.git(
-            "checkout-index", "-f", "-u", "-z", "--stdin", stdin="\0".join(pointless_edits)
-        )
+        await tree.git("checkout-index", "-f", "-u", "-z", "--stdin", stdin="\0".join(pointless_edits))
     tree.ignore_paths(litter.values(), is_litter=True)
     tree.uncommittable_paths |= dict.fromkeys(nested, PathProblem.NESTED)
     return await tree.commit_index("Leave out what is no work", commit, paths_to_restage)
@@ -61,16 +50,10 @@ async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -
 
 async def _find_nested_repositories(tree: WorkingTree, diff: Mapping[str, FileChange]) -> list[str]:
     """Find the repositories that were added like submodules, but that ``.gitmodules`` does not name."""
-    added = [
-        path
-        for path, change in diff.items()
-        if change.new_mode == SUBMODULE_MODE != change.old_mode
-    ]
+    added = [path for path, change in diff.items() if change.new_mode == SUBMODULE_MODE != change.old_mode]
     if not added or ".gitmodules" not in diff:
         return added
-    output = await tree.git(
-        "config", "-z", "--blob", ":.gitmodules", "--get-regexp", r"\.path$", ok=(0, 1, 128)
-    )
+    output = await tree.git("config", "-z", "--blob", ":.gitmodules", "--get-regexp", r"\.path$", ok=(0, 1, 128))
     declared = {row.partition("\n")[2] for row in split_nul_separated(output)}
     return [path for path in added if path not in declared]
 
@@ -84,38 +67,26 @@ async def _find_newly_ignored(
     diff_since_earlier = await read_diff(tree.git, earlier, commit)
     if not any(path.endswith(".gitignore") for path in diff_since_earlier):
         return []
-    ignored = split_nul_separated(
-        await tree.git("ls-files", "-z", "--cached", "--ignored", "--exclude-standard")
-    )
+    ignored = split_nul_separated(await tree.git("ls-files", "-z", "--cached", "--ignored", "--exclude-standard"))
     added = {path for path, change in diff.items() if change.is_new}
     added_since = {path for path, change in diff_since_earlier.items() if change.is_new}
     return [path for path in ignored if path in added and path not in added_since]
 
 
-async def _find_pointless_edits(
-    tree: WorkingTree, edited: Sequence[FileChange], start: str, commit: str
-) -> list[str]:
+async def _find_pointless_edits(tree: WorkingTree, edited: Sequence[FileChange], start: str, commit: str) -> list[str]:
     """Find the ``edited`` files that an agent keeps for itself, or in which only the line ends changed."""
     if not edited:
         return []
     options = ("-r", "-z", "--numstat", "--no-renames", "--diff-filter=M", "--ignore-cr-at-eol")
-    rows = (
-        row.split("\t", 2)
-        for row in split_nul_separated(await tree.git("diff-tree", *options, start, commit))
-    )
+    rows = (row.split("\t", 2) for row in split_nul_separated(await tree.git("diff-tree", *options, start, commit)))
     differing = {path for added, removed, path in rows if (added, removed) != ("0", "0")}
     # Git's option also overlooks a new line break at the end of a file, which a linter may demand.
     same_text_changes = [change for change in edited if change.path not in differing]
-    ids = {
-        object_id for change in same_text_changes for object_id in (change.old_id, change.new_id)
-    }
+    ids = {object_id for change in same_text_changes for object_id in (change.old_id, change.new_id)}
     contents = await read_blob_contents(tree.git, ids) if ids else {}
     line_end_only_paths = [
         change.path
         for change in same_text_changes
         if contents[change.old_id].endswith(b"\n") == contents[change.new_id].endswith(b"\n")
     ]
-    return [
-        *line_end_only_paths,
-        *(change.path for change in edited if is_agent_state_file(change.path)),
-    ]
+    return [*line_end_only_paths, *(change.path for change in edited if is_agent_state_file(change.path))]

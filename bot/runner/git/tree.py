@@ -21,16 +21,7 @@ from bot.runner.git.served import SERVED_FOLDER_NAME, ServedCopy
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
 
-_INHERITED_VARIABLES = (
-    "PATH",
-    "HOME",
-    "USERPROFILE",
-    "XDG_CONFIG_HOME",
-    "TMPDIR",
-    "TEMP",
-    "TMP",
-    "TZ",
-)
+_INHERITED_VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ")
 _INHERITED_VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
 _UNSAFE_GIT_FILES = (
     *(".git", "commondir", "config.worktree", "shallow"),
@@ -76,9 +67,7 @@ class WorkingTree:
         self.converts_line_ends = False
         self.moved_submodules = set[str]()
         """The submodules that :meth:`commit_files` commits as they are checked out."""
-        environment = {
-            name: value for name, value in git.environment.items() if name in _INHERITED_VARIABLES
-        }
+        environment = {name: value for name, value in git.environment.items() if name in _INHERITED_VARIABLES}
         self.git = Git(environment, git.settings, locks=git.locks).in_folder(
             path,
             GIT_DIR=str(self._git_folder),
@@ -100,11 +89,7 @@ class WorkingTree:
         pending_folders = [self._git_folder]
         while pending_folders:
             for entry in list(pending_folders.pop().iterdir()):
-                if (
-                    is_link(entry)
-                    or entry.suffix == ".lock"
-                    or not (entry.is_dir() or entry.is_file())
-                ):
+                if is_link(entry) or entry.suffix == ".lock" or not (entry.is_dir() or entry.is_file()):
                     remove_tree(entry)
                 elif entry.is_dir():
                     pending_folders.append(entry)
@@ -112,9 +97,7 @@ class WorkingTree:
             remove_tree(self._git_folder / name)
         (self._git_folder / "refs").mkdir(exist_ok=True)
         # The clone's configuration says what this file system can do.
-        config = (clone / "config").read_text("utf-8") + _format_settings(
-            {**user_settings, **_TREE_SETTINGS}
-        )
+        config = (clone / "config").read_text("utf-8") + _format_settings({**user_settings, **_TREE_SETTINGS})
         # The address of a submodule may be relative to that of the branch's remote.
         remote = {"remote.github.url": url, "remote.github.pushurl": NULL_DEVICE}
         config += _format_settings({**remote, f"branch.{self._branch}.remote": "github"})
@@ -147,9 +130,7 @@ class WorkingTree:
             if ref in refs:
                 self._write_git_file(ref, f"{refs[ref]}\n")
 
-    def write_dependency_files(
-        self, served: Iterable[ServedCopy], link_files: Mapping[str, str]
-    ) -> None:
+    def write_dependency_files(self, served: Iterable[ServedCopy], link_files: Mapping[str, str]) -> None:
         """Write exactly these ``served`` copies, and the files of a link, which are in ``.git`` or beside the tree."""
         remove_tree(self._git_folder / SERVED_FOLDER_NAME)
         for copy in served:
@@ -197,9 +178,7 @@ class WorkingTree:
         abandoned_tip = ""
         if (self._git_folder / "HEAD").read_bytes().strip() != f"ref: {self._branch_ref}".encode():
             abandoned_tip = await self._resolve_commit(self._branch_ref)
-        parent, parent_tree = await self._resolve_first_revision(
-            "HEAD", abandoned_tip, last_known_commit
-        )
+        parent, parent_tree = await self._resolve_first_revision("HEAD", abandoned_tip, last_known_commit)
         if not (self._git_folder / "index").exists():
             await self.git("read-tree", parent)
         await self._stage_files(await self._list_changed_files())
@@ -208,9 +187,7 @@ class WorkingTree:
         merge_base = original_commit
         if self.has_agent_committed:
             merge_base = (await self.git("merge-base", parent, original_commit, ok=(0, 1))).strip()
-        if merge_base != original_commit and (
-            not merge_base or self._was_amended(last_known_commit)
-        ):
+        if merge_base != original_commit and (not merge_base or self._was_amended(last_known_commit)):
             # The history is new, and the files are as the agent wants them.
             self._write_git_file("MERGE_HEAD", f"{last_known_commit}\n")
             merge_base = original_commit
@@ -254,48 +231,32 @@ class WorkingTree:
     async def _list_changed_files(self) -> list[str]:
         """List the files to commit, and record in ``uncommittable_paths`` those that cannot be committed."""
         if self.rules.allowed:  # The profile may now allow what was litter before.
-            self._write_git_file(
-                "info/exclude", _LITTER_RULE_PATTERN.sub("", self._read_excludes())
-            )
-        output = await self.git(
-            "ls-files", "-z", "-t", "--modified", "--others", "--exclude-standard"
-        )
+            self._write_git_file("info/exclude", _LITTER_RULE_PATTERN.sub("", self._read_excludes()))
+        output = await self.git("ls-files", "-z", "-t", "--modified", "--others", "--exclude-standard")
         # Tracked names first: a file may have become a folder.
         is_new = {line[2:]: line[0] == "?" for line in reversed(split_nul_separated(output))}
-        litter = find_litter(
-            path for path in is_new if is_new[path] and not self.rules.is_allowed(path)
-        )
+        litter = find_litter(path for path in is_new if is_new[path] and not self.rules.is_allowed(path))
         self.ignore_paths(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():
             # Any other submodule may only be behind after a merge, or have a stand-in checked out.
-            if path in self.moved_submodules or not (
-                path in litter or self._is_nested_repository(path)
-            ):
+            if path in self.moved_submodules or not (path in litter or self._is_nested_repository(path)):
                 files.append(path)
             elif path not in litter and is_untracked:
                 self.uncommittable_paths[path.rstrip("/")] = PathProblem.NESTED
         lfs_files = await find_lfs_contents(self.git, self._path, files)
-        self.uncommittable_paths |= {
-            path: PathProblem.LFS for path, changed in sorted(lfs_files.items()) if changed
-        }
+        self.uncommittable_paths |= {path: PathProblem.LFS for path, changed in sorted(lfs_files.items()) if changed}
         unchanged_paths = {*lfs_files, *await find_missing_submodules(self.git, self._path, files)}
         return [path for path in files if path not in unchanged_paths]
 
     async def _stage_files(self, files: Iterable[str]) -> None:
         if path_list := "".join(f"{path}\0" for path in files):
-            await self.git(
-                "update-index", "--add", "--remove", "--replace", "-z", "--stdin", stdin=path_list
-            )
+            await self.git("update-index", "--add", "--remove", "--replace", "-z", "--stdin", stdin=path_list)
 
     async def _write_commit(self, message: str, parent: str, parent_tree: str) -> str:
         """Commit the index unless nothing changed, and end any merge or similar operation that is under way."""
         tree = (await self.git("write-tree")).strip()
-        merge_head = (
-            await self._resolve_commit("MERGE_HEAD")
-            if (self._git_folder / "MERGE_HEAD").exists()
-            else ""
-        )
+        merge_head = await self._resolve_commit("MERGE_HEAD") if (self._git_folder / "MERGE_HEAD").exists() else ""
         commit = parent
         if merge_head or tree != parent_tree:
             parents = ("-p", parent, *(("-p", merge_head) if merge_head else ()))
@@ -313,18 +274,12 @@ class WorkingTree:
         Conflict markers stay in the files, so that the check before publishing finds them.
         """
         await self.git("merge", "--quiet", "--no-ff", "--no-commit", other, ok=(0, 1))
-        return await self.commit_index(
-            "Bring back earlier commits", head, await self._list_changed_files()
-        )
+        return await self.commit_index("Bring back earlier commits", head, await self._list_changed_files())
 
     async def _resolve_first_revision(self, *revisions: str) -> tuple[str, str]:
         """Return the commit id and the tree id of the first of ``revisions`` that exists."""
-        request = "".join(
-            f"{revision}^{{commit}}\n{revision}^{{tree}}\n" for revision in revisions if revision
-        )
-        lines = (await self.git("cat-file", "--batch-check=%(objectname)", stdin=request)).split(
-            "\n"
-        )
+        request = "".join(f"{revision}^{{commit}}\n{revision}^{{tree}}\n" for revision in revisions if revision)
+        lines = (await self.git("cat-file", "--batch-check=%(objectname)", stdin=request)).split("\n")
         for commit, tree in zip(lines[::2], lines[1::2], strict=False):
             if commit.isalnum() and tree.isalnum():
                 return commit, tree
@@ -341,20 +296,12 @@ class WorkingTree:
         packed_refs = self._git_folder / "packed-refs"
         branch_file = self._git_folder / self._branch_ref
         try:
-            if packed_refs.exists() and re.search(
-                rb" refs/(heads/|stash)", packed_refs.read_bytes()
-            ):
+            if packed_refs.exists() and re.search(rb" refs/(heads/|stash)", packed_refs.read_bytes()):
                 return True
         except OSError:
             return True
-        loose_refs = (
-            *self._git_folder.glob("refs/heads/**/*"),
-            *self._git_folder.glob("refs/stash*"),
-        )
-        return any(
-            ref_file != branch_file and ref_file not in branch_file.parents
-            for ref_file in loose_refs
-        )
+        loose_refs = (*self._git_folder.glob("refs/heads/**/*"), *self._git_folder.glob("refs/stash*"))
+        return any(ref_file != branch_file and ref_file not in branch_file.parents for ref_file in loose_refs)
 
     def _is_nested_repository(self, name: str) -> bool:
         path = self._path / name
@@ -372,9 +319,7 @@ class WorkingTree:
 
     def ignore_paths(self, paths: Iterable[str], *, is_litter: bool = False) -> None:
         """Make git ignore these files and folders in this workspace."""
-        patterns = [
-            re.sub(r"([\\*?\[ ])", r"\\\1", path).replace("\n", "?") for path in sorted({*paths})
-        ]
+        patterns = [re.sub(r"([\\*?\[ ])", r"\\\1", path).replace("\n", "?") for path in sorted({*paths})]
         if patterns:
             heading = _LITTER_HEADING if is_litter else ""
             rules = "".join(f"\n{heading}/{pattern}\n" for pattern in patterns)
@@ -387,12 +332,8 @@ class WorkingTree:
 
 async def _read_submodule_entries(git: Git) -> dict[str, str]:
     """Return the commit of each submodule in git's index, by its path."""
-    rows = (
-        row.partition("\t") for row in split_nul_separated(await git("ls-files", "-z", "--stage"))
-    )
-    return {
-        path: entry.split(" ")[1] for entry, _, path in rows if entry.startswith(SUBMODULE_MODE)
-    }
+    rows = (row.partition("\t") for row in split_nul_separated(await git("ls-files", "-z", "--stage")))
+    return {path: entry.split(" ")[1] for entry, _, path in rows if entry.startswith(SUBMODULE_MODE)}
 
 
 def _format_settings(settings: Mapping[str, str]) -> str:

@@ -10,9 +10,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 _CHECKOUT_NAME = "merge"
 
 
-async def try_merge(
-    workspaces: WorkspaceStore, base: BaseCommit, heads: Sequence[str]
-) -> str | None:
+async def try_merge(workspaces: WorkspaceStore, base: BaseCommit, heads: Sequence[str]) -> str | None:
     """Return the commit with ``heads`` merged into ``base``, or ``None`` if they conflict. Raises Outage, OSError."""
     clone = workspaces.get_clone(base.remote)
     commit = base.commit
@@ -26,18 +24,14 @@ async def try_merge(
     return commit
 
 
-async def _merge_in_checkout(
-    workspaces: WorkspaceStore, base: BaseCommit, commit: str, head: str
-) -> str | None:
+async def _merge_in_checkout(workspaces: WorkspaceStore, base: BaseCommit, commit: str, head: str) -> str | None:
     """Merge ``head`` into ``commit`` in a working tree, since the oldest supported git needs one for that."""
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, commit, base)
     async with check_out_fresh(workspaces, target, ()) as checkout:
         tree = checkout.tree
         # With a fixed time, the same merge has the same id, and what was built or tested with it still counts.
         time = (await tree.git("log", "-1", "--format=%cI", head)).strip()
-        git = tree.git.in_folder(
-            checkout.folder.tree, GIT_AUTHOR_DATE=time, GIT_COMMITTER_DATE=time
-        )
+        git = tree.git.in_folder(checkout.folder.tree, GIT_AUTHOR_DATE=time, GIT_COMMITTER_DATE=time)
         try:
             await git("merge", "--quiet", "--no-ff", "-m", f"Merge {head}", head)
         except GitFailed:

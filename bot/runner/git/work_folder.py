@@ -23,9 +23,7 @@ WORKING_TREE_NAME = "ecos-work"
 
 The repository's name is not used, since it may be long, may change, or may be that of a sibling.
 """
-_WINDOWS_RESERVED_NAME_PATTERN = re.compile(
-    r"(con|prn|aux|nul|com[0-9]|lpt[0-9])(\..*)?|.*\.", re.IGNORECASE
-)
+_WINDOWS_RESERVED_NAME_PATTERN = re.compile(r"(con|prn|aux|nul|com[0-9]|lpt[0-9])(\..*)?|.*\.", re.IGNORECASE)
 
 FileStamps = dict[str, str]
 """The size and the modification time of each file, by path."""
@@ -103,14 +101,10 @@ class WorkFolder:
             index = self._get_index_path(copy)
             if not (_is_real_folder(self.path / copy.name) and index.exists()):
                 continue
-            output = await self._bind_git(git, copy)(
-                "ls-files", "-z", "--modified", "--others", "--exclude-standard"
-            )
+            output = await self._bind_git(git, copy)("ls-files", "-z", "--modified", "--others", "--exclude-standard")
             built = _load_saved_file_stamps(index.with_suffix(".built")) or {}
             paths = set(split_nul_separated(output)) - built.keys()
-            edits += [
-                f"../{copy.name}/{path}" for path in sorted(paths - find_litter(paths).keys())
-            ]
+            edits += [f"../{copy.name}/{path}" for path in sorted(paths - find_litter(paths).keys())]
         return edits
 
     def remove_copies(self) -> None:
@@ -192,9 +186,7 @@ class WorkFolder:
     async def _stamp_untracked(self, git: Git, copy: Copy) -> FileStamps:
         """Return the size and modification time of each untracked file of ``copy``."""
         output = await self._bind_git(git, copy)("ls-files", "-z", "--others")
-        return await asyncio.to_thread(
-            _stamp_files, self.path / copy.name, split_nul_separated(output)
-        )
+        return await asyncio.to_thread(_stamp_files, self.path / copy.name, split_nul_separated(output))
 
     def remove(self) -> None:
         remove_tree(self._indexes_folder)

@@ -16,20 +16,9 @@ from pathlib import Path
 from bot.errors import Outage
 from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker
-from bot.runner.git.branches import (
-    check_not_rejected,
-    choose_branch,
-    find_base_branch,
-    list_earlier_branches,
-)
+from bot.runner.git.branches import check_not_rejected, choose_branch, find_base_branch, list_earlier_branches
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.check import (
-    PathProblem,
-    PublishRules,
-    check_changes,
-    describe_findings,
-    is_workflow_file,
-)
+from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
@@ -220,9 +209,7 @@ class Workspace:
                 yield git
         except (GitFailed, OSError) as error:
             kept_note = f". The work is kept in {self.path}" if self.path.exists() else ""
-            raise Outage(
-                f"cannot {activity} {self.ref}: {sanitize_message(str(error))}{kept_note}"
-            ) from None
+            raise Outage(f"cannot {activity} {self.ref}: {sanitize_message(str(error))}{kept_note}") from None
 
     async def _open_tree(self, git: Git) -> WorkingTree:
         """Return the working tree, after making its ``.git`` safe for the runner's git."""
@@ -255,16 +242,12 @@ class Workspace:
         await rebasing.clear_unmerged_entries(tree, unmerged)
         heads = await tree.read_submodule_heads()
         if record.submodule_heads is not None:
-            tree.moved_submodules = {
-                path for path, _ in heads.items() - record.submodule_heads.items()
-            }
+            tree.moved_submodules = {path for path, _ in heads.items() - record.submodule_heads.items()}
         commit = await tree.commit_files(record.commit, record.start)
         if record.start:
             commit = await tidy_commit(tree, record, commit)
         await rebasing.drop_edited_conflicts(tree, record)
-        await self._store_commit_and_record(
-            git, replace(record, commit=commit, submodule_heads=heads)
-        )
+        await self._store_commit_and_record(git, replace(record, commit=commit, submodule_heads=heads))
         return tree
 
     async def _store_commit_and_record(self, git: Git, record: WorkspaceRecord) -> None:
@@ -289,9 +272,7 @@ class Workspace:
             await self._rebase_if_outdated(git, tree, refs)
             if self.issue_to_revert != self._record.reverted_issue:
                 self._save_record(busy=True)
-                reverted = await reverting.restart_with_revert(
-                    tree, self._record, self.issue_to_revert
-                )
+                reverted = await reverting.restart_with_revert(tree, self._record, self.issue_to_revert)
                 await self._store_commit_and_record(git, reverted)
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
@@ -307,9 +288,7 @@ class Workspace:
         refs = await self._clone.fetch(remote)
         current_branches = [self._record.branch] if self._record.commit else []
         earlier_branches = (*current_branches, *list_earlier_branches(refs, self.ref.number))
-        branch, self.base = await choose_branch(
-            self._pulls, self.ref, remote, earlier_branches, self._wanted_branch
-        )
+        branch, self.base = await choose_branch(self._pulls, self.ref, remote, earlier_branches, self._wanted_branch)
         if self.base != remote.default_branch or branch != self._wanted_branch:
             refs = await self._clone.fetch(remote, branch, self.base)
         return branch, refs
@@ -324,9 +303,7 @@ class Workspace:
         remote = self._record.remote
         base: str | None
         if self._joint_branch and not self._is_repair:
-            self._joint_branch, base = await choose_branch(
-                pulls, self.ref, remote, (), self._wanted_branch
-            )
+            self._joint_branch, base = await choose_branch(pulls, self.ref, remote, (), self._wanted_branch)
         else:
             base = await find_base_branch(pulls, self.ref, remote, self.branch)
         if base is None:
@@ -363,13 +340,9 @@ class Workspace:
             if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
             record.sent = ""
-            await self._store_commit_and_record(
-                git, await rebasing.rebase_work(tree, record, tip, base, self.base)
-            )
+            await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
         tree.write_remote_refs(refs, self.base, self.branch)
-        self.joined_issues = await find_joined_issues(
-            self._clone.git, self._record, self.removed_commits
-        )
+        self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)
 
     async def place_siblings(self, copies: Sequence[Copy], stand_ins: Sequence[Copy] = ()) -> None:
         """Put exactly these ``copies`` beside the workspace, and undo what agents have changed in them.
@@ -396,9 +369,7 @@ class Workspace:
             if copies and self.path != self._work_folder.tree:
                 await self._migrate_old_workspace(git)
 
-    async def write_dependency_files(
-        self, served: Sequence[ServedCopy], link_files: Mapping[str, str]
-    ) -> None:
+    async def write_dependency_files(self, served: Sequence[ServedCopy], link_files: Mapping[str, str]) -> None:
         """Write the copies of private dependencies and the files of a link, after :meth:`place_siblings`."""
         async with self._run_locked_step("serve the dependencies of") as git:
             (await self._open_tree(git)).write_dependency_files(served, link_files)
@@ -446,10 +417,7 @@ class Workspace:
             self._save_record(busy=True)
             tree = await self._open_tree(git)
             await tree.check_out(self.commit_to_set_up, clean=False)
-            self._untracked_before_set_up = {
-                *await tree.list_untracked(),
-                *await tree.list_untracked("--ignored"),
-            }
+            self._untracked_before_set_up = {*await tree.list_untracked(), *await tree.list_untracked("--ignored")}
 
     async def finish_set_up(self) -> None:
         """Record that the set-up has succeeded.
@@ -471,9 +439,7 @@ class Workspace:
     async def undo_set_up(self) -> None:
         """Remove what a failed set-up has written, so that an agent can work here."""
         async with self._run_locked_step("undo the set-up of") as git:
-            await rebasing.mark_conflicts_in_index(
-                await self._sync_tree_and_record(git), self._record
-            )
+            await rebasing.mark_conflicts_in_index(await self._sync_tree_and_record(git), self._record)
             self._save_record(busy=False)
 
     async def collect_changes(self) -> CheckedChanges:
@@ -482,18 +448,14 @@ class Workspace:
             tree = await self._sync_tree_and_record(git)
             record = self._record
             old_commits = {record.start, record.base, *record.parents}
-            diffs = {
-                old: await read_diff(self._clone.git, old, record.commit) for old in old_commits
-            }
+            diffs = {old: await read_diff(self._clone.git, old, record.commit) for old in old_commits}
             workspace_findings = tree.uncommittable_paths | {
                 path: PathProblem.DELETED if conflict.is_deleted else PathProblem.CONFLICT
                 for path, conflict in record.conflicts.items()
             }
             diffs_by_parent = {parent: diffs[parent] for parent in record.parents}
             rules = replace(self._rules, siblings=self.siblings)
-            findings = await check_changes(
-                self._clone.git, diffs_by_parent, workspace_findings, rules
-            )
+            findings = await check_changes(self._clone.git, diffs_by_parent, workspace_findings, rules)
             record.has_sibling_path = PathProblem.SIBLING_PATH in findings.values()
             self._save_record(busy=record.busy)
             return CheckedChanges(
@@ -627,9 +589,7 @@ class Workspace:
                     f"GitHub refused the push: {rejection.describe_reason(self._rules.secrets)}"
                 ) from None
             raise
-        if self._joint_branch and not await find_base_branch(
-            self._pulls, self.ref, record.remote, self.branch
-        ):
+        if self._joint_branch and not await find_base_branch(self._pulls, self.ref, record.remote, self.branch):
             return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(
             record,
@@ -644,9 +604,7 @@ class Workspace:
         self._save_record(busy=True)
         (await self._open_tree(git)).move_branch_to(commit)
         self._save_record(busy=record.busy)
-        self.joined_issues = await find_joined_issues(
-            self._clone.git, self._record, self.removed_commits
-        )
+        self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)
         return True
 
     async def build_commit(self, changes: CheckedChanges, message: str) -> str:
@@ -669,9 +627,7 @@ class Workspace:
             )
             if self.merges_base and changes.edited and not record.had_conflicts:
                 subject = f"Merge branch '{self.base}'"
-                parents = (
-                    await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),
-                )
+                parents = (await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),)
         return await self._author.create_commit(changes.tree, parents, message)
 
     def _refuse_workflow_changes(self, changes: CheckedChanges, commit: str) -> None:
@@ -716,9 +672,7 @@ class Workspace:
             return True
         if find_source_files(self.path, {*ignored}.difference(record.installed)):
             return True
-        return start != record.commit and bool(
-            await read_diff(self._clone.git, start, record.commit)
-        )
+        return start != record.commit and bool(await read_diff(self._clone.git, start, record.commit))
 
     async def remove_set_up_files(self) -> None:
         """Remove the siblings and what the set-up has installed. The next attempt sets up again."""
@@ -745,9 +699,7 @@ class Workspace:
             if tree.has_other_work():
                 await self._clone.import_other_refs(git, self.path, self._record)
             if tree.uncommittable_paths:  # No commit has these files.
-                self.set_aside_location = str(
-                    self._path_stem.with_suffix(f".kept-{secrets.token_hex(4)}")
-                )
+                self.set_aside_location = str(self._path_stem.with_suffix(f".kept-{secrets.token_hex(4)}"))
                 replace_file(self.path, Path(self.set_aside_location))
         await self._remove_folders()
         if ref := await self._clone.archive_branch(self._record):

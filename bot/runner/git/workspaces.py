@@ -5,10 +5,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from bot.errors import Outage
-from bot.runner.git.branches import (
-    build_branch_name,
-    check_branch_name,
-)
+from bot.runner.git.branches import build_branch_name, check_branch_name
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
@@ -24,21 +21,14 @@ _WORKSPACE_FOLDER_PATTERN = re.compile(r"w?([0-9]+)(?:\.old)?")
 class WorkspaceStore:
     """The workspaces and clones that are stored in ``folder``. Several slots and several runners may share it."""
 
-    def __init__(
-        self, folder: Path, pulls: PullRequestClient, environment: Mapping[str, str]
-    ) -> None:
+    def __init__(self, folder: Path, pulls: PullRequestClient, environment: Mapping[str, str]) -> None:
         self._folder = folder.resolve()
         self.pulls = pulls
         self.git = Git.from_user_environment(environment)
         self._clones: dict[int, BareClone] = {}
 
     async def open_for_issue(
-        self,
-        ref: IssueRef,
-        title: str,
-        branch: str | None = None,
-        rules: PublishRules | None = None,
-        joint: str = "",
+        self, ref: IssueRef, title: str, branch: str | None = None, rules: PublishRules | None = None, joint: str = ""
     ) -> Workspace:
         """Return the workspace of the issue ``ref``, without writing anything yet. Raises Outage.
 
@@ -74,9 +64,7 @@ class WorkspaceStore:
         records = map(read_record, sorted(record_files))
         return [self._open_from_record(record, PublishRules()) for record in records if record]
 
-    def _open_from_record(
-        self, record: WorkspaceRecord, rules: PublishRules, *, is_repair: bool = False
-    ) -> Workspace:
+    def _open_from_record(self, record: WorkspaceRecord, rules: PublishRules, *, is_repair: bool = False) -> Workspace:
         clone = self.get_clone(record.remote)
         return Workspace(clone, self.pulls, record, rules, is_repair=is_repair)
 

@@ -29,9 +29,7 @@ class LibraryHistory:
     """The commit of the default branch that has all the needed pull requests. It is empty if none is merged."""
 
     @classmethod
-    async def fetch(
-        cls, parts: RunnerParts, repository: str, remote: RemoteRepository, pulls: Iterable[int]
-    ) -> Self:
+    async def fetch(cls, parts: RunnerParts, repository: str, remote: RemoteRepository, pulls: Iterable[int]) -> Self:
         """Fetch the history of ``repository``, and find the commit that has its merged ``pulls``."""
         name = RepoName(*repository.split("/"))
         # GitHub is asked first, so that the mirror has each commit that it names.

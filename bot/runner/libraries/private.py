@@ -5,11 +5,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bot.features.runs.operations import PRIVATE_DEPENDENCIES
-from bot.features.runs.pin_arguments import (
-    MAX_NAMED_DEPENDENCIES,
-    ListPrivateDependencies,
-    PrivateDependency,
-)
+from bot.features.runs.pin_arguments import MAX_NAMED_DEPENDENCIES, ListPrivateDependencies, PrivateDependency
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy, locate_served_copy
 from bot.runner.libraries.addresses import GitHost
@@ -35,8 +31,7 @@ class GitDependencies:
         if not self.named:
             return ()
         addresses = {
-            name: locate_served_copy(tree, copy).with_suffix("").as_uri()
-            for name, copy in self.served.items()
+            name: locate_served_copy(tree, copy).with_suffix("").as_uri() for name, copy in self.served.items()
         }
         return tuple(self.host.build_redirections(addresses, self.named, has_ssh=has_ssh))
 
@@ -50,9 +45,7 @@ class GitDependencies:
 
 
 async def fetch_git_dependencies(
-    parts: RunnerParts,
-    repository: str,
-    projects: Iterable[tuple[RemoteRepository, ProjectFiles]],
+    parts: RunnerParts, repository: str, projects: Iterable[tuple[RemoteRepository, ProjectFiles]]
 ) -> GitDependencies:
     """Fetch the private repositories that ``projects`` name, and those that these name in turn. Raises Outage.
 
@@ -73,18 +66,14 @@ async def fetch_git_dependencies(
     return GitDependencies(host, frozenset(named), served)
 
 
-async def serve_trial_merge(
-    parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling
-) -> GitDependencies:
+async def serve_trial_merge(parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling) -> GitDependencies:
     """Return ``dependencies`` with a copy that has the commit of ``sibling``, which GitHub lacks. Raises Outage.
 
     A submodule is linked by fetching that commit, also if its repository is public.
     """
     remote = sibling.remote
     names = {name for name, copy in dependencies.served.items() if copy.id == remote.id}
-    names |= {
-        name for name in dependencies.named if name.casefold() == sibling.repository.casefold()
-    }
+    names |= {name for name in dependencies.named if name.casefold() == sibling.repository.casefold()}
     if not names:
         return dependencies
     mirror = parts.workspaces.get_mirror(remote)
@@ -94,9 +83,7 @@ async def serve_trial_merge(
     return replace(dependencies, served={**dependencies.served, **dict.fromkeys(names, copy)})
 
 
-async def _ask_for_private(
-    parts: RunnerParts, repository: str, names: list[str]
-) -> list[PrivateDependency]:
+async def _ask_for_private(parts: RunnerParts, repository: str, names: list[str]) -> list[PrivateDependency]:
     allowed: list[PrivateDependency] = []
     for start in range(0, len(names), MAX_NAMED_DEPENDENCIES):
         batch = tuple(names[start : start + MAX_NAMED_DEPENDENCIES])
@@ -114,9 +101,7 @@ class _FetchedDependency:
     """The manifests of its default branch."""
 
 
-async def _fetch_dependency(
-    parts: RunnerParts, dependency: PrivateDependency
-) -> _FetchedDependency | None:
+async def _fetch_dependency(parts: RunnerParts, dependency: PrivateDependency) -> _FetchedDependency | None:
     """Bring the mirror of ``dependency`` up to date. Return ``None`` if the runner's token cannot read it."""
     try:
         remote = await parts.pulls.fetch_repository(RepoName(*dependency.repository.split("/")))

@@ -39,17 +39,12 @@ class Sibling(Copy):
 
 
 def drop_pinned_libraries(
-    siblings: Sequence[Sibling],
-    pinned: Collection[int],
-    profile: AgentLaunchProfile,
-    repository: str,
+    siblings: Sequence[Sibling], pinned: Collection[int], profile: AgentLaunchProfile, repository: str
 ) -> list[Sibling]:
     """Return the siblings of a test without stand-ins: not those with the ids ``pinned``, unless they are named."""
     named = {name.casefold() for name in profile.get_siblings(repository)}
     return [
-        sibling
-        for sibling in siblings
-        if sibling.remote.id not in pinned or sibling.repository.casefold() in named
+        sibling for sibling in siblings if sibling.remote.id not in pinned or sibling.repository.casefold() in named
     ]
 
 
@@ -62,12 +57,7 @@ class SiblingFetcher:
     """
 
     def __init__(
-        self,
-        parts: RunnerParts,
-        repository: str,
-        *,
-        is_quiet: bool = False,
-        merges_bases: bool = False,
+        self, parts: RunnerParts, repository: str, *, is_quiet: bool = False, merges_bases: bool = False
     ) -> None:
         self._merges_bases = merges_bases
         self._is_quiet = is_quiet
@@ -87,25 +77,17 @@ class SiblingFetcher:
                 if copy:
                     copies.append(copy)
         except (Outage, OSError) as error:
-            raise SiblingsUnavailable(
-                f"cannot get the siblings of {self._repository}: {error}"
-            ) from None
+            raise SiblingsUnavailable(f"cannot get the siblings of {self._repository}: {error}") from None
         if copies and self._parts.profile.hides_siblings:
-            self._report_notice_once(
-                "The profile's wrapper may hide the siblings: mount {sibling} in it."
-            )
+            self._report_notice_once("The profile's wrapper may hide the siblings: mount {sibling} in it.")
         return copies
 
     async def _request_siblings(self, issues: Sequence[int]) -> runs.SiblingRepositories:
         """Ask the bot which siblings are allowed and which are withheld for the work on ``issues``."""
         profile = self._parts.profile
         configured_siblings = profile.get_siblings(self._repository)
-        request = runs.ListSiblings(
-            profile.name, self._repository, tuple(issues), configured_siblings
-        )
-        return (
-            await self._parts.bot.call_if_offered(SIBLINGS, request) or runs.SiblingRepositories()
-        )
+        request = runs.ListSiblings(profile.name, self._repository, tuple(issues), configured_siblings)
+        return await self._parts.bot.call_if_offered(SIBLINGS, request) or runs.SiblingRepositories()
 
     async def _select_siblings(self, issues: Sequence[int]) -> list[runs.SiblingRepository]:
         """Return the allowed siblings that have a usable and unique folder name, and report the others."""
@@ -157,9 +139,7 @@ class SiblingFetcher:
         )
 
     def _report_left_out(self, repository: str, reason: str) -> None:
-        self._report_notice_once(
-            f"The work in {self._repository} gets no copy of {repository}: {reason}."
-        )
+        self._report_notice_once(f"The work in {self._repository} gets no copy of {repository}: {reason}.")
 
     def _report_notice_once(self, detail: str) -> None:
         if detail not in self._reported_notices and not self._is_quiet:

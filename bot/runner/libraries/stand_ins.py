@@ -61,32 +61,19 @@ async def find_pinned_siblings(
 
 
 async def _lacks_merged_work(parts: RunnerParts, sibling: Sibling, pin: Pin) -> bool:
-    history = await LibraryHistory.fetch(
-        parts, sibling.repository, sibling.remote, sibling.pull_numbers
-    )
+    history = await LibraryHistory.fetch(parts, sibling.repository, sibling.remote, sibling.pull_numbers)
     return await history.lacks_merged_work(pin)
 
 
 def plan_link(
-    profile: AgentLaunchProfile,
-    repository: str,
-    tree: Path,
-    files: ProjectFiles,
-    pinned: Sequence[PinnedSibling],
+    profile: AgentLaunchProfile, repository: str, tree: Path, files: ProjectFiles, pinned: Sequence[PinnedSibling]
 ) -> Link:
     """Return what lets the siblings beside the working tree ``tree`` stand in for their packages."""
-    stand_ins = [
-        StandIn(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit)
-        for row in pinned
-    ]
+    stand_ins = [StandIn(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit) for row in pinned]
     if own_commands := profile.link_commands_for(repository):
         commands: tuple[Command, ...] = ()
         for stand_in in stand_ins:
-            values = {
-                "sibling": str(stand_in.folder),
-                "package": stand_in.pin.package,
-                "commit": stand_in.commit,
-            }
+            values = {"sibling": str(stand_in.folder), "package": stand_in.pin.package, "commit": stand_in.commit}
             commands += fill_placeholders(own_commands, values)
         return Link(commands=commands)
     link = Link()
@@ -103,9 +90,7 @@ def plan_link(
     return link
 
 
-def fill_placeholders(
-    commands: Iterable[Command], values: Mapping[str, str]
-) -> tuple[Command, ...]:
+def fill_placeholders(commands: Iterable[Command], values: Mapping[str, str]) -> tuple[Command, ...]:
     """Return a profile's ``commands`` with each ``{name}`` of ``values`` replaced."""
 
     def fill(word: str) -> str:

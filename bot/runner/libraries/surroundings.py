@@ -37,19 +37,14 @@ class Surroundings:
         """Return ``job`` with the commands, variables and readable folders that these surroundings need."""
         link = plan_link(job.profile, job.repository, job.workspace, self.files, self.stand_ins)
         files_outside = (
-            job.workspace.parent / path.removeprefix("../")
-            for path in link.files
-            if path.startswith("../")
+            job.workspace.parent / path.removeprefix("../") for path in link.files if path.startswith("../")
         )
         has_ssh = "GIT_SSH_COMMAND" in (*job.profile.environment, *job.profile.variables)
         return replace(
             job,
             link=replace(link, variables={**self.dependencies.build_variables(), **link.variables}),
             git_settings=self.dependencies.list_git_settings(job.workspace, has_ssh=has_ssh),
-            sources=(
-                *(sibling.remote.id for sibling in self.siblings),
-                *(copy.id for copy in self.served_copies),
-            ),
+            sources=(*(sibling.remote.id for sibling in self.siblings), *(copy.id for copy in self.served_copies)),
             borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
         )
 
@@ -58,21 +53,15 @@ class Surroundings:
         not_served = self.dependencies.named - self.dependencies.served.keys()
         return find_unreadable_dependency(output, not_served)
 
-    def describe_pass(
-        self, commit: str, base: str, *, only_in_workspace: bool = False
-    ) -> PassedTests:
+    def describe_pass(self, commit: str, base: str, *, only_in_workspace: bool = False) -> PassedTests:
         """Return the result of tests that have passed in these surroundings, as the bot stores it."""
         return PassedTests(
-            commit=commit,
-            base=base,
-            siblings=self.list_sibling_commits(),
-            only_in_workspace=only_in_workspace,
+            commit=commit, base=base, siblings=self.list_sibling_commits(), only_in_workspace=only_in_workspace
         )
 
     def list_sibling_commits(self) -> tuple[SiblingCommit, ...]:
         packages = {
-            row.sibling.name: PinnedPackage(row.pin.toolchain, row.pin.package, row.pin.kind)
-            for row in self.stand_ins
+            row.sibling.name: PinnedPackage(row.pin.toolchain, row.pin.package, row.pin.kind) for row in self.stand_ins
         }
         return tuple(
             SiblingCommit(
@@ -88,9 +77,7 @@ class Surroundings:
         return _describe_siblings(self.siblings, self.stand_ins)
 
 
-def _describe_siblings(
-    siblings: Sequence[Sibling], stand_ins: Sequence[PinnedSibling]
-) -> list[SiblingNote]:
+def _describe_siblings(siblings: Sequence[Sibling], stand_ins: Sequence[PinnedSibling]) -> list[SiblingNote]:
     packages = {row.sibling.name: row.pin.package for row in stand_ins}
     return [
         SiblingNote(
@@ -103,17 +90,13 @@ def _describe_siblings(
     ]
 
 
-async def preview_siblings(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace
-) -> list[SiblingNote]:
+async def preview_siblings(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> list[SiblingNote]:
     """Return what the agent of ``job`` would be told of its siblings, without making a workspace. Raises Outage."""
     siblings = await SiblingFetcher(parts, job.repository, is_quiet=True).fetch([job.number])
     if not siblings:
         return []
     clone = parts.workspaces.get_clone(workspace.remote)
-    tip = await clone.fetch_tip(
-        workspace.remote, job.joint.branch if job.joint else workspace.branch
-    )
+    tip = await clone.fetch_tip(workspace.remote, job.joint.branch if job.joint else workspace.branch)
     files = await read_project_files(clone.git, tip) if tip else ProjectFiles()
     stand_ins = await find_pinned_siblings(parts, job.repository, files, siblings)
     return _describe_siblings(siblings, stand_ins)
@@ -134,9 +117,7 @@ async def gather_surroundings(
         candidates = siblings if with_stand_ins else ()
         stand_ins = await find_pinned_siblings(parts, repository, files, candidates)
         libraries = ((row.sibling.remote, row.library.files) for row in stand_ins)
-        dependencies = await fetch_git_dependencies(
-            parts, repository, [(remote, files), *libraries]
-        )
+        dependencies = await fetch_git_dependencies(parts, repository, [(remote, files), *libraries])
         for row in stand_ins:
             if row.sibling.is_trial_merge:
                 dependencies = await serve_trial_merge(parts, dependencies, row.sibling)

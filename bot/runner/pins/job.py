@@ -2,10 +2,7 @@
 
 from dataclasses import dataclass, field, replace
 
-from bot.features.runs.pin_arguments import (
-    PassedTests,
-    PinJob,
-)
+from bot.features.runs.pin_arguments import PassedTests, PinJob
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.base import run_checks_on_base
@@ -69,9 +66,7 @@ async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
 class _PinJobRun:
     """One try of a pin job on the commit ``head``."""
 
-    def __init__(
-        self, parts: RunnerParts, job: PinJob, head: CheckoutTarget, tries: EarlierTries
-    ) -> None:
+    def __init__(self, parts: RunnerParts, job: PinJob, head: CheckoutTarget, tries: EarlierTries) -> None:
         self._parts = parts
         self._job = job
         self._head = head
@@ -89,9 +84,7 @@ class _PinJobRun:
             await self._reporter.report_obstacle("fault", command=failure.command)
         except CannotStart as error:
             add_to_log(self._tester.log, str(error))
-            await self._reporter.report_obstacle(
-                "fault", command=error.program or self._parts.profile.name
-            )
+            await self._reporter.report_obstacle("fault", command=error.program or self._parts.profile.name)
         except SigningFailed as error:
             add_to_log(self._tester.log, str(error))
             await self._reporter.report_obstacle("fault", command="git commit -S")
@@ -121,9 +114,7 @@ class _PinJobRun:
         if not unreleased:
             await self._report_failing_tests()
             return
-        await self._reporter.report_obstacle(
-            "release", unreleased=tuple(row.id for row in unreleased)
-        )
+        await self._reporter.report_obstacle("release", unreleased=tuple(row.id for row in unreleased))
         self._tries.known_tags = [(row.remote, row.history.tags) for row in unreleased]
 
     async def _report_failing_tests(self) -> None:
@@ -132,9 +123,7 @@ class _PinJobRun:
         The cause may then be this process, which may lack a variable that the runner had.
         """
         if not self._parts.profile.tests_first and (
-            failure := await run_checks_on_base(
-                self._parts, self._head.base, self._tester.log, with_tests=True
-            )
+            failure := await run_checks_on_base(self._parts, self._head.base, self._tester.log, with_tests=True)
         ):
             raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))
         await self._reporter.report_obstacle("fails")
@@ -143,9 +132,7 @@ class _PinJobRun:
     def _siblings(self) -> list[Sibling]:
         """The siblings that stay beside the checkout: not those that stood in, unless the profile names them."""
         stood_in = {library.id for library in self._job.libraries}
-        return drop_pinned_libraries(
-            self._all_siblings, stood_in, self._parts.profile, self._job.repository
-        )
+        return drop_pinned_libraries(self._all_siblings, stood_in, self._parts.profile, self._job.repository)
 
     async def _fetch_libraries(self) -> list[MergedLibrary]:
         """Fetch the libraries that the head pins. One that pins another comes first, since it brings that along."""
@@ -172,9 +159,7 @@ class _PinJobRun:
         """
         base_files = await read_project_files(self._clone.git, self._head.base.commit)
         for row in libraries:
-            if row.pin.kind is not PinKind.COMMIT or not (
-                row.pin.current and row.history.merged_commit
-            ):
+            if row.pin.kind is not PinKind.COMMIT or not (row.pin.current and row.history.merged_commit):
                 continue
             is_new = row.pin != find_pin(base_files, row.library)
             if is_new and not await row.history.is_on_default_branch(row.pin.current):
@@ -205,11 +190,7 @@ class _PinJobRun:
         if not failure.is_set_up:
             return
         if commit == self._head.commit:
-            is_broken = bool(
-                await run_checks_on_base(
-                    self._parts, self._head.base, self._tester.log, with_tests=False
-                )
-            )
+            is_broken = bool(await run_checks_on_base(self._parts, self._head.base, self._tester.log, with_tests=False))
         else:
             is_broken = is_install_command(failure.ending.command)
         if is_broken or failure.unreadable:
@@ -255,9 +236,7 @@ class _PinJobRun:
         """
         failure = None
         for position in range(max((len(targets) for _, targets in candidates), default=0)):
-            chosen = [
-                (row, targets[min(position, len(targets) - 1)]) for row, targets in candidates
-            ]
+            chosen = [(row, targets[min(position, len(targets) - 1)]) for row, targets in candidates]
             key = tuple(target for _, target in chosen)
             try:
                 if key not in self._tries.failed_targets and await self._move_test_and_push(chosen):
@@ -278,9 +257,7 @@ class _PinJobRun:
         if scratch == head.commit:
             add_to_log(self._tester.log, "The pin command has changed nothing.")
             return False
-        author = UserCommitMaker(
-            self._parts.workspaces.git, self._clone.path, head.base.remote.clone_url
-        )
+        author = UserCommitMaker(self._parts.workspaces.git, self._clone.path, head.base.remote.clone_url)
         subject = render_pin_subject(self._job.language, moved)
         commit = await author.create_commit(f"{scratch}^{{tree}}", [head.commit], subject)
         passed = await self._test(commit) or await self._accept_untestable(commit)

@@ -65,9 +65,7 @@ class PinMover:
     head: CheckoutTarget
     siblings: Sequence[Sibling]
 
-    async def move_pins(
-        self, targets: Sequence[tuple[MergedLibrary, str]]
-    ) -> tuple[str, list[PinTarget]]:
+    async def move_pins(self, targets: Sequence[tuple[MergedLibrary, str]]) -> tuple[str, list[PinTarget]]:
         """Move each library's pin to its target. Return a scratch commit with the result, and the pins that moved."""
         parts = self.tester.parts
         base = self.head.base
@@ -127,7 +125,5 @@ class PinMover:
                 "`setup`, or set `pin: []` and move the pin yourself."
             )
         if problem:
-            add_to_log(
-                self.tester.log, f"The result of the pin command is not published: {problem}"
-            )
+            add_to_log(self.tester.log, f"The result of the pin command is not published: {problem}")
             raise PinCommandFailed(command)

@@ -5,13 +5,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.features.runs.operations import REPORT_PINS
-from bot.features.runs.pin_arguments import (
-    MAX_COMMAND_CHARS,
-    PassedTests,
-    PinJob,
-    PinTarget,
-    ReportPins,
-)
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, PassedTests, PinJob, PinTarget, ReportPins
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.toolchains.git_addresses import is_commit_id
 
@@ -37,17 +31,12 @@ class PinReporter:
 
     def announce_push(self, commit: str, moved: Sequence[PinTarget]) -> None:
         pins = ", ".join(
-            f"{pin.package} to {pin.target[:7] if is_commit_id(pin.target) else pin.target}"
-            for pin in moved
+            f"{pin.package} to {pin.target[:7] if is_commit_id(pin.target) else pin.target}" for pin in moved
         )
         self._tell_user(f"has a new commit {commit[:7]}, which moves the pin of {pins}.")
 
     async def report_obstacle(
-        self,
-        obstacle: Literal["release", "fault", "fails"],
-        *,
-        unreleased: tuple[int, ...] = (),
-        command: str = "",
+        self, obstacle: Literal["release", "fault", "fails"], *, unreleased: tuple[int, ...] = (), command: str = ""
     ) -> None:
         """Report what the job waits for. A fault without a ``command`` means that a person must move the pin."""
         job = self.job

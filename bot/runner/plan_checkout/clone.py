@@ -42,9 +42,7 @@ class PersonalClone:
 
     def _bind_git(self, tree: Path) -> Git:
         git = self.target.source.unbound_git
-        environment = {
-            name: value for name, value in git.environment.items() if not is_credential(name, value)
-        }
+        environment = {name: value for name, value in git.environment.items() if not is_credential(name, value)}
         git = replace(git, environment=environment).with_settings(_SETTINGS)
         return git.in_folder(tree, GIT_CEILING_DIRECTORIES=str(tree.parent))
 
@@ -68,16 +66,12 @@ class PersonalClone:
         self.check_is_known()
         markers = (*UNFINISHED_OPERATION_FILES, "BISECT_LOG")
         if any((self.path / ".git" / name).exists() for name in markers):
-            raise LeftAlone(
-                "a rebase, a merge or the like is in progress. `git status` says how to end it"
-            )
+            raise LeftAlone("a rebase, a merge or the like is in progress. `git status` says how to end it")
         branch = (await self._git("branch", "--show-current")).strip()
         if branch not in (self.record.branch, self.target.branch):
             place = f"the branch {branch}" if branch else "no branch"
             wanted = self.record.branch if self.target.is_combined else self.target.branch
-            raise LeftAlone(
-                f"you are on {place}. `git switch {shell_quote(wanted)}` returns to the plan"
-            )
+            raise LeftAlone(f"you are on {place}. `git switch {shell_quote(wanted)}` returns to the plan")
         return branch
 
     async def check_submodules_are_clean(self, paths: Iterable[str]) -> None:
@@ -101,9 +95,7 @@ class PersonalClone:
         git = self._bind_git(unfinished)
         await git("init", "--quiet")
         await git("config", "core.longpaths", "true")
-        await git(
-            "remote", "add", "-m", target.remote.default_branch, "origin", target.remote.clone_url
-        )
+        await git("remote", "add", "-m", target.remote.default_branch, "origin", target.remote.clone_url)
         await self._fetch(git)
         self.record.generated = {}
         await self._check_out(git)
@@ -140,9 +132,7 @@ class PersonalClone:
         return f"updated after a force-push; the branch {backup} has what was here"
 
     async def _has_commits(self, revision: str, *, beyond: Iterable[str]) -> bool:
-        return bool(
-            await self._git("rev-list", "-1", "--ignore-missing", revision, "--not", *beyond, "--")
-        )
+        return bool(await self._git("rev-list", "-1", "--ignore-missing", revision, "--not", *beyond, "--"))
 
     async def _check_has_no_own_commits(self, current_branch: str) -> None:
         target = self.target
@@ -153,11 +143,7 @@ class PersonalClone:
             if branch != current_branch:
                 advice = "Rename that branch"
             elif branch != target.branch:
-                start = (
-                    f"-c {target.branch} {target.commit[:12]}"
-                    if target.is_combined
-                    else shell_quote(target.branch)
-                )
+                start = f"-c {target.branch} {target.commit[:12]}" if target.is_combined else shell_quote(target.branch)
                 advice = f"`git switch {start}` leaves them there, and follows the plan"
             else:
                 onto = f"{target.commit[:12]} {self.record.commit[:12]}"
@@ -167,9 +153,7 @@ class PersonalClone:
     async def _make_way(self, notes: list[str]) -> None:
         """Discard the generated files that the update changes, unless it also changes a file that is edited."""
         options = ("-r", "-z", "--name-only", "--ignore-submodules")
-        changed = split_nul_separated(
-            await self._git("diff-tree", *options, "HEAD", self.target.commit, "--")
-        )
+        changed = split_nul_separated(await self._git("diff-tree", *options, "HEAD", self.target.commit, "--"))
         edited = set(await self.generated.list_edited()) - self.record.generated.keys()
         # Git itself would bring back a file that the person has deleted.
         if in_the_way := edited.intersection(changed):
@@ -179,23 +163,13 @@ class PersonalClone:
     async def _check_out(self, git: Git) -> None:
         target = self.target
         try:
-            await git(
-                "checkout",
-                "--quiet",
-                "--no-overwrite-ignore",
-                "-B",
-                target.branch,
-                target.commit,
-                "--",
-            )
+            await git("checkout", "--quiet", "--no-overwrite-ignore", "-B", target.branch, target.commit, "--")
         except GitFailed as failure:
             if paths := [line[1:] for line in failure.errors.splitlines() if line.startswith("\t")]:
                 raise _build_overwrite_refusal(paths) from None
             raise
         self._record_target()
-        if not (
-            target.is_combined or await git("config", f"branch.{target.branch}.remote", ok=(0, 1))
-        ):
+        if not (target.is_combined or await git("config", f"branch.{target.branch}.remote", ok=(0, 1))):
             await git("branch", "--quiet", f"--set-upstream-to={ORIGIN_REF_PREFIX}{target.branch}")
 
     def _record_target(self) -> None:

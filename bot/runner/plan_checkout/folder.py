@@ -57,9 +57,7 @@ class PlanFolder:
         temporary_file.write_bytes(msgspec.json.encode(self.record))
         replace_file(temporary_file, self.path / _RECORD_PATH)
 
-    def register_clone(
-        self, repository_id: int, repository: str, all_repositories: Collection[str]
-    ) -> CloneRecord:
+    def register_clone(self, repository_id: int, repository: str, all_repositories: Collection[str]) -> CloneRecord:
         """Return the record of a clone. A new one gets its repository's name, with the owner if that is needed."""
         clones = self.record.clones
         if repository_id not in clones:
@@ -69,8 +67,7 @@ class PlanFolder:
             free_names = (
                 candidate
                 for candidate in (name, f"{owner}-{name}")
-                if is_valid_copy_name(candidate)
-                and candidate.casefold() not in map(str.casefold, taken)
+                if is_valid_copy_name(candidate) and candidate.casefold() not in map(str.casefold, taken)
             )
             clones[repository_id] = CloneRecord(next(free_names, f"{owner}-{repository_id}"))
         return clones[repository_id]
@@ -81,9 +78,7 @@ class PlanFolder:
             file = self.path / name
             if not file.resolve().is_relative_to(self.path):
                 raise UserMistake(f"{file} leads out of {self.path}: name a new or empty folder")
-            if file.exists() and file.read_text("utf-8", "replace") != self.record.link_files.get(
-                name
-            ):
+            if file.exists() and file.read_text("utf-8", "replace") != self.record.link_files.get(name):
                 if name in texts:
                     raise UserMistake(f"a link needs {file}, which has your changes: move it away")
             elif name in texts:
@@ -113,9 +108,7 @@ def choose_default_folder(plan: str, current_folder: Path) -> Path:
 def open_plan_folder(path: Path, plan: str) -> Iterator[PlanFolder]:
     """Lock the folder of ``plan``, which may be new or empty. Raises UserMistake and OSError."""
     if not _read_record(path) and any(entry.name != OWN_FOLDER_NAME for entry in path.glob("*")):
-        raise UserMistake(
-            f"{path} has files that `ecos checkout` does not know: name a new or empty folder"
-        )
+        raise UserMistake(f"{path} has files that `ecos checkout` does not know: name a new or empty folder")
     (path / _RECORD_PATH).parent.mkdir(parents=True, exist_ok=True)
     try:
         lock = FileLock(path / OWN_FOLDER_NAME / "lock")

@@ -64,9 +64,7 @@ class GeneratedFiles:
             after = await self._stamp_changes()
             self.record.generated = {path: after[path] for path in after.keys() - own_changes}
             if sources := await self._forget_sources():
-                notes.append(
-                    f"Changed during the set-up, and left as changes of yours: {format_paths(sources)}."
-                )
+                notes.append(f"Changed during the set-up, and left as changes of yours: {format_paths(sources)}.")
             if new_files := await self._list_exclusions():
                 notes.append(
                     f"New since a set-up began, and ignored through .git/info/exclude: {format_paths(new_files)}."
@@ -99,9 +97,7 @@ class GeneratedFiles:
 
     async def discard(self, paths: Iterable[str]) -> list[str]:
         """Undo what the set-up did to those of ``paths`` that are generated, except submodules. Return the notes."""
-        discarded = {
-            path for path in self.record.generated.keys() & paths if not (self.tree / path).is_dir()
-        }
+        discarded = {path for path in self.record.generated.keys() & paths if not (self.tree / path).is_dir()}
         if not discarded:
             return []
         folders = (self.kept_folder / str(number) for number in count(1))
@@ -116,9 +112,7 @@ class GeneratedFiles:
             del self.record.generated[path]
         if tracked:
             await self._run_on_paths("checkout", tracked)
-        return [
-            f"What an earlier set-up left as {format_paths(sorted(discarded))} is now in {kept_folder}"
-        ]
+        return [f"What an earlier set-up left as {format_paths(sorted(discarded))} is now in {kept_folder}"]
 
     async def list_edited(self) -> list[str]:
         """List the tracked files that have changes, staged or not."""
@@ -151,9 +145,7 @@ class GeneratedFiles:
         file = self.tree / path
         with suppress(OSError):
             if (file / ".git").exists():
-                return await self.git(
-                    "--git-dir", str(file / ".git"), "rev-parse", "HEAD", ok=(0, 128)
-                )
+                return await self.git("--git-dir", str(file / ".git"), "rev-parse", "HEAD", ok=(0, 128))
             status = allow_long_path(file).lstat()
             return f"{status.st_size} {status.st_mtime_ns}"
         return ""
@@ -167,10 +159,7 @@ class GeneratedFiles:
             for entry in await self._list_untracked("--directory", "--no-empty-directory")
             if entry.endswith("/") and not any(path.startswith(entry) for path in own_files)
         )
-        return [
-            *folders,
-            *sorted(path for path in untracked - own_files if not path.startswith(folders)),
-        ]
+        return [*folders, *sorted(path for path in untracked - own_files if not path.startswith(folders))]
 
     def _write_exclusions(self, paths: Collection[str]) -> None:
         """Replace ecos's block in the clone's own list of ignored files."""

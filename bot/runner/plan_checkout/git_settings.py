@@ -61,9 +61,7 @@ def _restore_clone(tree: Path, before: _GitSettings) -> None:
         _replace_entries(entries, wanted)
 
 
-def _replace_entries(
-    present: Mapping[Path, _SavedEntry], wanted: Mapping[Path, _SavedEntry]
-) -> None:
+def _replace_entries(present: Mapping[Path, _SavedEntry], wanted: Mapping[Path, _SavedEntry]) -> None:
     for path, _ in present.items() - wanted.items():
         remove_tree(path)
     for path, entry in wanted.items() - present.items():
@@ -87,9 +85,7 @@ def _keep_plain_settings(config: _SavedEntry, folder: Path, tree: Path) -> bytes
             setting = _PLAIN_SETTING.fullmatch(line)
             if not (setting and setting["value"].isprintable()):
                 continue
-            if setting["key"] == "worktree" and not _resolve_inside(
-                folder / setting["value"], tree
-            ):
+            if setting["key"] == "worktree" and not _resolve_inside(folder / setting["value"], tree):
                 continue
         if is_plain_section:
             kept_lines.append(f"{line}\n")

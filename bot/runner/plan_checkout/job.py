@@ -93,9 +93,7 @@ class PlanCheckout:
                 report.setup = "not-run"
                 self.set_ups.append(set_up)
             else:
-                report.notes.append(
-                    f"It has no set-up. `ecos run tests {repository}` proposes one."
-                )
+                report.notes.append(f"It has no set-up. `ecos run tests {repository}` proposes one.")
 
     async def run_set_up(self, set_up: CloneSetUp) -> None:
         job = set_up.job
@@ -111,15 +109,11 @@ class PlanCheckout:
         report.setup = "failed" if failure else "done"
         if failure:
             command = job.format_for_people(failure.ending.command)
-            report.notes.append(
-                f"`{command}` failed: {failure.ending.detail}. Its output is in {job.log}"
-            )
+            report.notes.append(f"`{command}` failed: {failure.ending.detail}. Its output is in {job.log}")
             if failure.unreadable:
                 report.notes.append(f"It had no access to {failure.unreadable}.")
 
-    async def _fetch_targets(
-        self, parts: RunnerParts, chooser: ProfileChooser
-    ) -> dict[str, CloneTarget]:
+    async def _fetch_targets(self, parts: RunnerParts, chooser: ProfileChooser) -> dict[str, CloneTarget]:
         """Fetch the plan's own repositories, and then the others that their tests have beside them."""
         targets = {}
         for repository, pulls in self._select_pulls().items():
@@ -133,9 +127,7 @@ class PlanCheckout:
             for sibling in siblings:
                 if sibling.repository not in targets:
                     numbers = sibling.pull_numbers if sibling.is_unmerged else ()
-                    targets[sibling.repository] = await fetch_target(
-                        parts, sibling.repository, numbers
-                    )
+                    targets[sibling.repository] = await fetch_target(parts, sibling.repository, numbers)
         return targets
 
     def _select_pulls(self) -> dict[str, list[PlanPull]]:
@@ -149,18 +141,12 @@ class PlanCheckout:
                 selected.setdefault(pull.repository, []).append(pull)
         return selected
 
-    async def _fetch_own_target(
-        self, parts: RunnerParts, repository: str, pulls: list[PlanPull]
-    ) -> CloneTarget | None:
-        target = await fetch_target(
-            parts, repository, [pull.number for pull in pulls if not pull.is_merged]
-        )
+    async def _fetch_own_target(self, parts: RunnerParts, repository: str, pulls: list[PlanPull]) -> CloneTarget | None:
+        target = await fetch_target(parts, repository, [pull.number for pull in pulls if not pull.is_merged])
         self.left_out |= {f"{repository}#{number}": why for number, why in target.left_out.items()}
         return target if len(target.left_out) < len(pulls) else None
 
-    async def _prepare_set_up(
-        self, parts: RunnerParts, chooser: ProfileChooser, repository: str
-    ) -> CloneSetUp:
+    async def _prepare_set_up(self, parts: RunnerParts, chooser: ProfileChooser, repository: str) -> CloneSetUp:
         clone = self._clones[repository]
         await clone.check_is_on_plan()
         siblings = [self._point_to_clone(sibling) for sibling in self._siblings[repository]]
@@ -188,9 +174,7 @@ class PlanCheckout:
         )
 
 
-async def _fetch_siblings(
-    parts: RunnerParts, chooser: ProfileChooser, pulls: list[PlanPull]
-) -> list[Sibling]:
+async def _fetch_siblings(parts: RunnerParts, chooser: ProfileChooser, pulls: list[PlanPull]) -> list[Sibling]:
     """Fetch the siblings of ``pulls``, which are of one repository."""
     repository = pulls[0].repository
     with suppress(Misconfigured):  # Clones need no profile. The set-up reports this.

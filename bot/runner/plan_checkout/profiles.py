@@ -33,9 +33,7 @@ class ProfileChooser:
                 profile.name in plan_makers,
                 profile.has_wrapper,
             ),
-            default=AgentLaunchProfile(
-                PLAIN_PROFILE_NAME, accepted=load_accepted_tests(self.environment)
-            ),
+            default=AgentLaunchProfile(PLAIN_PROFILE_NAME, accepted=load_accepted_tests(self.environment)),
         )
 
     def check_may_run(self, profile: AgentLaunchProfile, repositories: Iterable[str]) -> None:

@@ -33,9 +33,7 @@ class CloneSetUp:
     def link_variables(self) -> dict[str, str]:
         """The variables without which a person's own commands would lose the link."""
         for_fetching = self.surroundings.dependencies.build_variables()
-        return {
-            name: text for name, text in self.job.link.variables.items() if name not in for_fetching
-        }
+        return {name: text for name, text in self.job.link.variables.items() if name not in for_fetching}
 
     async def run(self, notes: list[str]) -> CommandFailure | None:
         """Run the commands, and add remarks to ``notes``. Raises LeftAlone, CannotStart, Outage and OSError."""
@@ -60,9 +58,7 @@ class CloneSetUp:
         target = self.clone.target
         files = self.job.link.files
         inside = {path: files[path] for path in files if not path.startswith(_OUTSIDE_PREFIX)}
-        tree = WorkingTree(
-            self.clone.path, target.branch, target.source.unbound_git, PublishRules()
-        )
+        tree = WorkingTree(self.clone.path, target.branch, target.source.unbound_git, PublishRules())
         tree.write_dependency_files(self.surroundings.served_copies, inside)
 
 
@@ -71,9 +67,7 @@ async def prepare_set_up(
 ) -> CloneSetUp:
     """Fetch what the set-up of ``clone`` needs, and run none of its code. Raises Outage."""
     target = clone.target
-    surroundings = await gather_surroundings(
-        parts, target.repository, target.remote, target.commit, siblings
-    )
+    surroundings = await gather_surroundings(parts, target.repository, target.remote, target.commit, siblings)
     scratch = folder.own_folder / str(target.remote.id)
     job = LaunchJob(
         parts.profile,
@@ -92,17 +86,13 @@ async def prepare_set_up(
 def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
     """Return the files that links need beside the clones. All clones read them, so they name all stand-ins."""
     stand_ins = {
-        (row.sibling.name, row.pin.toolchain): row
-        for set_up in set_ups
-        for row in set_up.surroundings.stand_ins
+        (row.sibling.name, row.pin.toolchain): row for set_up in set_ups for row in set_up.surroundings.stand_ins
     }
     texts: dict[str, str] = {}
     for set_up in set_ups:
         job = set_up.job
         if paths := [path for path in job.link.files if path.startswith(_OUTSIDE_PREFIX)]:
             files = set_up.surroundings.files
-            link = plan_link(
-                job.profile, job.repository, job.workspace, files, [*stand_ins.values()]
-            )
+            link = plan_link(job.profile, job.repository, job.workspace, files, [*stand_ins.values()])
             texts |= {path.removeprefix(_OUTSIDE_PREFIX): link.files[path] for path in paths}
     return texts

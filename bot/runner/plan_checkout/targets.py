@@ -60,17 +60,10 @@ async def fetch_target(parts: RunnerParts, repository: str, numbers: Sequence[in
         base = BaseCommit(repository, remote, remote.default_branch, commit)
         combined = await try_merge(parts.workspaces, base, [head]) if heads else head
         if combined is None:
-            left_out[number] = (
-                f"it conflicts with the others. `ecos checkout '{pull}'` gives it a folder of its own"
-            )
+            left_out[number] = f"it conflicts with the others. `ecos checkout '{pull}'` gives it a folder of its own"
             continue
         commit = combined
         heads[number] = branches.head
     return CloneTarget(
-        repository=repository,
-        remote=remote,
-        source=source,
-        commit=commit,
-        heads=heads,
-        left_out=left_out,
+        repository=repository, remote=remote, source=source, commit=commit, heads=heads, left_out=left_out
     )

@@ -45,21 +45,15 @@ class PlanCheckouts:
     async def _prepare_change(self, checkout: ReadingCheckout) -> ReviewedChange:
         """Read what the pull request changes, and reset the files with which an author could instruct the reviewer."""
         git = self.scratch.copies[checkout.id].clone.git.with_settings({"core.quotePath": "false"})
-        start = (
-            await git("merge-base", self.scratch.default_tips[checkout.id], checkout.commit)
-        ).strip()
+        start = (await git("merge-base", self.scratch.default_tips[checkout.id], checkout.commit)).strip()
         changed = await read_diff(git, start, checkout.commit)
         if agent_files := [*filter(is_agent_file, changed)]:
             base_entries = await read_entries(git, start)
             entries = {path: base_entries.get(path) for path in agent_files}
             reset_commit = await replace_entries(git, checkout.commit, entries)
             await self.scratch.rewrite_checkout(checkout.id, reset_commit)
-        left_out = (
-            f":(exclude,literal){path}" for path in filter(is_likely_credential_path, changed)
-        )
-        diff = await git(
-            "diff-tree", "--patch", "--find-renames", start, checkout.commit, "--", *left_out
-        )
+        left_out = (f":(exclude,literal){path}" for path in filter(is_likely_credential_path, changed))
+        diff = await git("diff-tree", "--patch", "--find-renames", start, checkout.commit, "--", *left_out)
         return ReviewedChange(checkout.commit, start, cut_diff(diff, "Read the files themselves."))
 
     async def count_lines(self, paths: Collection[str]) -> dict[str, int]:
@@ -68,9 +62,7 @@ class PlanCheckouts:
         for repository_id, change in self._changes.items():
             copy = self.scratch.copies[repository_id]
             prefix = f"{copy.name}/"
-            if own_paths := {
-                path.removeprefix(prefix) for path in paths if path.startswith(prefix)
-            }:
+            if own_paths := {path.removeprefix(prefix) for path in paths if path.startswith(prefix)}:
                 own_counts = await count_lines(copy.clone.git, change, own_paths)
                 counts.update({prefix + path: count for path, count in own_counts.items()})
         return counts

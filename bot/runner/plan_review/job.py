@@ -11,12 +11,7 @@ import msgspec
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs.arguments import ProfileLimits
 from bot.features.runs.operations import REPORT_PLAN_REVIEW, TAKE_PLAN_REVIEW
-from bot.features.runs.plan_review.arguments import (
-    PlanReviewJob,
-    PlanReviewOffer,
-    ReportPlanReview,
-    TakePlanReview,
-)
+from bot.features.runs.plan_review.arguments import PlanReviewJob, PlanReviewOffer, ReportPlanReview, TakePlanReview
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -33,9 +28,7 @@ from bot.system.files import remove_tree
 from bot.system.tasks import cancel_and_wait, wait_for
 
 
-async def try_plan_review(
-    parts: RunnerParts, plan: str | None, *, waits_for_checks: bool
-) -> PlanReviewOffer:
+async def try_plan_review(parts: RunnerParts, plan: str | None, *, waits_for_checks: bool) -> PlanReviewOffer:
     """Review ``plan``, or any plan, if that is due, and return what the bot offered. Raises Outage and OSError."""
     reviewer = parts.profile.reviewer_profile
     files = parts.folder.get_plan_review_files(parts.profile.name)
@@ -62,9 +55,7 @@ async def try_plan_review(
         return offer
 
 
-def _build_launch_job(
-    parts: RunnerParts, reviewer: AgentLaunchProfile, folder: Path
-) -> launch.LaunchJob:
+def _build_launch_job(parts: RunnerParts, reviewer: AgentLaunchProfile, folder: Path) -> launch.LaunchJob:
     """Return how the reviewer starts, before it has checkouts. It gets no token, neither for ecos nor for GitHub."""
     return launch.LaunchJob(
         profile=reviewer,
@@ -89,9 +80,7 @@ async def _clean_up(launch_job: launch.LaunchJob) -> None:
 class _PlanReviewExecutor:
     """Runs the review ``name``, which the bot has booked."""
 
-    def __init__(
-        self, parts: RunnerParts, job: PlanReviewJob, name: str, launch_job: launch.LaunchJob
-    ) -> None:
+    def __init__(self, parts: RunnerParts, job: PlanReviewJob, name: str, launch_job: launch.LaunchJob) -> None:
         self._parts = parts
         self._job = job
         self._name = name
@@ -103,9 +92,7 @@ class _PlanReviewExecutor:
             workspace=self._checkouts.scratch.workspace,
             clone=self._checkouts.scratch.empty_folder,
             log=parts.folder.get_issue_files(job.item).log,
-            tokens=tuple(
-                launch.list_secret_values(parts.profile, parts.environment, (parts.pulls.token(),))
-            ),
+            tokens=tuple(launch.list_secret_values(parts.profile, parts.environment, (parts.pulls.token(),))),
         )
         self._agent = ReadingAgent(parts.workspaces.git, job.seconds, job.dollars)
 
@@ -158,9 +145,7 @@ class _PlanReviewExecutor:
             )
         except (NotReviewed, Misconfigured, Outage, UserMistake, OSError) as error:
             self._tell(f"{reviewer} has not reviewed the plan {plan}: {error}")
-            return ModelReview(
-                reviewer, error.failure if isinstance(error, NotReviewed) else ReviewFailure.FAILED
-            )
+            return ModelReview(reviewer, error.failure if isinstance(error, NotReviewed) else ReviewFailure.FAILED)
         return review
 
     def _tell_result(self, review: ModelReview) -> None:

@@ -93,9 +93,7 @@ class ReadingAgent:
             return result
         return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
 
-    async def _does_trial_fail_alike(
-        self, launch_job: launch.LaunchJob, ending: supervise.ProgramEnding
-    ) -> bool:
+    async def _does_trial_fail_alike(self, launch_job: launch.LaunchJob, ending: supervise.ProgramEnding) -> bool:
         """Give the agent the trivial task, as an attempt does, and return whether that fails like ``ending``."""
         if (job := self._allot_next_run(launch_job)) is None:
             return False

@@ -28,9 +28,7 @@ def save_attachments(folder: Folder, item: str, attachments: Attachments) -> Non
         remove_file(path)
 
 
-def load_attachments(
-    folder: Folder, job: ReadingJob, tell: Callable[[str], None]
-) -> tuple[InputFile, ...]:
+def load_attachments(folder: Folder, job: ReadingJob, tell: Callable[[str], None]) -> tuple[InputFile, ...]:
     """Return the files for the job's issue, unless they belong to a repository that its readers may not see."""
     try:
         content = folder.get_issue_files(job.item).attachments.read_bytes()
@@ -38,14 +36,10 @@ def load_attachments(
     except FileNotFoundError:
         return ()
     except (OSError, msgspec.DecodeError) as error:
-        tell(
-            f"The planner gets no local files: their copies cannot be read ({error}). Split the file again."
-        )
+        tell(f"The planner gets no local files: their copies cannot be read ({error}). Split the file again.")
         return ()
     shareable = {name.casefold() for name in job.shareable_repositories}
     if saved.repository is None or saved.repository.casefold() in shareable:
         return saved.files
-    tell(
-        f"The planner gets no local files: the readers of {job.item} may not see {saved.repository}."
-    )
+    tell(f"The planner gets no local files: the readers of {job.item} may not see {saved.repository}.")
     return ()

@@ -47,9 +47,7 @@ class _ReadingExecutor:
         self._grant = grant
         folder = parts.folder.get_reading_files(parts.profile.name).scratch
         attachments = load_attachments(
-            parts.folder,
-            grant.job,
-            lambda detail: parts.report(RunnerEvent(event="notice", detail=detail)),
+            parts.folder, grant.job, lambda detail: parts.report(RunnerEvent(event="notice", detail=detail))
         )
         # Each reading has a new folder, since Windows may refuse to delete the last one.
         self._scratch = ScratchFolder(parts, grant.job, folder / grant.token[:6], attachments)
@@ -102,9 +100,7 @@ class _ReadingExecutor:
         finally:
             await cancel_and_wait(work, repeat_seconds=5)
 
-    async def _report(
-        self, result: ReadingResult | None = None, *, is_last: bool = False
-    ) -> ReadingOrder | None:
+    async def _report(self, result: ReadingResult | None = None, *, is_last: bool = False) -> ReadingOrder | None:
         report = ReportReading(
             profile=self._grant.job.profile,
             token=self._grant.token,
@@ -123,9 +119,7 @@ class _ReadingExecutor:
             if order.prompt:
                 result = await self._agent.ask(self._launch_job, order)
             else:
-                result = ReadingResult(
-                    order.number, quotes=await self._scratch.find_quotes(order.texts)
-                )
+                result = ReadingResult(order.number, quotes=await self._scratch.find_quotes(order.texts))
         except launch.CannotStart as error:
             result = ReadingResult(order.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
         except (Outage, OSError) as error:

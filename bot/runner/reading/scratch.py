@@ -24,9 +24,7 @@ _WITHOUT_USER_SETTINGS = {"GIT_CONFIG_GLOBAL": NULL_DEVICE, "GIT_CONFIG_NOSYSTEM
 class ScratchFolder:
     """The files of one reading, below ``root``. The methods raise Outage and OSError."""
 
-    def __init__(
-        self, parts: RunnerParts, job: ReadingJob, root: Path, attachments: Sequence[InputFile] = ()
-    ) -> None:
+    def __init__(self, parts: RunnerParts, job: ReadingJob, root: Path, attachments: Sequence[InputFile] = ()) -> None:
         self.workspace = root / "work"
         self.empty_folder = root / "empty"
         """What a wrapper mounts in place of a clone."""
@@ -72,9 +70,7 @@ class ScratchFolder:
         for repository_id, copy in self.copies.items():
             await asyncio.to_thread(remove_tree, folder)
             await self._write_copy(copy, folder)
-            phrases = await asyncio.to_thread(
-                find_shared_phrases, texts, _read_paths_and_texts(folder)
-            )
+            phrases = await asyncio.to_thread(find_shared_phrases, texts, _read_paths_and_texts(folder))
             found.append(FoundQuotes(repository_id, phrases))
         return tuple(found)
 
@@ -100,9 +96,7 @@ class ScratchFolder:
             folder, GIT_WORK_TREE=str(folder), GIT_INDEX_FILE=str(index), **_WITHOUT_USER_SETTINGS
         )
         # A link could lead to files that the issue's readers may not see.
-        await git.with_settings({"core.symlinks": "false"})(
-            "read-tree", "--reset", "-u", copy.commit
-        )
+        await git.with_settings({"core.symlinks": "false"})("read-tree", "--reset", "-u", copy.commit)
         await asyncio.to_thread(_remove_credential_files, folder)
 
 

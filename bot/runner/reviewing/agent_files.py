@@ -31,9 +31,7 @@ async def reset_agent_files(checkout: FreshCheckout) -> list[str]:
     untracked = await git("ls-files", "-z", "--others", "--directory")
     for path in filter(is_agent_file, split_nul_separated(untracked)):
         await git("--literal-pathspecs", "clean", "-ffdxq", "--", path)
-    changed = await git(
-        "diff", "--name-only", "-z", "--no-renames", "--ignore-submodules", base, "--"
-    )
+    changed = await git("diff", "--name-only", "-z", "--no-renames", "--ignore-submodules", base, "--")
     paths = [*filter(is_agent_file, split_nul_separated(changed))]
     if paths:
         options = (f"--source={base}", "--pathspec-from-file=-", "--pathspec-file-nul")

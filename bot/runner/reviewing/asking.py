@@ -19,9 +19,7 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reviewing.booking import NotReviewed
-from bot.runner.reviewing.prompt import (
-    render_correction_prompt,
-)
+from bot.runner.reviewing.prompt import render_correction_prompt
 from bot.text.hidden_text import strip_invisible_characters
 
 MAX_ANSWERS = 2
@@ -68,9 +66,7 @@ async def ask_until_valid(
                 mistake = NotReviewed(CrewFault.INVALID_ANSWER, detail)
         if mistake.failure is not ReviewFailure.BAD_ANSWER:
             break
-        add_to_log(
-            launch_job.log, launch_job.secrets.mask(f"--- its answer is not valid: {mistake}")
-        )
+        add_to_log(launch_job.log, launch_job.secrets.mask(f"--- its answer is not valid: {mistake}"))
         prompt = render_correction_prompt(task, result.answer, str(mistake))
     if review is None:
         raise mistake

@@ -40,9 +40,7 @@ class NotReviewed(Exception):
 class BookedReview:
     """The runner's side of the booking of one review."""
 
-    def __init__(
-        self, parts: RunnerParts, claim: AttemptClaim, reviewer: AgentLaunchProfile
-    ) -> None:
+    def __init__(self, parts: RunnerParts, claim: AttemptClaim, reviewer: AgentLaunchProfile) -> None:
         self._parts = parts
         self._claim = claim
         self._reviewer = reviewer
@@ -50,9 +48,7 @@ class BookedReview:
         self.agent = ReadingAgent(parts.workspaces.git, 0, 0)
         """The reviewer's agent, which has no allowance until the review is booked."""
 
-    async def run(
-        self, review: Callable[[ReadingAgent], Coroutine[Any, Any, ModelReview]]
-    ) -> ModelReview:
+    async def run(self, review: Callable[[ReadingAgent], Coroutine[Any, Any, ModelReview]]) -> ModelReview:
         """Book the review and run it. However that ends, report its cost. Raises NotReviewed."""
         await self._book()
         work = asyncio.create_task(review(self.agent))

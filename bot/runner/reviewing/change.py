@@ -24,9 +24,7 @@ class ReviewedChange:
     diff: str
 
 
-async def read_change(
-    git: Git, workspace: Workspace, commit: str, *, is_joint: bool
-) -> ReviewedChange:
+async def read_change(git: Git, workspace: Workspace, commit: str, *, is_joint: bool) -> ReviewedChange:
     """Read the issue's work, also that of earlier pushes. On a plan's branch, that of other issues is left out."""
     git = git.with_settings({"core.quotePath": "false"})
     start = workspace.start_commit if is_joint else workspace.base_commit
@@ -50,11 +48,7 @@ def cut_diff(diff: str, advice: str) -> str:
 async def count_lines(git: Git, change: ReviewedChange, paths: Collection[str]) -> dict[str, int]:
     """Count the lines of those of ``paths`` that are files of the commit. One that the work deletes has 0."""
     entries = await read_entries(git, change.commit)
-    blobs = {
-        path: entry.object_id
-        for path, entry in entries.items()
-        if path in paths and entry.mode != SUBMODULE_MODE
-    }
+    blobs = {path: entry.object_id for path, entry in entries.items() if path in paths and entry.mode != SUBMODULE_MODE}
     contents = await read_blob_contents(git, blobs.values())
     changed = await read_diff(git, change.start, change.commit)
     counts = {path: 0 for path in paths if path in changed}

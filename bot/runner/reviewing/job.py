@@ -19,11 +19,7 @@ from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reviewing.agent_files import reset_agent_files
 from bot.runner.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.reviewing.change import ReviewedChange, count_lines, read_change
-from bot.runner.reviewing.prompt import (
-    DIFF_FILE,
-    ReviewMaterial,
-    render_review_prompt,
-)
+from bot.runner.reviewing.prompt import DIFF_FILE, ReviewMaterial, render_review_prompt
 from bot.runner.work_tests import PassedWork
 from bot.system.files import remove_tree
 from bot.text.criteria import list_criteria
@@ -63,12 +59,8 @@ class ReviewJob:
         workspace = self.workspace
         surroundings = self.passed.surroundings
         change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.job.joint))
-        base = BaseCommit(
-            self.job.repository, workspace.remote, workspace.base, workspace.base_commit
-        )
-        target = CheckoutTarget(
-            name_test_checkout(self.job.number), workspace.branch, self.commit, base
-        )
+        base = BaseCommit(self.job.repository, workspace.remote, workspace.base, workspace.base_commit)
+        target = CheckoutTarget(name_test_checkout(self.job.number), workspace.branch, self.commit, base)
         files = self.parts.folder.get_issue_files(self.job.item)
         tester = CommitTester(self.parts, files, files.log)
         async with tester.check_out(target, surroundings) as (checkout, set_up_job):
@@ -98,10 +90,7 @@ class ReviewJob:
             criteria=list_criteria(self.job.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
             diff=change.diff,
             start=change.start,
-            tests=" && ".join(
-                set_up_job.format_for_people(set_up_job.expand_command(command))
-                for command in commands
-            ),
+            tests=" && ".join(set_up_job.format_for_people(set_up_job.expand_command(command)) for command in commands),
             proof=CommitProof(self.passed.earlier_tests, self.passed.test_output),
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,

@@ -71,26 +71,16 @@ class MendingRound:
         return self._claim.may_run_agent_again
 
     async def run(
-        self,
-        workspace: Workspace,
-        surroundings: Surroundings,
-        context: ContextReport,
-        review: ModelReview,
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, review: ModelReview
     ) -> None:
         """Let the author answer ``review``. Afterwards the workspace has a checked mend, or the work from before."""
-        before = WorkBeforeMend(
-            workspace.copy_record(), self._summary.read_report(self._job.turn).to_text()
-        )
+        before = WorkBeforeMend(workspace.copy_record(), self._summary.read_report(self._job.turn).to_text())
         self._files.update_attempt(before_mend=before)
         self._save_answered(review)
         add_to_log(self._files.log, "=== the author answers the review")
         try:
             ending = await self._run_author(workspace, surroundings, context, review)
-            problem = (
-                await self._check_mend(workspace, before)
-                if ending.kind == "exited"
-                else ending.detail
-            )
+            problem = await self._check_mend(workspace, before) if ending.kind == "exited" else ending.detail
         except (launch.CannotStart, ContentRefused, Outage) as error:
             problem = str(error)
         finally:
@@ -146,18 +136,12 @@ class MendingRound:
             await self.take_back(workspace, "the author was interrupted")
 
     async def _run_author(
-        self,
-        workspace: Workspace,
-        surroundings: Surroundings,
-        context: ContextReport,
-        review: ModelReview,
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, review: ModelReview
     ) -> supervise.ProgramEnding:
         summary = self._summary.read_report(self._job.turn).summary
         self._summary.begin_turn(self._job.turn, continues_work=True)
         await self._tester.set_up_workspace(workspace, surroundings)
-        prompt = self._parts.build_prompt(
-            self._job, context, siblings=surroundings.describe_for_agent()
-        )
+        prompt = self._parts.build_prompt(self._job, context, siblings=surroundings.describe_for_agent())
         prompt += _ROUND_TEMPLATE.format(
             objection=OBJECTION_PREFIX,
             complaints="\n".join(map(format_block_quote, list_complaints(review))),
@@ -172,9 +156,7 @@ class MendingRound:
         await self._claim.ensure_still_valid()
         return ending
 
-    async def _waive_cost_of_outage(
-        self, job: launch.LaunchJob, ending: supervise.ProgramEnding
-    ) -> None:
+    async def _waive_cost_of_outage(self, job: launch.LaunchJob, ending: supervise.ProgramEnding) -> None:
         """Keep an author that has not reached its model from being charged the rest of the issue's money."""
         progress = self._claim.progress
         if progress.dollars is not None or job.dollars is None or ending.kind == "limit":
@@ -193,16 +175,12 @@ class MendingRound:
             return "the author changed nothing"
         if not changes.edited:
             return "the mend undoes all of the work"
-        return (
-            "the mend changes a workflow" if any(map(is_workflow_file, changes.unpublished)) else ""
-        )
+        return "the mend changes a workflow" if any(map(is_workflow_file, changes.unpublished)) else ""
 
     def _mark_work_unfinished(self) -> None:
         """Let author and reviewer run again, since a person's answer may change what is right."""
         reviews = self._files.read_saved_attempt().reviews
-        self._files.update_attempt(
-            unpushed_turn=None, reviews=reviews and replace(reviews, tree="")
-        )
+        self._files.update_attempt(unpushed_turn=None, reviews=reviews and replace(reviews, tree=""))
 
     def _save_answered(self, review: ModelReview) -> None:
         if reviews := self._files.read_saved_attempt().reviews:

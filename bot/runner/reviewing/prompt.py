@@ -4,13 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from bot.features.claims.tools.arguments import ContextReport
-from bot.record.proof import (
-    MAX_TEST_OUTPUT_CHARS,
-    CommitProof,
-    CriterionStatus,
-    EarlierTestsOutcome,
-    ModelReview,
-)
+from bot.record.proof import MAX_TEST_OUTPUT_CHARS, CommitProof, CriterionStatus, EarlierTestsOutcome, ModelReview
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 from bot.runner.prompt import format_block_quote, render_vouched_context
 from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
@@ -145,10 +139,7 @@ def render_review_prompt(material: ReviewMaterial) -> str:
         answer_file=material.answer_file,
         language=material.language.name.title(),
     )
-    criteria = (
-        f"{number}. {' '.join(criterion.split())}"
-        for number, criterion in enumerate(material.criteria, 1)
-    )
+    criteria = (f"{number}. {' '.join(criterion.split())}" for number, criterion in enumerate(material.criteria, 1))
     return "\n".join(
         (
             task,

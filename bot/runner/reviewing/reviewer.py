@@ -43,13 +43,7 @@ class WorkReviewer:
             await supervise.end_leftover_processes(prepare_trial(job))
 
     async def review_commit(
-        self,
-        workspace: Workspace,
-        changes: CheckedChanges,
-        context: ContextReport,
-        *,
-        commit: str,
-        passed: PassedWork,
+        self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, commit: str, passed: PassedWork
     ) -> ModelReview | None:
         """Return the review of ``commit``, which has ``changes``, or None if none is due."""
         reviewer = self._parts.profile.reviewer_profile
@@ -107,18 +101,14 @@ class WorkReviewer:
             finally:
                 saved.seconds += booked.agent.seconds_used
                 spent = booked.agent.dollars_to_charge
-                saved.dollars = (
-                    None if spent is None or saved.dollars is None else saved.dollars + spent
-                )
+                saved.dollars = None if spent is None or saved.dollars is None else saved.dollars + spent
                 self._files.update_attempt(reviews=saved)
 
     async def _try_review(self, booked: BookedReview, job: ReviewJob) -> ModelReview:
         """Return the review, or why there is none."""
         self._review_count += 1
         if self._review_count > MAX_REVIEWS:
-            return self._report_failure(
-                job, ReviewFailure.LIMIT, "its branch moves after each review"
-            )
+            return self._report_failure(job, ReviewFailure.LIMIT, "its branch moves after each review")
         try:
             review = await booked.run(job.run)
         except NotReviewed as error:

@@ -55,15 +55,9 @@ def build_roster(state: State) -> dict[str, WorkerSkillProfile]:
 
 def find_agent_by_bot_login(login: str, state: State) -> Agent | None:
     """Return the agent whose bot account is ``login``, or None if there is none."""
-    agents_with_bot = (
-        agent for agent in (*state.policy.agents, *AGENTS.of(state).values()) if agent.bot
-    )
-    matching_agents = (
-        agent for agent in agents_with_bot if str(agent.bot).casefold() == login.casefold()
-    )
-    return next(
-        (agent for agent in matching_agents if agent == find_agent_by_name(agent.name, state)), None
-    )
+    agents_with_bot = (agent for agent in (*state.policy.agents, *AGENTS.of(state).values()) if agent.bot)
+    matching_agents = (agent for agent in agents_with_bot if str(agent.bot).casefold() == login.casefold())
+    return next((agent for agent in matching_agents if agent == find_agent_by_name(agent.name, state)), None)
 
 
 def is_registered_bot(actor: Actor, repo: RepoId, state: State) -> bool:
@@ -85,9 +79,7 @@ def find_agent_repositories(agent: Agent, state: State) -> set[RepoId]:
     if not agent.repositories:
         return {*state.repositories}
     return {
-        repository.snapshot.id
-        for repository in map(state.resolve_repository_name, agent.repositories)
-        if repository
+        repository.snapshot.id for repository in map(state.resolve_repository_name, agent.repositories) if repository
     }
 
 

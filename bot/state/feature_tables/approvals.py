@@ -33,9 +33,7 @@ class DescriptionEdit:
 
     def invalidates_approval(self, approver: UserId, approved_at: Instant) -> bool:
         """Return whether an approval given at ``approved_at`` may have been meant for the text before this edit."""
-        return self.at > (
-            approved_at if self.by == approver else approved_at - MIN_TIME_FROM_EDIT_TO_APPROVAL
-        )
+        return self.at > (approved_at if self.by == approver else approved_at - MIN_TIME_FROM_EDIT_TO_APPROVAL)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,16 +73,11 @@ EDITS = FeatureTable("edits", IssueId, tuple[DescriptionEdit, ...])
 APPROVALS = FeatureTable("approvals", IssueId, AgentWorkApproval)
 """The approval of each item. It does not move with a transfer, since the new repository has other maintainers."""
 BOT_EDITS = FeatureTable(
-    "bot_edits",
-    IssueId,
-    tuple[BotEdit, ...],
-    carried=lambda old, new: tuple(dict.fromkeys((*old, *(new or ())))),
+    "bot_edits", IssueId, tuple[BotEdit, ...], carried=lambda old, new: tuple(dict.fromkeys((*old, *(new or ()))))
 )
 
 
-def record_description_edit(
-    branch: State, item: IssueId, edit: DescriptionEdit, index: Index
-) -> None:
+def record_description_edit(branch: State, item: IssueId, edit: DescriptionEdit, index: Index) -> None:
     """Record an edit of the title or body of ``item``, and drop the item's approval if the edit invalidates it.
 
     An edit that names its editor replaces an anonymous edit of the same time.
@@ -106,9 +99,7 @@ def record_description_edit(
 def find_current_approval(item: IssueId, state: State) -> AgentWorkApproval | None:
     """Return the approval of the item's title and body as they are now, or None if there is none."""
     approval = APPROVALS.of(state).get(item)
-    is_valid = approval is not None and (
-        approval.label is None or has_label(item, approval.label, state)
-    )
+    is_valid = approval is not None and (approval.label is None or has_label(item, approval.label, state))
     return approval if is_valid else None
 
 
@@ -120,9 +111,7 @@ def has_label(item: IssueId, digest: str, state: State) -> bool:
 
 def list_bot_editors(item: IssueId, comment_created_at: Instant, state: State) -> list[Actor]:
     """List the bots that edited the comment of ``item`` that was created at ``comment_created_at``."""
-    return [
-        edit.by for edit in BOT_EDITS.of(state).get(item, ()) if edit.comment == comment_created_at
-    ]
+    return [edit.by for edit in BOT_EDITS.of(state).get(item, ()) if edit.comment == comment_created_at]
 
 
 def is_agent_account(account: Actor, repo: RepoId, state: State) -> bool:
@@ -135,9 +124,6 @@ def needs_approval(item: IssueId, state: State) -> bool:
     """Return whether an agent filed or edited ``item``, and a person has yet to approve it as the policy requires."""
     if not state.policy.agent_rules.approve_filed or item not in state.items:
         return False
-    writers = (
-        state.items[item].author,
-        *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state),
-    )
+    writers = (state.items[item].author, *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state))
     by_agent = any(is_agent_account(writer, item.repo, state) for writer in writers)
     return by_agent and find_current_approval(item, state) is None

@@ -101,9 +101,7 @@ class ReviewBooking:
     @property
     def reservation(self) -> Usage:
         """What the review takes of the daily limits until it is charged."""
-        return Usage(
-            time=max(self.most_time, self.time), cost=max(self.most_cost or 0, self.cost or 0)
-        )
+        return Usage(time=max(self.most_time, self.time), cost=max(self.most_cost or 0, self.cost or 0))
 
 
 @dataclass(frozen=True, slots=True)
@@ -326,26 +324,17 @@ class ProfileAccount:
     plan_review: PlanReviewBooking | None = None
 
 
-def _update_account_after_transfer(
-    account: ProfileAccount, item: IssueId, new_item: IssueId
-) -> ProfileAccount:
+def _update_account_after_transfer(account: ProfileAccount, item: IssueId, new_item: IssueId) -> ProfileAccount:
     """Return ``account`` with its bookings for the transferred ``item`` pointing to ``new_item``."""
     if all(booking.item != item for booking in account.running):
         return account
-    running = (
-        replace(booking, item=new_item) if booking.item == item else booking
-        for booking in account.running
-    )
+    running = (replace(booking, item=new_item) if booking.item == item else booking for booking in account.running)
     return replace(account, running=tuple(running))
 
 
 AGENT_RUNS = FeatureTable("agent_runs", IssueId, Run, carried=prefer_new_item_row)
 PROFILE_ACCOUNTS = FeatureTable(
-    "accounts",
-    str,
-    ProfileAccount,
-    item=lambda *_: PROFILES_PLACEHOLDER_ITEM,
-    moved=_update_account_after_transfer,
+    "accounts", str, ProfileAccount, item=lambda *_: PROFILES_PLACEHOLDER_ITEM, moved=_update_account_after_transfer
 )
 """The account of each profile, keyed by the profile's name, which is an agent's name."""
 
@@ -358,10 +347,7 @@ def pick_larger_cost(cost: int | None, other: int | None) -> int | None:
 def find_attempt(run: Run | None, profile: str, token: Index) -> AgentAttempt | None:
     """Return the attempt in ``run`` that ``profile`` made with the claim ``token``, or None if there is none."""
     attempts = run.attempts if run else ()
-    return next(
-        (attempt for attempt in attempts if (attempt.profile, attempt.token) == (profile, token)),
-        None,
-    )
+    return next((attempt for attempt in attempts if (attempt.profile, attempt.token) == (profile, token)), None)
 
 
 def find_intervention_reason(item: IssueId, state: State) -> InterventionReason | None:
@@ -370,9 +356,7 @@ def find_intervention_reason(item: IssueId, state: State) -> InterventionReason 
     A stop lasts until ``/ecos release``. Every other reason lasts until its question is answered.
     """
     run = AGENT_RUNS.of(state).get(item)
-    if run is None or (
-        run.need is not InterventionReason.STOPPED and not find_open_question(item, state)
-    ):
+    if run is None or (run.need is not InterventionReason.STOPPED and not find_open_question(item, state)):
         return None
     return run.need
 
@@ -404,6 +388,4 @@ def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:
 
 
 def add_usage_today(account: ProfileAccount, use: Usage, now: Instant) -> ProfileAccount:
-    return replace(
-        account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use
-    )
+    return replace(account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use)

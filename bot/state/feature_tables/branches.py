@@ -49,7 +49,5 @@ def list_base_pulls(pull: IssueId, state: State) -> list[IssueId]:
         if candidate.repo == pull.repo and branches.head == own_branches.base
     )
     return sorted(
-        candidate
-        for candidate in candidates
-        if (snapshot := state.items.get(candidate)) and snapshot.is_open_pull
+        candidate for candidate in candidates if (snapshot := state.items.get(candidate)) and snapshot.is_open_pull
     )

@@ -6,13 +6,7 @@ from enum import Enum, auto
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
-from bot.state.check_judge import (
-    RECENT_PULLS_TO_SAMPLE,
-    CheckOutcome,
-    CheckReport,
-    CheckResult,
-    judge_checks,
-)
+from bot.state.check_judge import RECENT_PULLS_TO_SAMPLE, CheckOutcome, CheckReport, CheckResult, judge_checks
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, IssueId, RepoId, TextId
@@ -145,8 +139,4 @@ def blame_failure(run: RunSnapshot) -> CheckFailureCause:
         return CheckFailureCause.BASE_PASSED if ended_before_fix else CheckFailureCause.WORK
     # Ids grow with the start of a run. Each attempt of a run tests the base as it was at that start.
     began_before_fix = run.id < fix.id
-    return (
-        CheckFailureCause.BASE_FIXED
-        if began_before_fix or run.at < fix.at
-        else CheckFailureCause.WORK
-    )
+    return CheckFailureCause.BASE_FIXED if began_before_fix or run.at < fix.at else CheckFailureCause.WORK

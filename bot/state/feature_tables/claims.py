@@ -14,17 +14,7 @@ from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.vocabulary import (
-    Duration,
-    Index,
-    Instant,
-    IssueId,
-    ItemState,
-    Permission,
-    Relation,
-    TextId,
-    UserId,
-)
+from bot.vocabulary import Duration, Index, Instant, IssueId, ItemState, Permission, Relation, TextId, UserId
 
 MAX_EXPIRED_CLAIMS = 3
 """Once this many claims on an issue have expired, the issue waits for a person."""
@@ -160,11 +150,7 @@ class StoredMarks:
 
 def _merge_marks_after_transfer(old: StoredMarks, new: StoredMarks | None) -> StoredMarks:
     """Return the marks of a transferred item: the new item's if it has any, with the old one's assignments by ecos."""
-    return (
-        StoredMarks(old.marks, Instant(0), old.ours)
-        if new is None
-        else StoredMarks(new.marks, new.at, old.ours)
-    )
+    return StoredMarks(old.marks, Instant(0), old.ours) if new is None else StoredMarks(new.marks, new.at, old.ours)
 
 
 NO_MARKS = StoredMarks()
@@ -191,16 +177,10 @@ class TakenReason:
     pull: IssueId | None = None
 
 
-def list_agent_claims(
-    agent: str, state: State, instance: str | None = None
-) -> dict[IssueId, Claim]:
+def list_agent_claims(agent: str, state: State, instance: str | None = None) -> dict[IssueId, Claim]:
     """Return the claims of one ``instance`` of ``agent``, or of all its instances if ``instance`` is None."""
-    agent_claims = sorted(
-        pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent
-    )
-    return {
-        item: claim for item, claim in agent_claims if instance in (None, claim.holder.instance)
-    }
+    agent_claims = sorted(pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent)
+    return {item: claim for item, claim in agent_claims if instance in (None, claim.holder.instance)}
 
 
 def find_issues_given_back(agent: str, state: State) -> set[IssueId]:
@@ -273,11 +253,7 @@ def is_declared_by_done(link: Link, state: State) -> bool:
     """
     record = state.links.get(link)
     declaration = record.declaration if record else None
-    return (
-        declaration is not None
-        and declaration.origin is None
-        and declaration.provenance.right is Permission.TRIAGE
-    )
+    return declaration is not None and declaration.origin is None and declaration.provenance.right is Permission.TRIAGE
 
 
 def list_issues_closed_instead(pull: IssueId, item: IssueId, state: State) -> list[IssueId]:
@@ -287,9 +263,7 @@ def list_issues_closed_instead(pull: IssueId, item: IssueId, state: State) -> li
     """
     link = Link(pull, Relation.CLOSES, item)
     closed_issues = list_issues_closed_by(pull, state)
-    if item in closed_issues and (
-        state.links[link].active_proofs or not is_declared_by_done(link, state)
-    ):
+    if item in closed_issues and (state.links[link].active_proofs or not is_declared_by_done(link, state)):
         return []
     return [issue for issue in closed_issues if issue != item]
 

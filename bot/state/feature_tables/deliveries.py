@@ -59,8 +59,7 @@ def list_leftover_repairs(pull: IssueId, state: State) -> list[Delivery]:
     return [
         delivery
         for issue, delivery in list_pull_deliveries(pull, state)
-        if delivery.repairs_whole_pull
-        and delivery not in list_standing_deliveries(issue, pull, state)
+        if delivery.repairs_whole_pull and delivery not in list_standing_deliveries(issue, pull, state)
     ]
 
 
@@ -82,16 +81,10 @@ def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
 def has_ignored_failures(pull: IssueId, state: State) -> bool:
     """Return whether the test command ignored failed tests on the last commit of an issue in ``pull``."""
     issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.ignores_failures}
-    return any(
-        last.ignores_failures
-        for issue in issues
-        for last in list_standing_deliveries(issue, pull, state)[-1:]
-    )
+    return any(last.ignores_failures for issue in issues for last in list_standing_deliveries(issue, pull, state)[-1:])
 
 
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
     table = RUNNER_DELIVERIES.of(state)
     issues = sorted(issue for issue in table if issue.repo == pull.repo)
-    return [
-        (issue, delivery) for issue in issues for delivery in table[issue] if delivery.pull == pull
-    ]
+    return [(issue, delivery) for issue in issues for delivery in table[issue] if delivery.pull == pull]

@@ -51,9 +51,7 @@ def _merge_questions_after_transfer(
     return (*(replace(question, comment=None) for question in old), *(new or ()))
 
 
-QUESTIONS = FeatureTable(
-    "questions", IssueId, tuple[AgentQuestion, ...], carried=_merge_questions_after_transfer
-)
+QUESTIONS = FeatureTable("questions", IssueId, tuple[AgentQuestion, ...], carried=_merge_questions_after_transfer)
 """For each issue, its questions, oldest first. Only the last one can be open."""
 RELEASES = FeatureTable("releases", IssueId, tuple[Instant, ...], carried=prefer_new_item_row)
 """For each issue, when agents gave it back since a person last looked at it.
@@ -87,9 +85,7 @@ def find_unconfirmed_no_change(item: IssueId, state: State) -> AgentQuestion | N
     return question if question and question.unchanged_in else None
 
 
-def find_newly_answered_issues(
-    asker: ClaimHolder, state: State, now: Instant
-) -> tuple[set[IssueId], set[IssueId]]:
+def find_newly_answered_issues(asker: ClaimHolder, state: State, now: Instant) -> tuple[set[IssueId], set[IssueId]]:
     """Return the issues whose question has an answer that nobody has acted on, as two sets.
 
     The first set has the issues that ``asker`` asked about, which it is offered first. The second has those

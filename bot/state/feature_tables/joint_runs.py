@@ -106,9 +106,7 @@ def find_first_member(pull: IssueId, state: State) -> IssueId | None:
 
 def list_needed_pulls(pull: IssueId, state: State) -> list[IssueId]:
     """List the pull requests of the same joint run that ``pull`` was built on, whether or not they are merged."""
-    return sorted(
-        {need for member in list_pull_members(pull, state).values() for need in member.needs}
-    )
+    return sorted({need for member in list_pull_members(pull, state).values() for need in member.needs})
 
 
 def may_need_unmerged_work(pull: IssueId, state: State) -> bool:

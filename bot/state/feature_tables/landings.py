@@ -60,9 +60,7 @@ class Landing:
     def is_harmful(self) -> bool:
         """Whether the branch is red, or was overtaken and has not passed since."""
         health = self.findings.health
-        return health is BranchHealth.RED or (
-            self.was_overtaken and health is not BranchHealth.FINE
-        )
+        return health is BranchHealth.RED or (self.was_overtaken and health is not BranchHealth.FINE)
 
 
 LANDINGS = FeatureTable("landings", IssueId, Landing, whole=True)

@@ -24,9 +24,7 @@ def is_overruled_by_later_command(command: CommandSetOrUndidSomething, state: St
     )
 
 
-def record_last_command(
-    branch: State, command: CommandSetOrUndidSomething, index: Index, now: Instant
-) -> None:
+def record_last_command(branch: State, command: CommandSetOrUndidSomething, index: Index, now: Instant) -> None:
     """Store ``command`` as the last one about its matter, unless a later one is stored already."""
     last_commands = LAST_COMMANDS.of(branch).get(command.item, ())
     if any(last.matter == command.matter and last.at > command.at for last in last_commands):

@@ -70,6 +70,5 @@ def find_last_test_entry(pull: IssueId, state: State) -> Index:
 def has_fault_since(pull: IssueId, entry: Index, state: State) -> bool:
     """Return whether the last try to test the merge of ``pull`` came after ``entry``, and could not run."""
     return any(
-        test.outcome is MergeTestOutcome.FAULT and test.entry > entry
-        for test in list_merge_tests(pull, state)[-1:]
+        test.outcome is MergeTestOutcome.FAULT and test.entry > entry for test in list_merge_tests(pull, state)[-1:]
     )

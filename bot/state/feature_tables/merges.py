@@ -233,9 +233,7 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
     ]
     if not candidates:
         return None
-    request, pinned = max(
-        candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry)
-    )
+    request, pinned = max(candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry))
     if pinned.stage is MergeStage.CANCELLED:
         return None
     if pinned.has_stopped and state.heads.get(pull, pinned.head) != pinned.head:

@@ -28,9 +28,7 @@ class PlanEntries:
     """Whether the issue was opened by a bot that is neither ecos nor a registered agent."""
 
 
-def _replace_transferred_item(
-    items: tuple[IssueId, ...], old: IssueId, new: IssueId
-) -> tuple[IssueId, ...]:
+def _replace_transferred_item(items: tuple[IssueId, ...], old: IssueId, new: IssueId) -> tuple[IssueId, ...]:
     """Return ``items`` with ``old`` replaced by ``new``, or the same tuple if it does not contain ``old``."""
     return tuple(new if item == old else item for item in items) if old in items else items
 
@@ -62,11 +60,7 @@ def _update_entries_after_transfer(stored: PlanEntries, old: IssueId, new: Issue
 
 PLAN_ENTRIES = FeatureTable("entries", IssueId, PlanEntries, moved=_update_entries_after_transfer)
 OVERRULED_PREDECESSORS = FeatureTable(
-    "overruled-order",
-    IssueId,
-    tuple[IssueId, ...],
-    moved=_replace_transferred_item,
-    carried=prefer_new_item_row,
+    "overruled-order", IssueId, tuple[IssueId, ...], moved=_replace_transferred_item, carried=prefer_new_item_row
 )
 """For each item, the items that it need not wait for, whatever the order of a plan says."""
 
@@ -78,9 +72,7 @@ def _update_matches_after_transfer(matches: PartMatches, old: IssueId, new: Issu
     return matches if moved == matches else moved
 
 
-MATCHED_PARTS = FeatureTable(
-    "matched-parts", IssueId, PartMatches, moved=_update_matches_after_transfer
-)
+MATCHED_PARTS = FeatureTable("matched-parts", IssueId, PartMatches, moved=_update_matches_after_transfer)
 """For each plan, the parts whose title matches the words of an entry, each with the entry's position.
 
 The best matches come first. Unlike an offset, a position stays right between a tick or a rewording and the
@@ -108,12 +100,8 @@ class FiledLines:
     lines: tuple[FiledLine, ...]
 
 
-def _update_filed_lines_after_transfer(
-    filed: FiledLines, item: IssueId, new_item: IssueId
-) -> FiledLines:
-    lines = tuple(
-        replace(line, item=new_item) if line.item == item else line for line in filed.lines
-    )
+def _update_filed_lines_after_transfer(filed: FiledLines, item: IssueId, new_item: IssueId) -> FiledLines:
+    lines = tuple(replace(line, item=new_item) if line.item == item else line for line in filed.lines)
     return filed if lines == filed.lines else FiledLines(filed.text, lines)
 
 

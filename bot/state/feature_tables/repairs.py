@@ -13,12 +13,7 @@ from bot.record.text import Span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    ClaimHolder,
-    find_closing_items,
-    list_issues_closed_by,
-)
+from bot.state.feature_tables.claims import CLAIMS, ClaimHolder, find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -112,11 +107,7 @@ class Request:
             return RepairReason.CHANGES
         if self.key.startswith(RepairReason.DEPENDENCY_CHANGED):
             return RepairReason.DEPENDENCY_CHANGED
-        return (
-            RepairReason.CONFLICTS
-            if self.key.startswith(RepairReason.CONFLICTS)
-            else RepairReason.ASKED
-        )
+        return RepairReason.CONFLICTS if self.key.startswith(RepairReason.CONFLICTS) else RepairReason.ASKED
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,9 +200,7 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     The other failures wait for CI, for the base branch or for a dependency.
     """
     failed_ci_runs = [*list_failed_head_runs(pull, state)]
-    if failed_ci_runs and (
-        may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.heads[pull], state)
-    ):
+    if failed_ci_runs and (may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.heads[pull], state)):
         return []
     repairable = []
     for run in failed_ci_runs:
@@ -221,11 +210,7 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
             repairable.append(RepairCause(f"run:{check_key}", RepairReason.FAILED, run.at))
         elif blame is CheckFailureCause.BASE_FIXED and run.base_fix:
             repairable.append(
-                RepairCause(
-                    f"{RepairReason.BASE_FIXED}:{check_key}",
-                    RepairReason.BASE_FIXED,
-                    run.base_fix.at,
-                )
+                RepairCause(f"{RepairReason.BASE_FIXED}:{check_key}", RepairReason.BASE_FIXED, run.base_fix.at)
             )
     return repairable
 
@@ -237,12 +222,9 @@ def list_repair_causes(pull: IssueId, state: State) -> list[RepairCause]:
     if not is_agent_pull(pull, state):
         return []
     answered_keys = get_repair_state(pull, state).answered
-    unanswered = [
-        cause for cause in list_repairable_failures(pull, state) if cause.key not in answered_keys
-    ]
+    unanswered = [cause for cause in list_repairable_failures(pull, state) if cause.key not in answered_keys]
     requested = [
-        RepairCause(request.key, request.flaw, request.at)
-        for request in list_open_repair_requests(pull, state)
+        RepairCause(request.key, request.flaw, request.at) for request in list_open_repair_requests(pull, state)
     ]
     return unanswered + requested
 
@@ -258,9 +240,7 @@ def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
     return [
         request
         for request in requests
-        if not request.heads
-        or head in request.heads
-        or (is_joint and request.flaw is not RepairReason.CONFLICTS)
+        if not request.heads or head in request.heads or (is_joint and request.flaw is not RepairReason.CONFLICTS)
     ]
 
 
@@ -290,9 +270,7 @@ def is_repair_for_whole_pull(issue: IssueId, state: State) -> bool:
     pull = find_joined_pull(issue, state)
     if pull is None or list_pull_members(pull, state).keys() <= {issue}:
         return False
-    of_one_issue = {
-        request.key for request in list_open_repair_requests(pull, state) if request.issue
-    }
+    of_one_issue = {request.key for request in list_open_repair_requests(pull, state) if request.issue}
     postponed = {request.key for request in list_postponed_requests(pull, issue, state)}
     return any(
         cause.key not in of_one_issue | postponed and cause.flaw is not RepairReason.CONFLICTS
@@ -316,10 +294,7 @@ def list_flaw_names(pull: IssueId, state: State) -> list[str]:
 
 def has_unrepaired_cause(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` still has one of the causes that its last repair began with."""
-    return any(
-        cause.key in get_repair_state(pull, state).handed
-        for cause in list_repair_causes(pull, state)
-    )
+    return any(cause.key in get_repair_state(pull, state).handed for cause in list_repair_causes(pull, state))
 
 
 def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
@@ -355,11 +330,7 @@ def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:
     """Return the pull request that an agent would repair by claiming ``item``, or None if there is none."""
     for pull in sorted(find_closing_items(item, state)):
         has_attempts_left = get_repair_state(pull, state).attempts < MAX_FAILED_REPAIRS
-        if (
-            has_attempts_left
-            and list_repair_causes(pull, state)
-            and find_issue_for_repair(pull, state) == item
-        ):
+        if has_attempts_left and list_repair_causes(pull, state) and find_issue_for_repair(pull, state) == item:
             return pull
     return None
 

@@ -7,14 +7,7 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 
 from bot.frozen import dataclass, replace
-from bot.record.session import (
-    TASK_KINDS,
-    Note,
-    NoteConsistencyStrategy,
-    NoteKind,
-    SessionId,
-    YjsRangeErasure,
-)
+from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
@@ -161,11 +154,7 @@ def list_item_sessions(item: IssueId, state: State) -> list[tuple[SessionId, Ses
 
     The first one is what is called "the session of the issue".
     """
-    sessions = [
-        (session_id, session)
-        for session_id, session in SESSIONS.of(state).items()
-        if session.item == item
-    ]
+    sessions = [(session_id, session) for session_id, session in SESSIONS.of(state).items() if session.item == item]
     return sorted(sessions, key=lambda pair: (pair[1].closed is not None, -pair[1].index, pair[0]))
 
 
@@ -186,9 +175,7 @@ def parse_iso_time(text: str) -> Instant | None:
     return Instant(round(time.replace(tzinfo=time.tzinfo or UTC).timestamp() * 1000))
 
 
-def load_logged_notes(
-    logged: Iterable[LoggedNote], get_text: Callable[[TextId], str | None]
-) -> tuple[Note, ...]:
+def load_logged_notes(logged: Iterable[LoggedNote], get_text: Callable[[TextId], str | None]) -> tuple[Note, ...]:
     """Return the ``logged`` notes with their texts, leaving out those whose text was erased."""
     return tuple(filter(None, (logged_note.load_note(get_text) for logged_note in logged)))
 
@@ -199,8 +186,4 @@ def normalize_task_name(text: str) -> str:
 
 def build_task_board(notes: Iterable[Note]) -> list[Note]:
     """Return the last note about each task, in the order in which the tasks were added."""
-    return [
-        *{
-            normalize_task_name(note.text): note for note in notes if note.kind in TASK_KINDS
-        }.values()
-    ]
+    return [*{normalize_task_name(note.text): note for note in notes if note.kind in TASK_KINDS}.values()]

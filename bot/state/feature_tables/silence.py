@@ -21,6 +21,4 @@ def find_items_with_changed_silence(before: State, after: State) -> frozenset[Is
     """
     if before.tables is after.tables:
         return frozenset()
-    return frozenset(
-        item for table in SILENCE_TABLES.rows for item in table.find_changed_keys(before, after)
-    )
+    return frozenset(item for table in SILENCE_TABLES.rows for item in table.find_changed_keys(before, after))

@@ -87,9 +87,7 @@ def find_take_over(state: State) -> TakeOver:
 def is_left_to_rival(pending: PendingAction, state: State) -> bool:
     """Return whether the action ``pending`` would repeat what another installation does, or did before a take-over."""
     is_older = pending.place[0] < find_take_over(state).index
-    return is_standing_back(state) or (
-        is_older and not isinstance(pending.action, DesiredStateAction)
-    )
+    return is_standing_back(state) or (is_older and not isinstance(pending.action, DesiredStateAction))
 
 
 def keep_undone_answer(branch: State, action: ActionId, index: Index) -> None:
@@ -99,11 +97,7 @@ def keep_undone_answer(branch: State, action: ActionId, index: Index) -> None:
     """
     pending = branch.outbox[action]
     is_done = pending.settle_at is not None
-    if (
-        is_done
-        or isinstance(pending.action, DesiredStateAction)
-        or not is_left_to_rival(pending, branch)
-    ):
+    if is_done or isinstance(pending.action, DesiredStateAction) or not is_left_to_rival(pending, branch):
         return
     if pending.cause not in KEPT_ANSWERS.of(branch):
         answer = _collect_answer(pending.cause, branch)
@@ -122,9 +116,7 @@ def _collect_answer(cause: str, state: State) -> KeptAnswer | None:
         if not isinstance(pending.action, DesiredStateAction)
     )
     actions = Actions(*(action for _, _, action in waiting_actions))
-    replies = tuple(
-        action_id for _, action_id, action in waiting_actions if isinstance(action, Reply)
-    )
+    replies = tuple(action_id for _, action_id, action in waiting_actions if isinstance(action, Reply))
     for (decided, _), _, action in waiting_actions:
         if isinstance(action, React) and action.reaction is not Reaction.EYES:
             origin = Origin(action.item, action.comment or CommentId(0))

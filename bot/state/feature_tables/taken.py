@@ -36,13 +36,7 @@ def find_taken_reason(item: IssueId, state: State) -> TakenReason | None:
         is_merged = has_state(joined_pull, ItemState.MERGED, state)
         return TakenReason(ClaimStage.MERGED if is_merged else ClaimStage.IN_REVIEW, holder_name)
     if claim is not None:
-        return TakenReason(
-            ClaimStage.DONE if claim.stage is ClaimStage.DONE else ClaimStage.CLAIMED, holder_name
-        )
+        return TakenReason(ClaimStage.DONE if claim.stage is ClaimStage.DONE else ClaimStage.CLAIMED, holder_name)
     if assignees:
         return TakenReason(ClaimStage.ASSIGNED, holder_name)
-    return (
-        TakenReason(ClaimStage.STUCK)
-        if EXPIRED_CLAIM_COUNTS.of(state).get(item, 0) >= MAX_EXPIRED_CLAIMS
-        else None
-    )
+    return TakenReason(ClaimStage.STUCK) if EXPIRED_CLAIM_COUNTS.of(state).get(item, 0) >= MAX_EXPIRED_CLAIMS else None

@@ -34,9 +34,7 @@ def _update_waiver_after_transfer(waiver: Waiver, item: IssueId, new_item: Issue
     """Return ``waiver`` with the transferred ``item`` replaced by ``new_item`` among its targets."""
     if item not in waiver.targets:
         return waiver
-    return replace(
-        waiver, targets=tuple(new_item if target == item else target for target in waiver.targets)
-    )
+    return replace(waiver, targets=tuple(new_item if target == item else target for target in waiver.targets))
 
 
 WAIVERS = FeatureTable("waived", IssueId, Waiver, moved=_update_waiver_after_transfer)

@@ -55,9 +55,7 @@ def schedule_erasure_for_ignored_webhook(branch: State, waiting: WaitingCause, c
     if repository is None or repository.snapshot.visibility is not Visibility.PUBLIC:
         scheduled = branch.erasing.get(place)
         upto = max(waiting.received, scheduled.upto) if scheduled else waiting.received
-        branch.erasing = branch.erasing.set(
-            place, DueErasure(upto, cause, "the repository is gone")
-        )
+        branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, "the repository is gone"))
 
 
 def list_dependent_crew_places(state: State, removed_place: Place) -> list[Place]:
@@ -72,9 +70,7 @@ def list_dependent_crew_places(state: State, removed_place: Place) -> list[Place
     ]
 
 
-def schedule_erasure_for_late_texts(
-    branch: State, inbound: Inbound, cause: str, index: Index
-) -> None:
+def schedule_erasure_for_late_texts(branch: State, inbound: Inbound, cause: str, index: Index) -> None:
     """Schedule the erasure of the texts in ``inbound`` that arrive after their place is gone.
 
     Such a text comes with a webhook for a deleted comment, or with a crew's report on items that were removed
@@ -82,9 +78,7 @@ def schedule_erasure_for_late_texts(
     """
     match inbound:
         case CommentWritten():
-            schedule_erasure_if_comment_deleted(
-                branch, Origin(inbound.item.id, inbound.comment.id), cause, index
-            )
+            schedule_erasure_if_comment_deleted(branch, Origin(inbound.item.id, inbound.comment.id), cause, index)
         case PageListed():
             for text in inbound.texts:
                 schedule_erasure_if_comment_deleted(branch, text.origin, cause, index)
@@ -94,9 +88,7 @@ def schedule_erasure_for_late_texts(
             pass
 
 
-def schedule_erasure_if_comment_deleted(
-    branch: State, origin: Origin, cause: str, index: Index
-) -> None:
+def schedule_erasure_if_comment_deleted(branch: State, origin: Origin, cause: str, index: Index) -> None:
     """Schedule the erasure of the text at ``origin`` if its comment was deleted before the webhook with the
     text arrived.
     """
@@ -106,24 +98,18 @@ def schedule_erasure_if_comment_deleted(
         branch.erasing = branch.erasing.set(convert_origin_to_place(origin), erasure)
 
 
-def _track_crew_report_sources(
-    branch: State, inbound: CrewOutputInbound, cause: str, index: Index
-) -> None:
+def _track_crew_report_sources(branch: State, inbound: CrewOutputInbound, cause: str, index: Index) -> None:
     """Store the items whose texts a crew was given. If one of them is gone, schedule the erasure of the
     crew's texts.
     """
     target = inbound.item
     source_items = branch.briefed.get(inbound.item)
     if inbound.items_whose_texts_crew_gets is not None:
-        source_items = tuple(
-            sorted({*(source_items or ()), *inbound.items_whose_texts_crew_gets} - {target})
-        )
+        source_items = tuple(sorted({*(source_items or ()), *inbound.items_whose_texts_crew_gets} - {target}))
         branch.briefed = branch.briefed.set(target, source_items)
     if source_items is None or any(source not in branch.items for source in source_items):
         place = Place(target.repo, target.number, CREW_COMMENT_ID)
-        branch.erasing = branch.erasing.set(
-            place, DueErasure(index, cause, "what it tells of is gone")
-        )
+        branch.erasing = branch.erasing.set(place, DueErasure(index, cause, "what it tells of is gone"))
         if source_items is not None:
             branch.briefed = branch.briefed.delete(target)
 

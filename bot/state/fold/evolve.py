@@ -68,9 +68,7 @@ def fold_entry(state: State, committed: CommittedEntry) -> State:
 
     Invariant: entries come in index order without gaps.
     """
-    return fold_decoded_entry(
-        state, committed, codec.decode(committed.entry) if committed.first else None
-    )
+    return fold_decoded_entry(state, committed, codec.decode(committed.entry) if committed.first else None)
 
 
 def fold_decoded_entry(state: State, committed: CommittedEntry, payload: Payload | None) -> State:
@@ -87,10 +85,7 @@ def fold_decoded_entry(state: State, committed: CommittedEntry, payload: Payload
 
 
 def fold_entries_up_to(
-    rows: Iterable[EntryRow],
-    upto: Index,
-    start: State | None = None,
-    unconverted_tables: tuple[str, ...] = (),
+    rows: Iterable[EntryRow], upto: Index, start: State | None = None, unconverted_tables: tuple[str, ...] = ()
 ) -> State:
     """Return the state after the log entry ``upto``, by folding ``rows``, which follow ``start`` or begin the log.
 
@@ -112,16 +107,12 @@ def fold_entries_up_to(
             erasing.schedule_erasure_if_comment_deleted(state, place.origin, key, index)
             _add_waiting_cause(state, key, index, place.repo)
         else:
-            entry = Entry(
-                index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at
-            )
+            entry = Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at)
             apply_payload(state, codec.decode(entry), key, index)
     return state.to_persistent(unconverted_tables)
 
 
-def _advance_log_position(
-    branch: State, index: Index, kind: str, key: str, recorded_at: Instant
-) -> None:
+def _advance_log_position(branch: State, index: Index, kind: str, key: str, recorded_at: Instant) -> None:
     """Apply the changes that every log entry makes, even a duplicate: set the index and time, and note an arrival.
 
     Raises BrokenInvariant if the entry does not directly follow the last one.
@@ -176,12 +167,7 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
         case TermStarted(term):
             branch.term = term
             deliveries.start_tracking_deliveries(branch)
-        case (
-            MembershipChanged()
-            | ReplicaGroupChanged()
-            | ApiTokenAddedOrRevoked()
-            | InboxMarkedRead()
-        ):
+        case MembershipChanged() | ReplicaGroupChanged() | ApiTokenAddedOrRevoked() | InboxMarkedRead():
             pass  # these are not part of the state
         case TextsErased():
             erasing.complete_erasure(branch, payload, key)
@@ -208,9 +194,7 @@ def are_reads_current(reads: Iterable[Read], state: State) -> bool:
     return True
 
 
-def predict_written_keys(
-    state: State, payload: Decided | Done | Failed | RepeatedWriteChecked
-) -> frozenset[str]:
+def predict_written_keys(state: State, payload: Decided | Done | Failed | RepeatedWriteChecked) -> frozenset[str]:
     """Return the keys that ``payload`` would change if it were the next log entry and took effect.
 
     It raises whatever the fold would raise.
@@ -224,13 +208,9 @@ def predict_written_keys(
         case Decided():
             _apply_facts_and_actions(trial_branch, payload, index)
         case Done():
-            outbox.finish_action(
-                trial_branch, payload, index, payload.at or trial_branch.recorded_at
-            )
+            outbox.finish_action(trial_branch, payload, index, payload.at or trial_branch.recorded_at)
         case Failed():
-            outbox.record_failure(
-                trial_branch, payload, index, payload.at or trial_branch.recorded_at
-            )
+            outbox.record_failure(trial_branch, payload, index, payload.at or trial_branch.recorded_at)
         case RepeatedWriteChecked():
             outbox.settle_action(trial_branch, payload, index)
         case _:
@@ -256,9 +236,7 @@ def _apply_decision(branch: State, decided: Decided | PartialDecision[Any], inde
     branch.waiting = branch.waiting.delete(decided.cause)
 
 
-def _apply_facts_and_actions(
-    branch: State, decided: Decided | PartialDecision[Any], index: Index
-) -> None:
+def _apply_facts_and_actions(branch: State, decided: Decided | PartialDecision[Any], index: Index) -> None:
     """Apply the facts of a decision that takes effect, and add its actions to the outbox. It checks no version.
 
     It uses the time of the decision rather than that of the log, which never goes back, even after a clock

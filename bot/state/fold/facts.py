@@ -26,12 +26,7 @@ from bot.record.fact import (
     RepositoryRemoved,
     TerminalCommandAnswered,
 )
-from bot.record.link import (
-    LinkAddedByCommand,
-    LinkDeclinedByCommand,
-    LinkMentionConfirmed,
-    RetainedLinkDataRestored,
-)
+from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, LinkMentionConfirmed, RetainedLinkDataRestored
 from bot.registry import Registry, cache_until_registries_change
 from bot.state import deliveries, graph, imports, keys, reachability, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
@@ -73,17 +68,13 @@ def get_folds_by_fact_type() -> dict[type[Fact], Callable[[State, Any, Index, In
     return {row.fact: row.write for row in FOLDS.rows}
 
 
-def _store_installation(
-    branch: State, fact: InstallationObserved, index: Index, now: Instant
-) -> None:
+def _store_installation(branch: State, fact: InstallationObserved, index: Index, now: Instant) -> None:
     """Store the account of an installation. If its suspension has ended, import what changed during it."""
     previous = branch.installations.get(fact.installation)
     former_logins: tuple[str, ...] = ()
     if previous is not None:
         logins = dict.fromkeys((*previous.former, previous.login.casefold()))
-        former_logins = tuple(login for login in logins if login != fact.login.casefold())[
-            -MAX_FORMER_LOGINS:
-        ]
+        former_logins = tuple(login for login in logins if login != fact.login.casefold())[-MAX_FORMER_LOGINS:]
     account = Account(fact.account, fact.login, fact.suspended, fact.at, former_logins)
     branch.installations = branch.installations.set(fact.installation, account)
     if not imports.is_synthetic_installation(fact.installation):
@@ -136,9 +127,7 @@ def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -
     graph.remove_item(branch, fact.item, index)
 
 
-def _store_repository(
-    branch: State, observed: RepositoryObserved, index: Index, now: Instant
-) -> None:
+def _store_repository(branch: State, observed: RepositoryObserved, index: Index, now: Instant) -> None:
     """Store the newest snapshot and name of a repository, and start or end its import if its installation changed."""
     repository = observed.repository
     installation = observed.installation
@@ -153,10 +142,7 @@ def _store_repository(
     stored = Repository(repository, installation)
     if previous is not None and installation is not None:
         old_snapshot = previous.snapshot
-        if (
-            old_snapshot.owner == repository.owner
-            and old_snapshot.visibility is repository.visibility
-        ):
+        if old_snapshot.owner == repository.owner and old_snapshot.visibility is repository.visibility:
             stored = replace(stored, readers=previous.readers)
     if previous is not None and previous.installation == installation:
         stored = replace(stored, absence=previous.absence)
@@ -165,9 +151,7 @@ def _store_repository(
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _remove_repository(
-    branch: State, removed: RepositoryRemoved, index: Index, now: Instant
-) -> None:
+def _remove_repository(branch: State, removed: RepositoryRemoved, index: Index, now: Instant) -> None:
     """Remove a repository and its items. If it may return, retain its names and the effects of commands on
     its links.
     """
@@ -183,9 +167,7 @@ def _remove_repository(
     graph.remove_repository(branch, repo, index)
 
 
-def _finish_import(
-    branch: State, fact: RepositoryImportCompleted, index: Index, now: Instant
-) -> None:
+def _finish_import(branch: State, fact: RepositoryImportCompleted, index: Index, now: Instant) -> None:
     """End the import of a repository, unless another import has begun there since."""
     if branch.imports.get(fact.repo) == fact.since:
         if imports.is_reading_history(branch, fact.repo):
@@ -195,9 +177,7 @@ def _finish_import(
             imports.SCANS.discard(branch, fact.repo)
 
 
-def _remove_installation(
-    branch: State, fact: InstallationRemoved, index: Index, now: Instant
-) -> None:
+def _remove_installation(branch: State, fact: InstallationRemoved, index: Index, now: Instant) -> None:
     """Remove an installation. Its repositories stay in the state, marked as having left the App."""
     installation = fact.installation
     if not imports.is_scan_installation(installation):
@@ -210,9 +190,7 @@ def _remove_installation(
         if repository.installation == installation:
             imports.end_import(branch, repo)
             branch.left = branch.left.set(repo, index)
-            branch.repositories = branch.repositories.set(
-                repo, Repository(repository.snapshot, None)
-            )
+            branch.repositories = branch.repositories.set(repo, Repository(repository.snapshot, None))
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
@@ -247,9 +225,7 @@ def _vouch_for_link(branch: State, fact: LinkMentionConfirmed, index: Index, now
     graph.vouch_for_link(branch, fact.link, Vouch(fact.provenance, fact.texts), index)
 
 
-def _record_handled_commands(
-    branch: State, fact: CommandsHandled, index: Index, now: Instant
-) -> None:
+def _record_handled_commands(branch: State, fact: CommandsHandled, index: Index, now: Instant) -> None:
     """Store which commands of a comment are mistakes, and bump the item's version, to which later log entries refer."""
     item = fact.origin.item
     comment = fact.origin.comment
@@ -269,16 +245,12 @@ def _record_handled_commands(
     graph.bump_item_version(branch, item, index)
 
 
-def _make_replies_permanent(
-    branch: State, item: IssueId, forgotten: tuple[MistakenCommands, ...]
-) -> None:
+def _make_replies_permanent(branch: State, item: IssueId, forgotten: tuple[MistakenCommands, ...]) -> None:
     """Make sure that the replies to the ``forgotten`` mistakes, which are no longer tracked, are never withdrawn."""
     forgotten_commands = {command for mistakes in forgotten for command in mistakes.commands}
     if forgotten_commands:
         replies = (
-            replace(reply, mistaken=())
-            if forgotten_commands.intersection(reply.mistaken)
-            else reply
+            replace(reply, mistaken=()) if forgotten_commands.intersection(reply.mistaken) else reply
             for reply in branch.spoken.get(item, ())
         )
         branch.spoken = branch.spoken.set(item, tuple(replies))
@@ -297,24 +269,16 @@ FOLDS = Registry[FactFold[Any]](
     FactFold(RepositoryImportCompleted, _finish_import),
     FactFold(ItemObserved, _store_item),
     FactFold(PullHeadObserved, _store_head_commit),
-    FactFold(
-        ItemBodyTextSeen,
-        lambda branch, fact, index, now: graph.record_body_edit(branch, fact, index),
-    ),
+    FactFold(ItemBodyTextSeen, lambda branch, fact, index, now: graph.record_body_edit(branch, fact, index)),
     FactFold(ItemRemoved, _remove_item),
     FactFold(LinkEvidenceStated, _store_statement),
-    FactFold(
-        PlanEntriesParsed,
-        lambda branch, fact, index, now: plans.store_plan_entries(branch, fact, index),
-    ),
+    FactFold(PlanEntriesParsed, lambda branch, fact, index, now: plans.store_plan_entries(branch, fact, index)),
     FactFold(LinkAddedByCommand, _declare_link),
     FactFold(LinkDeclinedByCommand, _decline_link),
     FactFold(LinkMentionConfirmed, _vouch_for_link),
     FactFold(
         RetainedLinkDataRestored,
-        lambda branch, fact, index, now: repository_history.restore_retained_link(
-            branch, fact.link, index
-        ),
+        lambda branch, fact, index, now: repository_history.restore_retained_link(branch, fact.link, index),
     ),
     FactFold(CommandsHandled, _record_handled_commands),
     FactFold(CommandSetOrUndidSomething, last_commands.record_last_command),

@@ -43,9 +43,7 @@ MAX_REMEMBERED_CONTENT_WRITES = 500
 """How many writes that create content are remembered for each installation: as many as GitHub allows in an hour."""
 
 
-def enqueue(
-    branch: State, cause: str, actions: Iterable[Action], index: Index, now: Instant
-) -> None:
+def enqueue(branch: State, cause: str, actions: Iterable[Action], index: Index, now: Instant) -> None:
     """Add the actions of a decision that takes effect to the outbox, in order."""
     for ordinal, action in enumerate(actions):
         pending = PendingAction(cause, action, (index, ordinal), as_of=index)
@@ -56,9 +54,7 @@ def enqueue(
             graph.bump_item_version(branch, action.item, index)
         if isinstance(action, Restore):
             earlier_restores = branch.restores.get(action.item, ())
-            branch.restores = branch.restores.set(
-                action.item, (*earlier_restores, action)[-MAX_REMEMBERED_RESTORES:]
-            )
+            branch.restores = branch.restores.set(action.item, (*earlier_restores, action)[-MAX_REMEMBERED_RESTORES:])
             graph.bump_item_version(branch, action.item, index)
         _store_pending(branch, make_action_id(cause, ordinal), pending)
 
@@ -66,9 +62,7 @@ def enqueue(
 def list_recent_reply_times(state: State, item: IssueId, now: Instant) -> tuple[Instant, ...]:
     """Return the times of the replies that count against the budget of the item's thread, oldest first."""
     reply_times = state.replies.get(item, ())
-    return tuple(
-        replied_at for replied_at in reply_times if is_recent(replied_at, now, REPLY_BUDGET_WINDOW)
-    )
+    return tuple(replied_at for replied_at in reply_times if is_recent(replied_at, now, REPLY_BUDGET_WINDOW))
 
 
 def _count_reply(branch: State, reply: Reply, now: Instant) -> None:
@@ -101,9 +95,7 @@ def begin_attempt(branch: State, attempting: Attempting, now: Instant) -> None:
     repository = branch.repositories.get(pending.action.item.repo) if pending is not None else None
     if attempting.content and repository is not None and repository.installation is not None:
         write_times = (*branch.written.get(repository.installation, ()), now)
-        branch.written = branch.written.set(
-            repository.installation, write_times[-MAX_REMEMBERED_CONTENT_WRITES:]
-        )
+        branch.written = branch.written.set(repository.installation, write_times[-MAX_REMEMBERED_CONTENT_WRITES:])
 
 
 def finish_action(branch: State, done: Done, index: Index, now: Instant) -> None:
@@ -142,16 +134,10 @@ def settle_action(branch: State, settled: RepeatedWriteChecked, index: Index) ->
     if pending is None:
         return
     action = pending.action
-    if (
-        isinstance(action, RefreshItemAspect)
-        and settled.rewritten
-        and _get_aspect_key(action) in branch.own
-    ):
+    if isinstance(action, RefreshItemAspect) and settled.rewritten and _get_aspect_key(action) in branch.own:
         own = branch.own[_get_aspect_key(action)]
         written_at = own.at if settled.text == own.text else branch.recorded_at
-        branch.own = branch.own.set(
-            _get_aspect_key(action), replace(own, text=settled.text, at=written_at)
-        )
+        branch.own = branch.own.set(_get_aspect_key(action), replace(own, text=settled.text, at=written_at))
         graph.bump_item_version(branch, action.item, index)
     _remove_pending(branch, settled.action)
 
@@ -177,9 +163,7 @@ def record_failure(branch: State, failed: Failed, index: Index, now: Instant) ->
     if pending.settle_at is not None:
         _store_pending(branch, failed.action, replace(postponed, settle_at=failed.retry_at))
         return
-    postponed = replace(
-        postponed, attempting=False, uncertain=failed.uncertain, retry_at=failed.retry_at
-    )
+    postponed = replace(postponed, attempting=False, uncertain=failed.uncertain, retry_at=failed.retry_at)
     newer_id = _find_waiting_action(branch, pending.action)
     if newer_id is None or newer_id == failed.action:
         _store_pending(branch, failed.action, postponed)
@@ -215,9 +199,7 @@ def _set_waiting_action(branch: State, desired: Action, waiting_id: ActionId | N
         branch.desired = table.delete(key) if waiting_id is None else table.set(key, waiting_id)
 
 
-def _supersede_waiting_action(
-    branch: State, desired: DesiredStateAction, newer: PendingAction
-) -> PendingAction:
+def _supersede_waiting_action(branch: State, desired: DesiredStateAction, newer: PendingAction) -> PendingAction:
     """Remove the action that waits for the same desired state, if there is one, and return ``newer`` with its
     progress.
     """
@@ -226,9 +208,7 @@ def _supersede_waiting_action(
         return newer
     successor = _inherit_progress(branch.outbox[older_id], newer)
     _remove_pending(branch, older_id)
-    branch.saved += (
-        isinstance(desired, RefreshItemAspect) and get_maintained_aspects()[desired.aspect].comment
-    )
+    branch.saved += isinstance(desired, RefreshItemAspect) and get_maintained_aspects()[desired.aspect].comment
     return successor
 
 
@@ -257,18 +237,14 @@ def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index
     item = pending.action.item
     now = branch.recorded_at
     old_replies = branch.spoken.get(item, ())
-    withdrawn_comment = (
-        pending.action.comment if isinstance(pending.action, WithdrawOwnComment) else None
-    )
+    withdrawn_comment = pending.action.comment if isinstance(pending.action, WithdrawOwnComment) else None
     replies = tuple(
         posted
         for posted in old_replies
         if posted.comment != withdrawn_comment and posted.at > now - REPLY_TRACKING_WINDOW
     )
     if isinstance(pending.action, Reply) and done.comment is not None:
-        reply = PostedReply(
-            done.comment, pending.names, now, pending.titles, pending.action.mistaken
-        )
+        reply = PostedReply(done.comment, pending.names, now, pending.titles, pending.action.mistaken)
         if reply.names or reply.titles or reply.mistaken:
             replies = (*replies, reply)
     if replies != old_replies:
@@ -276,9 +252,7 @@ def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index
         graph.bump_item_version(branch, item, index)
 
 
-def _record_refresh_result(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_refresh_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Update ``State.own``, the record of what ecos keeps up to date on an item, from the receipt of a refresh."""
     refresh = pending.action
     assert isinstance(refresh, RefreshItemAspect)
@@ -291,20 +265,13 @@ def _record_refresh_result(
         branch.own = branch.own.set(key, replace(unchanged, details=details))
     elif exists:
         # If a new text was on GitHub already, an attempt that got no response wrote it, so it counts as written now.
-        written_at = (
-            previous.at if previous and done.already and done.text == previous.text else now
-        )
+        written_at = previous.at if previous and done.already and done.text == previous.text else now
         edited = previous is not None and previous.comment == done.comment
         names = {*pending.names, *(previous.names if previous and edited else ())}
         as_of = done.as_of or Index(0)
         sorted_names = tuple(sorted(names))
         own = WrittenAspect(
-            comment=done.comment,
-            text=done.text,
-            as_of=as_of,
-            at=written_at,
-            names=sorted_names,
-            details=details,
+            comment=done.comment, text=done.text, as_of=as_of, at=written_at, names=sorted_names, details=details
         )
         branch.own = branch.own.set(key, own)
     elif exists is False and key in branch.own:

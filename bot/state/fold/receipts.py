@@ -40,8 +40,7 @@ RECEIPT_HANDLERS = Registry[ReceiptHandler[Any]]()
 def _group_handlers_by_action() -> dict[type[Action], tuple[ReceiptHandler[Any], ...]]:
     handlers = RECEIPT_HANDLERS.rows
     return {
-        handler.action: tuple(other for other in handlers if other.action is handler.action)
-        for handler in handlers
+        handler.action: tuple(other for other in handlers if other.action is handler.action) for handler in handlers
     }
 
 

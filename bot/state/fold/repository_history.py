@@ -18,9 +18,7 @@ MAX_RETAINED_ROWS = 1_000
 """How many links, and how many names, are retained of repositories that were removed and may return."""
 
 
-def assign_repository_name(
-    branch: State, repository: RepositorySnapshot, former_name: RepoName | None
-) -> None:
+def assign_repository_name(branch: State, repository: RepositorySnapshot, former_name: RepoName | None) -> None:
     """Register the current name of ``repository``, even if another repository had that name.
 
     The repository's former names, including ``former_name``, resolve to it until another repository takes
@@ -75,10 +73,7 @@ def _follow_rename(branch: State, name: RepoName) -> RepoName:
 
 def _remove_from_trust_groups(branch: State, name: RepoName) -> None:
     """Remove ``name`` from all trust groups, so that the next repository with this name is not trusted."""
-    groups = (
-        tuple(member for member in group if member.casefold() != name)
-        for group in branch.policy.trust
-    )
+    groups = (tuple(member for member in group if member.casefold() != name) for group in branch.policy.trust)
     branch.policy = replace(branch.policy, trust=tuple(groups))
 
 
@@ -90,9 +85,7 @@ def retain_repository_data(branch: State, repo: RepoId) -> None:
     for name in _find_current_names(branch, repo):
         branch.former = branch.former.set(name, repo)
     _release_current_name(branch, repo)
-    orphaned_names = [
-        name for name, holder in branch.former.items() if holder not in branch.repositories
-    ]
+    orphaned_names = [name for name, holder in branch.former.items() if holder not in branch.repositories]
     if len(orphaned_names) > MAX_RETAINED_ROWS:
         for name in orphaned_names:
             branch.former = branch.former.delete(name)
@@ -102,9 +95,7 @@ def retain_repository_data(branch: State, repo: RepoId) -> None:
             and (retained := _extract_unrebuildable_link_data(record)) is not None
         ):
             branch.away = branch.away.set(link, retained)
-    for link in sorted(branch.away, key=lambda link: (branch.away[link].began_at, link))[
-        :-MAX_RETAINED_ROWS
-    ]:
+    for link in sorted(branch.away, key=lambda link: (branch.away[link].began_at, link))[:-MAX_RETAINED_ROWS]:
         branch.away = branch.away.delete(link)
 
 
@@ -132,22 +123,12 @@ def restore_retained_link(branch: State, link: Link, index: Index) -> None:
         return
     record = branch.links.get(link, graph.EMPTY_LINK_RECORD)
     native = record.native
-    if (
-        native.by is None
-        and retained.native.by is None
-        and native.heard_at <= retained.native.heard_at
-    ):
+    if native.by is None and retained.native.by is None and native.heard_at <= retained.native.heard_at:
         native = retained.native
         if native.declined is not None:
-            native = replace(
-                native, declined=_map_to_current_texts(native.declined, retained, record)
-            )
-    declined = tuple(
-        sorted({*record.declined, *_map_to_current_texts(retained.declined, retained, record)})
-    )
-    graph.store_link_record(
-        branch, link, record, replace(record, declined=declined, native=native), index
-    )
+            native = replace(native, declined=_map_to_current_texts(native.declined, retained, record))
+    declined = tuple(sorted({*record.declined, *_map_to_current_texts(retained.declined, retained, record)}))
+    graph.store_link_record(branch, link, record, replace(record, declined=declined, native=native), index)
     reread_origins = {proof.origin for proof in record.proofs}
     unread_proofs = tuple(proof for proof in retained.proofs if proof.origin not in reread_origins)
     branch.away = branch.away.delete(link)
@@ -169,9 +150,7 @@ def _extract_unrebuildable_link_data(record: LinkRecord) -> LinkRecord | None:
     return None if retained == LinkRecord() else retained
 
 
-def _map_to_current_texts(
-    texts: tuple[TextId, ...], retained: LinkRecord, record: LinkRecord
-) -> tuple[TextId, ...]:
+def _map_to_current_texts(texts: tuple[TextId, ...], retained: LinkRecord, record: LinkRecord) -> tuple[TextId, ...]:
     """Return the texts of ``record`` that are now at the origins at which ``texts`` were in the ``retained`` record."""
     origins = {proof.origin for proof in retained.proofs if proof.words.text in texts}
     return tuple(sorted({proof.words.text for proof in record.proofs if proof.origin in origins}))

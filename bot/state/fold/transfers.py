@@ -25,18 +25,12 @@ def follow_transfer(branch: State, item: IssueId, new_item: IssueId, index: Inde
     for action_id, pending in [*branch.outbox.items()]:
         if item in pending.titles:  # its text may be on GitHub already
             updated_pending = replace(
-                pending,
-                names=_add_repository(pending.names, new_item.repo),
-                titles=(*pending.titles, new_item),
+                pending, names=_add_repository(pending.names, new_item.repo), titles=(*pending.titles, new_item)
             )
             branch.outbox = branch.outbox.set(action_id, updated_pending)
     for place, replies in [*branch.spoken.items()]:
         updated_replies = tuple(
-            replace(
-                reply,
-                names=_add_repository(reply.names, new_item.repo),
-                titles=(*reply.titles, new_item),
-            )
+            replace(reply, names=_add_repository(reply.names, new_item.repo), titles=(*reply.titles, new_item))
             if item in reply.titles
             else reply
             for reply in replies
@@ -68,18 +62,11 @@ def transfer_links(branch: State, item: IssueId, new_item: IssueId, index: Index
             if new_origin not in branch.statements and origin in branch.statements:
                 new_origins[origin] = new_origin
     for origin, new_origin in new_origins.items():
-        graph.insert_statement(
-            branch, new_origin, _retarget_statement(branch.statements[origin], item, new_item)
-        )
+        graph.insert_statement(branch, new_origin, _retarget_statement(branch.statements[origin], item, new_item))
     for link in branch.links_of.get(item, ()):
         moved_link = move_link(link, item, new_item)
         if moved_link.source != moved_link.target:
-            _merge_link_record(
-                branch,
-                moved_link,
-                _transfer_proofs(branch, link, new_origins, item, new_item),
-                index,
-            )
+            _merge_link_record(branch, moved_link, _transfer_proofs(branch, link, new_origins, item, new_item), index)
     _record_redirect(branch, item, new_item, index)
 
 
@@ -110,9 +97,7 @@ def _retarget_statement(statement: Statement, item: IssueId, new_item: IssueId) 
     """Return ``statement`` with ``new_item`` in place of ``item``, without evidence that would link an item
     to itself.
     """
-    moved_evidence = (
-        replace(piece, link=move_link(piece.link, item, new_item)) for piece in statement.evidence
-    )
+    moved_evidence = (replace(piece, link=move_link(piece.link, item, new_item)) for piece in statement.evidence)
     evidence = tuple(piece for piece in moved_evidence if piece.link.source != piece.link.target)
     return replace(statement, evidence=evidence)
 
@@ -141,23 +126,15 @@ def _transfer_proofs(
 def _merge_link_record(branch: State, link: Link, transferred: LinkRecord, index: Index) -> None:
     """Merge the ``transferred`` record into the record that the state already has for ``link``."""
     existing = branch.links.get(link, graph.EMPTY_LINK_RECORD)
-    proofs = tuple(
-        sorted(
-            {*existing.proofs, *transferred.proofs}, key=lambda proof: (proof.origin, proof.words)
-        )
-    )
+    proofs = tuple(sorted({*existing.proofs, *transferred.proofs}, key=lambda proof: (proof.origin, proof.words)))
     vouched = existing.vouched or transferred.vouched
     merged = LinkRecord(
         proofs=proofs,
         declaration=existing.declaration or transferred.declaration,
-        declined=graph.filter_proving_texts(
-            tuple(sorted({*existing.declined, *transferred.declined})), proofs
-        ),
+        declined=graph.filter_proving_texts(tuple(sorted({*existing.declined, *transferred.declined})), proofs),
         vouched=vouched and graph.narrow_vouch_to_proofs(vouched, proofs),
         native=max(transferred.native, existing.native, key=attrgetter("heard_at")),
-        unlabelled=transferred.unlabelled
-        if existing is graph.EMPTY_LINK_RECORD
-        else existing.unlabelled,
+        unlabelled=transferred.unlabelled if existing is graph.EMPTY_LINK_RECORD else existing.unlabelled,
     )
     if merged != existing:
         graph.store_link_record(branch, link, existing, merged, index)
@@ -165,9 +142,7 @@ def _merge_link_record(branch: State, link: Link, transferred: LinkRecord, index
 
 def _record_redirect(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
     """Record that ``item`` is now ``new_item``, since texts still name it by its old number."""
-    for old_item in [
-        old_item for old_item, current_item in branch.moved.items() if current_item == item
-    ]:
+    for old_item in [old_item for old_item, current_item in branch.moved.items() if current_item == item]:
         branch.moved = branch.moved.set(old_item, new_item)
         graph.bump_item_version(branch, old_item, index)
     branch.moved = branch.moved.set(item, new_item)

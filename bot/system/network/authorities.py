@@ -23,14 +23,7 @@ copy.
 
 def find_authority_variable() -> str | None:
     """Return the name of the environment variable that replaces the system's certificate store, if one is set."""
-    return next(
-        (
-            name
-            for name in (CERT_FILE_VARIABLE, CERT_FOLDER_VARIABLE)
-            if os.environ.get(name, "").strip()
-        ),
-        None,
-    )
+    return next((name for name in (CERT_FILE_VARIABLE, CERT_FOLDER_VARIABLE) if os.environ.get(name, "").strip()), None)
 
 
 def load_ssl_context() -> ssl.SSLContext:
@@ -58,9 +51,7 @@ def _load_named_store(variable: str, path: str) -> ssl.SSLContext:
     unset_advice = "or unset it to use the system's certificates"
     if variable == CERT_FOLDER_VARIABLE:
         if not any(Path(folder).is_dir() for folder in path.split(os.pathsep)):
-            raise Misconfigured(
-                f"{CERT_FOLDER_VARIABLE}: {path} is no folder: correct it, {unset_advice}"
-            )
+            raise Misconfigured(f"{CERT_FOLDER_VARIABLE}: {path} is no folder: correct it, {unset_advice}")
         return _create_context(folder=path)
     try:
         return _create_context(file=path)

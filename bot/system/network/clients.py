@@ -11,11 +11,7 @@ import httpx
 from socksio import SOCKSError
 
 from bot.system.network.authorities import load_ssl_context
-from bot.system.network.failures import (
-    ConnectionBlocked,
-    explain_connection_error,
-    explain_proxy_refusal,
-)
+from bot.system.network.failures import ConnectionBlocked, explain_connection_error, explain_proxy_refusal
 from bot.system.network.proxies import LOOPBACK_HOSTS, Proxy, find_proxy
 
 KEEPALIVE_SECONDS = 4.0
@@ -78,9 +74,7 @@ class _ProxyHandshake:
     def __init__(self, request: httpx.Request) -> None:
         self.is_done = False
         self._stream: Any = None
-        self._timeout_seconds = (
-            request.extensions.get("timeout", {}).get("connect") or PROXY_TIMEOUT_SECONDS
-        )
+        self._timeout_seconds = request.extensions.get("timeout", {}).get("connect") or PROXY_TIMEOUT_SECONDS
         self._next_trace = request.extensions.get("trace")
         request.extensions = {**request.extensions, "trace": self._on_trace_event}
 

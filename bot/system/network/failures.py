@@ -16,9 +16,7 @@ _CERTIFICATE_DATE_ERROR_CODES = (9, 10, 0x800B0101)
 _HOST_MISMATCH_ERROR_CODES = (62, 64, 0x800B010F)
 _PROXY_AUTHENTICATION_PATTERN = re.compile(r"407\b|Invalid username|Requested .* from proxy server")
 """Matches the errors with which httpcore reports that an HTTP or SOCKS proxy wants a password."""
-_EXPLANATION_START_PATTERN = re.compile(
-    r"the server's certificate |the proxy in |no connection through the proxy "
-)
+_EXPLANATION_START_PATTERN = re.compile(r"the server's certificate |the proxy in |no connection through the proxy ")
 """Matches the start of each explanation that this module writes."""
 
 
@@ -39,9 +37,7 @@ def has_remedy(reason: str) -> bool:
     return bool(_EXPLANATION_START_PATTERN.match(reason))
 
 
-def explain_connection_error(
-    error: BaseException, proxy: Proxy | None, *, is_connecting: bool = False
-) -> str | None:
+def explain_connection_error(error: BaseException, proxy: Proxy | None, *, is_connecting: bool = False) -> str | None:
     """Return the cause and the remedy for an error of any HTTP library, if a certificate or the proxy caused it.
 
     For any other cause the result is ``None``. ``is_connecting`` means that the caller knows that the request
@@ -58,11 +54,7 @@ def explain_connection_error(
     if "ProxyError" in causes_by_class_name:
         return explain_proxy_refusal(str(causes_by_class_name["ProxyError"]), proxy)
     is_socks_error = any(type(cause).__module__.startswith("socksio") for cause in causes)
-    if (
-        is_connecting
-        or is_socks_error
-        or causes_by_class_name.keys() & {"ConnectError", "ConnectTimeout"}
-    ):
+    if is_connecting or is_socks_error or causes_by_class_name.keys() & {"ConnectError", "ConnectTimeout"}:
         return (
             f"no connection through the proxy in {proxy.source}: start it or the VPN, "
             "correct its address and kind (http:// or socks5://), or remove it"

@@ -49,24 +49,16 @@ class BlockStructure:
     def starts_in_code_or_comment(self, line: int) -> bool:
         """Return whether ``line`` begins inside code or a comment."""
         return any(
-            span.first < line and (span.last is None or line <= span.last)
-            for span in self._code_and_comment_spans
+            span.first < line and (span.last is None or line <= span.last) for span in self._code_and_comment_spans
         )
 
     def is_in_closed_code_or_comment(self, line: int) -> bool:
         """Return whether ``line`` is inside code or a comment that is closed on a later line."""
-        return any(
-            span.last is not None and span.first < line < span.last
-            for span in self._code_and_comment_spans
-        )
+        return any(span.last is not None and span.first < line < span.last for span in self._code_and_comment_spans)
 
     @cached_property
     def _standalone_html_lines(self) -> frozenset[int]:
-        line_ranges = (
-            token.map
-            for token in self._top_level_blocks
-            if token.type == "html_block" and token.map
-        )
+        line_ranges = (token.map for token in self._top_level_blocks if token.type == "html_block" and token.map)
         return frozenset(first for first, after in line_ranges if after == first + 1)
 
     @cached_property
@@ -74,22 +66,14 @@ class BlockStructure:
         if not _may_have_multiline_code_or_comment(self._text_within_line_limit):
             return ()
         rows = self._text_within_line_limit.split("\n")
-        return tuple(
-            span
-            for block in self._top_level_blocks
-            for span in _find_code_and_comment_spans(block, rows)
-        )
+        return tuple(span for block in self._top_level_blocks for span in _find_code_and_comment_spans(block, rows))
 
     @cached_property
     def _top_level_blocks(self) -> list[Token]:
         """The blocks of the top level. An extra line is appended to the text, so that an unclosed block
         extends past its end.
         """
-        return [
-            token
-            for token in _parse_blocks(f"{self._text_within_line_limit}\n\nx")
-            if token.level == 0
-        ]
+        return [token for token in _parse_blocks(f"{self._text_within_line_limit}\n\nx") if token.level == 0]
 
     @cached_property
     def _text_within_line_limit(self) -> str:
@@ -124,9 +108,7 @@ def _may_have_multiline_code_or_comment(text: str) -> bool:
     """Return whether ``text`` may have code or comments of several lines. This quick check avoids the slow
     block parser.
     """
-    return bool(_FENCE.search(text)) or any(
-        "\n" in match[0] for match in _HTML_CODE_OR_COMMENT.finditer(text)
-    )
+    return bool(_FENCE.search(text)) or any("\n" in match[0] for match in _HTML_CODE_OR_COMMENT.finditer(text))
 
 
 def _find_code_and_comment_spans(block: Token, rows: list[str]) -> Iterator[_CodeOrCommentSpan]:

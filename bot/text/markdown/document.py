@@ -13,20 +13,13 @@ from bot.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.inline import InlineKind
 
-PIECE_PLACEHOLDERS = {
-    InlineKind.BREAK: "\x00",
-    InlineKind.CODE: "\x01",
-    InlineKind.TAG: "\x02",
-    InlineKind.SPACE: " ",
-}
+PIECE_PLACEHOLDERS = {InlineKind.BREAK: "\x00", InlineKind.CODE: "\x01", InlineKind.TAG: "\x02", InlineKind.SPACE: " "}
 """The character that stands in a line's ``text`` for each kind of piece that is not words. Words never
 contain the first three.
 """
 
 
-_LINE_BREAKING_TAG = compile_lazily(
-    r"</?(?:br|li|p|div|tr|h[1-6]|summary|ul|ol|details|table|dt|dd)\b", re.IGNORECASE
-)
+_LINE_BREAKING_TAG = compile_lazily(r"</?(?:br|li|p|div|tr|h[1-6]|summary|ul|ol|details|table|dt|dd)\b", re.IGNORECASE)
 
 
 class BlockKind(Enum):

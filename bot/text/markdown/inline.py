@@ -13,16 +13,7 @@ from html import unescape
 from typing import NamedTuple
 
 from markdown_it import MarkdownIt
-from markdown_it.rules_inline import (
-    StateInline,
-    autolink,
-    backtick,
-    entity,
-    escape,
-    html_inline,
-    image,
-    link,
-)
+from markdown_it.rules_inline import StateInline, autolink, backtick, entity, escape, html_inline, image, link
 from markdown_it.rules_inline.emphasis import tokenize as emphasis
 from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 
@@ -116,14 +107,10 @@ def split_into_spans_and_links(
             ignored_ranges.append((strikethrough_start, end))
     spans = sorted(findings.marks)
     ignored_ranges += _find_ignored_html_element_ranges(content, spans)
-    all_spans = _mask_ignored_ranges(
-        _fill_gaps_with_text_spans(spans, len(content)), ignored_ranges
-    )
+    all_spans = _mask_ignored_ranges(_fill_gaps_with_text_spans(spans, len(content)), ignored_ranges)
     ignored_starts = {span.start for span in all_spans if span.kind is InlineKind.BREAK}
     links = [*findings.links, *_find_html_links(content, spans)]
-    return all_spans, sorted(
-        inline_link for inline_link in links if inline_link.start not in ignored_starts
-    )
+    return all_spans, sorted(inline_link for inline_link in links if inline_link.start not in ignored_starts)
 
 
 def _find_html_links(content: str, spans: list[InlineSpan]) -> Iterator[InlineHyperlink]:
@@ -134,14 +121,9 @@ def _find_html_links(content: str, spans: list[InlineSpan]) -> Iterator[InlineHy
         if tag is None:
             continue
         if not tag["end"]:
-            opening_tag = (
-                span,
-                HTML_ENTITY.sub(lambda entity_match: unescape(entity_match[0]), tag["href"] or ""),
-            )
+            opening_tag = (span, HTML_ENTITY.sub(lambda entity_match: unescape(entity_match[0]), tag["href"] or ""))
         elif opening_tag is not None:
-            yield InlineHyperlink(
-                opening_tag[0].start, span.end, opening_tag[0].end, span.start, opening_tag[1]
-            )
+            yield InlineHyperlink(opening_tag[0].start, span.end, opening_tag[0].end, span.start, opening_tag[1])
             opening_tag = None
 
 
@@ -190,9 +172,7 @@ def _parse_image_as_ignored_span(state: StateInline, silent: bool) -> bool:
     return matched
 
 
-def _record_backslash_escape(
-    state: StateInline, findings: InlineMarkupCollector, start: int
-) -> None:
+def _record_backslash_escape(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     if state.tokens[-1].type == "hardbreak":
         findings.add_span(start, start + 1, InlineKind.MARK)
     elif state.tokens[-1].content != state.tokens[-1].markup:
@@ -232,24 +212,18 @@ def _record_link(state: StateInline, findings: InlineMarkupCollector, start: int
     findings.links.append(InlineHyperlink(start, state.pos, start + 1, label_end, href))
 
 
-def _record_emphasis_delimiters(
-    state: StateInline, findings: InlineMarkupCollector, start: int
-) -> None:
+def _record_emphasis_delimiters(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     for offset in range(state.pos - start):
         index = len(state.tokens) - (state.pos - start) + offset
         findings.delimiters.append((start + offset, start + offset + 1, index))
 
 
-def _record_strikethrough_delimiter(
-    state: StateInline, findings: InlineMarkupCollector, start: int
-) -> None:
+def _record_strikethrough_delimiter(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
     if state.pos - start <= 2:  # three and more are plain text on GitHub
         findings.delimiters.append((start, state.pos, len(state.tokens) - 1))
 
 
-_RECORDED_RULES: tuple[
-    tuple[str, InlineRule, Callable[[StateInline, InlineMarkupCollector, int], None]], ...
-] = (
+_RECORDED_RULES: tuple[tuple[str, InlineRule, Callable[[StateInline, InlineMarkupCollector, int], None]], ...] = (
     ("escape", escape, _record_backslash_escape),
     ("entity", entity, _record_html_entity),
     ("backticks", backtick, _record_code_span),
@@ -264,19 +238,15 @@ _RECORDED_RULES: tuple[
 _MARKUP_CHARACTER = compile_lazily(r"[\[\]!&*<\\_`~]")
 """Matches a character that may begin markup. A text without any is plain, as most lines of lists are."""
 _IGNORED_ELEMENT_TAG = compile_lazily(
-    r"<(/?)(code|pre|tt|samp|kbd|blockquote|del|s|strike|script|style|textarea)(?![\w-])",
-    re.IGNORECASE,
+    r"<(/?)(code|pre|tt|samp|kbd|blockquote|del|s|strike|script|style|textarea)(?![\w-])", re.IGNORECASE
 )
 """Matches the tags of elements in which GitHub links no reference, or whose words are quoted or struck through."""
 _ANCHOR_TAG = compile_lazily(
-    r"<(?:(?P<end>/)a\s*>|a(?![\w-])(?:[^>]*?\shref\s*=\s*[\"']?(?P<href>[^\"'\s>]+))?)",
-    re.IGNORECASE,
+    r"<(?:(?P<end>/)a\s*>|a(?![\w-])(?:[^>]*?\shref\s*=\s*[\"']?(?P<href>[^\"'\s>]+))?)", re.IGNORECASE
 )
 
 
-def _find_ignored_html_element_ranges(
-    content: str, spans: list[InlineSpan]
-) -> list[tuple[int, int]]:
+def _find_ignored_html_element_ranges(content: str, spans: list[InlineSpan]) -> list[tuple[int, int]]:
     """Return the ranges of the HTML elements whose words are ignored, such as ``<code>`` and ``<blockquote>``.
 
     A range extends from the opening tag to its closing tag, or to the end of the block if the element is not
@@ -285,9 +255,7 @@ def _find_ignored_html_element_ranges(
     ranges: list[tuple[int, int]] = []
     opening_tag: tuple[str, int] | None = None
     for span in spans:
-        tag = (
-            _IGNORED_ELEMENT_TAG.match(content, span.start) if span.kind is InlineKind.TAG else None
-        )
+        tag = _IGNORED_ELEMENT_TAG.match(content, span.start) if span.kind is InlineKind.TAG else None
         if tag is None:
             continue
         name = tag[2].lower()
@@ -313,9 +281,7 @@ def _fill_gaps_with_text_spans(spans: list[InlineSpan], length: int) -> list[Inl
     return all_spans
 
 
-def _mask_ignored_ranges(
-    spans: list[InlineSpan], ignored_ranges: list[tuple[int, int]]
-) -> list[InlineSpan]:
+def _mask_ignored_ranges(spans: list[InlineSpan], ignored_ranges: list[tuple[int, int]]) -> list[InlineSpan]:
     """Give the spans inside ``ignored_ranges`` the kind ``BREAK``. The ranges begin and end where spans do."""
     if not ignored_ranges:
         return spans

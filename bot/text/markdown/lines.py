@@ -4,21 +4,13 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import TypeVar
 
-from bot.text.markdown.document import (
-    PIECE_PLACEHOLDERS,
-    BlockKind,
-    HyperlinkInLine,
-    LinePiece,
-    VisibleLine,
-)
+from bot.text.markdown.document import PIECE_PLACEHOLDERS, BlockKind, HyperlinkInLine, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineHyperlink, InlineKind, InlineSpan
 
 _PLACEHOLDER_REPLACEMENTS = dict.fromkeys(
     map(
         ord,
-        PIECE_PLACEHOLDERS[InlineKind.BREAK]
-        + PIECE_PLACEHOLDERS[InlineKind.CODE]
-        + PIECE_PLACEHOLDERS[InlineKind.TAG],
+        PIECE_PLACEHOLDERS[InlineKind.BREAK] + PIECE_PLACEHOLDERS[InlineKind.CODE] + PIECE_PLACEHOLDERS[InlineKind.TAG],
     ),
     "\ufffd",
 )
@@ -64,8 +56,7 @@ def split_block_into_lines(
             text = "".join(texts)
             anchors = (
                 tuple(
-                    _locate_hyperlink_in_line(inline_link, source_shift, pieces, begins)
-                    for inline_link in line_links
+                    _locate_hyperlink_in_line(inline_link, source_shift, pieces, begins) for inline_link in line_links
                 )
                 if line_links
                 else ()
@@ -95,24 +86,18 @@ def _skip_spans_ending_by_offset(items: Sequence[SpanOrLink], index: int, offset
     return index
 
 
-def _take_spans_starting_before_offset(
-    items: Sequence[SpanOrLink], index: int, offset: int
-) -> Iterator[SpanOrLink]:
+def _take_spans_starting_before_offset(items: Sequence[SpanOrLink], index: int, offset: int) -> Iterator[SpanOrLink]:
     """Yield the items, from ``index`` on, that start before ``offset``."""
     while index < len(items) and items[index].start < offset:
         yield items[index]
         index += 1
 
 
-def _build_line_piece(
-    content: str, span: InlineSpan, line_bounds: tuple[int, int], source_shift: int
-) -> LinePiece:
+def _build_line_piece(content: str, span: InlineSpan, line_bounds: tuple[int, int], source_shift: int) -> LinePiece:
     """Build the piece for the part of ``span`` that lies within ``line_bounds``."""
     start = max(span.start, line_bounds[0])
     end = min(span.end, line_bounds[1])
-    text = PIECE_PLACEHOLDERS.get(span.kind) or content[start:end].translate(
-        _PLACEHOLDER_REPLACEMENTS
-    )
+    text = PIECE_PLACEHOLDERS.get(span.kind) or content[start:end].translate(_PLACEHOLDER_REPLACEMENTS)
     return LinePiece(span.kind, start + source_shift, end + source_shift, text)
 
 
@@ -131,9 +116,5 @@ def _locate_hyperlink_in_line(
             last = min(last, index)
     boundaries = (*begins, begins[-1] + len(pieces[-1].text))
     return HyperlinkInLine(
-        link.start + source_shift,
-        link.end + source_shift,
-        boundaries[first],
-        boundaries[last],
-        link.href,
+        link.start + source_shift, link.end + source_shift, boundaries[first], boundaries[last], link.href
     )

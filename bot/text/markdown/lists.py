@@ -10,9 +10,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, LinePiece, VisibleLine
 from bot.text.markdown.inline import HTML_ENTITY, InlineKind
 
-_LIST_MARKER = compile_lazily(
-    r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z"
-)
+_LIST_MARKER = compile_lazily(r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z")
 """Matches the list marker right before the words of a list entry, including its checkbox if it has one."""
 _NAME_AMID_WORDS = compile_lazily(r"(?<=\w __)[a-z_]+__|[a-z_]+__ [\w=]")
 _REST_OF_PATH = compile_lazily(r"__(?:[/(]|\.\w)")
@@ -40,9 +38,7 @@ def find_checklist_lines(lines: Sequence[VisibleLine], source: str) -> set[int]:
     return starts
 
 
-def _group_lines_into_lists(
-    lines: Sequence[VisibleLine], source: str
-) -> Iterator[list[tuple[VisibleLine, bool]]]:
+def _group_lines_into_lists(lines: Sequence[VisibleLine], source: str) -> Iterator[list[tuple[VisibleLine, bool]]]:
     """Yield the entries of each list, including the nested ones, each with whether it has a checkbox."""
     entries: list[tuple[VisibleLine, bool]] = []
     for line in lines:

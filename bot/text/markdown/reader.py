@@ -50,12 +50,8 @@ _MARKUP_CHARACTERS = "!#$%&*+-:<=>@[\\]^_`{}~"
 """The characters at which markdown-it stops reading plain words."""
 _PRECEDING_CHECKBOX = compile_lazily(r"\[[ xX]\][ \t]+\Z")
 _FOOTNOTE = compile_lazily(r"\[\^[^\]\s]+\]:")
-_ALERT_HEADER = compile_lazily(
-    r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE
-)
-_QUOTE_ATTRIBUTION = compile_lazily(
-    r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE
-)
+_ALERT_HEADER = compile_lazily(r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE)
+_QUOTE_ATTRIBUTION = compile_lazily(r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE)
 """Matches words that attribute a quote to somebody. The first form is what GitHub adds when it turns a
 comment into an issue.
 """
@@ -72,11 +68,7 @@ _PATTERN_BY_BLOCK_RULE = {
     "lheading": re.compile(r"[-=][ \t]*$", re.MULTILINE),
 }
 """For each rule of markdown-it, a pattern that every block of that kind contains."""
-_BLOCK_KIND_BY_TOKEN = {
-    "heading_open": BlockKind.HEADING,
-    "th_open": BlockKind.CELL,
-    "td_open": BlockKind.CELL,
-}
+_BLOCK_KIND_BY_TOKEN = {"heading_open": BlockKind.HEADING, "th_open": BlockKind.CELL, "td_open": BlockKind.CELL}
 
 
 def parse_markdown(source: str) -> MarkdownDocument:
@@ -124,9 +116,7 @@ class _DocumentParser:
             if (
                 token.type == "inline"
                 and token.map
-                and not self._add_lines_of_paragraph_heading_or_cell(
-                    token, previous, table_row_starts
-                )
+                and not self._add_lines_of_paragraph_heading_or_cell(token, previous, table_row_starts)
             ):
                 self.read_to = self.row_starts[token.map[0]]
                 return
@@ -219,17 +209,13 @@ class _DocumentParser:
         rows = content.split("\n")
         starts = [
             self.row_starts[token.map[0] + index]
-            + _find_column_where_content_starts(
-                self.rows[token.map[0] + index], row, BlockKind.HTML
-            )
+            + _find_column_where_content_starts(self.rows[token.map[0] + index], row, BlockKind.HTML)
             for index, row in enumerate(rows)
         ]
         spans, anchors = split_into_spans_and_links(content, self.env)
         depth = self.list_depth + self.html_depths["details"]
         details_depth = self.html_depths["details"]
-        for line in split_block_into_lines(
-            content, starts, (BlockKind.HTML, depth), spans, anchors
-        ):
+        for line in split_block_into_lines(content, starts, (BlockKind.HTML, depth), spans, anchors):
             raw_text = self.source[line.start : line.end].lower()
             details_depth += raw_text.count("<details")
             is_in_details = details_depth > 0
@@ -237,14 +223,10 @@ class _DocumentParser:
             if not line.text.strip(PIECE_PLACEHOLDERS[InlineKind.TAG] + " "):
                 continue
             preceding_html = self.source[starts[0] : line.start]
-            open_lists = len(_HTML_LIST_START.findall(preceding_html)) - len(
-                _HTML_LIST_END.findall(preceding_html)
-            )
+            open_lists = len(_HTML_LIST_START.findall(preceding_html)) - len(_HTML_LIST_END.findall(preceding_html))
             self.lines.append(replace(line, depth=depth + max(0, open_lists), folded=is_in_details))
 
-    def _find_source_offset_of_next_cell(
-        self, content: str, row: int, table_row_starts: dict[int, int]
-    ) -> int:
+    def _find_source_offset_of_next_cell(self, content: str, row: int, table_row_starts: dict[int, int]) -> int:
         """Return the offset in the source of the next cell of ``row``. Only spaces and bars separate it from
         the previous cell.
         """
@@ -274,15 +256,9 @@ def _split_source_lines_within_limits(source: str) -> tuple[list[int], list[str]
         fence_match = _FENCE.match(row)
         if fence_match and not open_fence:
             open_fence = fence_match[1]
-        elif (
-            fence_match
-            and fence_match[1].startswith(open_fence)
-            and not row[fence_match.end() :].strip()
-        ):
+        elif fence_match and fence_match[1].startswith(open_fence) and not row[fence_match.end() :].strip():
             open_fence = ""
-        if total_cost > MAX_WEIGHTED_LINES or (
-            not fits_length_limit and next_start > MAX_SOURCE_CHARS
-        ):
+        if total_cost > MAX_WEIGHTED_LINES or (not fits_length_limit and next_start > MAX_SOURCE_CHARS):
             return starts, rows, position
         starts.append(position)
         rows.append(row)
@@ -326,9 +302,7 @@ def _estimate_row_parsing_cost(row: str) -> float:
 def _estimate_markup_parsing_cost(content: str) -> int:
     """Return how much ``content`` counts towards :data:`MAX_MARKUP_COST`."""
     slow_character_count = sum(map(content.count, ("[", "<", "![")))
-    return (
-        sum(map(content.count, _MARKUP_CHARACTERS)) + content.count("#") + 4 * slow_character_count
-    )
+    return sum(map(content.count, _MARKUP_CHARACTERS)) + content.count("#") + 4 * slow_character_count
 
 
 def _find_parser_rules_that_cannot_match(text: str) -> tuple[str, ...]:
@@ -337,9 +311,7 @@ def _find_parser_rules_that_cannot_match(text: str) -> tuple[str, ...]:
     """
     if len(text) < _MIN_CHARS_FOR_REDUCED_PARSER:
         return ()
-    return tuple(
-        rule for rule, pattern in _PATTERN_BY_BLOCK_RULE.items() if not pattern.search(text)
-    )
+    return tuple(rule for rule, pattern in _PATTERN_BY_BLOCK_RULE.items() if not pattern.search(text))
 
 
 @lru_cache(maxsize=8)
@@ -348,9 +320,7 @@ def _get_parser(disabled_rules: tuple[str, ...]) -> MarkdownIt:
     parser.block.ruler.enable(["table"])
     parser.block.ruler.at("table", _parse_table, {"alt": ["paragraph", "reference"]})
     parser.block.ruler.at("reference", _parse_link_definition)
-    parser.block.ruler.at(
-        "html_block", _parse_html_block, {"alt": ["paragraph", "reference", "blockquote"]}
-    )
+    parser.block.ruler.at("html_block", _parse_html_block, {"alt": ["paragraph", "reference", "blockquote"]})
     parser.block.ruler.at("list", _parse_list, {"alt": ["paragraph", "reference", "blockquote"]})
     parser.block.ruler.disable(disabled_rules)
     return parser
@@ -396,10 +366,7 @@ def _parse_html_block(state: StateBlock, start: int, end: int, silent: bool) -> 
     words GitHub shows.
     """
     position = state.bMarks[start] + state.tShift[start]
-    has_comment = (
-        state.src.startswith("<!--", position)
-        and "-->" in state.src[position : state.eMarks[start]]
-    )
+    has_comment = state.src.startswith("<!--", position) and "-->" in state.src[position : state.eMarks[start]]
     if has_comment and _PRECEDING_CHECKBOX.search(state.src, max(0, position - 9), position):
         return False
     return html_block(state, start, end, silent)

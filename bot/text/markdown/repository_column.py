@@ -16,15 +16,11 @@ _DELIMITER_ROW = compile_lazily(r"\s*\|?[ :]*-[-:| ]*\r?$", re.MULTILINE)
 """Matches the row of dashes below a table's header."""
 
 
-def attach_repositories_to_cells(
-    lines: Sequence[VisibleLine], source: str
-) -> Iterator[VisibleLine]:
+def attach_repositories_to_cells(lines: Sequence[VisibleLine], source: str) -> Iterator[VisibleLine]:
     """Yield ``lines``, giving each cell in a table's issue column the ``repository`` that its row names in
     another column.
     """
-    if not any(
-        line.block is BlockKind.CELL and _REPOSITORY_HEADER.fullmatch(line.text) for line in lines
-    ):
+    if not any(line.block is BlockKind.CELL and _REPOSITORY_HEADER.fullmatch(line.text) for line in lines):
         yield from lines
         return
     header: dict[int, str] = {}

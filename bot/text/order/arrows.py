@@ -10,9 +10,7 @@ ARROW = compile_lazily(
     r"(?<![-=─—–<])(?:[-=─—–]{1,99}[>►▶→]|[→⟶⇒⟹⇨↦➔➜➝➞➡►]|:arrow_right:"
     r"|(?P<back>[←⟵◄]─{0,99}|<-{1,99}(?![->])))"
 )
-ARROW_OR_THEN = compile_lazily(
-    rf"{ARROW.pattern}|\b(?:(?:and )?then|finally|puis|ensuite|(?:et )?enfin|followed by)\b"
-)
+ARROW_OR_THEN = compile_lazily(rf"{ARROW.pattern}|\b(?:(?:and )?then|finally|puis|ensuite|(?:et )?enfin|followed by)\b")
 _ONLY_PUNCTUATION = compile_lazily(r"\W*")
 _TITLE_BEFORE_NAME = compile_lazily(r"[^.;:()]{0,50}\(")
 """Matches the words before the name in "Write the parser (#3)"."""
@@ -48,30 +46,19 @@ def read_order_from_arrows(
         )
         # A chain goes on through a step that names no work: "#2 → review → #3".
         left = preceding_work or (() if is_strict or _CLAUSE_END.search(before) else left)
-        right = _find_work_named_after_arrow(
-            after, names, nearby_section, allow_bare_names=about_order
-        )
+        right = _find_work_named_after_arrow(after, names, nearby_section, allow_bare_names=about_order)
         if left and right:
             yield (right, left) if arrow["back"] else (left, right)
 
 
 def _find_work_named_before_arrow(
-    text: str,
-    names: WorkNameIndex,
-    nearby_section: PlanSection | None,
-    *,
-    allow_bare_names: bool,
-    strict: bool,
+    text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, allow_bare_names: bool, strict: bool
 ) -> OrderNodes:
     """Find the work that ``text`` ends with."""
     groups = [
-        group
-        for group in names.find_work_name_groups(text, nearby_section)
-        if allow_bare_names or not group.is_bare
+        group for group in names.find_work_name_groups(text, nearby_section) if allow_bare_names or not group.is_bare
     ]
-    if groups and (_ONLY_PUNCTUATION if strict else _REMARK_BEFORE_ARROW).fullmatch(
-        text, groups[-1].end
-    ):
+    if groups and (_ONLY_PUNCTUATION if strict else _REMARK_BEFORE_ARROW).fullmatch(text, groups[-1].end):
         return groups[-1].nodes
     return () if strict else names.find_work_by_title(_CLAUSE_END.split(text)[-1])
 
@@ -81,9 +68,7 @@ def _find_work_named_after_arrow(
 ) -> OrderNodes:
     """Find the work that ``text`` begins with."""
     groups = [
-        group
-        for group in names.find_work_name_groups(text, nearby_section)
-        if allow_bare_names or not group.is_bare
+        group for group in names.find_work_name_groups(text, nearby_section) if allow_bare_names or not group.is_bare
     ]
     if groups:
         before = text[: groups[0].begin]

@@ -4,13 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.names import (
-    OrderNodes,
-    OrderPair,
-    WorkNameGroup,
-    WorkNameIndex,
-    read_section_kind_and_number,
-)
+from bot.text.order.names import OrderNodes, OrderPair, WorkNameGroup, WorkNameIndex, read_section_kind_and_number
 from bot.text.order.sections import LineOrCellPassage, PlanSection
 
 
@@ -47,9 +41,7 @@ _THEN_START = compile_line_wrapped_regex(
 _TRAILING_NEGATION = compile_line_wrapped_regex(
     r"(?:\b(?:not|no|never|without|ne|sans|pas|ideally|maybe)\b|n['’]t)[^,;:.()]{0,20}$"
 )
-_TEXT_AFTER_ENTRY_NUMBER = compile_line_wrapped_regex(
-    r" ?(?:$|[,;.)(—–]|(?:is|are|has|lands|est|sont)\b)"
-)
+_TEXT_AFTER_ENTRY_NUMBER = compile_line_wrapped_regex(r" ?(?:$|[,;.)(—–]|(?:is|are|has|lands|est|sont)\b)")
 """Matches what may follow a bare number that names an entry. The number in "After 2 days" names none."""
 _OPTIONAL_ORDER = compile_line_wrapped_regex(
     r"\b(?:can|may|could|peut|peuvent) (?!not )[^,;]{0,30}\b(?:before|avant)\b|before or after|avant ou apres"
@@ -71,9 +63,7 @@ def may_state_dependency(text: str) -> bool:
     return bool(_ORDER_PHRASE.search(text) or _NOT_UNTIL.search(text))
 
 
-def read_dependency_phrases(
-    passage: LineOrCellPassage, names: WorkNameIndex
-) -> Iterator[OrderPair]:
+def read_dependency_phrases(passage: LineOrCellPassage, names: WorkNameIndex) -> Iterator[OrderPair]:
     """Yield a pair of earlier and later work for each phrase in ``passage`` that puts work before or after
     other work.
     """
@@ -84,20 +74,12 @@ def read_dependency_phrases(
             object_group = next((group for group in groups if group.begin == relation.end()), None)
             if object_group is None or _TRAILING_NEGATION.search(sentence, 0, relation.start()):
                 continue
-            is_amount = object_group.is_bare and not _TEXT_AFTER_ENTRY_NUMBER.match(
-                sentence, object_group.end
-            )
+            is_amount = object_group.is_bare and not _TEXT_AFTER_ENTRY_NUMBER.match(sentence, object_group.end)
             if is_amount or _OR_SEPARATOR.match(sentence, object_group.end):
                 continue
-            subject = _find_work_that_is_subject_of_phrase(
-                passage, sentence, relations, relation, groups
-            )
+            subject = _find_work_that_is_subject_of_phrase(passage, sentence, relations, relation, groups)
             if subject:
-                yield (
-                    (object_group.nodes, subject)
-                    if relation["after"]
-                    else (subject, object_group.nodes)
-                )
+                yield ((object_group.nodes, subject) if relation["after"] else (subject, object_group.nodes))
 
 
 def find_dependencies_on_missing_tasks(
@@ -113,9 +95,7 @@ def find_dependencies_on_missing_tasks(
                 if not name["bare"] or _is_dotted_task_number(name):
                     groups = names.find_work_name_groups(sentence, passage.section)
                     yield (
-                        _find_work_that_is_subject_of_phrase(
-                            passage, sentence, relations, relation, groups
-                        ),
+                        _find_work_that_is_subject_of_phrase(passage, sentence, relations, relation, groups),
                         name[0],
                     )
 
@@ -157,17 +137,13 @@ def _find_work_that_is_subject_of_phrase(
         return tuple(passage.section.work)
     object_starts = {other.end() for other in relations}
     for group in groups:  # "A3 needs A2, which needs A1"
-        if group.begin in object_starts and _RELATIVE_CLAUSE_START.fullmatch(
-            sentence, group.end, relation.start()
-        ):
+        if group.begin in object_starts and _RELATIVE_CLAUSE_START.fullmatch(sentence, group.end, relation.start()):
             return group.nodes
     subjects = [group for group in groups if group.begin not in object_starts]
     preceding_subjects = [group for group in subjects if group.end <= relation.start()]
     if preceding_subjects:
         return (
-            preceding_subjects[-1].nodes
-            if _BEFORE_SUBJECT.fullmatch(sentence, 0, preceding_subjects[0].begin)
-            else ()
+            preceding_subjects[-1].nodes if _BEFORE_SUBJECT.fullmatch(sentence, 0, preceding_subjects[0].begin) else ()
         )
     if not _BEFORE_SUBJECT.fullmatch(sentence, 0, relations[0].start()):
         return ()
@@ -175,8 +151,6 @@ def _find_work_that_is_subject_of_phrase(
         if not group.is_bare and sentence.endswith(", ", 0, group.begin):
             return group.nodes
     section: PlanSection | None = passage.section
-    while section and not (
-        section.entry is not None or (section.work and read_section_kind_and_number(section))
-    ):
+    while section and not (section.entry is not None or (section.work and read_section_kind_and_number(section))):
         section = section.parent
     return tuple(section.work) if section else ()

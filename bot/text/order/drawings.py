@@ -32,9 +32,7 @@ _REMARK_AFTER_NAME = compile_lazily(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
 """Matches the words after a name, which belong to the same node."""
 
 
-def read_order_from_ascii_drawing(
-    rows: Sequence[str], names: WorkNameIndex
-) -> Iterator[tuple[int, OrderPair]]:
+def read_order_from_ascii_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
     """Yield the earlier and later work that each drawn line across several rows connects, with the index of
     its last row.
 
@@ -48,8 +46,7 @@ def read_order_from_ascii_drawing(
         (index, column): sign
         for index, row in enumerate(rows)
         for column, sign in enumerate(row)
-        if (index, column) not in work_by_cell
-        and any(sign in signs for signs in _STROKES_BY_DIRECTION.values())
+        if (index, column) not in work_by_cell and any(sign in signs for signs in _STROKES_BY_DIRECTION.values())
     }
     visited = set[GridPoint]()
     for start in strokes:
@@ -69,9 +66,7 @@ def read_order_from_ascii_drawing(
             yield max(reached_rows), (tuple(earlier), tuple(later))
 
 
-def _map_grid_cells_to_named_work(
-    rows: Sequence[str], names: WorkNameIndex
-) -> dict[GridPoint, OrderNodes]:
+def _map_grid_cells_to_named_work(rows: Sequence[str], names: WorkNameIndex) -> dict[GridPoint, OrderNodes]:
     """Map each cell of the drawing that a name occupies to the work that the name means."""
     work_by_cell: dict[GridPoint, OrderNodes] = {}
     for index, row in enumerate(rows):
@@ -80,9 +75,7 @@ def _map_grid_cells_to_named_work(
                 remark = _REMARK_AFTER_NAME.match(words[0], group.end)
                 columns = range(group.begin, remark.end() if remark else group.end)
                 if not group.is_bare:
-                    work_by_cell.update(
-                        {(index, words.start() + column): group.nodes for column in columns}
-                    )
+                    work_by_cell.update({(index, words.start() + column): group.nodes for column in columns})
     return work_by_cell
 
 

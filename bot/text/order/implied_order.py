@@ -22,9 +22,7 @@ from bot.text.plan.table import is_dependency_column
 from bot.text.relations import GrammarSettings, normalize_words, strip_accents
 
 _PARALLEL_PHASE_WORDS = compile_lazily(r"\b(?:parallel\w*|independ\w+|any ?time)\b")
-_ANY_ORDER = compile_lazily(
-    r"\b(?:in any order|in parallel|en parallele|n.importe quel ordre|independ[ae]nte?s?)\b"
-)
+_ANY_ORDER = compile_lazily(r"\b(?:in any order|in parallel|en parallele|n.importe quel ordre|independ[ae]nte?s?)\b")
 _PHASE_DEPENDENCY = compile_lazily(
     rf"{AFTER_PHRASE.pattern}[ :]*(?:la |the )?(phase [0-9]{{1,3}})\b(?!\.[0-9])", re.IGNORECASE
 )
@@ -59,15 +57,10 @@ class TaskOrder:
 
 
 def infer_task_order(
-    document: MarkdownDocument,
-    grammar: GrammarSettings,
-    outline: PlanOutline,
-    places: Sequence[LineWithAncestors],
+    document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline, places: Sequence[LineWithAncestors]
 ) -> TaskOrder:
     """Return the dependencies that a plan states for its tasks, and those that its phases and numbers imply."""
-    return _TaskOrderBuilder(outline, places).build(
-        read_prerequisites(document, grammar, outline, places)
-    )
+    return _TaskOrderBuilder(outline, places).build(read_prerequisites(document, grammar, outline, places))
 
 
 def find_enclosing_phase(place: LineWithAncestors) -> LineWithAncestors | None:
@@ -75,11 +68,7 @@ def find_enclosing_phase(place: LineWithAncestors) -> LineWithAncestors | None:
 
     The title of the whole text is returned only if no other heading or label names a phase.
     """
-    phases = [
-        outer
-        for outer in place.above
-        if not outer.is_list_entry and PHASE_NAME.match(outer.line.text)
-    ]
+    phases = [outer for outer in place.above if not outer.is_list_entry and PHASE_NAME.match(outer.line.text)]
     return next((phase for phase in phases if phase.level > 1), phases[0] if phases else None)
 
 
@@ -111,19 +100,13 @@ class _TaskOrderBuilder:
 
     def _record_stated_order(self, outline: PlanOutline) -> None:
         for ordering in outline.order:
-            earlier = {
-                outline.entries[node].start for node in ordering.earlier if isinstance(node, int)
-            }
-            later = {
-                outline.entries[node].start for node in ordering.later if isinstance(node, int)
-            }
+            earlier = {outline.entries[node].start for node in ordering.earlier if isinstance(node, int)}
+            later = {outline.entries[node].start for node in ordering.later if isinstance(node, int)}
             self._ordered_groups.append(later)
             for start in later - earlier:
                 self._order.stated[start] |= earlier - later
 
-    def _record_prerequisites(
-        self, prerequisites_by_start: Mapping[int, TaskPrerequisites]
-    ) -> None:
+    def _record_prerequisites(self, prerequisites_by_start: Mapping[int, TaskPrerequisites]) -> None:
         for start, prerequisites in prerequisites_by_start.items():
             rows = prerequisites.rows
             if prerequisites.all_above:
@@ -154,16 +137,13 @@ class _TaskOrderBuilder:
             starts = [task.line.start for task in tasks]
             if self._has_tags or not self._has_explicit_phase_dependency(phase, starts):
                 self._add_implied_order(
-                    earlier_tasks,
-                    [task.line.start for task in tasks if not _has_dependency_column(task)],
+                    earlier_tasks, [task.line.start for task in tasks if not _has_dependency_column(task)]
                 )
             parallel_tasks += starts
 
     def _has_explicit_phase_dependency(self, phase: LineWithAncestors, starts: TaskBatch) -> bool:
         """Return whether the plan explicitly says what the whole phase waits for."""
-        may_concern_phase = len(starts) > 1 or bool(
-            AFTER_PHRASE.search(strip_accents(phase.line.text))
-        )
+        may_concern_phase = len(starts) > 1 or bool(AFTER_PHRASE.search(strip_accents(phase.line.text)))
         return may_concern_phase and any(group.issuperset(starts) for group in self._ordered_groups)
 
     def _list_implied_task_sequences(
@@ -185,12 +165,8 @@ class _TaskOrderBuilder:
                 tasks_by_title[task.above[-1] if task.above else None].append(task)
         for title, entries in tasks_by_title.items():
             starts = [entry.line.start for entry in entries]
-            allows_any_order = title is not None and _ANY_ORDER.search(
-                normalize_words(title.line.text)
-            )
-            if not allows_any_order and all(
-                self._order.stated[start].isdisjoint(starts) for start in starts
-            ):
+            allows_any_order = title is not None and _ANY_ORDER.search(normalize_words(title.line.text))
+            if not allows_any_order and all(self._order.stated[start].isdisjoint(starts) for start in starts):
                 yield [[start] for start in starts]
 
     def _record_dependencies_on_missing_phases(self) -> None:
@@ -217,9 +193,7 @@ class _TaskOrderBuilder:
                     self._add_implied_order(earlier_tasks, [start])
             earlier_tasks += (task.line.start for task in tasks if phase)
 
-    def _list_required_phase_names(
-        self, task: LineWithAncestors, phase: LineWithAncestors | None
-    ) -> Iterator[str]:
+    def _list_required_phase_names(self, task: LineWithAncestors, phase: LineWithAncestors | None) -> Iterator[str]:
         """Yield the names of the phases that ``task``, or the heading of its phase, says it waits for."""
         for words in self._order.unclear[task.line.start]:
             yield from re.findall(r"(?i)^phase [0-9]{1,3}$", words)

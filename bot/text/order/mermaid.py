@@ -16,19 +16,13 @@ MAX_SUBGRAPH_NODES = 100
 """The maximum number of nodes of one subgraph that are looked up."""
 _FLOWCHART = compile_lazily(r"\s*(?:graph|flowchart)\b")
 _NODE = compile_lazily(r"""\b(\w+) ?[\[({]{1,3}("[^"]*"|[^\[\]{}()]*)[\])}]{1,3}(?::::\w+)?""")
-_EDGE = compile_lazily(
-    r"(?<![-=<.])(?:(?:--|==|-\.) ([^>]{1,60}?) )?[-=.]{2,9}> ?(?:\|([^|]{0,60})\|)?"
-)
+_EDGE = compile_lazily(r"(?<![-=<.])(?:(?:--|==|-\.) ([^>]{1,60}?) )?[-=.]{2,9}> ?(?:\|([^|]{0,60})\|)?")
 _SUBGRAPH = compile_lazily(r"\s*subgraph +(\w+)")
-_NON_ORDERING_LABEL = compile_lazily(
-    r"relat|option|parall|part of|contains|\bsee\b|\bliee?\b", re.IGNORECASE
-)
+_NON_ORDERING_LABEL = compile_lazily(r"relat|option|parall|part of|contains|\bsee\b|\bliee?\b", re.IGNORECASE)
 _ISSUE_NUMBER_KEY = compile_lazily(r"(?i:i|issue|n)?_?([0-9]+)")
 
 
-def read_order_from_flowchart(
-    rows: Sequence[str], names: WorkNameIndex
-) -> Iterator[tuple[int, OrderPair]]:
+def read_order_from_flowchart(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
     """Yield the earlier and later work of each edge, with the index of the edge's row. Other kinds of
     diagrams state no order.
     """
@@ -39,10 +33,7 @@ def read_order_from_flowchart(
 
     @cache
     def find_work_for_node_key(key: str) -> OrderNodes:
-        inner = (
-            _resolve_node_to_plan_work(member, labels.get(member, ""), names)
-            for member in members.get(key, ())
-        )
+        inner = (_resolve_node_to_plan_work(member, labels.get(member, ""), names) for member in members.get(key, ()))
         return tuple(chain(*inner)) or _resolve_node_to_plan_work(key, labels.get(key, ""), names)
 
     earlier_keys = defaultdict[str, dict[str, int]](dict)

@@ -99,9 +99,7 @@ class WorkNameIndex:
             title = _normalize_title(section.title)
             self._sections_by_title[title].append(section)
             if own_label := read_section_kind_and_number(section):
-                self._sections_by_title[
-                    title.partition(_normalize_title(own_label[1]))[2].strip()
-                ].append(section)
+                self._sections_by_title[title.partition(_normalize_title(own_label[1]))[2].strip()].append(section)
             for label in {read_section_kind_and_number(section), ("", section.number)}:
                 if label and label[1]:
                     self._sections_by_label[label].append(section)
@@ -136,9 +134,7 @@ class WorkNameIndex:
         sections = self._sections_by_title.get(title, []) if title else []
         return tuple(sections[0].work) if len(sections) == 1 else ()
 
-    def find_work_name_groups(
-        self, text: str, nearby_section: PlanSection | None = None
-    ) -> list[WorkNameGroup]:
+    def find_work_name_groups(self, text: str, nearby_section: PlanSection | None = None) -> list[WorkNameGroup]:
         """Return the lists of names in ``text``, each with the work that it means.
 
         A number that occurs in several of the plan's lists means the entry beside ``nearby_section``.
@@ -149,22 +145,14 @@ class WorkNameIndex:
             previous_group = groups[-1] if groups else None
             gap = text[previous_group.end : name.start()] if previous_group else ""
             is_range = bool(_RANGE_SEPARATOR.fullmatch(gap))
-            is_joined = previous_group is not None and bool(
-                is_range or _LIST_SEPARATOR.fullmatch(gap)
-            )
+            is_joined = previous_group is not None and bool(is_range or _LIST_SEPARATOR.fullmatch(gap))
             if not (is_joined and name["bare"]):  # In "phases 1 and 2", the kind carries over.
                 kind = _extract_kind_and_number(name)[0]
             nodes = self._resolve_name(name, kind, nearby_section)
             if nodes and previous_group and is_joined:
-                between = (
-                    _list_work_between_range_ends(previous_group.nodes[-1], nodes[0])
-                    if is_range
-                    else ()
-                )
+                between = _list_work_between_range_ends(previous_group.nodes[-1], nodes[0]) if is_range else ()
                 joined = tuple(dict.fromkeys((*previous_group.nodes, *between, *nodes)))
-                groups[-1] = WorkNameGroup(
-                    joined, previous_group.begin, name.end(), previous_group.is_bare
-                )
+                groups[-1] = WorkNameGroup(joined, previous_group.begin, name.end(), previous_group.is_bare)
             elif nodes:
                 groups.append(WorkNameGroup(nodes, name.start(), name.end(), bool(name["bare"])))
         return groups
@@ -183,10 +171,7 @@ class WorkNameIndex:
     def _is_id_of_nonexistent_task(self, label: SectionLabel) -> bool:
         if label[0] or label in self._sections_by_label:
             return False
-        return (
-            bool(_STANDARD_TASK_ID.fullmatch(label[1]))
-            or _mask_label_number(label) in self._task_id_formats_in_use
-        )
+        return bool(_STANDARD_TASK_ID.fullmatch(label[1])) or _mask_label_number(label) in self._task_id_formats_in_use
 
     @cached_property
     def _task_id_formats_in_use(self) -> set[SectionLabel]:
@@ -201,9 +186,7 @@ class WorkNameIndex:
             if any(section.level > 1 for section in sections)
         }
 
-    def _resolve_name(
-        self, name: re.Match[str], kind: str, nearby_section: PlanSection | None
-    ) -> OrderNodes:
+    def _resolve_name(self, name: re.Match[str], kind: str, nearby_section: PlanSection | None) -> OrderNodes:
         """Return the item or the entries that ``name`` means, or nothing if it is unknown or ambiguous."""
         if name["item"]:
             mention = parse_single_item_reference(name["item"], 0, self._grammar)
@@ -212,11 +195,7 @@ class WorkNameIndex:
         if len(sections) > _MAX_SECTIONS_PER_LABEL:
             return ()
         if len(sections) > 1 and not kind:
-            siblings = [
-                section
-                for section in sections
-                if nearby_section and section.parent is nearby_section.parent
-            ]
+            siblings = [section for section in sections if nearby_section and section.parent is nearby_section.parent]
             sections = siblings or [section for section in sections if section.is_list_entry_or_row]
             if len(sections) > 1:
                 return ()

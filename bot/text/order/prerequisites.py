@@ -11,11 +11,7 @@ from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.mentions import ItemMention
-from bot.text.order.dependency_cells import (
-    OR_SEPARATOR,
-    DependencyCellReader,
-    split_dependency_cell,
-)
+from bot.text.order.dependency_cells import OR_SEPARATOR, DependencyCellReader, split_dependency_cell
 from bot.text.order.dependency_phrases import find_dependencies_on_missing_tasks
 from bot.text.order.names import WORK_NAME, WorkNameIndex
 from bot.text.order.sections import LineOrCellPassage, SectionTree
@@ -32,9 +28,7 @@ _ALL_PREVIOUS_TASKS = compile_lazily(
     r"(?: (?:of|the|above|previous|preceding|prior|others?|else|tasks|rows|steps|phases"
     r"|les?|taches|lignes|etapes|lots|autres|reste|precedente?s|ce qui precede|ci dessus))*"
 )
-_LEADING_FILLER = compile_lazily(
-    r"^(?:(?:after|apres|the|end of|la|le|les|fin de) )+", re.IGNORECASE
-)
+_LEADING_FILLER = compile_lazily(r"^(?:(?:after|apres|the|end of|la|le|les|fin de) )+", re.IGNORECASE)
 _DESCRIPTION_AFTER_NAME = compile_lazily(r"[^,0-9]*(?=,|$)")
 """Matches the words after a name, as in "T1 Schema" or "Phase 1 complete"."""
 
@@ -54,19 +48,14 @@ class TaskPrerequisites:
 
 
 def read_prerequisites(
-    document: MarkdownDocument,
-    grammar: GrammarSettings,
-    outline: PlanOutline,
-    places: Sequence[LineWithAncestors],
+    document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline, places: Sequence[LineWithAncestors]
 ) -> dict[int, TaskPrerequisites]:
     """Return what each entry waits for, keyed by the entry's start offset."""
     sections = SectionTree(document, grammar, outline)
     names = WorkNameIndex(sections.all, grammar)
     phases = {place.line.start: _read_phase_cell(place) for place in places}
     for section in sections.all:
-        if section.entry is not None and (
-            phase := phases.get(outline.entries[section.entry].start)
-        ):
+        if section.entry is not None and (phase := phases.get(outline.entries[section.entry].start)):
             names.add_section_alias((phase["kind"].lower(), phase["nth"]), section)
     cells = DependencyCellReader(names, sections.passages)
     prerequisites_by_start: dict[int, TaskPrerequisites] = {}
@@ -78,9 +67,7 @@ def read_prerequisites(
         else:
             for nodes, name in find_dependencies_on_missing_tasks(passage, names):
                 for entry in (outline.entries[node] for node in nodes if isinstance(node, int)):
-                    prerequisites_by_start.setdefault(
-                        entry.start, TaskPrerequisites()
-                    ).unclear.append(name)
+                    prerequisites_by_start.setdefault(entry.start, TaskPrerequisites()).unclear.append(name)
     return prerequisites_by_start
 
 
@@ -88,17 +75,12 @@ def _read_phase_cell(place: LineWithAncestors) -> re.Match[str] | None:
     """Return the phase that a column such as Phase or Sprint assigns to a table's row, or None."""
     for cell in place.cells:
         if cell.header and PHASE_NAME.fullmatch(f"{cell.header.text} 1"):
-            return PHASE_NAME.match(cell.words) or PHASE_NAME.match(
-                f"{cell.header.text} {cell.words}"
-            )
+            return PHASE_NAME.match(cell.words) or PHASE_NAME.match(f"{cell.header.text} {cell.words}")
     return None
 
 
 def _read_dependency_cell(
-    passage: LineOrCellPassage,
-    names: WorkNameIndex,
-    cells: DependencyCellReader,
-    prerequisites: TaskPrerequisites,
+    passage: LineOrCellPassage, names: WorkNameIndex, cells: DependencyCellReader, prerequisites: TaskPrerequisites
 ) -> list[int]:
     """Return the indices of the entries that a cell of dependencies names, and record its other words in
     ``prerequisites``.

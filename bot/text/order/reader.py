@@ -11,11 +11,7 @@ from bot.text.mention_roles import MentionRole, find_mention_roles
 from bot.text.mentions import ItemMention, count_possible_mentions
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN, read_order_from_arrows
 from bot.text.order.dependency_cells import DependencyCellReader
-from bot.text.order.dependency_phrases import (
-    AFTER_PHRASE,
-    may_state_dependency,
-    read_dependency_phrases,
-)
+from bot.text.order.dependency_phrases import AFTER_PHRASE, may_state_dependency, read_dependency_phrases
 from bot.text.order.drawings import read_order_from_ascii_drawing
 from bot.text.order.mermaid import read_order_from_flowchart
 from bot.text.order.names import OrderPair, WorkNameIndex
@@ -29,8 +25,7 @@ _ORDER_KEYWORD = compile_lazily(
     r"\b(?:order(?:ed|ing)?|ordre|sequenc\w+|dependency graph|critical path)\b", re.IGNORECASE
 )
 _REVERSING_LEGEND = compile_lazily(
-    rf"(?:arrows?|fleches?|→|->).{{0,20}}(?:=|\bmeans?\b|signifie).{{0,4}}{AFTER_PHRASE.pattern}",
-    re.IGNORECASE,
+    rf"(?:arrows?|fleches?|→|->).{{0,20}}(?:=|\bmeans?\b|signifie).{{0,4}}{AFTER_PHRASE.pattern}", re.IGNORECASE
 )
 """Matches "an arrow means depends on", which reverses the arrows."""
 _SELF_REFERENCE = compile_lazily(r"\b(?:this|here|ceci|cette|celle)\b", re.IGNORECASE)
@@ -52,18 +47,14 @@ def read_stated_work_order(
         if len(entry.stands) == 1 and entry.counts is WhereCountsAsWork.EVERYWHERE
     }
     remaining_nodes = MAX_ORDER_NODES
-    for ordering in _read_order_from_all_notations(
-        document, SectionTree(document, grammar, outline), grammar
-    ):
+    for ordering in _read_order_from_all_notations(document, SectionTree(document, grammar, outline), grammar):
         remaining_nodes -= len(ordering.earlier) + len(ordering.later)
         if remaining_nodes < 0:
             break
         if not _is_order_already_an_entry_dependency(ordering, outline):
             earlier = tuple(positions.get(node, node) for node in ordering.earlier)
             later = tuple(positions.get(node, node) for node in ordering.later)
-            orderings.setdefault(
-                (earlier, later), PrecedenceConstraint(earlier, later, ordering.start, ordering.end)
-            )
+            orderings.setdefault((earlier, later), PrecedenceConstraint(earlier, later, ordering.start, ordering.end))
     return [*orderings.values()]
 
 
@@ -90,21 +81,14 @@ def find_mentions_in_order_statements(
         if line.start in starts:
             mention_roles = [*find_mention_roles(line, document.source, grammar)]
             begins_with_item = mention_roles and mention_roles[0][1] is MentionRole.FIRST
-            is_chain = (
-                begins_with_item
-                and ARROW.search(line.text)
-                and not _SELF_REFERENCE.search(line.text)
-            )
+            is_chain = begins_with_item and ARROW.search(line.text) and not _SELF_REFERENCE.search(line.text)
             yield from (mention for mention, _ in mention_roles if is_chain or mention in own_items)
 
 
-def _is_order_already_an_entry_dependency(
-    ordering: PrecedenceConstraint, outline: PlanOutline
-) -> bool:
+def _is_order_already_an_entry_dependency(ordering: PrecedenceConstraint, outline: PlanOutline) -> bool:
     """Return whether the later entries already require the earlier items, as an entry with ``(after #2)`` does."""
     return all(
-        isinstance(node, int)
-        and set[OrderNode](outline.entries[node].requires) >= {*ordering.earlier}
+        isinstance(node, int) and set[OrderNode](outline.entries[node].requires) >= {*ordering.earlier}
         for node in ordering.later
     )
 
@@ -116,11 +100,7 @@ def _read_order_from_all_notations(
     names = WorkNameIndex(sections.all, grammar)
     is_reversed = any(map(_is_legend_that_reverses_arrows, sections.passages))
     for arrow in _read_order_from_arrows_and_diagrams(document, sections, names):
-        yield (
-            PrecedenceConstraint(arrow.later, arrow.earlier, arrow.start, arrow.end)
-            if is_reversed
-            else arrow
-        )
+        yield (PrecedenceConstraint(arrow.later, arrow.earlier, arrow.start, arrow.end) if is_reversed else arrow)
     sequences = SequentialOrderReader(names, sections.all)
     cells = DependencyCellReader(names, sections.passages)
     for passage in sections.passages:
@@ -150,13 +130,9 @@ def _read_order_from_arrows_and_diagrams(
         if about_order and ARROW.search(passage.text):
             counts_from_zero = re.search(r"(?<![\w.])0\b", passage.text)
             names.number_entries_by_position(passage.section, 0 if counts_from_zero else 1)
-        for pair in read_order_from_arrows(
-            passage.text, names, passage.section, about_order=about_order
-        ):
+        for pair in read_order_from_arrows(passage.text, names, passage.section, about_order=about_order):
             yield PrecedenceConstraint(*pair, passage.start, passage.end)
-    source = _HTML_COMMENT.sub(
-        lambda comment: " " * len(comment[0]), document.source[: document.read_to]
-    )
+    source = _HTML_COMMENT.sub(lambda comment: " " * len(comment[0]), document.source[: document.read_to])
     for opening, closing in find_code_fence_pairs(source):
         rows = [*_ROW.finditer(source, opening.end(), closing.start())]
         texts = [strip_accents(row[1][:MAX_PASSAGE_CHARS]) for row in rows]

@@ -29,9 +29,7 @@ _TABLE_ROW_LEVEL = 1_000
 """The level of a table's row."""
 _BOLD_WITH_REMARK = compile_lazily(r"\*\*[^*]{1,120}\*\* (?:\(|[—–-] )")
 """Matches the start of a line such as "**Wave 2** (after wave 1)"."""
-_ISSUE_WORD_BEFORE_ROW = compile_lazily(
-    r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE
-)
+_ISSUE_WORD_BEFORE_ROW = compile_lazily(r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE)
 """Matches the word "issue" or "ticket" before a number that means a section of the plan."""
 
 
@@ -73,14 +71,10 @@ class LineOrCellPassage:
 class SectionTree:
     """The sections and the passages of one text, both in the order of the text."""
 
-    def __init__(
-        self, document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline
-    ) -> None:
+    def __init__(self, document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline) -> None:
         self._source = document.source
         self._grammar = grammar
-        self._entry_index_by_start = {
-            entry.start: index for index, entry in enumerate(outline.entries)
-        }
+        self._entry_index_by_start = {entry.start: index for index, entry in enumerate(outline.entries)}
         self._row_number_starts = {mention.start for mention in outline.numbers}
         self._open_sections = [PlanSection(0)]
         self.all = [*self._open_sections]
@@ -117,9 +111,7 @@ class SectionTree:
 
     def _add_table(self, table: Sequence[Sequence[VisibleLine]]) -> None:
         self._close_sections(_LABEL_LEVEL + 1)
-        dependency_columns = {
-            find_column_index(cell, self._source) for cell in table[0] if is_dependency_column(cell)
-        }
+        dependency_columns = {find_column_index(cell, self._source) for cell in table[0] if is_dependency_column(cell)}
         for row in table[1:]:
             self._open_section(_TABLE_ROW_LEVEL, row[0])
             for cell in row:
@@ -133,21 +125,14 @@ class SectionTree:
                     text = f"{subject} depends on {text}"
                 self.passages.append(
                     LineOrCellPassage(
-                        text,
-                        start,
-                        cell.end,
-                        self._open_sections[-1],
-                        is_title=True,
-                        awaited=dependency_words,
+                        text, start, cell.end, self._open_sections[-1], is_title=True, awaited=dependency_words
                     )
                 )
 
     def _open_section(self, level: int, line: VisibleLine) -> None:
         self._close_sections(level)
         position = self._entry_index_by_start.get(line.start)
-        section = PlanSection(
-            level, self._read_normalized_text(line), parent=self._open_sections[-1], entry=position
-        )
+        section = PlanSection(level, self._read_normalized_text(line), parent=self._open_sections[-1], entry=position)
         self._open_sections[-1].children.append(section)
         self._open_sections.append(section)
         self.all.append(section)
@@ -164,10 +149,7 @@ class SectionTree:
         """Return the words of ``line`` with its code, without accents, and with each item as ``owner/repo#1``."""
         letters = ["row " if letter == "№" else letter for letter in line.text[:MAX_PASSAGE_CHARS]]
         for piece, position in zip(line.pieces, line.begins, strict=True):
-            if (
-                piece.kind in (InlineKind.CODE, InlineKind.BREAK, InlineKind.TAG)
-                and position < MAX_PASSAGE_CHARS
-            ):
+            if piece.kind in (InlineKind.CODE, InlineKind.BREAK, InlineKind.TAG) and position < MAX_PASSAGE_CHARS:
                 letters[position] = render_piece_as_plain_text(piece, self._source)
         for line_mention in reversed(find_line_mentions(line, self._source, self._grammar)):
             mention = line_mention.mention
@@ -176,6 +158,4 @@ class SectionTree:
             if line_mention.end <= MAX_PASSAGE_CHARS:
                 letters[line_mention.begin : line_mention.end] = [f"{prefix}{mention.number}"]
         words = " ".join(strip_accents("".join(letters)).split())
-        return expand_abbreviated_id_lists(_ISSUE_WORD_BEFORE_ROW.sub("", words))[
-            :MAX_PASSAGE_CHARS
-        ]
+        return expand_abbreviated_id_lists(_ISSUE_WORD_BEFORE_ROW.sub("", words))[:MAX_PASSAGE_CHARS]

@@ -5,18 +5,8 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN
-from bot.text.order.dependency_phrases import (
-    SENTENCE_END,
-    compile_line_wrapped_regex,
-    may_state_dependency,
-)
-from bot.text.order.names import (
-    PHASE_WORDS,
-    OrderNodes,
-    OrderPair,
-    WorkNameIndex,
-    read_section_kind_and_number,
-)
+from bot.text.order.dependency_phrases import SENTENCE_END, compile_line_wrapped_regex, may_state_dependency
+from bot.text.order.names import PHASE_WORDS, OrderNodes, OrderPair, WorkNameIndex, read_section_kind_and_number
 from bot.text.order.sections import LineOrCellPassage, PlanSection
 
 _IN_ORDER = compile_line_wrapped_regex(
@@ -35,9 +25,7 @@ _ENTRY_AFTER_PREVIOUS = compile_line_wrapped_regex(
     r"""\((?:after|depends on|blocked by|requires|apres|depend de) (?:the |la |le )?
     (?:previous(?: one| task| step| issue)?|(?:tache |etape )?precedente?)\)"""
 )
-_THEN_TITLE = compile_line_wrapped_regex(
-    r"\W*(?:then|after that|afterwards|finally|puis|ensuite|enfin)\W*"
-)
+_THEN_TITLE = compile_line_wrapped_regex(r"\W*(?:then|after that|afterwards|finally|puis|ensuite|enfin)\W*")
 _ORDER_TITLE = compile_line_wrapped_regex(
     r"""(?:[\W\d]*|[\w -]{1,40}\()
     (?:(?:suggested|recommended|execution|implementation|merge|work|build|rollout|dependency) )*
@@ -51,9 +39,7 @@ _WORK_WORDS = compile_line_wrapped_regex(
     r"""\b(?:these|them|they|tasks?|issues?|steps?|items|do|done|work|merged?|land|taches?|etapes?|faire)\b
     |^\W*(?:in|dans|strictly|each one|sequential\W*$)\b"""
 )
-_UNNUMBERED_PHASE_WORD = compile_line_wrapped_regex(
-    rf"\b({PHASE_WORDS})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))"
-)
+_UNNUMBERED_PHASE_WORD = compile_line_wrapped_regex(rf"\b({PHASE_WORDS})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))")
 
 
 class SequentialOrderReader:
@@ -70,9 +56,7 @@ class SequentialOrderReader:
             if label and label[0] and section.work:
                 self._phases_by_kind[label[0]].append(section)
         self._previous_phase = {
-            later: earlier
-            for phases in self._phases_by_kind.values()
-            for earlier, later in pairwise(phases)
+            later: earlier for phases in self._phases_by_kind.values() for earlier, later in pairwise(phases)
         }
         self._previous_sibling = {
             later: earlier
@@ -118,23 +102,14 @@ class SequentialOrderReader:
         groups = self._names.find_work_name_groups(section.title)
         return next((group.nodes for group in groups if not group.is_bare), ())
 
-    def _find_sections_said_to_be_sequential(
-        self, passage: LineOrCellPassage
-    ) -> Sequence[PlanSection]:
+    def _find_sections_said_to_be_sequential(self, passage: LineOrCellPassage) -> Sequence[PlanSection]:
         """Return the sections that ``passage`` says are done one after the other."""
         section = passage.section
-        if (
-            passage.is_title
-            and section in self._previous_sibling
-            and _says_it_follows_previous_section(passage)
-        ):
+        if passage.is_title and section in self._previous_sibling and _says_it_follows_previous_section(passage):
             return self._previous_sibling[section], section
         if section.entry is not None or ARROW.search(passage.text):
             return ()
-        if (
-            ARROW_OR_THEN.search(passage.text)
-            and len(self._names.find_work_name_groups(passage.text)) > 1
-        ):
+        if ARROW_OR_THEN.search(passage.text) and len(self._names.find_work_name_groups(passage.text)) > 1:
             return ()  # "In this order: #3, then #2" is not about the order of the list.
         if passage.is_title and _ORDER_TITLE.fullmatch(passage.text):
             return [child for child in section.children if child.number or _is_phase(child)]
@@ -147,19 +122,11 @@ class SequentialOrderReader:
             ):
                 continue
             if order_phrase.re is _AFTER_PREVIOUS:
-                return (
-                    (self._previous_phase[section], section)
-                    if section in self._previous_phase
-                    else ()
-                )
+                return (self._previous_phase[section], section) if section in self._previous_phase else ()
             if phase := _UNNUMBERED_PHASE_WORD.search(sentence):
                 kind = phase[1].lower()
-                return self._return_sections_once_per_key(
-                    kind, self._phases_by_kind[kind] or section.children
-                )
-            if _WORK_WORDS.search(sentence) or sentence.endswith(
-                ("(", ", "), 0, order_phrase.start()
-            ):
+                return self._return_sections_once_per_key(kind, self._phases_by_kind[kind] or section.children)
+            if _WORK_WORDS.search(sentence) or sentence.endswith(("(", ", "), 0, order_phrase.start()):
                 if self._lists_dependencies(section):
                     return ()
                 return self._return_sections_once_per_key(section, section.children)

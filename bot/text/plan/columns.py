@@ -23,9 +23,7 @@ DESCRIPTION_HEADER = compile_lazily(r"\b(?:description|contenu|content|objectif|
 STATUS_HEADER = compile_lazily(r"\b(?:status|state|statut|etat|done|fait|progress|avancement)\b")
 OWNER_HEADER = compile_lazily(r"^\W*(?:owner|assignee|who|by|responsable|qui|par)\W*$")
 REPOSITORY_HEADER = compile_lazily(r"^\W*(?:repos?|repository|depots?)\W*$")
-_ATTRIBUTE_HEADER = compile_lazily(
-    rf"\b(?:prio\w*|effort|size|taille|type|risk|risque|date)\b|{OWNER_HEADER.pattern}"
-)
+_ATTRIBUTE_HEADER = compile_lazily(rf"\b(?:prio\w*|effort|size|taille|type|risk|risque|date)\b|{OWNER_HEADER.pattern}")
 _ID_OR_SYMBOL_CELL = compile_lazily(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]?\W*|\W*\w?\W*")
 """Matches a cell that only numbers its row, such as ``EPIC-02``, or that has only a symbol."""
 
@@ -35,18 +33,9 @@ def has_column_matching_header(header: Sequence[VisibleLine], pattern: re.Patter
     return any(pattern.search(normalize_words(cell.text)) for cell in header)
 
 
-def find_cell_by_header(
-    cells: Sequence[CellWithHeader], pattern: re.Pattern[str]
-) -> CellWithHeader | None:
+def find_cell_by_header(cells: Sequence[CellWithHeader], pattern: re.Pattern[str]) -> CellWithHeader | None:
     """Return the first of ``cells`` whose column header matches ``pattern``, or None."""
-    return next(
-        (
-            cell
-            for cell in cells
-            if cell.header and has_column_matching_header([cell.header], pattern)
-        ),
-        None,
-    )
+    return next((cell for cell in cells if cell.header and has_column_matching_header([cell.header], pattern)), None)
 
 
 def is_dependency_cell(cell: CellWithHeader) -> bool:
@@ -73,8 +62,7 @@ def choose_title_cells(cells: Sequence[CellWithHeader]) -> list[CellWithHeader]:
     )
     chosen = [next(filter(None, candidates), text_cells[0])]
     is_only_artifact = not any(
-        find_cell_by_header(chosen, pattern)
-        for pattern in (TITLE_HEADER, WORK_HEADER, DESCRIPTION_HEADER)
+        find_cell_by_header(chosen, pattern) for pattern in (TITLE_HEADER, WORK_HEADER, DESCRIPTION_HEADER)
     )
     earlier_cells = text_cells[: text_cells.index(chosen[0])]
     names = [cell for cell in earlier_cells if not find_cell_by_header([cell], _ATTRIBUTE_HEADER)]
@@ -82,12 +70,7 @@ def choose_title_cells(cells: Sequence[CellWithHeader]) -> list[CellWithHeader]:
         chosen = names[:1]
     if " " not in chosen[0].words:  # "Create", or the name of a file
         others = [cell for cell in text_cells if cell is not chosen[0]]
-        candidates = (
-            find_cell_by_header(others, pattern)
-            for pattern in (ARTIFACT_HEADER, DESCRIPTION_HEADER)
-        )
+        candidates = (find_cell_by_header(others, pattern) for pattern in (ARTIFACT_HEADER, DESCRIPTION_HEADER))
         chosen += [*filter(None, candidates)][:1]
-    has_id = usable[0] not in text_cells and re.search(
-        r"[^\W\d].*[0-9]|[0-9]\.[0-9]", usable[0].words
-    )
+    has_id = usable[0] not in text_cells and re.search(r"[^\W\d].*[0-9]|[0-9]\.[0-9]", usable[0].words)
     return [usable[0], *chosen] if has_id else chosen

@@ -24,18 +24,12 @@ MAX_DETAIL_CHARS = 1_000
 """The maximum length of one line of details, in code points."""
 _CRITERION_NUMBER = compile_lazily(r"^#[0-9]{1,3} ")
 _ROW_NUMBER = compile_lazily(r"[#№]?[0-9]+\.?")
-_LEADING_ID = compile_lazily(
-    r"[\[(]?(?:[A-Z]{1,12}-?)?[0-9]{1,4}(?:\.[0-9]{1,3})*[a-z]?[\])]?[.:]?(?: [—–-])? "
-)
+_LEADING_ID = compile_lazily(r"[\[(]?(?:[A-Z]{1,12}-?)?[0-9]{1,4}(?:\.[0-9]{1,3})*[a-z]?[\])]?[.:]?(?: [—–-])? ")
 """Matches an ID such as ``A1``, ``[API-12]`` or ``2.1``. It does not show that a line is a task, but a task may
 begin with it.
 """
-_REPOSITORY_PREFIX = compile_lazily(
-    r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)"
-)
-_REPOSITORY_IN_WORDS = compile_lazily(
-    r"\b(?:in|dans) `?([\w-]+/[\w.-]*\w)(?![\w/#])", re.IGNORECASE
-)
+_REPOSITORY_PREFIX = compile_lazily(r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)")
+_REPOSITORY_IN_WORDS = compile_lazily(r"\b(?:in|dans) `?([\w-]+/[\w.-]*\w)(?![\w/#])", re.IGNORECASE)
 _REPOSITORY_TITLE = compile_lazily(
     r"(?:^\W*(?:[0-9.]+ )?|[:—–(-] ?|repo\w* |d[ée]p[ôo]t )([\w./-]+)\W*$", re.IGNORECASE
 )
@@ -61,9 +55,7 @@ class RepositoryHint:
 class TaskDetailsReader:
     """Looks up what one plan says about its tasks."""
 
-    def __init__(
-        self, entries: Sequence[OutlineEntry], places: Sequence[LineWithAncestors], source: str
-    ) -> None:
+    def __init__(self, entries: Sequence[OutlineEntry], places: Sequence[LineWithAncestors], source: str) -> None:
         self._entries = entries
         self._source = source
         self._all_places = places
@@ -76,10 +68,7 @@ class TaskDetailsReader:
             if entry.is_work or (position in groups and entry.kind is OutlineEntryKind.TASK)
         }
         self._tasks_and_ancestors = {
-            outer
-            for place in places
-            if place.line.start in self._task_starts
-            for outer in (*place.above, place)
+            outer for place in places if place.line.start in self._task_starts for outer in (*place.above, place)
         }
         self._lines_by_owner = defaultdict[LineWithAncestors | None, list[LineWithAncestors]](list)
         """The lines that neither are nor contain tasks, keyed by the nearest task, or section with tasks,
@@ -87,14 +76,7 @@ class TaskDetailsReader:
         """
         for place in places:
             if place not in self._tasks_and_ancestors:
-                owner = next(
-                    (
-                        outer
-                        for outer in reversed(place.above)
-                        if outer in self._tasks_and_ancestors
-                    ),
-                    None,
-                )
+                owner = next((outer for outer in reversed(place.above) if outer in self._tasks_and_ancestors), None)
                 self._lines_by_owner[owner].append(place)
 
     def read_title(self, task: OutlineEntry) -> SourceExcerpt:
@@ -106,9 +88,7 @@ class TaskDetailsReader:
         if place and place.cells:
             cells = columns.choose_title_cells(place.cells)
             words = " ".join(self._render_plain_line(cell.line) for cell in cells)
-        return SourceExcerpt(
-            TASK_TAG.sub("", STATUS_MARK.sub("", words)).strip() or task.words, task.start, task.end
-        )
+        return SourceExcerpt(TASK_TAG.sub("", STATUS_MARK.sub("", words)).strip() or task.words, task.start, task.end)
 
     def list_repository_hints(self, task: OutlineEntry) -> list[RepositoryHint]:
         """List the words that may name the repository of ``task``, the most specific first."""
@@ -117,9 +97,7 @@ class TaskDetailsReader:
         for prefix in _find_repository_prefixes(title.words):
             words_without_prefix = title.words[: prefix.start()] + title.words[prefix.end() :]
             title_without_prefix = SourceExcerpt(words_without_prefix, title.start, title.end)
-            hints.append(
-                RepositoryHint(prefix["bracketed"] or prefix["named"], title_without_prefix)
-            )
+            hints.append(RepositoryHint(prefix["bracketed"] or prefix["named"], title_without_prefix))
         place = self._place_by_start.get(task.start)
         if place and (cell := columns.find_cell_by_header(place.cells, columns.REPOSITORY_HEADER)):
             hints.append(RepositoryHint(self._render_plain_line(cell.line), title))
@@ -147,63 +125,36 @@ class TaskDetailsReader:
                 [line for line in self._all_places if line.topic is not HeadingTopic.CRITERIA]
             )
         title_cells = columns.choose_title_cells(place.cells) if place.cells else []
-        cells = [
-            self._read_cell_with_column_name(cell)
-            for cell in place.cells
-            if cell not in title_cells
-        ]
-        nested = [
-            line
-            for line in self._lines_by_owner[place]
-            if not _is_acceptance_criterion_of(line, place)
-        ]
+        cells = [self._read_cell_with_column_name(cell) for cell in place.cells if cell not in title_cells]
+        nested = [line for line in self._lines_by_owner[place] if not _is_acceptance_criterion_of(line, place)]
         return [cell for cell in cells if cell.words] + self._convert_lines_to_excerpts(nested)
 
     def list_group_and_phase_notes(self, task: OutlineEntry) -> list[SourceExcerpt]:
         """Return the lines that the group and the phase of ``task`` state for all of their tasks."""
         place = self._place_by_start.get(task.start)
-        group = (
-            None
-            if task.under is None
-            else self._place_by_start.get(self._entries[task.under].start)
-        )
-        phases = [
-            outer for outer in (place.above if place else ()) if PHASE_NAME.match(outer.line.text)
-        ]
+        group = None if task.under is None else self._place_by_start.get(self._entries[task.under].start)
+        phases = [outer for outer in (place.above if place else ()) if PHASE_NAME.match(outer.line.text)]
         owners = dict.fromkeys([*phases, *([group] if group and group.is_list_entry else [])])
         lines = [line for owner in owners for line in self._lines_by_owner[owner]]
         return self._convert_lines_to_excerpts(
-            [
-                line
-                for line in lines
-                if line.topic not in (HeadingTopic.CRITERIA, HeadingTopic.DIARY)
-            ]
+            [line for line in lines if line.topic not in (HeadingTopic.CRITERIA, HeadingTopic.DIARY)]
         )
 
-    def list_own_and_shared_criteria(
-        self, task: OutlineEntry
-    ) -> tuple[list[SourceExcerpt], list[SourceExcerpt]]:
+    def list_own_and_shared_criteria(self, task: OutlineEntry) -> tuple[list[SourceExcerpt], list[SourceExcerpt]]:
         """Return the acceptance criteria that belong to ``task`` alone, and those that it shares with other tasks."""
         place = self._place_by_start.get(task.start)
         if place is None:
             return self._convert_lines_to_excerpts(
                 [line for line in self._all_places if _is_acceptance_criterion_of(line, None)]
             ), []
-        own = [
-            line for line in self._lines_by_owner[place] if _is_acceptance_criterion_of(line, place)
-        ]
+        own = [line for line in self._lines_by_owner[place] if _is_acceptance_criterion_of(line, place)]
         owners = (*reversed(place.above), None)
         shared = [
-            line
-            for owner in owners
-            for line in self._lines_by_owner[owner]
-            if _is_acceptance_criterion_of(line, owner)
+            line for owner in owners for line in self._lines_by_owner[owner] if _is_acceptance_criterion_of(line, owner)
         ]
         return self._convert_lines_to_excerpts(own), self._convert_lines_to_excerpts(shared)
 
-    def _convert_lines_to_excerpts(
-        self, places: Sequence[LineWithAncestors]
-    ) -> list[SourceExcerpt]:
+    def _convert_lines_to_excerpts(self, places: Sequence[LineWithAncestors]) -> list[SourceExcerpt]:
         """Return the visible words of each of ``places``, leaving out empty lines, headings and the labels of
         criteria.
         """
@@ -246,6 +197,4 @@ def _is_acceptance_criterion_of(place: LineWithAncestors, owner: LineWithAncesto
 
     If a task itself stands under a heading such as "Validation", the lines below the task are its details.
     """
-    return place.topic is HeadingTopic.CRITERIA and (
-        owner is None or owner.topic is not HeadingTopic.CRITERIA
-    )
+    return place.topic is HeadingTopic.CRITERIA and (owner is None or owner.topic is not HeadingTopic.CRITERIA)

@@ -9,8 +9,7 @@ from bot.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
 _FRONT_MATTER_BLOCK = compile_lazily(
-    r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,600}?)---[ \t]*\r?$",
-    re.MULTILINE,
+    r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,600}?)---[ \t]*\r?$", re.MULTILINE
 )
 _FIELD = compile_lazily(r"^(?P<key>\w[\w-]*):[ \t]*(?P<value>.*(?:\n[ \t-].*)*)", re.MULTILINE)
 _YAML_SYNTAX = compile_lazily(r"^\s*(?:- |[>|][-+]?\s*$)|\s#\s.*")
@@ -62,9 +61,7 @@ def read_front_matter(source: str) -> FrontMatter:
     front_matter = FrontMatter(range(*block.span()))
     for field_match in _FIELD.finditer(source, *block.span("fields")):
         key = field_match["key"].lower()
-        rows = (
-            _YAML_SYNTAX.sub("", row).strip(" \t\r\"'") for row in field_match["value"].split("\n")
-        )
+        rows = (_YAML_SYNTAX.sub("", row).strip(" \t\r\"'") for row in field_match["value"].split("\n"))
         front_matter.values[key] = [row for row in rows if row not in ("", "[]", "null", "~")]
         front_matter.spans[key] = field_match.span("value")
     return front_matter

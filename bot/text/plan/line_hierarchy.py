@@ -77,11 +77,7 @@ class LineWithAncestors:
 def list_lines_except_front_matter_and_html(document: MarkdownDocument) -> list[VisibleLine]:
     """List the lines that may belong to a plan: all but front matter and HTML."""
     front_matter = read_front_matter(document.source).span
-    return [
-        line
-        for line in document.lines
-        if line.block is not BlockKind.HTML and line.start not in front_matter
-    ]
+    return [line for line in document.lines if line.block is not BlockKind.HTML and line.start not in front_matter]
 
 
 def build_line_hierarchy(lines: Sequence[VisibleLine], source: str) -> list[LineWithAncestors]:
@@ -95,9 +91,7 @@ def build_line_hierarchy(lines: Sequence[VisibleLine], source: str) -> list[Line
         else:
             places += map(placer.attach_ancestors_to_line, group)
     for place in places:
-        status_match = (
-            _STATUS_LINE.match(place.line.text) if place.above and place.is_status_line else None
-        )
+        status_match = _STATUS_LINE.match(place.line.text) if place.above and place.is_status_line else None
         if status_match and _BRIEF_STATUS.match(status_match["status"]):
             place.above[-1].statuses.append(status_match["status"])
     return places
@@ -116,9 +110,7 @@ class _LineHierarchyBuilder:
         if line.block is BlockKind.HEADING:
             return self._push_ancestor(line, find_heading_level(line, self._source))
         if marker:
-            return self._push_ancestor(
-                line, LABEL_LEVEL + max(line.depth, 1), marker["number"], marker["box"]
-            )
+            return self._push_ancestor(line, LABEL_LEVEL + max(line.depth, 1), marker["number"], marker["box"])
         self._pop_ancestors_from_level(LABEL_LEVEL + line.depth + 1)
         is_in_list = bool(self._open_places) and self._open_places[-1].is_list_entry
         if not is_in_list and is_list_introduction(line, self._source):
@@ -127,25 +119,18 @@ class _LineHierarchyBuilder:
             self._topics.open_heading(LABEL_LEVEL + line.depth, line)
         return LineWithAncestors(line, self._topics.current_topic, tuple(self._open_places))
 
-    def attach_ancestors_to_table_rows(
-        self, table: Sequence[Sequence[VisibleLine]]
-    ) -> Iterator[LineWithAncestors]:
+    def attach_ancestors_to_table_rows(self, table: Sequence[Sequence[VisibleLine]]) -> Iterator[LineWithAncestors]:
         self._pop_ancestors_from_level(LABEL_LEVEL + table[0][0].depth + 1)
         header = {find_column_index(cell, self._source): cell for cell in table[0]}
         for row in table[1:]:
-            cells = [
-                self._read_cell(cell, header.get(find_column_index(cell, self._source)))
-                for cell in row
-            ]
+            cells = [self._read_cell(cell, header.get(find_column_index(cell, self._source))) for cell in row]
             place = LineWithAncestors(row[0], self._topics.current_topic, tuple(self._open_places))
             yield replace(place, header=table[0], cells=cells)
 
     def _read_cell(self, line: VisibleLine, header: VisibleLine | None) -> CellWithHeader:
         raw_text = self._source[line.start : line.end].strip("*_ ")
         is_struck = raw_text.startswith("~~") and raw_text.endswith("~~")
-        return CellWithHeader(
-            header, line, render_line_as_plain_text(line, self._source), is_struck
-        )
+        return CellWithHeader(header, line, render_line_as_plain_text(line, self._source), is_struck)
 
     def _push_ancestor(
         self, line: VisibleLine, level: int, number: str | None = None, box: str | None = None

@@ -81,21 +81,15 @@ def propagate_dependencies(outline: PlanOutline) -> None:
         if added_dependencies and entry.stands and entry.counts is not WhereCountsAsWork.NOWHERE:
             outline.aside += added_dependencies
         added_dependencies += (
-            blocker
-            for mention in entry.stands
-            for blocker in blockers.get(_to_mention_key(mention), ())
+            blocker for mention in entry.stands for blocker in blockers.get(_to_mention_key(mention), ())
         )
         if added_dependencies:
-            requires = tuple(dict.fromkeys((*entry.requires, *added_dependencies)))[
-                :MAX_DEPENDENCIES_PER_ENTRY
-            ]
+            requires = tuple(dict.fromkeys((*entry.requires, *added_dependencies)))[:MAX_DEPENDENCIES_PER_ENTRY]
             entries[index] = replace(entry, requires=requires)
         if parent and (parent.alternatives or parent.requires_unknown):
             entries[index] = replace(
                 entries[index],
-                alternatives=(*entry.alternatives, *parent.alternatives)[
-                    :MAX_DEPENDENCIES_PER_ENTRY
-                ],
+                alternatives=(*entry.alternatives, *parent.alternatives)[:MAX_DEPENDENCIES_PER_ENTRY],
                 requires_unknown=entry.requires_unknown or parent.requires_unknown,
             )
 

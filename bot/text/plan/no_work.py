@@ -23,12 +23,8 @@ _RULES_TITLE = compile_lazily(
     re.IGNORECASE,
 )
 """Matches the title of rules for the work. "Business rules" and "Firewall rules" may be things to build."""
-_RULE = compile_lazily(
-    r"\W*(?:never|always|do not|don['’]t|no|jamais|toujours|ne|pas|aucune?) ", re.IGNORECASE
-)
-_HABIT = compile_lazily(
-    r"\b(?:each|every|all|always|only|when|before|chaque|tou(?:te|jour)?s|avant)\b", re.IGNORECASE
-)
+_RULE = compile_lazily(r"\W*(?:never|always|do not|don['’]t|no|jamais|toujours|ne|pas|aucune?) ", re.IGNORECASE)
+_HABIT = compile_lazily(r"\b(?:each|every|all|always|only|when|before|chaque|tou(?:te|jour)?s|avant)\b", re.IGNORECASE)
 _RULES_WORD = compile_lazily(r"\b(?:rules|r[èe]gles)\b", re.IGNORECASE)
 _SCHEDULE_TITLE = compile_lazily(
     r"[\W\d]*(?:(?:project|implementation|estimated|overall|sprint|effort|time|delivery) )?"
@@ -39,8 +35,7 @@ _SCHEDULE_TITLE = compile_lazily(
     re.IGNORECASE,
 )
 _PERIOD = compile_lazily(
-    r"\W*(?:sprint|week|day|date|month|semaine|jour|mois|p[ée]riode?)s?(?: ?[0-9]|\W*$)",
-    re.IGNORECASE,
+    r"\W*(?:sprint|week|day|date|month|semaine|jour|mois|p[ée]riode?)s?(?: ?[0-9]|\W*$)", re.IGNORECASE
 )
 
 
@@ -67,9 +62,7 @@ def find_rules(places: Sequence[LineWithAncestors]) -> set[LineWithAncestors]:
     # A title of one word, such as "Constraints", may also be about things to build.
     certain = {title for title in titles if len(re.findall(r"[^\W\d]+", title.line.text)) > 1}
     return {
-        place
-        for place in places
-        if not (certain if is_box_for_one_change(place) else titles).isdisjoint(place.above)
+        place for place in places if not (certain if is_box_for_one_change(place) else titles).isdisjoint(place.above)
     }
 
 

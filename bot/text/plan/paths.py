@@ -25,12 +25,9 @@ _AGENT_FOLDER_PATH = compile_lazily(
     re.IGNORECASE,
 )
 """Matches a file in a folder where agents save plans under any name, together with notes about them."""
-_STORY_NAME = compile_lazily(
-    r"(?:[a-z]+[-_. ]?)?[0-9]|(?:story|(?:tech-)?spec)[-_. ]|.*\.story$", re.IGNORECASE
-)
+_STORY_NAME = compile_lazily(r"(?:[a-z]+[-_. ]?)?[0-9]|(?:story|(?:tech-)?spec)[-_. ]|.*\.story$", re.IGNORECASE)
 _PLAN_PLACE = compile_lazily(
-    r"(?:docs?/)?(?:prds?|prd-moc|moc|epics?|intents?|roadmaps?)/|(?:docs?/)?(?:todo|plan)\.md$",
-    re.IGNORECASE,
+    r"(?:docs?/)?(?:prds?|prd-moc|moc|epics?|intents?|roadmaps?)/|(?:docs?/)?(?:todo|plan)\.md$", re.IGNORECASE
 )
 _PLAN_NAME = compile_lazily(
     r"(?i:prd(?:[-_ ].*)?|epic[-_ ]?[0-9].*|roadmap)"
@@ -45,27 +42,14 @@ _EXCLUDED_FOLDER = compile_lazily(
 )
 _ARCHIVE_FOLDER = compile_lazily(r"[._]?archive[ds]?", re.IGNORECASE)
 _NUMBERED_PLAN = compile_lazily(r"(?:prd|moc|epic|intent)[-_ ]?0*[1-9]", re.IGNORECASE)
-_PLAN_KIND_WORDS = frozenset(
-    ("prd", "prds", "moc", "epic", "epics", "intent", "intents", "roadmap")
-)
-_NON_PLAN_WORDS = frozenset(
-    ("index", "readme", "template", "modele", "modèle", "adr", "archive", "archived")
-)
-_NOTE_WORDS = frozenset(
-    ("research", "retro", "retrospective", "handoff", "summary", "summaries", "design")
-)
+_PLAN_KIND_WORDS = frozenset(("prd", "prds", "moc", "epic", "epics", "intent", "intents", "roadmap"))
+_NON_PLAN_WORDS = frozenset(("index", "readme", "template", "modele", "modèle", "adr", "archive", "archived"))
+_NOTE_WORDS = frozenset(("research", "retro", "retrospective", "handoff", "summary", "summaries", "design"))
 """The last words of the names of files and folders that accompany a plan."""
-_NOTE_OR_FEATURE_WORDS = frozenset(
-    ("notes", "findings", "feedback", "report", "reports", "review", "reviews")
-)
+_NOTE_OR_FEATURE_WORDS = frozenset(("notes", "findings", "feedback", "report", "reports", "review", "reviews"))
 """Words that name a note if they stand alone, but a feature in a name such as ``sales-report``."""
 _FINISHED_FOLDERS = frozenset(("done", "completed"))
-_GENERIC_WORDS = (
-    _NON_PLAN_WORDS
-    | _NOTE_WORDS
-    | _NOTE_OR_FEATURE_WORDS
-    | {"agents", "claude", "context", "status"}
-)
+_GENERIC_WORDS = _NON_PLAN_WORDS | _NOTE_WORDS | _NOTE_OR_FEATURE_WORDS | {"agents", "claude", "context", "status"}
 """Words that name no plan if they are all that a file's name says."""
 _FILLER_WORDS = frozenset(("plan", "story", "code", "validation", "implementation", "completion"))
 

@@ -29,10 +29,7 @@ from bot.text.mention_roles import (
 from bot.text.mentions import ItemMention
 from bot.text.plain import to_plain_line
 from bot.text.plan.front_matter import read_front_matter, read_front_matter_tasks
-from bot.text.plan.line_hierarchy import (
-    build_line_hierarchy,
-    list_lines_except_front_matter_and_html,
-)
+from bot.text.plan.line_hierarchy import build_line_hierarchy, list_lines_except_front_matter_and_html
 from bot.text.plan.nesting import (
     clear_mistaken_goal_flags,
     clear_mistaken_step_flags,
@@ -60,9 +57,7 @@ from bot.text.sentences.tables import group_cells_into_tables
 from bot.text.unknown_roles import find_roles_of_unresolved_references
 
 _STRIKETHROUGH_START = compile_lazily(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
-_ISSUE_FORM_CHECKBOX = compile_lazily(
-    r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b"
-)
+_ISSUE_FORM_CHECKBOX = compile_lazily(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
 """Matches the words of a checkbox in an issue form, such as "I have read the FAQ"."""
 _FINISHED_MARK = compile_lazily(
     r"[✅✔✓☑]|:(?:white|heavy)_check_mark:"
@@ -72,9 +67,7 @@ _FINISHED_MARK = compile_lazily(
 """Matches the mark of a plain entry that needs no more work."""
 _GOAL_TOPICS = (HeadingTopic.WORK, HeadingTopic.PLAN, HeadingTopic.SCOPE)
 _CRITERIA_WORD = compile_lazily(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
-_NUMBERED_PREPARATION = compile_lazily(
-    r"[0-9]+\.? (?:d[ée]pend[ae]nc|pr[ée]requis|pr[ée]alable)", re.IGNORECASE
-)
+_NUMBERED_PREPARATION = compile_lazily(r"[0-9]+\.? (?:d[ée]pend[ae]nc|pr[ée]requis|pr[ée]alable)", re.IGNORECASE)
 _CHECKBOX_COUNTS_BY_TOPIC = {
     HeadingTopic.EXCLUDED: WhereCountsAsWork.NOWHERE,
     HeadingTopic.DIARY: WhereCountsAsWork.NOWHERE,
@@ -86,9 +79,7 @@ _CHECKBOX_COUNTS_BY_TOPIC = {
 class OutlineReader:
     """Builds the outline of one text in a single pass over its lines."""
 
-    def __init__(
-        self, document: MarkdownDocument, grammar: GrammarSettings, limit: int, awaited: bool
-    ) -> None:
+    def __init__(self, document: MarkdownDocument, grammar: GrammarSettings, limit: int, awaited: bool) -> None:
         self.source, self.tasklist_spans = blank_out_tasklist_fences(document.source)
         self.document = parse_markdown(self.source) if self.tasklist_spans else document
         self.grammar = grammar
@@ -130,22 +121,16 @@ class OutlineReader:
         clear_mistaken_step_flags(self.entries)
         clear_mistaken_goal_flags(self.entries)
         entries_with_items = [
-            entry
-            for entry in self.entries
-            if entry.stands and entry.counts is not WhereCountsAsWork.NOWHERE
+            entry for entry in self.entries if entry.stands and entry.counts is not WhereCountsAsWork.NOWHERE
         ]
         if (
             not entries_with_items
         ):  # In a list of steps without items, a continuation line's dependency is the issue's own.
             self.outline.aside = [
-                mention
-                for mention in self.outline.aside
-                if mention not in self.continuation_dependencies
+                mention for mention in self.outline.aside if mention not in self.continuation_dependencies
             ]
         elif len(entries_with_items) == len(lines):  # nothing but a list of items
-            self.entries[:] = (
-                replace(entry, counts=WhereCountsAsWork.EVERYWHERE) for entry in entries_with_items
-            )
+            self.entries[:] = (replace(entry, counts=WhereCountsAsWork.EVERYWHERE) for entry in entries_with_items)
         return self.outline
 
     def _find_steps(self) -> None:
@@ -197,9 +182,7 @@ class OutlineReader:
             return
         self.entries[index] = replace(
             entry,
-            counts=WhereCountsAsWork.IN_MASTERS
-            if entry.counts is WhereCountsAsWork.NOWHERE
-            else entry.counts,
+            counts=WhereCountsAsWork.IN_MASTERS if entry.counts is WhereCountsAsWork.NOWHERE else entry.counts,
             step=True,
             finished=self.steps.work[entry.start],
         )
@@ -225,17 +208,10 @@ class OutlineReader:
         if is_addressed_to_bot(self.source[start:end], self.grammar.slug):
             return
         marker = find_list_marker(line, self.source)
-        while self.open_entries and not _is_inside_list_entry(
-            line, marker is not None, self.open_entries[-1][0]
-        ):
+        while self.open_entries and not _is_inside_list_entry(line, marker is not None, self.open_entries[-1][0]):
             self.open_entries.pop()
         mention_roles = self._read_mention_roles(line)
-        if (
-            self.open_entries
-            and not line_prefix
-            and mention_roles
-            and self._starts_new_sentence(line)
-        ):
+        if self.open_entries and not line_prefix and mention_roles and self._starts_new_sentence(line):
             self.open_entries.clear()  # Markdown joins it to the last entry, but it is not indented
         if self._is_in_tasklist_block(line):
             self.outline.fenced += (mention for mention, _ in mention_roles)
@@ -244,13 +220,9 @@ class OutlineReader:
         if line.block is BlockKind.HEADING:
             self._add_heading(line, mention_roles, find_heading_level(line, self.source))
         elif line.start in self.steps.criteria and not mention_roles:
-            self._add_acceptance_criterion(
-                line, mention_roles, "x" if self.steps.criteria[line.start] else " "
-            )
+            self._add_acceptance_criterion(line, mention_roles, "x" if self.steps.criteria[line.start] else " ")
         elif line.start in self.steps.work and not marker and not mention_roles:
-            self._mark_entry_if_plan_step(
-                self._add_entry(OutlineEntryKind.TASK, [line], mention_roles)
-            )
+            self._mark_entry_if_plan_step(self._add_entry(OutlineEntryKind.TASK, [line], mention_roles))
         elif self.open_entries and self._continues_open_entry(line, mention_roles, marker):
             self._add_continuation_line_to_entry(
                 self.open_entries[-1][1], line, mention_roles, nested=marker is not None
@@ -265,9 +237,7 @@ class OutlineReader:
             else:
                 self._add_list_entry(line, mention_roles, marker["box"], in_checklist=in_checklist)
         elif self._is_phase_dependency_line(line):
-            self._add_continuation_line_to_entry(
-                len(self.entries) - 1, line, mention_roles, nested=False
-            )
+            self._add_continuation_line_to_entry(len(self.entries) - 1, line, mention_roles, nested=False)
         else:
             self.topics.close_headings(LABEL_LEVEL)
             self._add_entry(OutlineEntryKind.REFERENCE, [line], mention_roles)
@@ -275,9 +245,7 @@ class OutlineReader:
                 self.topics.open_heading(LABEL_LEVEL, line)
 
     def _starts_new_sentence(self, line: VisibleLine) -> bool:
-        return line.text[:1].isupper() or starts_with_relation_phrase(
-            line, self.source, self.grammar
-        )
+        return line.text[:1].isupper() or starts_with_relation_phrase(line, self.source, self.grammar)
 
     def _is_phase_dependency_line(self, line: VisibleLine) -> bool:
         """Return whether ``line`` is like "Blocked by #3" and comes right below a heading such as "Phase 2"."""
@@ -291,13 +259,10 @@ class OutlineReader:
         has_number = any(map(str.isdecimal, self.source[last_entry.start : last_entry.end]))
         return has_number and (
             starts_with_relation_phrase(line, self.source, self.grammar)
-            or MentionRole.REQUIRED
-            in find_roles_of_unresolved_references(line, self.source, self.grammar)
+            or MentionRole.REQUIRED in find_roles_of_unresolved_references(line, self.source, self.grammar)
         )
 
-    def _add_heading(
-        self, line: VisibleLine, mention_roles: list[MentionWithRole], level: int
-    ) -> None:
+    def _add_heading(self, line: VisibleLine, mention_roles: list[MentionWithRole], level: int) -> None:
         while self.open_headings and self.open_headings[-1][0] >= level:
             self.open_headings.pop()
         if (index := self._add_entry(OutlineEntryKind.HEADING, [line], mention_roles)) is not None:
@@ -315,20 +280,14 @@ class OutlineReader:
             return True
         if marker["box"] or line.start in self.steps.work:
             return False
-        only_cites = bool(mention_roles) and not _select_items_that_line_stands_for(
-            mention_roles, allow_prose=False
-        )
+        only_cites = bool(mention_roles) and not _select_items_that_line_stands_for(mention_roles, allow_prose=False)
         return only_cites or self.entries[self.open_entries[-1][1]].ticked is not None
 
-    def _is_acceptance_criterion(
-        self, line: VisibleLine, mention_roles: list[MentionWithRole]
-    ) -> bool:
+    def _is_acceptance_criterion(self, line: VisibleLine, mention_roles: list[MentionWithRole]) -> bool:
         """Return whether a line with a checkbox is an acceptance criterion. One that lists an issue is work,
         even under "Validation".
         """
-        if self.topics.current_topic is not HeadingTopic.CRITERIA or self._is_in_tasklist_block(
-            line
-        ):
+        if self.topics.current_topic is not HeadingTopic.CRITERIA or self._is_in_tasklist_block(line):
             return False
         if self.has_task_ids and TASK_ID.match(line.text):
             return bool(_CRITERIA_WORD.search(self.topics.lead_in))
@@ -338,9 +297,7 @@ class OutlineReader:
             or self._starts_with_criterion_number(line)
         ):
             return True
-        return (
-            self.source[mention_roles[0][0].end : line.end].lstrip()[:1].islower()
-        )  # "#3 is closed"
+        return self.source[mention_roles[0][0].end : line.end].lstrip()[:1].islower()  # "#3 is closed"
 
     def _starts_with_criterion_number(self, criterion: VisibleLine) -> bool:
         """Return whether ``criterion`` begins with ``#1`` or the next such number. Some tools number their
@@ -349,9 +306,7 @@ class OutlineReader:
         numbers = ("#1 ", f"#{self.criterion_number + 1} ")
         return self.source.startswith(numbers, criterion.start, criterion.end)
 
-    def _add_acceptance_criterion(
-        self, line: VisibleLine, mention_roles: list[MentionWithRole], box: str
-    ) -> None:
+    def _add_acceptance_criterion(self, line: VisibleLine, mention_roles: list[MentionWithRole], box: str) -> None:
         if mention_roles and self._starts_with_criterion_number(line):
             self.criterion_number = mention_roles[0][0].number
             self.outline.numbers.append(mention_roles[0][0])
@@ -367,12 +322,7 @@ class OutlineReader:
                 self.open_entries.append((line.depth, index))
 
     def _add_list_entry(
-        self,
-        line: VisibleLine,
-        mention_roles: list[MentionWithRole],
-        box: str | None,
-        *,
-        in_checklist: bool,
+        self, line: VisibleLine, mention_roles: list[MentionWithRole], box: str | None, *, in_checklist: bool
     ) -> None:
         """Add an entry of a list as a task or a reference, and decide where it counts as work.
 
@@ -408,15 +358,11 @@ class OutlineReader:
         elif counts is not WhereCountsAsWork.NOWHERE and (box or own_items):
             is_in_blocked_column = self.topics.current_topic is HeadingTopic.STUCK
             self.outline.aside += (
-                mention
-                for mention, _ in mention_roles
-                if is_in_blocked_column or mention not in own_items
+                mention for mention, _ in mention_roles if is_in_blocked_column or mention not in own_items
             )
         elif in_checklist and self.topics.current_topic is HeadingTopic.WORK:
             self.outline.aside += own_items
-        index = self._add_entry(
-            OutlineEntryKind.TASK if is_task else OutlineEntryKind.REFERENCE, [line], mention_roles
-        )
+        index = self._add_entry(OutlineEntryKind.TASK if is_task else OutlineEntryKind.REFERENCE, [line], mention_roles)
         if index is not None and is_task:
             ticked = box in "xX" if box else None
             unknown_roles = find_roles_of_unresolved_references(line, self.source, self.grammar)
@@ -428,24 +374,16 @@ class OutlineReader:
                 ticked=ticked,
                 stands=own_items,
                 counts=counts,
-                goal=not box
-                and not own_items
-                and self._is_open_work_without_checkbox_or_item([line]),
+                goal=not box and not own_items and self._is_open_work_without_checkbox_or_item([line]),
                 in_passing=not begins_with_reference,
                 citing=not tracks_item
-                and self.topics.may_entry_only_cite_items(
-                    explicit=begins_with_reference or bool(box)
-                ),
+                and self.topics.may_entry_only_cite_items(explicit=begins_with_reference or bool(box)),
                 unknown=MentionRole.FIRST in unknown_roles
                 or (MentionRole.APART in unknown_roles and not begins_with_item),
             )
             self._mark_entry_if_plan_step(index if is_step else None)
             self.open_entries.append((line.depth, index))
-        if (
-            not box
-            and not mention_roles
-            and (is_list_introduction(line, self.source) or len(line.text.split()) <= 2)
-        ):
+        if not box and not mention_roles and (is_list_introduction(line, self.source) or len(line.text.split()) <= 2):
             self.topics.open_heading(LABEL_LEVEL + line.depth, line)
 
     def _is_numbered_task_under_prerequisites_title(self, line: VisibleLine) -> bool:
@@ -459,18 +397,12 @@ class OutlineReader:
         """Add a continuation line, or a ``nested`` entry without a checkbox, to the entry at ``index``."""
         entry = self.entries[index]
         is_task = entry.kind is OutlineEntryKind.TASK and not entry.criterion
-        line_items = (
-            _select_items_that_line_stands_for(mention_roles, allow_prose=False) if is_task else ()
-        )
+        line_items = _select_items_that_line_stands_for(mention_roles, allow_prose=False) if is_task else ()
         begins_with_item = nested and any(role is MentionRole.FIRST for _, role in mention_roles)
         own_items = (*entry.stands, *(line_items if begins_with_item or not entry.stands else ()))
-        is_work = entry.counts is not WhereCountsAsWork.NOWHERE and (
-            entry.ticked is not None or own_items
-        )
+        is_work = entry.counts is not WhereCountsAsWork.NOWHERE and (entry.ticked is not None or own_items)
         if is_work or entry.criterion:
-            self.outline.aside += (
-                mention for mention, _ in mention_roles if mention not in own_items
-            )
+            self.outline.aside += (mention for mention, _ in mention_roles if mention not in own_items)
         mentions = self._select_entry_mentions(mention_roles)
         requires = _filter_mentions_by_role(MentionRole.REQUIRED, mention_roles)
         self.continuation_dependencies.update(requires)
@@ -487,9 +419,7 @@ class OutlineReader:
     def _add_either_or_and_unresolved_dependencies(self, index: int, line: VisibleLine) -> None:
         """Add the alternative and the unknown dependencies that ``line`` states to the entry at ``index``."""
         alternatives = [*find_either_or_dependencies(line, self.source, self.grammar)]
-        is_unknown = MentionRole.REQUIRED in find_roles_of_unresolved_references(
-            line, self.source, self.grammar
-        )
+        is_unknown = MentionRole.REQUIRED in find_roles_of_unresolved_references(line, self.source, self.grammar)
         if is_unknown and self.entries[index].kind is OutlineEntryKind.HEADING:
             self.outline.phase_lines.append(range(*find_line_bounds(self.source, line.start)))
         if alternatives or is_unknown:
@@ -503,19 +433,14 @@ class OutlineReader:
     def _add_table_rows(self, table: Sequence[Sequence[VisibleLine]]) -> None:
         self.open_entries.clear()
         topic = self.topics.current_topic
-        default_counts = (
-            WhereCountsAsWork.IN_MASTERS
-            if topic is HeadingTopic.OTHER
-            else WhereCountsAsWork.NOWHERE
-        )
+        default_counts = WhereCountsAsWork.IN_MASTERS if topic is HeadingTopic.OTHER else WhereCountsAsWork.NOWHERE
         counts = PLAIN_ENTRY_COUNTS_BY_TOPIC.get(topic, default_counts)
         rows = read_table_rows(table, self.source, self.grammar)[1:]
         lists_work_items = counts is not WhereCountsAsWork.NOWHERE and any(
             _select_items_that_line_stands_for(table_row.named) for table_row in rows
         )
         is_citing = self.topics.may_entry_only_cite_items(
-            explicit=topic in PLAIN_ENTRY_COUNTS_BY_TOPIC
-            or has_status_owner_or_dependency_column(table[0])
+            explicit=topic in PLAIN_ENTRY_COUNTS_BY_TOPIC or has_status_owner_or_dependency_column(table[0])
         )
         for row in rows:
             self.outline.numbers += row.numbers
@@ -523,18 +448,9 @@ class OutlineReader:
             is_goal = not own_items and self._is_open_work_without_checkbox_or_item(row.cells)
             has_unknown_item = counts is not WhereCountsAsWork.NOWHERE and row.unknown
             if lists_work_items:
-                self.outline.aside += (
-                    mention for mention, _ in row.named if mention not in own_items
-                )
-            is_step = row.cells[
-                0
-            ].start in self.steps.work and not _select_items_that_line_stands_for(row.named)
-            is_task = (
-                (own_items and topic in PLAIN_ENTRY_COUNTS_BY_TOPIC)
-                or is_goal
-                or has_unknown_item
-                or is_step
-            )
+                self.outline.aside += (mention for mention, _ in row.named if mention not in own_items)
+            is_step = row.cells[0].start in self.steps.work and not _select_items_that_line_stands_for(row.named)
+            is_task = (own_items and topic in PLAIN_ENTRY_COUNTS_BY_TOPIC) or is_goal or has_unknown_item or is_step
             kind = OutlineEntryKind.TASK if is_task else OutlineEntryKind.REFERENCE
             index = self._add_entry(kind, row.cells, row.named)
             if index is not None and (own_items or is_task):
@@ -554,9 +470,7 @@ class OutlineReader:
 
     def _is_open_work_without_checkbox_or_item(self, lines: Sequence[VisibleLine]) -> bool:
         """Return whether a line or row that has neither a checkbox nor an item lists work that is still to do."""
-        if self.topics.current_topic not in _GOAL_TOPICS or any(
-            _FINISHED_MARK.search(line.text) for line in lines
-        ):
+        if self.topics.current_topic not in _GOAL_TOPICS or any(_FINISHED_MARK.search(line.text) for line in lines):
             return False
         parent = self.entries[self.open_entries[-1][1]] if self.open_entries else None
         is_detail = parent is not None and parent.is_work
@@ -566,10 +480,7 @@ class OutlineReader:
         return any(start <= line.start < end for start, end in self.tasklist_spans)
 
     def _add_entry(
-        self,
-        kind: OutlineEntryKind,
-        lines: Sequence[VisibleLine],
-        mention_roles: Sequence[MentionWithRole],
+        self, kind: OutlineEntryKind, lines: Sequence[VisibleLine], mention_roles: Sequence[MentionWithRole]
     ) -> int | None:
         """Add an entry and return its index. Return None instead if it has no words, or is a reference
         without mentions.
@@ -603,13 +514,9 @@ class OutlineReader:
             self._add_either_or_and_unresolved_dependencies(index, line)
         return index
 
-    def _select_entry_mentions(
-        self, mention_roles: Sequence[MentionWithRole]
-    ) -> tuple[ItemMention, ...]:
+    def _select_entry_mentions(self, mention_roles: Sequence[MentionWithRole]) -> tuple[ItemMention, ...]:
         """Return the mentions that belong in ``OutlineEntry.mentions``."""
-        excluded_roles = (
-            () if self.includes_all_mentions else (MentionRole.REQUIRED, MentionRole.NOT_MEANT)
-        )
+        excluded_roles = () if self.includes_all_mentions else (MentionRole.REQUIRED, MentionRole.NOT_MEANT)
         return tuple(mention for mention, role in mention_roles if role not in excluded_roles)
 
 

@@ -21,9 +21,7 @@ from bot.text.relations import normalize_words
 
 _OPEN_MARK = compile_lazily(r"[⬜☐🔲◻□]|\[[ ~/-]\] ")
 _DONE_MARK = compile_lazily(r"[✅✔✓☑☒]|\[[xX]\] |:(?:white|heavy)_check_mark:")
-STATUS_MARK = compile_lazily(
-    rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *"
-)
+STATUS_MARK = compile_lazily(rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *")
 """Matches the symbol for a status before the words of a step."""
 _DONE_WORDS = (
     r"(?:done|completed?|finished|shipped|merged|closed|implemented|ok"
@@ -31,8 +29,7 @@ _DONE_WORDS = (
 )
 DONE_STATUS = compile_lazily(rf"\W*(?:{_DONE_WORDS}|100 ?%)|[✅✔✓☑]|\[x\]|x$", re.IGNORECASE)
 _DONE_SUFFIX = compile_lazily(
-    rf"(?:[(\[—–]|: | - )\W{{0,4}}{_DONE_WORDS}\W{{0,3}}$|[✅✔✓☑]\W{{0,3}}(?:{_DONE_WORDS}.{{0,30}})?$",
-    re.IGNORECASE,
+    rf"(?:[(\[—–]|: | - )\W{{0,4}}{_DONE_WORDS}\W{{0,3}}$|[✅✔✓☑]\W{{0,3}}(?:{_DONE_WORDS}.{{0,30}})?$", re.IGNORECASE
 )
 _DROPPED_STATUS = compile_lazily(
     r"\W*(?:cancell?ed|dropped|won.?t|rejected|obsol[eè]te|annul|abandon|rejet)", re.IGNORECASE
@@ -53,8 +50,7 @@ _LATER_TITLE = compile_lazily(
 _MANUAL_WORDS = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
 _MANUAL_MARK = compile_lazily(rf"[(\[]{_MANUAL_WORDS}[)\]]", re.IGNORECASE)
 _HUMAN_OWNER = compile_lazily(
-    rf"\b(?:owner|assignee|responsable)[*_ ]{{0,3}}:[*_` ]{{0,4}}{_MANUAL_WORDS}(?![\w-]| \w)",
-    re.IGNORECASE,
+    rf"\b(?:owner|assignee|responsable)[*_ ]{{0,3}}:[*_` ]{{0,4}}{_MANUAL_WORDS}(?![\w-]| \w)", re.IGNORECASE
 )
 _MANUAL_PREFIX = compile_lazily(rf"[\W0-9T]*{_MANUAL_WORDS} ?:", re.IGNORECASE)
 _QUESTIONS_TITLE = compile_lazily(r"[\W0-9]*(?:open )?questions(?: ouvertes)?\W*", re.IGNORECASE)
@@ -74,21 +70,16 @@ _BUG_REPORT_LABEL = compile_lazily(
     re.IGNORECASE,
 )
 """Matches a heading or label that bug reports have. Plans have an "Expected result" too."""
-_SYMPTOM = compile_lazily(
-    r"\b(?:crash(?:es|ed)|freezes|hangs|traceback|ça plante)\b", re.IGNORECASE
-)
+_SYMPTOM = compile_lazily(r"\b(?:crash(?:es|ed)|freezes|hangs|traceback|ça plante)\b", re.IGNORECASE)
 _NON_STEP_TITLE = compile_lazily(
     r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
     r"|constraints|contraintes|requirements|exigences|files|fichiers|current|actuel(?:le)?|existant"
     r"|metrics|metriques|strategy|strategie|details|summary|resume|format|usage|examples?|exemples?)\b"
 )
 _TASK_HEADING = compile_lazily(
-    r"\W*(?:[0-9][0-9.]* )?(?:task|t[âa]che|step|[ée]tape|issue|ticket|livrable) #?[0-9]",
-    re.IGNORECASE,
+    r"\W*(?:[0-9][0-9.]* )?(?:task|t[âa]che|step|[ée]tape|issue|ticket|livrable) #?[0-9]", re.IGNORECASE
 )
-_PLAN_FILE = compile_lazily(
-    r"(?:\b(?:PRD|EPIC|INTENT|MOC)\b|\b(?:tasks|plan))\S*\.md\b", re.IGNORECASE
-)
+_PLAN_FILE = compile_lazily(r"(?:\b(?:PRD|EPIC|INTENT|MOC)\b|\b(?:tasks|plan))\S*\.md\b", re.IGNORECASE)
 _ID = compile_lazily(r"\b(?:[A-Z]{1,6}-?[0-9]+|[0-9]+\.[0-9]+)\b")
 _ID_SEARCH_CHARS = 20
 """The number of code points at the start of a task that are searched for its own ID."""
@@ -138,13 +129,9 @@ def _find_steps_among(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
     steps = [place for place in marked if place.topic not in _NON_WORK_TOPICS]
     # A row that has the id of a box only says more about that box.
     ids = {word for place in boxes for word in _ID.findall(place.line.text[:_ID_SEARCH_CHARS])}
-    steps += (
-        place for place in places if _is_uncancelled_work_row(place) and place.line.text not in ids
-    )
+    steps += (place for place in places if _is_uncancelled_work_row(place) and place.line.text not in ids)
     steps += _choose_steps_among_unmarked_lines(places, [*boxes, *steps])
-    detailed_phases = {
-        read_phase_name(title) for place in (*boxes, *steps) for title in place.enclosing_titles
-    }
+    detailed_phases = {read_phase_name(title) for place in (*boxes, *steps) for title in place.enclosing_titles}
     # A table or list of the phases only sums up the sections that have their work.
     steps = [
         place
@@ -161,9 +148,7 @@ def _find_steps_among(places: Sequence[LineWithAncestors]) -> StepsAndCriteria:
 def is_single_task_file(front_matter: FrontMatter, places: Sequence[LineWithAncestors]) -> bool:
     """Return whether the text is the file of a single task, which has its ID, title and status in the front matter."""
     has_fields = all(map(front_matter.get, ("id", "title", "status")))
-    return has_fields and not any(
-        place.level == 1 or _is_uncancelled_work_row(place) for place in places
-    )
+    return has_fields and not any(place.level == 1 or _is_uncancelled_work_row(place) for place in places)
 
 
 def may_have_steps(source: str) -> bool:
@@ -174,13 +159,9 @@ def may_have_steps(source: str) -> bool:
         r"^(?:\[[xX]\] |title:|todos?:|tasks:|t[âa]ches:)|\|\s*:?-", source, re.MULTILINE
     ):
         return True
-    titles = re.findall(
-        rf"^[#*_].{{1,{MAX_LABEL_CHARS}}}|^.{{1,{MAX_LABEL_CHARS}}}:\s?$", source, re.MULTILINE
-    )
+    titles = re.findall(rf"^[#*_].{{1,{MAX_LABEL_CHARS}}}|^.{{1,{MAX_LABEL_CHARS}}}:\s?$", source, re.MULTILINE)
     return any(
-        _STEP_LIST_TITLE.search(normalize_words(title))
-        or _TASK_HEADING.match(title)
-        or PHASE_NAME.match(title)
+        _STEP_LIST_TITLE.search(normalize_words(title)) or _TASK_HEADING.match(title) or PHASE_NAME.match(title)
         for title in titles
     )
 
@@ -192,13 +173,9 @@ def _find_lines_with_status_symbol(places: Sequence[LineWithAncestors]) -> list[
     """
     lines = [place for place in places if not (place.cells or place.is_heading or place.has_box)]
     lines = [
-        place
-        for place in lines
-        if place.line.text.startswith("[") or not any(outer.has_box for outer in place.above)
+        place for place in lines if place.line.text.startswith("[") or not any(outer.has_box for outer in place.above)
     ]
-    with_open_marks = {
-        _find_nearest_enclosing_title(place) for place in lines if _OPEN_MARK.match(place.line.text)
-    }
+    with_open_marks = {_find_nearest_enclosing_title(place) for place in lines if _OPEN_MARK.match(place.line.text)}
     return [
         place
         for place in lines
@@ -228,29 +205,20 @@ def _choose_steps_among_unmarked_lines(
     numbered = [place for place in entries if place.number]
     if work:
         titles_with_marks = {
-            _find_nearest_enclosing_title(place)
-            for place in work
-            if place.number and not place.has_box
+            _find_nearest_enclosing_title(place) for place in work if place.number and not place.has_box
         }
         chosen = [
             place
             for place in numbered
             if _find_nearest_enclosing_title(place) in titles_with_marks
-            or any(
-                read_phase_name(title) and title not in sections_with_work
-                for title in place.enclosing_titles[:2]
-            )
+            or any(read_phase_name(title) and title not in sections_with_work for title in place.enclosing_titles[:2])
         ]
         return chosen + _find_entries_of_phases_without_work(entries, [*work, *chosen])
     headings = [
         place
         for place in places
         if place.is_heading
-        and not any(
-            title.topic in _NON_WORK_TOPICS
-            for title in place.enclosing_titles[:1]
-            if title.level > 1
-        )
+        and not any(title.topic in _NON_WORK_TOPICS for title in place.enclosing_titles[:1] if title.level > 1)
     ]
     tasks = [place for place in headings if _TASK_HEADING.match(place.line.text)]
     if len(tasks) > 1:
@@ -260,10 +228,7 @@ def _choose_steps_among_unmarked_lines(
         return numbered + [
             place
             for place in entries
-            if any(
-                read_phase_name(title) and title not in sections_with_work
-                for title in place.enclosing_titles[:1]
-            )
+            if any(read_phase_name(title) and title not in sections_with_work for title in place.enclosing_titles[:1])
         ]
     phases = [place for place in headings if read_phase_name(place)]
     return entries or (phases if len(phases) > 1 else [])
@@ -300,11 +265,7 @@ def _is_top_level_entry_without_checkbox(place: LineWithAncestors) -> bool:
     is_nested = any(outer.is_list_entry for outer in place.above)
     is_optional = place.line.text.startswith(("[ ]", "[x]", "[X]"))
     words = place.line.text.rstrip()
-    is_label = (
-        words.endswith(":")
-        and len(words.split()) <= 3
-        and classify_heading(words) in _NON_WORK_TOPICS
-    )
+    is_label = words.endswith(":") and len(words.split()) <= 3 and classify_heading(words) in _NON_WORK_TOPICS
     return place.is_list_entry and not (is_nested or is_optional or is_label or place.has_box)
 
 
@@ -317,9 +278,7 @@ def _is_bug_report(places: Sequence[LineWithAncestors]) -> bool:
     return any(_BUG_REPORT_LABEL.match(label[:MAX_LABEL_CHARS]) for label in labels)
 
 
-def _is_under_title_that_announces_steps(
-    place: LineWithAncestors, *, is_bug_report: bool = False
-) -> bool:
+def _is_under_title_that_announces_steps(place: LineWithAncestors, *, is_bug_report: bool = False) -> bool:
     """Return whether the nearest informative title above ``place`` announces steps.
 
     The title of the whole text does not apply inside its sections, unless it names a phase.
@@ -362,9 +321,7 @@ def announces_steps(title: str) -> bool | None:
 def is_postponed(place: LineWithAncestors) -> bool:
     """Whether ``place`` has a status such as "Postponed", or is under a heading such as "Later"."""
     titles = (title.line.text for title in place.enclosing_titles if title.level > 1)
-    return bool(
-        _POSTPONED_STATUS.match(_read_status(place)) or any(map(_LATER_TITLE.search, titles))
-    )
+    return bool(_POSTPONED_STATUS.match(_read_status(place)) or any(map(_LATER_TITLE.search, titles)))
 
 
 def has_manual_mark(text: str) -> bool:
@@ -417,9 +374,9 @@ def is_cancelled_or_struck_through(place: LineWithAncestors) -> bool:
     """Return whether ``place`` or its phase has a status such as "Cancelled", or it is an unfinished row that
     is struck through.
     """
-    task_cell = columns.find_cell_by_header(
-        place.cells, columns.TITLE_HEADER
-    ) or columns.find_cell_by_header(place.cells, columns.WORK_HEADER)
+    task_cell = columns.find_cell_by_header(place.cells, columns.TITLE_HEADER) or columns.find_cell_by_header(
+        place.cells, columns.WORK_HEADER
+    )
     is_struck = task_cell is not None and task_cell.is_struck and not is_finished(place)
     phases = (outer for outer in place.above if outer.level != 1)
     statuses = map(_read_status, (place, *phases))
@@ -432,11 +389,7 @@ def _is_uncancelled_work_row(place: LineWithAncestors) -> bool:
 
 def _is_in_table_of_work(place: LineWithAncestors) -> bool:
     """Return whether ``place`` is a row of a table whose headers and title show that it lists work."""
-    if (
-        not place.cells
-        or place.topic in _NON_WORK_TOPICS
-        or any(outer.has_box for outer in place.above)
-    ):
+    if not place.cells or place.topic in _NON_WORK_TOPICS or any(outer.has_box for outer in place.above):
         return False
     if re.fullmatch(r"\W*total\W*", place.line.text, re.IGNORECASE):
         return False
@@ -446,11 +399,7 @@ def _is_in_table_of_work(place: LineWithAncestors) -> bool:
     )
     names_work = columns.has_column_matching_header(header, columns.WORK_HEADER)
     if _is_under_title_that_announces_steps(place):
-        return (
-            is_tracked
-            or names_work
-            or columns.has_column_matching_header(header, columns.ARTIFACT_HEADER)
-        )
+        return is_tracked or names_work or columns.has_column_matching_header(header, columns.ARTIFACT_HEADER)
     title = _find_nearest_enclosing_title(place)
     words = normalize_words(title.line.text[:MAX_LABEL_CHARS]) if title else ""
     targets = [cell.words for cell in place.cells[:2]]
@@ -472,18 +421,12 @@ def is_finished(place: LineWithAncestors) -> bool:
             return bool(_DONE_MARK.match(line.text))
         if _DONE_SUFFIX.search(line.text):
             return True
-    return any(
-        _is_finished_phase(title) for title in place.enclosing_titles if read_phase_name(title)
-    )
+    return any(_is_finished_phase(title) for title in place.enclosing_titles if read_phase_name(title))
 
 
 def _is_finished_phase(phase: LineWithAncestors) -> bool:
     words = phase.line.text
-    return bool(
-        _DONE_MARK.match(words)
-        or _DONE_SUFFIX.search(words)
-        or DONE_STATUS.match(_read_status(phase))
-    )
+    return bool(_DONE_MARK.match(words) or _DONE_SUFFIX.search(words) or DONE_STATUS.match(_read_status(phase)))
 
 
 def _find_nearest_enclosing_title(place: LineWithAncestors) -> LineWithAncestors | None:

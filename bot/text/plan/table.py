@@ -14,15 +14,11 @@ from bot.text.sentences.tables import find_column_index
 from bot.text.unknown_roles import find_roles_of_unresolved_references
 
 _NUMBER_HEADER = compile_lazily(r"#|n[or°]?\.?|id|step|order|etape|ordre")
-_ISSUE_HEADER = compile_lazily(
-    r"\b(?:(?:sub ?)?issues?|tickets?|prs?|pull requests?|tracking|suivi|epics?)\b"
-)
+_ISSUE_HEADER = compile_lazily(r"\b(?:(?:sub ?)?issues?|tickets?|prs?|pull requests?|tracking|suivi|epics?)\b")
 _DEPENDENCY_HEADER = compile_lazily(
     r"\b(?:blocked (?:by|on)|blockers?|depend\w*|deps|requires|needs|after|waits for|prerequi\w+|bloquee? par|apres)\b"
 )
-_TRACKING_HEADER = compile_lazily(
-    r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b"
-)
+_TRACKING_HEADER = compile_lazily(r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b")
 _REMARK_HEADER = compile_lazily(
     r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|part of|remarques?)\b"
 )
@@ -54,10 +50,7 @@ class PlanTableRow:
 
 def has_status_owner_or_dependency_column(header: Sequence[VisibleLine]) -> bool:
     """Whether a table has a column for the status, owner or dependencies of its rows."""
-    return any(
-        is_dependency_column(cell) or _TRACKING_HEADER.search(normalize_words(cell.text))
-        for cell in header
-    )
+    return any(is_dependency_column(cell) or _TRACKING_HEADER.search(normalize_words(cell.text)) for cell in header)
 
 
 def is_dependency_column(header: VisibleLine) -> bool:
@@ -74,32 +67,20 @@ def read_table_rows(
     header = {find_column_index(cell, source): normalize_words(cell.text) for cell in table[0]}
     rows = [{find_column_index(cell, source): cell for cell in row} for row in table[1:]]
     mentions_by_row = [
-        {
-            column_index: [*find_mention_roles(cell, source, grammar)]
-            for column_index, cell in row.items()
-        }
+        {column_index: [*find_mention_roles(cell, source, grammar)] for column_index, cell in row.items()}
         for row in rows
     ]
     row_by_number = _index_rows_by_number(header, rows)
-    dependency_columns = {
-        column_index for column_index, words in header.items() if _DEPENDENCY_HEADER.search(words)
-    }
-    issue_column = _find_issue_column(
-        header, mentions_by_row, dependency_columns | ({0} if row_by_number else set())
-    )
-    blocks_columns = {
-        column_index for column_index, words in header.items() if _BLOCKS_HEADER.fullmatch(words)
-    }
+    dependency_columns = {column_index for column_index, words in header.items() if _DEPENDENCY_HEADER.search(words)}
+    issue_column = _find_issue_column(header, mentions_by_row, dependency_columns | ({0} if row_by_number else set()))
+    blocks_columns = {column_index for column_index, words in header.items() if _BLOCKS_HEADER.fullmatch(words)}
     issue_columns = {
         issue_column,
         *(column_index for column_index in header if _ISSUE_HEADER.search(header[column_index])),
     } - dependency_columns
-    row_by_label = {
-        str(number): row_index for number, row_index in row_by_number.items()
-    } | _index_rows_by_name(rows)
+    row_by_label = {str(number): row_index for number, row_index in row_by_number.items()} | _index_rows_by_name(rows)
     own_items = [
-        [mention for mention, role in row.get(issue_column, ()) if role in _OWN_ITEM_ROLES]
-        for row in mentions_by_row
+        [mention for mention, role in row.get(issue_column, ()) if role in _OWN_ITEM_ROLES] for row in mentions_by_row
     ]
     all_own_items = {mention for row in own_items for mention in row}
     parsed_rows = [PlanTableRow(table[0], (), (), ())]
@@ -107,9 +88,7 @@ def read_table_rows(
         row_mentions = [
             (
                 mention,
-                _adjust_mention_role_for_column(
-                    role, column_index, issue_column, dependency_columns, blocks_columns
-                ),
+                _adjust_mention_role_for_column(role, column_index, issue_column, dependency_columns, blocks_columns),
             )
             for column_index in row
             for mention, role in row[column_index]
@@ -118,9 +97,7 @@ def read_table_rows(
             mention
             for column_index in row
             for mention, _ in row[column_index]
-            if mention.repo is None
-            and mention.number in row_by_number
-            and column_index != issue_column
+            if mention.repo is None and mention.number in row_by_number and column_index != issue_column
             if column_index == 0 or mention not in all_own_items
         ]
         number_starts = {mention.start for mention in numbers}
@@ -129,21 +106,15 @@ def read_table_rows(
             for mention, role in row_mentions
             if role is MentionRole.REQUIRED and mention.start in number_starts
         ]
-        required_rows = [
-            row_by_number[number] for number in required_numbers if number in row_by_number
-        ]
+        required_rows = [row_by_number[number] for number in required_numbers if number in row_by_number]
         bare_references = (
             word
             for column_index in dependency_columns & rows[row_index].keys()
             for word in _read_row_numbers_or_names_in_cell(rows[row_index][column_index])
         )
         required_rows += (row_by_label[word] for word in bare_references if word in row_by_label)
-        item_mentions = tuple(
-            (mention, role) for mention, role in row_mentions if mention.start not in number_starts
-        )
-        requires = (
-            mention for required_row in required_rows for mention in own_items[required_row]
-        )
+        item_mentions = tuple((mention, role) for mention, role in row_mentions if mention.start not in number_starts)
+        requires = (mention for required_row in required_rows for mention in own_items[required_row])
         cells = rows[row_index]
         unknown_roles = {
             column_index: find_roles_of_unresolved_references(cell, source, grammar)
@@ -160,10 +131,7 @@ def read_table_rows(
                     for column_index in sorted(dependency_columns & cells.keys())
                     if is_joined_by_or(cells[column_index].text)
                 ),
-                unknown=any(
-                    MentionRole.FIRST in unknown_roles.get(column_index, ())
-                    for column_index in issue_columns
-                ),
+                unknown=any(MentionRole.FIRST in unknown_roles.get(column_index, ()) for column_index in issue_columns),
                 requires_unknown=any(map(unknown_roles.get, dependency_columns)),
             )
         )
@@ -171,27 +139,17 @@ def read_table_rows(
 
 
 def _adjust_mention_role_for_column(
-    role: MentionRole,
-    column_index: int,
-    issue_column: int,
-    dependency_columns: set[int],
-    blocks_columns: set[int],
+    role: MentionRole, column_index: int, issue_column: int, dependency_columns: set[int], blocks_columns: set[int]
 ) -> MentionRole:
     """Return the role that a mention has in its row, given its role within the cell and the column of that cell."""
     if column_index in dependency_columns or role is MentionRole.REQUIRED:
         return MentionRole.REQUIRED
     if column_index in blocks_columns:
         return MentionRole.BLOCKED
-    return (
-        MentionRole.FIRST
-        if column_index == issue_column and role in _OWN_ITEM_ROLES
-        else MentionRole.CITED
-    )
+    return MentionRole.FIRST if column_index == issue_column and role in _OWN_ITEM_ROLES else MentionRole.CITED
 
 
-def _index_rows_by_number(
-    header: dict[int, str], rows: Sequence[dict[int, VisibleLine]]
-) -> dict[int, int]:
+def _index_rows_by_number(header: dict[int, str], rows: Sequence[dict[int, VisibleLine]]) -> dict[int, int]:
     """Map each row's number to the row's index, if the first column numbers the rows.
 
     Plain numbers such as ``1`` and ``2`` always count. ``#1``, ``#2`` and so on count only if they run
@@ -199,9 +157,7 @@ def _index_rows_by_number(
     """
     cells = [row[0].text if 0 in row else "" for row in rows]
     numbers = {
-        int(match[1]): row_index
-        for row_index, text in enumerate(cells)
-        if (match := _ROW_NUMBER.fullmatch(text))
+        int(match[1]): row_index for row_index, text in enumerate(cells) if (match := _ROW_NUMBER.fullmatch(text))
     }
     if not _NUMBER_HEADER.fullmatch(header.get(0, "#")):
         return {}
@@ -217,9 +173,7 @@ def _index_rows_by_name(rows: Sequence[dict[int, VisibleLine]]) -> dict[str, int
 
 
 def _find_issue_column(
-    header: dict[int, str],
-    rows: Sequence[dict[int, list[MentionWithRole]]],
-    excluded_columns: set[int],
+    header: dict[int, str], rows: Sequence[dict[int, list[MentionWithRole]]], excluded_columns: set[int]
 ) -> int:
     """Return the index of the column that holds each row's own issue, or -1 if there is none.
 
@@ -238,20 +192,11 @@ def _find_issue_column(
         if not _REMARK_HEADER.search(header.get(column_index, ""))
     ]
     issue_headed_columns = (
-        column_index
-        for column_index in columns
-        if _ISSUE_HEADER.search(header.get(column_index, ""))
+        column_index for column_index in columns if _ISSUE_HEADER.search(header.get(column_index, ""))
     )
     return next(
         issue_headed_columns,
-        next(
-            (
-                column_index
-                for column_index in columns
-                if 2 * item_counts[column_index] >= len(rows)
-            ),
-            -1,
-        ),
+        next((column_index for column_index in columns if 2 * item_counts[column_index] >= len(rows)), -1),
     )
 
 

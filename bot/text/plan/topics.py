@@ -24,9 +24,7 @@ _WEAKER_THAN_WORK = (HeadingTopic.PLAN, HeadingTopic.MAYBE_WORK, HeadingTopic.SC
 
 def is_acceptance_criteria_label(line: VisibleLine, source: str) -> bool:
     """Return whether ``line`` is a label such as "Acceptance criteria:"."""
-    return (
-        is_list_introduction(line, source) and classify_heading(line.text) is HeadingTopic.CRITERIA
-    )
+    return is_list_introduction(line, source) and classify_heading(line.text) is HeadingTopic.CRITERIA
 
 
 class HeadingTopicTracker:
@@ -46,11 +44,7 @@ class HeadingTopicTracker:
     def _classify_heading_or_label(self, line: VisibleLine) -> HeadingTopic:
         """Return the topic of ``line``. "Blocked" can list work only if the text is a status board."""
         topic = classify_heading(line.text)
-        return (
-            HeadingTopic.EXCLUDED
-            if topic is HeadingTopic.STUCK and not self._is_status_board
-            else topic
-        )
+        return HeadingTopic.EXCLUDED if topic is HeadingTopic.STUCK and not self._is_status_board else topic
 
     @cached_property
     def _is_status_board(self) -> bool:
@@ -63,10 +57,7 @@ class HeadingTopicTracker:
         """
         effective_topic = HeadingTopic.OTHER
         for level, topic in self._open_topics:
-            if effective_topic is HeadingTopic.CRITERIA and topic not in (
-                HeadingTopic.WORK,
-                HeadingTopic.EXCLUDED,
-            ):
+            if effective_topic is HeadingTopic.CRITERIA and topic not in (HeadingTopic.WORK, HeadingTopic.EXCLUDED):
                 continue  # It names a group of criteria.
             is_weaker = topic is HeadingTopic.OTHER or (
                 effective_topic is HeadingTopic.WORK and topic in _WEAKER_THAN_WORK
@@ -84,23 +75,13 @@ class HeadingTopicTracker:
         """
         if (topic := self.current_topic) is not HeadingTopic.OTHER:
             return PLAIN_ENTRY_COUNTS_BY_TOPIC.get(topic, WhereCountsAsWork.NOWHERE)
-        heading_topics = [
-            heading_topic for level, heading_topic in self._open_topics if level < LABEL_LEVEL
-        ]
+        heading_topics = [heading_topic for level, heading_topic in self._open_topics if level < LABEL_LEVEL]
         outer_topic = next(
-            (
-                heading_topic
-                for heading_topic in reversed(heading_topics)
-                if heading_topic is not HeadingTopic.OTHER
-            ),
+            (heading_topic for heading_topic in reversed(heading_topics) if heading_topic is not HeadingTopic.OTHER),
             None,
         )
         may_be_work = not heading_topics or outer_topic is HeadingTopic.WORK
-        return (
-            WhereCountsAsWork.IN_MASTERS
-            if is_unambiguous and may_be_work
-            else WhereCountsAsWork.NOWHERE
-        )
+        return WhereCountsAsWork.IN_MASTERS if is_unambiguous and may_be_work else WhereCountsAsWork.NOWHERE
 
     def close_headings(self, level: int) -> None:
         """Close the headings and labels that have this ``level`` or a deeper one."""
@@ -116,9 +97,7 @@ class HeadingTopicTracker:
         topic = self.current_topic
         if topic is HeadingTopic.WORK:
             return False
-        if any(
-            outer in (HeadingTopic.SCOPE, HeadingTopic.REMARKS) for _, outer in self._open_topics
-        ):
+        if any(outer in (HeadingTopic.SCOPE, HeadingTopic.REMARKS) for _, outer in self._open_topics):
             return True
         if headings.introduces_list_of_cited_items(self.lead_in):
             return True

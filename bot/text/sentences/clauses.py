@@ -26,11 +26,7 @@ from bot.text.sentences.relation_phrases import (
     find_phrase_before_items,
     is_about_whole_items_not_parts,
 )
-from bot.text.sentences.subjects import (
-    OwnItemSubjectCertainty,
-    extract_last_clause,
-    rate_whether_subject_is_own_item,
-)
+from bot.text.sentences.subjects import OwnItemSubjectCertainty, extract_last_clause, rate_whether_subject_is_own_item
 from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token
 from bot.text.sentences.word_lists import (
     ARTICLES,
@@ -61,9 +57,7 @@ to them.
 """
 _WHOLE_ITEM_NAMINGS = (ReferenceStyle.PLAIN, ReferenceStyle.WORDED)
 _MEANS_DUPLICATES = DirectedRelation(Relation.DUPLICATES)
-_DEPENDENCY_COMPLEMENTS = frozenset(
-    ("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a")
-)
+_DEPENDENCY_COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
 _CLOSING_VERBS = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
 _REBASE_WORDS = frozenset(("rebased", "rebasing"))
 _PROPOSAL_WORDS = frozenset(("can", "should", "to"))
@@ -120,9 +114,7 @@ class _SentenceAroundItems:
     """Whether the sentence follows a semicolon."""
 
 
-def find_stated_relations(
-    words: Sequence[Token], grammar: GrammarSettings
-) -> Iterator[StatedRelation | None]:
+def find_stated_relations(words: Sequence[Token], grammar: GrammarSettings) -> Iterator[StatedRelation | None]:
     """Yield the relation that a line states for each of its lists of items, in order, or None for a list that
     is only mentioned.
     """
@@ -132,16 +124,12 @@ def find_stated_relations(
     sentence_start = 0
     has_subject = False
     sentence_ends = [
-        index
-        for index, word in enumerate(spellings)
-        if word in SENTENCE_ENDS and _is_sentence_end(words, index)
+        index for index, word in enumerate(spellings) if word in SENTENCE_ENDS and _is_sentence_end(words, index)
     ]
     for sentence_end in [*sentence_ends, len(words)]:
         is_question = spellings[sentence_end : sentence_end + 1] == ["?"]
         continues = spellings[sentence_start - 1 : sentence_start] == [";"]
-        item_indices = [
-            index for index in range(sentence_start, sentence_end) if spellings[index] == ITEM
-        ]
+        item_indices = [index for index in range(sentence_start, sentence_end) if spellings[index] == ITEM]
         for item_index in item_indices:
             begin = max(sentence_start, item_index - MAX_CONTEXT_WORDS)
             before = spellings[begin:item_index]
@@ -150,14 +138,10 @@ def find_stated_relations(
             if not (is_question and _is_question_about_relation(before, rest)) and not (
                 item_index in quoted_indices and item_index - 1 in quoted_indices
             ):
-                sentence = _SentenceAroundItems(
-                    before, rest, words[item_index].naming, has_subject, continues
-                )
+                sentence = _SentenceAroundItems(before, rest, words[item_index].naming, has_subject, continues)
                 relation = _find_sentence_relation(sentence, words[begin : item_index + 1], grammar)
             if is_duplicate_closure and (relation is None or relation.word == _MEANS_DUPLICATES):
-                relation = StatedRelation(
-                    _MEANS_DUPLICATES, relation.begin if relation else words[item_index].begin
-                )
+                relation = StatedRelation(_MEANS_DUPLICATES, relation.begin if relation else words[item_index].begin)
             if relation is None and words[item_index].naming in _NON_ITEM_NAMINGS:
                 spellings[item_index] = "x"
             else:
@@ -177,11 +161,7 @@ def _find_sentence_relation(
     rest = sentence.rest
     if _is_conditional(before) or _is_statement_retracted(before):
         return None
-    kinship = (
-        parse_parent_or_child_relation(before, rest)
-        if sentence.naming in _WHOLE_ITEM_NAMINGS
-        else None
-    )
+    kinship = parse_parent_or_child_relation(before, rest) if sentence.naming in _WHOLE_ITEM_NAMINGS else None
     if kinship is not None and not sentence_patterns.says_relation_ended(rest):
         return StatedRelation(kinship, words[0].begin)
     phrase = find_phrase_before_items(before, grammar)
@@ -195,39 +175,29 @@ def _find_sentence_relation(
             return StatedRelation(meaning.word, words[-1].begin, is_certain)
     if phrase is None or not _is_phrase_current_and_about_own_item(sentence, phrase):
         return None
-    subject = rate_whether_subject_is_own_item(
-        before[: phrase.begin], has_subject=sentence.has_subject
-    )
+    subject = rate_whether_subject_is_own_item(before[: phrase.begin], has_subject=sentence.has_subject)
     if (
         subject is OwnItemSubjectCertainty.UNCLEAR
         and not phrase.direct
         and not _may_subject_refer_to_topic_of_own_item(before[: phrase.begin])
     ):
         return None
-    return StatedRelation(
-        phrase.word, words[phrase.begin].begin, _is_relation_certain(sentence, phrase, subject)
-    )
+    return StatedRelation(phrase.word, words[phrase.begin].begin, _is_relation_certain(sentence, phrase, subject))
 
 
-def _is_phrase_current_and_about_own_item(
-    sentence: _SentenceAroundItems, phrase: RelationPhraseMatch
-) -> bool:
+def _is_phrase_current_and_about_own_item(sentence: _SentenceAroundItems, phrase: RelationPhraseMatch) -> bool:
     """Return whether ``phrase`` is true at present, and may be about the text's own item."""
     before = sentence.before
     rest = sentence.rest
     clause = extract_last_clause(before[: phrase.begin])
-    is_about_another_item = sentence_patterns.describes_previous_item(
-        before[: phrase.begin - len(clause)], clause
-    )
+    is_about_another_item = sentence_patterns.describes_previous_item(before[: phrase.begin - len(clause)], clause)
     if (
         is_about_another_item
         and phrase.word == MEANS_DEPENDS_ON
         and before[0] in _CLOSING_VERBS
         and before.count(ITEM) == 1
     ):
-        is_about_another_item = (
-            False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
-        )
+        is_about_another_item = False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
     follows_object = (
         phrase.word in (MEANS_DEPENDS_ON, MEANS_CLOSES)
         and not clause
@@ -243,18 +213,11 @@ def _is_phrase_current_and_about_own_item(
         return False  # "Use #3 for questions"
     if _introduces_sub_issues(before, phrase):
         return True
-    if (
-        ITEM in before
-        and not (sentence.has_subject or follows_object)
-        and (not clause or clause[0] == "it")
-    ):
+    if ITEM in before and not (sentence.has_subject or follows_object) and (not clause or clause[0] == "it"):
         return False  # "#3 is late, blocked by #4", "For whoever takes #3: it needs #4"
     if clause:
         return ITEM not in clause and "you" not in clause and "that one" not in " ".join(clause)
-    if (
-        not LABEL_SEPARATORS.isdisjoint(before[phrase.end :])
-        or before[phrase.end - 1] in UNTIL_WORDS
-    ):
+    if not LABEL_SEPARATORS.isdisjoint(before[phrase.end :]) or before[phrase.end - 1] in UNTIL_WORDS:
         return True
     if not rest or (phrase.word == MEANS_DEPENDS_ON and rest[0] in _DEPENDENCY_COMPLEMENTS):
         return True  # "Needs #7 merged"
@@ -292,26 +255,16 @@ def _is_relation_certain(
     if sentence.continues and not phrase.begin and not sentence.has_subject:
         return False  # "Tighter warnings; solved by #3"
     namings = (ReferenceStyle.PLAIN,) if wording in CREDIT_PHRASES else _WHOLE_ITEM_NAMINGS
-    return (
-        subject is OwnItemSubjectCertainty.NAMED
-        and sentence.naming in namings
-        and not phrase.described
-    )
+    return subject is OwnItemSubjectCertainty.NAMED and sentence.naming in namings and not phrase.described
 
 
-def _are_items_not_object_of_phrase(
-    sentence: _SentenceAroundItems, phrase: RelationPhraseMatch
-) -> bool:
+def _are_items_not_object_of_phrase(sentence: _SentenceAroundItems, phrase: RelationPhraseMatch) -> bool:
     """Return whether the items are not the object of ``phrase``, as in ``it is blocking (#3)`` or
     ``Sub-issues #3, #4: all closed``.
     """
     wording = sentence.before[phrase.begin : phrase.end]
     between = sentence.before[phrase.end :]
-    if (
-        phrase.word == MEANS_CONTAINS
-        and " ".join(wording) in RELATION_LABELS
-        and wording[-1].endswith("s")
-    ):
+    if phrase.word == MEANS_CONTAINS and " ".join(wording) in RELATION_LABELS and wording[-1].endswith("s"):
         return bool(sentence.rest) and LABEL_SEPARATORS.isdisjoint(between)
     return wording[-1] in ("blocking", "bloquant", "gates") and between == ["("]
 
@@ -324,9 +277,7 @@ def _is_last_item_a_grammatical_object(preceding: Sequence[str]) -> bool:
         return False
     item_index = len(preceding) - 1 - preceding[::-1].index(ITEM)
     before = [word for word in extract_last_clause(preceding[:item_index]) if word not in FILLERS]
-    return not _WORDS_BEFORE_OBJECT.isdisjoint(before[-1:]) and _WORDS_AFTER_SUBJECT.isdisjoint(
-        preceding[item_index:]
-    )
+    return not _WORDS_BEFORE_OBJECT.isdisjoint(before[-1:]) and _WORDS_AFTER_SUBJECT.isdisjoint(preceding[item_index:])
 
 
 def _may_subject_refer_to_topic_of_own_item(before: Sequence[str]) -> bool:
@@ -398,9 +349,9 @@ def _closes_as_duplicate(words: Sequence[Token], spellings: Sequence[str]) -> bo
         first -= 1
     while last < len(words) and not _is_sentence_end(words, last):
         last += 1
-    return sentence_patterns.claims_to_be_duplicate(
+    return sentence_patterns.claims_to_be_duplicate(spellings[first:last]) and not _is_negated_past_or_unsure(
         spellings[first:last]
-    ) and not _is_negated_past_or_unsure(spellings[first:last])
+    )
 
 
 def _is_sentence_end(words: Sequence[Token], index: int) -> bool:
@@ -408,18 +359,14 @@ def _is_sentence_end(words: Sequence[Token], index: int) -> bool:
     if words[index].word not in SENTENCE_ENDS or index + 1 == len(words):
         return words[index].word in SENTENCE_ENDS
     following = words[index + 1]
-    return following.word != ":" and (
-        words[index].word != "." or words[index].end < following.begin
-    )
+    return following.word != ":" and (words[index].word != "." or words[index].end < following.begin)
 
 
 def _is_question_about_relation(before: Sequence[str], rest: Sequence[str]) -> bool:
     """Return whether a question asks about the relation itself. ``Part of #3, can somebody set the parent?``
     does not.
     """
-    pause = next(
-        (index for index, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None
-    )
+    pause = next((index for index, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None)
     if (before and before[0] in QUESTION_OPENERS) or pause is None:
         return True
     question = rest[pause + 1 :]

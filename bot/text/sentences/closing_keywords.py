@@ -15,9 +15,7 @@ from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import ARTICLES, SENTENCE_ENDS, make_word_set
 
-_CLOSING_KEYWORD = compile_lazily(
-    r"(?<![\w-])(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)\s*:?\s*\Z", re.IGNORECASE
-)
+_CLOSING_KEYWORD = compile_lazily(r"(?<![\w-])(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)\s*:?\s*\Z", re.IGNORECASE)
 """Matches one of GitHub's own closing keywords at the end of the searched text.
 
 https://docs.github.com/issues/tracking-your-work-with-issues/using-issues/linking-a-pull-request-to-an-issue
@@ -38,9 +36,7 @@ def has_closing_keyword(text: str, group: ItemReferenceGroup) -> bool:
 def has_closing_keyword_before_repository_alias(text: str, group: ItemReferenceGroup) -> bool:
     """Return whether ``group`` follows a closing keyword and begins with a short name such as ``gear#1``."""
     first = group.members[0]
-    is_short_name = (
-        isinstance(first, MentionInLine) and first.mention.repo and not first.mention.owner
-    )
+    is_short_name = isinstance(first, MentionInLine) and first.mention.repo and not first.mention.owner
     return bool(is_short_name) and has_closing_keyword(text, group)
 
 
@@ -53,9 +49,7 @@ def normalize_closing_keywords(named: LineWithItemGroups) -> LineWithItemGroups:
         named,
         words=[
             replace(token, word=word)
-            for token, word in zip(
-                named.words, _iter_words_with_closing_keywords_normalized(named), strict=True
-            )
+            for token, word in zip(named.words, _iter_words_with_closing_keywords_normalized(named), strict=True)
         ],
     )
 

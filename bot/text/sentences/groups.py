@@ -10,11 +10,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
 from bot.text.mentions import MentionInLine, find_line_mentions
 from bot.text.relations import GrammarSettings
-from bot.text.sentences.lookalikes import (
-    ReferenceLikeness,
-    ReferenceLookalike,
-    merge_mentions_with_lookalikes,
-)
+from bot.text.sentences.lookalikes import ReferenceLikeness, ReferenceLookalike, merge_mentions_with_lookalikes
 from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token, tokenize
 
 GroupMember = MentionInLine | ReferenceLookalike
@@ -31,8 +27,7 @@ _LIST_SEPARATOR = compile_lazily(
 _OR = compile_lazily(r"\b(?:or|ou|soit)\b", re.IGNORECASE)
 ONE_OF = r"\b(?:one of|either of|l['’]une? (?:des?|d['’]entre)|au choix|au moins une? des?)\b"
 _ONE_OF_BEFORE_ITEMS = compile_lazily(
-    rf"{ONE_OF}(?: (?:the|these|those|following|two|ces|deux|prs|issues|tickets)){{0,3}}[\s:]{{0,4}}\Z",
-    re.IGNORECASE,
+    rf"{ONE_OF}(?: (?:the|these|those|following|two|ces|deux|prs|issues|tickets)){{0,3}}[\s:]{{0,4}}\Z", re.IGNORECASE
 )
 _NON_ITEM_ALTERNATIVE = compile_lazily(
     rf"{_REMARK},? \(?(?:or|ou) (?:(?:on|by|for|de|par) )?(?:d['’])?"
@@ -51,9 +46,7 @@ _SINGULAR_VERB = compile_lazily(
 """Matches a verb in the singular after an item, which shows that this item alone is its subject."""
 _WILL_FAIL = compile_lazily(r"\s(?:will|would|won['’]t|breaks|fails)\b", re.IGNORECASE)
 """Matches the predicted consequence after the second item of a sentence like ``needs #3, or #4 will break``."""
-_URL_INTO_ITEM = compile_lazily(
-    r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])"
-)
+_URL_INTO_ITEM = compile_lazily(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])")
 """Matches the URL of a comment or a file within an item."""
 _VISIBLE_ITEM_NUMBER = compile_lazily(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
 """Matches an item's number in visible text, as in ``#3``, ``GH-3`` or ``issues/3``."""
@@ -97,17 +90,13 @@ class LineWithItemGroups:
         return bool(self.groups) and all(len(token.word) == 1 for token in before)
 
 
-def tokenize_line_and_group_items(
-    line: VisibleLine, source: str, grammar: GrammarSettings
-) -> LineWithItemGroups:
+def tokenize_line_and_group_items(line: VisibleLine, source: str, grammar: GrammarSettings) -> LineWithItemGroups:
     """Find the mentions and lookalikes in ``line``, combine them into lists, and split the line into tokens.
 
     A line that addresses the bot has no items. A line without items gets tokens only if it is a cell of a
     table.
     """
-    members = merge_mentions_with_lookalikes(
-        line, source, grammar, find_line_mentions(line, source, grammar)
-    )
+    members = merge_mentions_with_lookalikes(line, source, grammar, find_line_mentions(line, source, grammar))
     if members and line.is_top_level_text_line() and _is_addressed_to_bot(line, source, grammar):
         members = []
     lists: list[list[GroupMember]] = []
@@ -118,21 +107,12 @@ def tokenize_line_and_group_items(
         else:
             lists.append([member])
         reached = max(reached, member.end)
-    parts = (
-        part
-        for member_list in lists
-        for part in _split_off_item_that_starts_next_clause(member_list, line.text)
-    )
+    parts = (part for member_list in lists for part in _split_off_item_that_starts_next_clause(member_list, line.text))
     groups = [_build_item_reference_group(part, line.text) for part in parts]
-    items = [
-        Token(ITEM, group.begin, group.end, _classify_reference_style(group, line, source))
-        for group in groups
-    ]
+    items = [Token(ITEM, group.begin, group.end, _classify_reference_style(group, line, source)) for group in groups]
     if not groups and line.block is not BlockKind.CELL:
         return LineWithItemGroups(line, groups, ())
-    return LineWithItemGroups(
-        line, groups, tokenize(line.text, items, line.find_line_break_tags(source))
-    )
+    return LineWithItemGroups(line, groups, tokenize(line.text, items, line.find_line_break_tags(source)))
 
 
 def _is_addressed_to_bot(line: VisibleLine, source: str, grammar: GrammarSettings) -> bool:
@@ -140,18 +120,14 @@ def _is_addressed_to_bot(line: VisibleLine, source: str, grammar: GrammarSetting
     return is_addressed_to_bot(source[start:end], grammar.slug)
 
 
-def _split_off_item_that_starts_next_clause(
-    members: list[GroupMember], text: str
-) -> list[list[GroupMember]]:
+def _split_off_item_that_starts_next_clause(members: list[GroupMember], text: str) -> list[list[GroupMember]]:
     """Return ``members`` as one list, or as two lists if the last item is the subject of the words that follow.
 
     An example of two lists is ``blocked by #3, and #4 has the details``.
     """
     last = members[-1]
     follows_or = len(members) > 1 and _OR.search(text, members[-2].end, last.begin)
-    if (len(members) > 1 and _SINGULAR_VERB.match(text, last.end)) or (
-        follows_or and _WILL_FAIL.match(text, last.end)
-    ):
+    if (len(members) > 1 and _SINGULAR_VERB.match(text, last.end)) or (follows_or and _WILL_FAIL.match(text, last.end)):
         return [members[:-1], members[-1:]]
     return [members]
 
@@ -183,33 +159,22 @@ def _is_either_or_list(members: Sequence[GroupMember], text: str) -> bool:
     if not one_of and not _OR.search(text, members[0].end, members[-1].begin):
         return False
     separators = (
-        _LIST_SEPARATOR.fullmatch(text, member.end, next_member.begin)
-        for member, next_member in pairwise(members)
+        _LIST_SEPARATOR.fullmatch(text, member.end, next_member.begin) for member, next_member in pairwise(members)
     )
     joints = [match["joint"] if match else "" for match in separators]
     or_flags = [bool(_OR.search(joint)) for joint in joints]
     if one_of:
         return all(joint.strip() in (",", "/", "") or _OR.search(joint) for joint in joints[:-1])
-    listed = (
-        joint.strip() == "," or has_or for joint, has_or in zip(joints, or_flags, strict=True)
-    )
+    listed = (joint.strip() == "," or has_or for joint, has_or in zip(joints, or_flags, strict=True))
     return or_flags[-1] and all(listed)
 
 
-def _classify_reference_style(
-    group: ItemReferenceGroup, line: VisibleLine, source: str
-) -> ReferenceStyle:
+def _classify_reference_style(group: ItemReferenceGroup, line: VisibleLine, source: str) -> ReferenceStyle:
     """Return how the items of ``group`` are written: plainly, as a link with other words, as a lookalike and so on."""
     first = group.members[0]
     if not group.names:
-        likenesses = [
-            member.likeness for member in group.members if isinstance(member, ReferenceLookalike)
-        ]
-        return (
-            ReferenceStyle.LOOKALIKE
-            if max(likenesses) is ReferenceLikeness.ITEM
-            else ReferenceStyle.ADDRESS
-        )
+        likenesses = [member.likeness for member in group.members if isinstance(member, ReferenceLookalike)]
+        return ReferenceStyle.LOOKALIKE if max(likenesses) is ReferenceLikeness.ITEM else ReferenceStyle.ADDRESS
     if isinstance(first, ReferenceLookalike):
         return ReferenceStyle.PLAIN
     if _URL_INTO_ITEM.search(source, first.mention.start, first.mention.end):

@@ -32,9 +32,7 @@ _IGNORED_TRAILING_WORDS = (
 """Words at the end of a label that do not change its meaning, as in ``Depends on one of these issues``."""
 
 
-def parse_relation_from_label_tokens(
-    line: Sequence[Token], grammar: GrammarSettings
-) -> DirectedRelation | None:
+def parse_relation_from_label_tokens(line: Sequence[Token], grammar: GrammarSettings) -> DirectedRelation | None:
     """Return the relation that the tokens of ``line`` state as a label, or None if they state none or are too many."""
     return (
         parse_relation_from_label_words([token.word for token in line], grammar)
@@ -43,9 +41,7 @@ def parse_relation_from_label_tokens(
     )
 
 
-def parse_relation_from_label_words(
-    line: Sequence[str], grammar: GrammarSettings
-) -> DirectedRelation | None:
+def parse_relation_from_label_words(line: Sequence[str], grammar: GrammarSettings) -> DirectedRelation | None:
     """Return the relation that the words of ``line`` state as a label, or None."""
     plain = [word for word in line if word not in _IGNORED_PUNCTUATION]
     if "(" in plain:
@@ -81,21 +77,15 @@ def refers_to_own_item(line: Sequence[Token]) -> bool:
     return 0 < len(plain) <= 3 and plain[0] in DEMONSTRATIVES and ITEM not in plain
 
 
-def _match_relation_phrase_at_end(
-    words: Sequence[str], grammar: GrammarSettings
-) -> DirectedRelation | None:
+def _match_relation_phrase_at_end(words: Sequence[str], grammar: GrammarSettings) -> DirectedRelation | None:
     """Return the relation that the last words of ``words`` state for the text's own item, or None."""
     for begin in range(max(0, len(words) - MAX_PHRASE_WORDS), len(words)):
         phrase = " ".join(words[begin:])
         word = look_up_relation_of_phrase(phrase, grammar) or RELATION_LABELS.get(phrase)
         if word is not None:
-            parts = (
-                word == MEANS_CONTAINS
-            )  # "We split it into these sub-tasks", "The work consists of"
+            parts = word == MEANS_CONTAINS  # "We split it into these sub-tasks", "The work consists of"
             return word if parts or has_own_item_as_subject(words[:begin]) else None
-    if (
-        len(words) > 1 and words[-1] in OWN_ITEM_WORDS and NEGATIONS.isdisjoint(words)
-    ):  # "Duplicates of this"
+    if len(words) > 1 and words[-1] in OWN_ITEM_WORDS and NEGATIONS.isdisjoint(words):  # "Duplicates of this"
         for begin in range(max(0, len(words) - 1 - MAX_PHRASE_WORDS), len(words) - 1):
             word = RELATION_PHRASES.get(" ".join(words[begin:-1]))
             if word is not None:

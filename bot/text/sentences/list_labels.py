@@ -32,9 +32,7 @@ _INFORMAL_LIST_MARKER = compile_lazily(r"(?:\w{1,2}[).]|[•–])\s")
 """Matches the beginning of a list entry that Markdown does not recognise, such as ``a)`` or ``•``."""
 _MAX_LABEL_WORDS = 3
 """The maximum number of words in a label. A longer line is a sentence, and so is a line that points to its list."""
-_LIST_POINTER_WORDS = frozenset(
-    ("these", "following", "below", "ces", "ceux", "suivants", "dessous")
-)
+_LIST_POINTER_WORDS = frozenset(("these", "following", "below", "ces", "ceux", "suivants", "dessous"))
 _REQUIREMENT_WORDS = frozenset(("must", "first", "before"))
 """Words with which a line that begins like "Related work" still introduces blockers."""
 _NO_BLOCKERS = compile_lazily(
@@ -79,9 +77,7 @@ class ListLabelTracker:
     _pending_blocker_label: ListLabelMeaning | None = None
     """A label such as "Blocked by" whose list has not begun yet."""
 
-    def advance_to_line(
-        self, parsed_line: LineWithItemGroups, source: str
-    ) -> ListLabelMeaning | None:
+    def advance_to_line(self, parsed_line: LineWithItemGroups, source: str) -> ListLabelMeaning | None:
         """Move on to the next line, and return the label that applies to its items, or None."""
         line = parsed_line.line
         if line.block is BlockKind.HEADING:
@@ -116,19 +112,16 @@ class ListLabelTracker:
         self._item_entry_depth = None
         self._pending_blocker_label = list_label if _is_blocker_label(list_label) else None
 
-    def _advance_to_body_line(
-        self, parsed_line: LineWithItemGroups, source: str
-    ) -> ListLabelMeaning | None:
+    def _advance_to_body_line(self, parsed_line: LineWithItemGroups, source: str) -> ListLabelMeaning | None:
         """Update the labels for a line that is not a heading. If the line has items, return the label that
         applies to them.
         """
         line = parsed_line.line
         if not line.text.strip(" \x02"):
             return None
-        is_adjacent = source[max(0, self._previous_end) : line.start] in (
-            "\n",
-            "\r\n",
-        ) or _INFORMAL_LIST_MARKER.match(line.text)
+        is_adjacent = source[max(0, self._previous_end) : line.start] in ("\n", "\r\n") or _INFORMAL_LIST_MARKER.match(
+            line.text
+        )
         continues_list = is_adjacent or (
             self._previous_depth == line.depth and self._continues_dependency_list(parsed_line)
         )
@@ -137,11 +130,7 @@ class ListLabelTracker:
         if self._lead_in is not None and line.depth <= self._lead_in[0] and not continues_list:
             self._lead_in = None
         if parsed_line.groups:
-            if (
-                line.depth
-                or parsed_line.starts_with_item
-                or self._pending_blocker_label is not self._heading_label
-            ):
+            if line.depth or parsed_line.starts_with_item or self._pending_blocker_label is not self._heading_label:
                 self._pending_blocker_label = None
             return self.get_current_label()
         list_label = self._read_line_that_introduces_list(line)
@@ -149,11 +138,7 @@ class ListLabelTracker:
             self._lead_in = (line.depth, list_label)
         elif self._lead_in is None or line.depth <= self._lead_in[0]:
             introduces_list = line.text.rstrip().endswith(":")
-            self._lead_in = (
-                (line.depth, _inherit_heading_label(self._heading_label, line))
-                if introduces_list
-                else None
-            )
+            self._lead_in = (line.depth, _inherit_heading_label(self._heading_label, line)) if introduces_list else None
         return None
 
     def _read_line_that_introduces_list(self, line: VisibleLine) -> ListLabelMeaning | None:
@@ -164,35 +149,19 @@ class ListLabelTracker:
         own_label = _parse_list_label(line, self.grammar)
         pending_label = self._pending_blocker_label
         under_heading = pending_label is self._heading_label
-        if (
-            pending_label is None
-            or line.depth
-            or _cancels_blocker_label(line, own_label, under_heading=under_heading)
-        ):
-            self._pending_blocker_label = (
-                own_label if _is_blocker_label(own_label) and not line.depth else None
-            )
+        if pending_label is None or line.depth or _cancels_blocker_label(line, own_label, under_heading=under_heading):
+            self._pending_blocker_label = own_label if _is_blocker_label(own_label) and not line.depth else None
             return own_label
         if not under_heading:
-            self._pending_blocker_label = (
-                None  # Unlike a heading, a line has no section that could end.
-            )
-        return (
-            replace(pending_label, either=line.start + 1)
-            if _ONE_OF_OR_EITHER.search(line.text)
-            else pending_label
-        )
+            self._pending_blocker_label = None  # Unlike a heading, a line has no section that could end.
+        return replace(pending_label, either=line.start + 1) if _ONE_OF_OR_EITHER.search(line.text) else pending_label
 
     def _continues_dependency_list(self, parsed_line: LineWithItemGroups) -> bool:
         """Return whether a paragraph is one more value of ``Depends on:``, because it begins with items and
         is not a sentence.
         """
         list_label = self.get_current_label()
-        if (
-            list_label is None
-            or list_label.word != MEANS_DEPENDS_ON
-            or not parsed_line.starts_with_item
-        ):
+        if list_label is None or list_label.word != MEANS_DEPENDS_ON or not parsed_line.starts_with_item:
             return False
         end = parsed_line.groups[0].end
         return not parsed_line.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
@@ -212,20 +181,14 @@ def _parse_list_label(line: VisibleLine, grammar: GrammarSettings) -> ListLabelM
     plain_words = [token.word for token in words if token.word.isalpha()]
     meaning = parse_relation_from_label_tokens(words, grammar)
     if 0 < len(plain_words) <= 2 and (line.block is BlockKind.HEADING or words[-1].word == ":"):
-        if plain_words[0] in RETRACTION_WORDS and (
-            len(plain_words) == 1 or plain_words[1] in VAGUE_LABELS
-        ):
-            return (
-                ListLabelMeaning(None, void=True) if line.block is not BlockKind.HEADING else None
-            )
+        if plain_words[0] in RETRACTION_WORDS and (len(plain_words) == 1 or plain_words[1] in VAGUE_LABELS):
+            return ListLabelMeaning(None, void=True) if line.block is not BlockKind.HEADING else None
         if plain_words[-1] in OPTION_NOUNS:
             return ListLabelMeaning(None)
     if meaning is None or meaning.relation is Relation.CLOSES:
         return None
     alternatives_id = line.start + 1 if _ONE_OF_OR_EITHER.search(line.text) else 0
-    return ListLabelMeaning(
-        meaning, line.folded or not VAGUE_LABELS.isdisjoint(plain_words), alternatives_id
-    )
+    return ListLabelMeaning(meaning, line.folded or not VAGUE_LABELS.isdisjoint(plain_words), alternatives_id)
 
 
 def drop_prose_between_blocker_label_and_list(
@@ -236,9 +199,7 @@ def drop_prose_between_blocker_label_and_list(
     """
     previous: VisibleLine | None = None
     for line in lines:
-        if previous is None or not _is_prose_between_blocker_label_and_list(
-            previous, line, grammar
-        ):
+        if previous is None or not _is_prose_between_blocker_label_and_list(previous, line, grammar):
             previous = line
             yield line
         elif previous.block is not BlockKind.HEADING:
@@ -257,31 +218,20 @@ def _is_prose_between_blocker_label_and_list(
         or count_possible_mentions(line.text)
     ):
         return False
-    if count_possible_mentions(previous.text) or not _is_blocker_label(
-        _parse_list_label(previous, grammar)
-    ):
+    if count_possible_mentions(previous.text) or not _is_blocker_label(_parse_list_label(previous, grammar)):
         return False
     own_label = _parse_list_label(line, grammar)
-    return not _cancels_blocker_label(
-        line, own_label, under_heading=previous.block is BlockKind.HEADING
-    )
+    return not _cancels_blocker_label(line, own_label, under_heading=previous.block is BlockKind.HEADING)
 
 
 def _is_blocker_label(list_label: ListLabelMeaning | None) -> bool:
     """Return whether a label certainly introduces blockers. "Dependencies" may also list packages, or what
     waits for this item.
     """
-    return (
-        list_label is not None
-        and list_label.word == MEANS_DEPENDS_ON
-        and list_label.sure
-        and not list_label.vague
-    )
+    return list_label is not None and list_label.word == MEANS_DEPENDS_ON and list_label.sure and not list_label.vague
 
 
-def _cancels_blocker_label(
-    line: VisibleLine, own_label: ListLabelMeaning | None, *, under_heading: bool
-) -> bool:
+def _cancels_blocker_label(line: VisibleLine, own_label: ListLabelMeaning | None, *, under_heading: bool) -> bool:
     """Return whether ``line`` denies that blockers follow, or is a label for something else.
 
     ``own_label`` is what the line means if it is read as a label.
@@ -295,17 +245,10 @@ def _cancels_blocker_label(
     cites = words[:1] == ["related"] or words[:2] in (["see", "also"], ["voir", "aussi"])
     if cites and _REQUIREMENT_WORDS.isdisjoint(words):
         return True
-    if sum(
-        word.isalnum() for word in words
-    ) > _MAX_LABEL_WORDS or not _LIST_POINTER_WORDS.isdisjoint(words):
+    if sum(word.isalnum() for word in words) > _MAX_LABEL_WORDS or not _LIST_POINTER_WORDS.isdisjoint(words):
         return False
     is_remark_label = classify_heading(line.text) in (HeadingTopic.EXCLUDED, HeadingTopic.REMARKS)
-    return (
-        not under_heading
-        or own_label is not None
-        or is_remark_label
-        or not NON_DEPENDENCY_WORDS.isdisjoint(words)
-    )
+    return not under_heading or own_label is not None or is_remark_label or not NON_DEPENDENCY_WORDS.isdisjoint(words)
 
 
 def _is_in_list(line: VisibleLine, source: str) -> bool:
@@ -313,14 +256,10 @@ def _is_in_list(line: VisibleLine, source: str) -> bool:
 
     The depth of the line does not show this, since Markdown also joins an unindented line to the entry above.
     """
-    return find_line_bounds(source, line.start)[0] < line.start or bool(
-        _INFORMAL_LIST_MARKER.match(line.text)
-    )
+    return find_line_bounds(source, line.start)[0] < line.start or bool(_INFORMAL_LIST_MARKER.match(line.text))
 
 
-def _inherit_heading_label(
-    heading_label: ListLabelMeaning | None, line: VisibleLine
-) -> ListLabelMeaning | None:
+def _inherit_heading_label(heading_label: ListLabelMeaning | None, line: VisibleLine) -> ListLabelMeaning | None:
     """Return what a heading still states for a list after ``line``, which is an introducing sentence or the
     name of a group.
     """
@@ -330,16 +269,9 @@ def _inherit_heading_label(
     if not words.isdisjoint(NON_DEPENDENCY_WORDS):
         return None
     if heading_label.word == MEANS_DEPENDS_ON and not words.isdisjoint(WAITING_WORDS):
-        is_negated = not words.isdisjoint(NEGATIONS) and words.isdisjoint(
-            ("until", "before", "avant", "tant")
-        )
-        alternatives_id = (
-            line.start + 1 if _ONE_OF_OR_EITHER.search(line.text) else heading_label.either
-        )
+        is_negated = not words.isdisjoint(NEGATIONS) and words.isdisjoint(("until", "before", "avant", "tant"))
+        alternatives_id = line.start + 1 if _ONE_OF_OR_EITHER.search(line.text) else heading_label.either
         return None if is_negated else replace(heading_label, either=alternatives_id)
-    if not words.isdisjoint(NEGATIONS) or classify_heading(line.text) in (
-        HeadingTopic.EXCLUDED,
-        HeadingTopic.REMARKS,
-    ):
+    if not words.isdisjoint(NEGATIONS) or classify_heading(line.text) in (HeadingTopic.EXCLUDED, HeadingTopic.REMARKS):
         return None
     return replace(heading_label, sure=heading_label.word != MEANS_DEPENDS_ON and len(words) <= 6)

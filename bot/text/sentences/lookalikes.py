@@ -78,9 +78,7 @@ _NAME_AND_NUMBER = compile_lazily(
 """Matches a name and a number without ``#``, such as ``WAZAA 31``, ``WAZAA/31``, ``WAZAA PR 31`` or ``PR 31``."""
 _NUMBER_HINT = compile_lazily(r"[ /°o.][1-9]")
 """A quick test whether a search with ``_NAME_AND_NUMBER`` is worthwhile."""
-_RAW_REFERENCE_HINT = compile_lazily(
-    r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href"
-)
+_RAW_REFERENCE_HINT = compile_lazily(r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href")
 """Matches anything in unparsed Markdown that may belong to a reference or a link."""
 _ITEM_KIND_WORDS = make_word_set("pr mr issue ticket")
 _REPOSITORY_LIKE_WORD = compile_lazily(
@@ -102,9 +100,7 @@ _STANDARD_NAMES = make_word_set(
 )
 """Words that name a standard or a version, not a ticket, when a hyphen or ``#`` and a number follow them."""
 _ORDINARY_WORDS = COMMON_WORDS | {
-    word
-    for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words())
-    for word in phrase.split()
+    word for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words()) for word in phrase.split()
 }
 """The common words and the words of relation phrases. None of them is taken for the name of a repository."""
 
@@ -130,15 +126,10 @@ def merge_mentions_with_lookalikes(
 ) -> list[MentionInLine | ReferenceLookalike]:
     """Return the ``mentions`` of ``line`` together with its lookalikes, in the order of the text."""
     members: list[MentionInLine | ReferenceLookalike] = [
-        _make_lookalike_if_after_unknown_repository(line, sighting, grammar)
-        for sighting in mentions
+        _make_lookalike_if_after_unknown_repository(line, sighting, grammar) for sighting in mentions
     ]
     text = _mask_recognized_references(line.text, members)
-    if (
-        not line.anchors
-        and not _REFERENCE_SHAPE_HINT.search(text)
-        and not _NUMBER_HINT.search(text)
-    ):
+    if not line.anchors and not _REFERENCE_SHAPE_HINT.search(text) and not _NUMBER_HINT.search(text):
         return members
     linked = [*_find_lookalikes_in_hyperlinks(line, text)] if line.anchors else []
     text = _mask_recognized_references(text, linked)
@@ -146,20 +137,12 @@ def merge_mentions_with_lookalikes(
     members += (
         *linked,
         *shaped,
-        *_find_references_missing_hash_sign(
-            line, _mask_recognized_references(text, shaped), grammar
-        ),
+        *_find_references_missing_hash_sign(line, _mask_recognized_references(text, shaped), grammar),
     )
-    return (
-        sorted(members, key=lambda member: member.begin)
-        if len(members) > len(mentions)
-        else members
-    )
+    return sorted(members, key=lambda member: member.begin) if len(members) > len(mentions) else members
 
 
-def _mask_recognized_references(
-    text: str, members: Sequence[MentionInLine | ReferenceLookalike]
-) -> str:
+def _mask_recognized_references(text: str, members: Sequence[MentionInLine | ReferenceLookalike]) -> str:
     """Return ``text`` with ``_MASK_CHARACTER`` in place of every character of ``members``, which must be in order."""
     if not members:
         return text
@@ -167,10 +150,7 @@ def _mask_recognized_references(
     position = 0
     for member in members:
         if member.end > position:
-            parts += (
-                text[position : member.begin],
-                _MASK_CHARACTER * (member.end - max(position, member.begin)),
-            )
+            parts += (text[position : member.begin], _MASK_CHARACTER * (member.end - max(position, member.begin)))
             position = member.end
     return "".join(parts) + text[position:]
 
@@ -185,11 +165,7 @@ def _make_lookalike_if_after_unknown_repository(
     """
     text = line.text
     position = sighting.begin
-    if (
-        sighting.mention.repo
-        or text[position] != "#"
-        or not text[position - 1 : position].isspace()
-    ):
+    if sighting.mention.repo or text[position] != "#" or not text[position - 1 : position].isspace():
         return sighting
     *earlier, word = text[max(0, position - 100) : position - 1].rsplit(None, 2) or [""]
     word = word.lstrip("([")
@@ -205,9 +181,7 @@ def _make_lookalike_if_after_unknown_repository(
     if earlier and earlier[-1].isalpha() and normalize_words(earlier[-1]) not in _ORDINARY_WORDS:
         return sighting
     begin = position - 1 - len(word)
-    return ReferenceLookalike(
-        begin, sighting.end, line.to_source_span(begin, sighting.end), mention=sighting.mention
-    )
+    return ReferenceLookalike(begin, sighting.end, line.to_source_span(begin, sighting.end), mention=sighting.mention)
 
 
 def _find_lookalikes_in_hyperlinks(line: VisibleLine, text: str) -> Iterator[ReferenceLookalike]:
@@ -237,22 +211,15 @@ def _find_bare_urls_and_reference_shaped_words(
             url = match["url"].rstrip(TRAILING_PUNCTUATION)
             end = begin + len(url)
             yield ReferenceLookalike(
-                begin,
-                end,
-                line.to_source_span(begin, end),
-                likeness=_classify_url_as_item_branch_or_other(url),
+                begin, end, line.to_source_span(begin, end), likeness=_classify_url_as_item_branch_or_other(url)
             )
         elif match["code"]:
             code = line.read_inline_code(begin, source) + match["code"][1:]
             if parse_single_item_reference(code, 0, grammar):
                 yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), code)
-            elif len(code) < 300 and _looks_like_item_reference(
-                _REFERENCE_SHAPES.fullmatch(code), grammar
-            ):
+            elif len(code) < 300 and _looks_like_item_reference(_REFERENCE_SHAPES.fullmatch(code), grammar):
                 yield ReferenceLookalike(begin, end, line.to_source_span(begin, end))
-        elif _looks_like_item_reference(match, grammar) and _is_free_of_markup_or_has_hash_sign(
-            line, begin, end
-        ):
+        elif _looks_like_item_reference(match, grammar) and _is_free_of_markup_or_has_hash_sign(line, begin, end):
             name = match["name"] or match["key"] or ""
             number = match["apart"] or match["keyed"]
             meant = _suggest_corrected_reference(name, number, grammar) if number else None
@@ -267,9 +234,7 @@ def _looks_like_item_reference(match: re.Match[str] | None, grammar: GrammarSett
         return _classify_url_as_item_branch_or_other(match["url"]) is ReferenceLikeness.ITEM
     if (match["key"] or match["name"]) in _STANDARD_NAMES:
         return False
-    return not (match["empty"] and match["name"]) or _is_item_kind_or_repository_alias(
-        match["name"], grammar
-    )  # "C#"
+    return not (match["empty"] and match["name"]) or _is_item_kind_or_repository_alias(match["name"], grammar)  # "C#"
 
 
 def _find_references_missing_hash_sign(
@@ -285,9 +250,7 @@ def _find_references_missing_hash_sign(
         if begin >= reached and _is_item_kind_or_repository_alias(name, grammar):
             reached = end
             is_own_repository = name.casefold() not in grammar.aliases
-            meant = _suggest_corrected_reference(
-                "" if is_own_repository else name, match["number"], grammar
-            )
+            meant = _suggest_corrected_reference("" if is_own_repository else name, match["number"], grammar)
             yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), meant)
 
 

@@ -17,14 +17,7 @@ def match_misspelled_phrase(written: str) -> DirectedRelation | None:
         if len(written) >= _MIN_PHRASE_LETTERS
         else ()
     )
-    return next(
-        (
-            RELATION_PHRASES[phrase]
-            for phrase in candidates
-            if _differs_by_one_typo(phrase, written)
-        ),
-        None,
-    )
+    return next((RELATION_PHRASES[phrase] for phrase in candidates if _differs_by_one_typo(phrase, written)), None)
 
 
 @cache
@@ -47,14 +40,9 @@ def _differs_by_one_typo(phrase: str, written: str) -> bool:
         return False
     pairs = zip(phrase, written, strict=False)
     first_difference = next(
-        (index for index, (expected, actual) in enumerate(pairs) if expected != actual),
-        min(len(phrase), len(written)),
+        (index for index, (expected, actual) in enumerate(pairs) if expected != actual), min(len(phrase), len(written))
     )
     phrase_rest = phrase[first_difference:]
     written_rest = written[first_difference:]
     swapped = phrase_rest[:2] == written_rest[:2][::-1] and phrase_rest[2:] == written_rest[2:]
-    return (
-        swapped
-        or phrase_rest[1:] in (written_rest[1:], written_rest)
-        or written_rest[1:] == phrase_rest
-    )
+    return swapped or phrase_rest[1:] in (written_rest[1:], written_rest) or written_rest[1:] == phrase_rest

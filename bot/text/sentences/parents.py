@@ -28,13 +28,7 @@ from bot.text.sentences.word_lists import (
 )
 
 _NON_NAME_WORDS = (
-    NOUN_PHRASE_BREAKERS
-    | NEGATIONS
-    | DENIAL_WORDS
-    | PAST_TENSE_WORDS
-    | HYPOTHETICAL_WORDS
-    | COMMENT_NOUNS
-    | VERBS
+    NOUN_PHRASE_BREAKERS | NEGATIONS | DENIAL_WORDS | PAST_TENSE_WORDS | HYPOTHETICAL_WORDS | COMMENT_NOUNS | VERBS
 ) | make_word_set(
     "in from dans what same meme problem probleme reason cause review discussion thread fails breaks echoue"
 )
@@ -101,9 +95,7 @@ _PREDICATE = (
     rf"|(?:\w+ed|found|made|left) (?!{_PREPOSITION})|a (?!\w+(?:er|ir|re) ))"
 )
 """The pattern for words after an item that make the words before it the subject of the sentence."""
-_TALK_ABOUT_ITEM = (
-    rf"(?:(?!{_PREPOSITION}|\w+ing ){_NAME_WORD})*(?:review|discussion|thread|comments?) "
-)
+_TALK_ABOUT_ITEM = rf"(?:(?!{_PREPOSITION}|\w+ing ){_NAME_WORD})*(?:review|discussion|thread|comments?) "
 _PARENT_SENTENCE = compile_lazily(
     rf"{_SUBJECT}(?:{_PIECE_OF_PHRASE}{_PARENT}(?:{_STATEMENT_END}|(?!{_PREDICATE}|{_TALK_ABOUT_ITEM}))"
     rf"|(?:(?:part of|partie de) (?:epic |issue )?|{_PLAN_NOUN}: ){ITEM} "
@@ -138,15 +130,11 @@ _PARENT_MARK = compile_lazily(
     re.IGNORECASE,
 )
 _CITATION_WORDS = (
-    LABEL_SEPARATORS
-    | ITEM_KINDS
-    | make_word_set("related relates to ref refs see also lie liee a voir aussi")
+    LABEL_SEPARATORS | ITEM_KINDS | make_word_set("related relates to ref refs see also lie liee a voir aussi")
 )
 
 
-def parse_parent_or_child_relation(
-    before: Sequence[str], rest: Sequence[str]
-) -> DirectedRelation | None:
+def parse_parent_or_child_relation(before: Sequence[str], rest: Sequence[str]) -> DirectedRelation | None:
     """Return the relation if a sentence calls its first items the parent or the children of the text's own
     item, or None.
     """
@@ -163,9 +151,7 @@ def parse_parent_or_child_relation(
 def find_item_marked_as_parent(named: LineWithItemGroups) -> GroupMember | None:
     """Return the item that ``(parent)`` follows, in a line that only cites items."""
     group = named.groups[0]
-    if not _CITATION_WORDS.issuperset(
-        token.word for token in named.words if token.end <= group.begin
-    ):
+    if not _CITATION_WORDS.issuperset(token.word for token in named.words if token.end <= group.begin):
         return None
     marked = (member for member in group.members if _PARENT_MARK.match(named.line.text, member.end))
     return next(marked, None)

@@ -33,12 +33,10 @@ _ONE_OF_PHRASES = frozenset(("one of", "un de", "une de", "un des", "une des"))
 _STRIKETHROUGH_LEFTOVERS = frozenset(("on ,", "on and", "by ,", "by and"))
 """The pairs of words that remain when the first item is struck through, as in ``depends on ~~#3~~, #4``."""
 _PHRASE_FIRST_WORDS = frozenset(
-    phrase.partition(" ")[0]
-    for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words())
+    phrase.partition(" ")[0] for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words())
 )
 _PHRASE_LAST_WORDS = frozenset(
-    phrase.rpartition(" ")[2]
-    for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words())
+    phrase.rpartition(" ")[2] for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words())
 )
 """The last word of each built-in relation phrase."""
 _PHRASE_HINT_WORDS = _PHRASE_LAST_WORDS | FILLERS | CLAUSE_ENDS | {")"}
@@ -46,10 +44,7 @@ _PHRASE_HINT_WORDS = _PHRASE_LAST_WORDS | FILLERS | CLAUSE_ENDS | {")"}
 _DIRECT_OBJECT_RELATIONS = (Relation.CLOSES, Relation.DUPLICATES, Relation.RELATES)
 """The relations that count only if no noun stands between their phrase and the items."""
 _HARMLESS_WORDS_AFTER_ITEM = (
-    COMMON_WORDS
-    | VERBS
-    | CLAUSE_ENDS
-    | make_word_set("branch branche fix work until being landing")
+    COMMON_WORDS | VERBS | CLAUSE_ENDS | make_word_set("branch branche fix work until being landing")
 )
 """Words that may follow ``the #3`` without making it mean something else, as ``checkout`` does in ``the #3
 checkout``.
@@ -74,9 +69,7 @@ class RelationPhraseMatch:
     """Whether only a name for the item stands between the phrase and the items, as in ``the parser PR #3``."""
 
 
-def find_phrase_before_items(
-    before: Sequence[str], grammar: GrammarSettings
-) -> RelationPhraseMatch | None:
+def find_phrase_before_items(before: Sequence[str], grammar: GrammarSettings) -> RelationPhraseMatch | None:
     """Return the relation phrase among the words ``before`` the items that refers to those items, or None."""
     end = len(before)
     lacks_nearby_hint = end > _MAX_NOUN_PHRASE_WORDS and _PHRASE_HINT_WORDS.isdisjoint(
@@ -84,16 +77,13 @@ def find_phrase_before_items(
     )
     if lacks_nearby_hint and grammar.words is get_default_relation_words():
         return None
-    if (
-        before[-1:] == [")"] and "(" in before[-5:] and ITEM not in before[-5:]
-    ):  # "on top of (the new) #3"
+    if before[-1:] == [")"] and "(" in before[-5:] and ITEM not in before[-5:]:  # "on top of (the new) #3"
         end -= before[::-1].index("(") + 1
     while (phrase := _find_phrase_ending_at(before, end, grammar)) is None:
         if " ".join(before[max(0, end - 2) : end]) in _ONE_OF_PHRASES:
             end -= 2
         elif end and (
-            before[end - 1] in FILLERS
-            or " ".join(before[max(0, end - 2) : end]) in _STRIKETHROUGH_LEFTOVERS
+            before[end - 1] in FILLERS or " ".join(before[max(0, end - 2) : end]) in _STRIKETHROUGH_LEFTOVERS
         ):
             end -= 1
         else:
@@ -102,29 +92,20 @@ def find_phrase_before_items(
                 or _find_misspelled_label(before)
                 or _find_phrase_separated_from_items_by_noun(before)
             )
-    if before[phrase.begin : phrase.end] == ["blocked"] and not ITEM_KINDS.isdisjoint(
-        before[end : end + 1]
-    ):
+    if before[phrase.begin : phrase.end] == ["blocked"] and not ITEM_KINDS.isdisjoint(before[end : end + 1]):
         return RelationPhraseMatch(
-            phrase.begin,
-            end,
-            DirectedRelation(MEANS_DEPENDS_ON.relation, inverse=True),
-            direct=False,
+            phrase.begin, end, DirectedRelation(MEANS_DEPENDS_ON.relation, inverse=True), direct=False
         )
     return phrase
 
 
-def is_about_whole_items_not_parts(
-    before: Sequence[str], rest: Sequence[str], phrase: RelationPhraseMatch
-) -> bool:
+def is_about_whole_items_not_parts(before: Sequence[str], rest: Sequence[str], phrase: RelationPhraseMatch) -> bool:
     """Return whether ``phrase`` is about the items as a whole, unlike in ``#3 task 2``, ``the #3 checkout``
     or ``#3 only partly``.
     """
     if len(rest) > 1 and rest[0] in PIECE_NOUNS and rest[1].isdigit():
         return False
-    if phrase.word.relation is Relation.CLOSES and _is_partial_or_deferred_fix(
-        before[: phrase.begin], rest
-    ):
+    if phrase.word.relation is Relation.CLOSES and _is_partial_or_deferred_fix(before[: phrase.begin], rest):
         return False
     if phrase.word.relation is Relation.PART_OF and not _DISCUSSION_NOUNS.isdisjoint(rest[:1]):
         return False
@@ -147,9 +128,7 @@ def _is_partial_or_deferred_fix(before: Sequence[str], rest: Sequence[str]) -> b
     return partly or "todo" in before or _LATER.match(" ".join(rest[:4])) is not None
 
 
-def _find_phrase_ending_at(
-    before: Sequence[str], end: int, grammar: GrammarSettings
-) -> RelationPhraseMatch | None:
+def _find_phrase_ending_at(before: Sequence[str], end: int, grammar: GrammarSettings) -> RelationPhraseMatch | None:
     """Return the longest relation phrase in ``before`` that ends at the index ``end``, or None.
 
     A label counts only if a sign such as a colon follows it, or if it begins the sentence.
@@ -193,18 +172,8 @@ def _find_phrase_separated_from_items_by_noun(before: Sequence[str]) -> Relation
                     return RelationPhraseMatch(begin, end, word)
                 if _is_noun_phrase_that_names_item(before[end:]):
                     return RelationPhraseMatch(begin, end, word, described=True)
-                has_article = before[end] in ARTICLES or before[end - 1] in (
-                    "du",
-                    "des",
-                    "d",
-                    "au",
-                    "aux",
-                )
-                if (
-                    has_article
-                    or phrase in get_default_relation_words()
-                    or (word == MEANS_DEPENDS_ON and not begin)
-                ):
+                has_article = before[end] in ARTICLES or before[end - 1] in ("du", "des", "d", "au", "aux")
+                if has_article or phrase in get_default_relation_words() or (word == MEANS_DEPENDS_ON and not begin):
                     return RelationPhraseMatch(begin, end, word, direct=False)
     return None
 
@@ -215,12 +184,7 @@ def _is_noun_for_item_completion(noun: Sequence[str]) -> bool:
     """
     if len(noun) == 2:
         return noun[0] in ARTICLES and noun[1] == "fix"
-    return (
-        len(noun) == 3
-        and noun[0] in ARTICLES
-        and noun[1] in COMPLETION_NOUNS
-        and noun[2] in ("of", "de")
-    )
+    return len(noun) == 3 and noun[0] in ARTICLES and noun[1] in COMPLETION_NOUNS and noun[2] in ("of", "de")
 
 
 def _is_noun_phrase_that_names_item(noun: Sequence[str]) -> bool:
@@ -228,16 +192,11 @@ def _is_noun_phrase_that_names_item(noun: Sequence[str]) -> bool:
     tooling epic (#1)``.
     """
     name = noun[:-1] if noun[-1] in ("(", ":", ",") else noun
-    plain = all(
-        word.isalnum() and word not in PREPOSITIONS and word not in NOUN_PHRASE_BREAKERS
-        for word in name
-    )
+    plain = all(word.isalnum() and word not in PREPOSITIONS and word not in NOUN_PHRASE_BREAKERS for word in name)
     return 0 < len(name) <= 4 and plain and name[-1] in ITEM_KINDS
 
 
-def _find_label_before_colon(
-    before: Sequence[str], grammar: GrammarSettings
-) -> RelationPhraseMatch | None:
+def _find_label_before_colon(before: Sequence[str], grammar: GrammarSettings) -> RelationPhraseMatch | None:
     """Return the label of several words before a colon or similar sign, as in ``Known duplicates of this
     issue: #3``, or None.
     """

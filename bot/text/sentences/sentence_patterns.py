@@ -19,11 +19,7 @@ from bot.text.phrases import (
     RELATION_PHRASES,
 )
 from bot.text.relations import DirectedRelation
-from bot.text.sentences.subjects import (
-    OwnItemSubjectCertainty,
-    extract_last_clause,
-    rate_whether_subject_is_own_item,
-)
+from bot.text.sentences.subjects import OwnItemSubjectCertainty, extract_last_clause, rate_whether_subject_is_own_item
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import (
     CLAUSE_ENDS,
@@ -210,10 +206,7 @@ Each has the pattern before the items, the pattern after them, the relation, and
 statement and not only a guess.
 """
 _LIST_INTRO_RULES = (
-    (
-        r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$",
-        MEANS_BLOCKS,
-    ),
+    (r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$", MEANS_BLOCKS),
     (rf"\b{_MUST}[^,:;()]*\bbefore (?:this|we)\b", MEANS_DEPENDS_ON),
     (
         (
@@ -254,14 +247,11 @@ _OWN_ITEM_WORDS = OWN_ITEM_WORDS - {"it", "us", "i", "we"}
 _COMPILED_RULES_BEFORE = [(re.compile(pattern), word) for pattern, word in _RULES_BEFORE_ITEMS]
 _COMPILED_RULES_AFTER = [(re.compile(pattern), word) for pattern, word in _RULES_AFTER_ITEMS]
 _COMPILED_RULES_AROUND = [
-    (re.compile(before), re.compile(after), word, sure)
-    for before, after, word, sure in _RULES_AROUND_ITEMS
+    (re.compile(before), re.compile(after), word, sure) for before, after, word, sure in _RULES_AROUND_ITEMS
 ]
 
 
-def match_relation_sentence_pattern(
-    before: Sequence[str], after: Sequence[str]
-) -> SentencePatternMatch | None:
+def match_relation_sentence_pattern(before: Sequence[str], after: Sequence[str]) -> SentencePatternMatch | None:
     """Return the relation that the words ``before`` and ``after`` the items of a sentence state together, or None."""
     clause = extract_last_clause(before, _CLAUSE_ENDS)
     if not (HYPOTHETICAL_WORDS.isdisjoint(clause) and PAST_TENSE_WORDS.isdisjoint(clause)):
@@ -275,12 +265,9 @@ def match_relation_sentence_pattern(
             if match := pattern.search(clause_text):
                 verb_index = len(before) - len(clause) + clause_text.count(" ", 0, match.start())
                 has_clear_subject = (
-                    rate_whether_subject_is_own_item(before[:verb_index])
-                    is not OwnItemSubjectCertainty.UNCLEAR
+                    rate_whether_subject_is_own_item(before[:verb_index]) is not OwnItemSubjectCertainty.UNCLEAR
                 )
-                return SentencePatternMatch(
-                    word, has_clear_subject and not match.groupdict().get("noun")
-                )
+                return SentencePatternMatch(word, has_clear_subject and not match.groupdict().get("noun"))
         for pattern_before, pattern_after, word, sure in _COMPILED_RULES_AROUND:
             if pattern_after.match(text_after) and pattern_before.search(clause_text):
                 return SentencePatternMatch(word, sure and direct)
@@ -288,14 +275,10 @@ def match_relation_sentence_pattern(
         if pattern.match(text_after):
             return SentencePatternMatch(word, direct)
     inverse_match = (
-        _match_relation_with_items_as_subject(after)
-        if NEGATIONS.isdisjoint(extract_last_clause(before))
-        else None
+        _match_relation_with_items_as_subject(after) if NEGATIONS.isdisjoint(extract_last_clause(before)) else None
     )
     if inverse_match is not None and not _INTENTION_WORDS.isdisjoint(extract_last_clause(before)):
-        return SentencePatternMatch(
-            inverse_match.word, False
-        )  # "Happy to rebase #3 on top of this"
+        return SentencePatternMatch(inverse_match.word, False)  # "Happy to rebase #3 on top of this"
     return inverse_match
 
 
@@ -320,9 +303,7 @@ def claims_to_be_duplicate(sentence: Sequence[str]) -> bool:
 
     ``the same crash as #3`` counts, but ``#3 is a duplicate of this`` does not.
     """
-    return not _SAMENESS_WORDS.isdisjoint(sentence) and not re.search(
-        rf"\b(?:of|de) {_THIS}", " ".join(sentence)
-    )
+    return not _SAMENESS_WORDS.isdisjoint(sentence) and not re.search(rf"\b(?:of|de) {_THIS}", " ".join(sentence))
 
 
 def has_word_that_announces_closing(line: Sequence[str]) -> bool:
@@ -343,8 +324,7 @@ def _match_relation_with_items_as_subject(after: Sequence[str]) -> SentencePatte
         while begin < len(after) and after[begin] in _FILLERS_AFTER_ITEMS:
             begin += 1
         if any(
-            word in NEGATIONS or word in HYPOTHETICAL_WORDS or word in PAST_TENSE_WORDS
-            for word in after[start:begin]
+            word in NEGATIONS or word in HYPOTHETICAL_WORDS or word in PAST_TENSE_WORDS for word in after[start:begin]
         ):
             return None
         for end in range(min(len(after), begin + MAX_PHRASE_WORDS), begin, -1):
@@ -354,9 +334,7 @@ def _match_relation_with_items_as_subject(after: Sequence[str]) -> SentencePatte
             word = _CLOSES if phrase in _SOLVING_VERBS else RELATION_PHRASES.get(phrase)
             if word and end < len(after) and after[end] in _OWN_ITEM_WORDS:
                 is_whole_item = DETAIL_NOUNS.isdisjoint(after[end + 1 : end + 2])
-                return SentencePatternMatch(
-                    DirectedRelation(word.relation, not word.inverse), is_whole_item
-                )
+                return SentencePatternMatch(DirectedRelation(word.relation, not word.inverse), is_whole_item)
     return None
 
 
@@ -366,6 +344,4 @@ def describes_previous_item(before: Sequence[str], clause: Sequence[str]) -> boo
     """
     if before[-2:-1] != [ITEM]:
         return False
-    return before[-1] == "(" or (
-        before[-1] == "," and not DESCRIPTION_OPENERS.isdisjoint(clause[:1])
-    )
+    return before[-1] == "(" or (before[-1] == "," and not DESCRIPTION_OPENERS.isdisjoint(clause[:1]))

@@ -9,13 +9,7 @@ from bot.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mention_roles import MentionRole, classify_mention_role
-from bot.text.phrases import (
-    MEANS_BLOCKS,
-    MEANS_CLOSES,
-    MEANS_CONTAINS,
-    MEANS_DEPENDS_ON,
-    MEANS_PART_OF,
-)
+from bot.text.phrases import MEANS_BLOCKS, MEANS_CLOSES, MEANS_CONTAINS, MEANS_DEPENDS_ON, MEANS_PART_OF
 from bot.text.relations import GrammarSettings
 from bot.text.sentences.clauses import StatedRelation, find_stated_relations
 from bot.text.sentences.groups import GroupMember, ItemReferenceGroup, LineWithItemGroups
@@ -56,17 +50,14 @@ _NONE_WITH_EXCEPTION = compile_lazily(
 """Matches the start of a value that begins like "none" and still names an item: ``N/A, #5``, ``no other PR
 than #5``.
 """
-_VERB_AFTER_ITEM = compile_lazily(
-    r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE
-)
+_VERB_AFTER_ITEM = compile_lazily(r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE)
 _PLACEHOLDER = compile_lazily(r"#[A-Za-z_?]*")
 _CHANGELOG_WORDS = make_word_set("bump bumps bumped updated upgraded downgraded pinned added")
 """Words that begin an entry of a changelog."""
 _LABEL_PREPOSITIONS = make_word_set("by with to for of before par avec a pour de avant")
 _UNCLOSED_BRACKET = compile_lazily(r"\s{0,9}\([^()]{0,200}\Z")
 _NEGATION_BEFORE_ITEM = compile_lazily(
-    r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
-    re.IGNORECASE,
+    r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z", re.IGNORECASE
 )
 
 
@@ -87,11 +78,7 @@ class ItemGroupRelation:
     def get_relation_for_member(self, member: GroupMember) -> StatedRelation | None:
         """Return the relation that is stated for one item of the group, or None."""
         cited = self.stated is None or self.stated.word.relation is Relation.RELATES
-        return (
-            StatedRelation(MEANS_PART_OF, member.begin)
-            if cited and member is self.parent
-            else self.stated
-        )
+        return StatedRelation(MEANS_PART_OF, member.begin) if cited and member is self.parent else self.stated
 
     @property
     def certainly_closes_items(self) -> bool:
@@ -116,35 +103,23 @@ def parse_relation_for_each_item_group(
     reached = 0
     trailer_index = 0
     starts_with_epic = not _EPIC_WORDS.isdisjoint(_list_words_before_first_item(named)[-1:])
-    for group, statement in zip(
-        named.groups, find_stated_relations(named.words, grammar), strict=True
-    ):
+    for group, statement in zip(named.groups, find_stated_relations(named.words, grammar), strict=True):
         while trailer_index < len(trailers) and trailers[trailer_index].end <= group.begin:
             trailer_index += 1
         trailer = trailers[trailer_index] if trailer_index < len(trailers) else None
-        in_brackets = (
-            bool(reached) and _UNCLOSED_BRACKET.match(text, reached, group.begin) is not None
-        )
+        in_brackets = bool(reached) and _UNCLOSED_BRACKET.match(text, reached, group.begin) is not None
         is_void = (
-            is_unticked_row
-            and statement is not None
-            and not _does_relation_count_after_unticked_checkbox(statement)
+            is_unticked_row and statement is not None and not _does_relation_count_after_unticked_checkbox(statement)
         )
         group_statement = ItemGroupRelation(None if is_void else statement)
         if list_label is not None and not reached:
-            group_statement = _apply_relation_of_list_label(
-                group_statement, named, list_label, grammar
-            )
+            group_statement = _apply_relation_of_list_label(group_statement, named, list_label, grammar)
         if not reached and (list_label is None or list_label.word is not None):
             group_statement = replace(group_statement, parent=find_item_marked_as_parent(named))
         label = trailer if trailer and trailer.begin <= group.begin and not in_brackets else None
         if label is not None and not label.inverse:
             group_statement = _apply_depends_on_trailer(group_statement, group, label, text)
-        elif (
-            group.option
-            and group_statement.stated is not None
-            and group_statement.stated.word == MEANS_DEPENDS_ON
-        ):
+        elif group.option and group_statement.stated is not None and group_statement.stated.word == MEANS_DEPENDS_ON:
             group_statement = ItemGroupRelation(replace(group_statement.stated, sure=False))
         if (
             group_statement.stated is None
@@ -152,19 +127,11 @@ def parse_relation_for_each_item_group(
             and _SHARED_STATEMENT_SEPARATOR.fullmatch(text, reached, group.begin)
         ):
             group_statement = replace(previous, either=0)
-        if (
-            previous
-            and _continues_list_of_epics(previous, text, reached, group)
-            and starts_with_epic
-        ):
+        if previous and _continues_list_of_epics(previous, text, reached, group) and starts_with_epic:
             group_statement = previous
         if is_unticked_row and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
             yield ItemGroupRelation(None)
-        elif (
-            label is not None
-            and label.inverse
-            and _are_items_blocked_by_own_item(group_statement, label, list_label)
-        ):
+        elif label is not None and label.inverse and _are_items_blocked_by_own_item(group_statement, label, list_label):
             yield replace(group_statement, waiting=True)
         else:
             yield _weaken_or_drop_relation_under_label(group_statement, list_label)
@@ -208,20 +175,14 @@ def _are_items_blocked_by_own_item(
     """
     if label.none or (list_label is not None and list_label.word is None):
         return False
-    return (
-        statement.stated is None
-        or not statement.stated.sure
-        or statement.stated.word == MEANS_BLOCKS
-    )
+    return statement.stated is None or not statement.stated.sure or statement.stated.word == MEANS_BLOCKS
 
 
 def _does_relation_count_after_unticked_checkbox(statement: StatedRelation) -> bool:
     """Return whether ``statement`` counts after an empty checkbox, which may be an unused row of a form or a
     task to do.
     """
-    return statement.word == MEANS_DEPENDS_ON or not (
-        statement.begin or statement.word == MEANS_CLOSES
-    )
+    return statement.word == MEANS_DEPENDS_ON or not (statement.begin or statement.word == MEANS_CLOSES)
 
 
 def _weaken_or_drop_relation_under_label(
@@ -237,18 +198,13 @@ def _weaken_or_drop_relation_under_label(
 
 
 def _apply_relation_of_list_label(
-    statement: ItemGroupRelation,
-    named: LineWithItemGroups,
-    list_label: ListLabelMeaning,
-    grammar: GrammarSettings,
+    statement: ItemGroupRelation, named: LineWithItemGroups, list_label: ListLabelMeaning, grammar: GrammarSettings
 ) -> ItemGroupRelation:
     """Return the statement about a line's first items that the label above makes, unless the line's own words
     say something else.
     """
     # A sub-issue stays a sub-issue whatever follows it, as in "#3: implements this".
-    own_statement = (
-        None if list_label.word == MEANS_CONTAINS and named.starts_with_item else statement.stated
-    )
+    own_statement = None if list_label.word == MEANS_CONTAINS and named.starts_with_item else statement.stated
     if (
         own_statement is not None
         and own_statement.word.relation is Relation.PART_OF
@@ -257,29 +213,17 @@ def _apply_relation_of_list_label(
         if find_item_marked_as_parent(named):
             return statement
         own_statement = None
-    if list_label.word is None or (
-        own_statement is not None and own_statement.word != list_label.word
-    ):
+    if list_label.word is None or (own_statement is not None and own_statement.word != list_label.word):
         return statement
     if own_statement is not None and own_statement.sure:
         return replace(statement, either=list_label.either)
-    if list_label.word == MEANS_DEPENDS_ON and _OPTIONAL_REMARK.match(
-        named.line.text, named.groups[0].end
-    ):
+    if list_label.word == MEANS_DEPENDS_ON and _OPTIONAL_REMARK.match(named.line.text, named.groups[0].end):
         return ItemGroupRelation(None)
-    sure = (
-        True
-        if own_statement is not None
-        else _is_entry_about_first_items(named, list_label, grammar)
-    )
+    sure = True if own_statement is not None else _is_entry_about_first_items(named, list_label, grammar)
     if sure is None:
         return statement
-    least = _choose_min_likeness_for_lookalikes(
-        vague=list_label.vague or not named.starts_with_item
-    )
-    return ItemGroupRelation(
-        StatedRelation(list_label.word, 0, sure and list_label.sure), least, list_label.either
-    )
+    least = _choose_min_likeness_for_lookalikes(vague=list_label.vague or not named.starts_with_item)
+    return ItemGroupRelation(StatedRelation(list_label.word, 0, sure and list_label.sure), least, list_label.either)
 
 
 def _is_entry_about_first_items(
@@ -307,9 +251,7 @@ def _is_entry_about_first_items(
     ):
         return False
     role = classify_mention_role(line.text, group.begin, group.end, grammar)
-    if role is MentionRole.FIRST or (
-        role is MentionRole.REQUIRED and list_label.word == MEANS_DEPENDS_ON
-    ):
+    if role is MentionRole.FIRST or (role is MentionRole.REQUIRED and list_label.word == MEANS_DEPENDS_ON):
         return True
     is_dependency = list_label.word == MEANS_DEPENDS_ON or (
         list_label.word == MEANS_BLOCKS and not _EPIC_WORDS.isdisjoint(before)
@@ -337,18 +279,14 @@ def _apply_depends_on_trailer(
     if own_statement is not None and own_statement.sure and own_statement.word != MEANS_DEPENDS_ON:
         return statement
     means_none = trailer.none and not (
-        _NONE_WITH_EXCEPTION.fullmatch(text, trailer.begin, group.begin)
-        and not _VERB_AFTER_ITEM.match(text, group.end)
+        _NONE_WITH_EXCEPTION.fullmatch(text, trailer.begin, group.begin) and not _VERB_AFTER_ITEM.match(text, group.end)
     )
-    if means_none or _NEGATION_BEFORE_ITEM.search(
-        text, max(trailer.begin, group.begin - 20), group.begin
-    ):
+    if means_none or _NEGATION_BEFORE_ITEM.search(text, max(trailer.begin, group.begin - 20), group.begin):
         return ItemGroupRelation(None)
     if trailer.vague and group.begin > trailer.begin:
         return statement
     return ItemGroupRelation(
-        StatedRelation(MEANS_DEPENDS_ON, trailer.label),
-        _choose_min_likeness_for_lookalikes(vague=trailer.vague),
+        StatedRelation(MEANS_DEPENDS_ON, trailer.label), _choose_min_likeness_for_lookalikes(vague=trailer.vague)
     )
 
 

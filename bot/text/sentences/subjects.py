@@ -48,9 +48,7 @@ def extract_last_clause(words: Sequence[str], ends: frozenset[str] = CLAUSE_ENDS
     return words[begin:]
 
 
-def rate_whether_subject_is_own_item(
-    preceding: Sequence[str], *, has_subject: bool = False
-) -> OwnItemSubjectCertainty:
+def rate_whether_subject_is_own_item(preceding: Sequence[str], *, has_subject: bool = False) -> OwnItemSubjectCertainty:
     """Return how certain it is that the text's own item is the subject of a sentence.
 
     ``preceding`` is the sentence up to its verb. ``has_subject`` says that the sentence has already stated a
@@ -60,9 +58,7 @@ def rate_whether_subject_is_own_item(
         return OwnItemSubjectCertainty.NAMED
     clause = extract_last_clause(preceding)
     earlier = preceding[: len(preceding) - len(clause)]
-    if not has_own_item_as_subject(clause) or (
-        clause and earlier and _has_quoted_subject(earlier, clause)
-    ):
+    if not has_own_item_as_subject(clause) or (clause and earlier and _has_quoted_subject(earlier, clause)):
         return OwnItemSubjectCertainty.UNCLEAR
     words = _strip_filler_words(clause)
     is_implied = not words or words in (["it"], ["il"], ["elle"])
@@ -94,15 +90,9 @@ def has_own_item_as_subject(clause: Sequence[str]) -> bool:
 def _strip_filler_words(clause: Sequence[str]) -> list[str]:
     """Return ``clause`` without the words at its start and end that do not change its meaning."""
     significant_indexes = [
-        index
-        for index, word in enumerate(clause)
-        if word not in INSIGNIFICANT_WORDS and (index or word != "to")
+        index for index, word in enumerate(clause) if word not in INSIGNIFICANT_WORDS and (index or word != "to")
     ]
-    return (
-        list(clause[significant_indexes[0] : significant_indexes[-1] + 1])
-        if significant_indexes
-        else []
-    )
+    return list(clause[significant_indexes[0] : significant_indexes[-1] + 1]) if significant_indexes else []
 
 
 def _has_quoted_subject(earlier: Sequence[str], clause: Sequence[str]) -> bool:

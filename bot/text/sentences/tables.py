@@ -28,9 +28,7 @@ class TokenizedCell:
     @property
     def has_item_reference(self) -> bool:
         """Whether the cell has a mention or a lookalike. A URL that looks like no item does not count."""
-        return any(
-            word.word == ITEM and word.naming is not ReferenceStyle.ADDRESS for word in self.words
-        )
+        return any(word.word == ITEM and word.naming is not ReferenceStyle.ADDRESS for word in self.words)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,10 +45,7 @@ class CellRelation:
 
 
 def parse_relations_of_table_cells(
-    cells: Sequence[TokenizedCell],
-    source: str,
-    grammar: GrammarSettings,
-    above: DirectedRelation | None,
+    cells: Sequence[TokenizedCell], source: str, grammar: GrammarSettings, above: DirectedRelation | None
 ) -> Iterator[CellRelation]:
     """Yield a statement for each of ``cells`` that names items, according to the table that the cell belongs to.
 
@@ -60,15 +55,11 @@ def parse_relations_of_table_cells(
     for lines in group_cells_into_tables([cell.line for cell in cells], source):
         table = [[cell_by_start[line.start] for line in row] for row in lines]
         header = {
-            find_column_index(cell.line, source): parse_relation_from_label_tokens(
-                cell.words, grammar
-            )
+            find_column_index(cell.line, source): parse_relation_from_label_tokens(cell.words, grammar)
             for cell in table[0]
         }
         columns = list(header.values())
-        lists_sub_issues = (
-            len(columns) > 1 and columns[0] == MEANS_CONTAINS
-        )  # each row is about the sub-issue in it
+        lists_sub_issues = len(columns) > 1 and columns[0] == MEANS_CONTAINS  # each row is about the sub-issue in it
         only_relation_columns = None not in columns and not lists_sub_issues
         has_status_column = any(token.word in _STATUS_HEADER_WORDS for token in table[0][-1].words)
         for row in table:
@@ -76,22 +67,13 @@ def parse_relations_of_table_cells(
             statements = _parse_relations_in_row(
                 row, row_header, source, grammar, only_relation_columns=only_relation_columns
             )
-            first = (
-                next((cell for cell in row if cell.has_item_reference), None)
-                if above is not None
-                else None
-            )
-            if (
-                first is not None
-                and row_header.get(find_column_index(first.line, source)) is not None
-            ):
+            first = next((cell for cell in row if cell.has_item_reference), None) if above is not None else None
+            if first is not None and row_header.get(find_column_index(first.line, source)) is not None:
                 first = None
             for statement in statements:
                 if statement.cell is first:
                     yield CellRelation(statement.cell, above)
-                elif (
-                    has_status_column and statement.word is None and not _row_mentions_own_item(row)
-                ):
+                elif has_status_column and statement.word is None and not _row_mentions_own_item(row):
                     yield replace(statement, unclear=True)
                 else:
                     yield statement
@@ -124,33 +106,23 @@ def _parse_relations_in_row(
         if is_about_own_item:
             yield CellRelation(cell, word)
         elif row_relation is not None:
-            yield CellRelation(
-                cell, row_relation
-            )  # "| Blocked by | #3 |", "| #3 | blocks this issue |"
+            yield CellRelation(cell, row_relation)  # "| Blocked by | #3 |", "| #3 | blocks this issue |"
         elif cell is first and word is not None and word.inverse:
             yield CellRelation(cell, word)  # a column of sub-issues, with more about each
         else:
             yield CellRelation(cell, others=denied or len(item_cells) > 1, unclear=len(row) > 2)
 
 
-def _parse_relation_of_two_cell_row(
-    row: Sequence[TokenizedCell], grammar: GrammarSettings
-) -> DirectedRelation | None:
+def _parse_relation_of_two_cell_row(row: Sequence[TokenizedCell], grammar: GrammarSettings) -> DirectedRelation | None:
     """Return the relation that one cell of a row with two cells states for the items in the other cell, or None."""
     if len(row) != 2 or row[0].has_item_reference == row[1].has_item_reference:
         return None
     cell = row[1] if row[0].has_item_reference else row[0]
     mentions_own_item = any(word.word in DEMONSTRATIVES for word in cell.words)
-    return (
-        parse_relation_from_label_tokens(cell.words, grammar)
-        if cell is row[0] or mentions_own_item
-        else None
-    )
+    return parse_relation_from_label_tokens(cell.words, grammar) if cell is row[0] or mentions_own_item else None
 
 
-def group_cells_into_tables(
-    cells: Sequence[VisibleLine], source: str
-) -> Iterator[list[list[VisibleLine]]]:
+def group_cells_into_tables(cells: Sequence[VisibleLine], source: str) -> Iterator[list[list[VisibleLine]]]:
     """Yield the tables that ``cells`` belong to, each as a list of rows of cells."""
     rows: dict[int, list[VisibleLine]] = {}
     for cell in cells:

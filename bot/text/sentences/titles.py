@@ -5,9 +5,7 @@ import re
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words, strip_accents
 
-_DISCUSSION_WORDS = (
-    "rfc|request for comments|discussion|discuss|brainstorm(?:ing)?|debat|a discuter"
-)
+_DISCUSSION_WORDS = "rfc|request for comments|discussion|discuss|brainstorm(?:ing)?|debat|a discuter"
 _DISCUSSION_TAG = compile_lazily(
     rf"^\W*(?:\[[^]]*\] ?)?(?:{_DISCUSSION_WORDS}) ?(?::|[—–-] )|(?:\[|(?<!\w)\()(?:{_DISCUSSION_WORDS})[)\]]",
     re.IGNORECASE,

@@ -61,9 +61,7 @@ def tokenize(text: str, items: Sequence[Token] = (), breaks: Container[int] = ()
     return line_tokens
 
 
-def _append_tokens(
-    line_tokens: list[Token], text: str, span: tuple[int, int], breaks: Container[int]
-) -> None:
+def _append_tokens(line_tokens: list[Token], text: str, span: tuple[int, int], breaks: Container[int]) -> None:
     """Append the tokens of the part ``span`` of ``text`` to ``line_tokens``."""
     for match in _TOKEN.finditer(text, *span):
         word = match[0]

@@ -12,13 +12,7 @@ from bot.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
-from bot.text.phrases import (
-    MEANS_BLOCKS,
-    MEANS_DEPENDS_ON,
-    RELATION_LABELS,
-    RELATION_PHRASES,
-    VAGUE_LABELS,
-)
+from bot.text.phrases import MEANS_BLOCKS, MEANS_DEPENDS_ON, RELATION_LABELS, RELATION_PHRASES, VAGUE_LABELS
 from bot.text.relations import DirectedRelation, GrammarSettings, normalize_words
 from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups
 from bot.text.sentences.misspelled import match_misspelled_phrase
@@ -34,9 +28,7 @@ _LABEL_FILLER = compile_lazily(
     r"|(?:(?<!blocked)(?<!waiting) (?:prs?|pull requests?|issues?|tickets?))?(?:\(e?s\))?$"
 )
 """Matches the words at the start and end of a label that do not change its meaning, such as ``this PR is``."""
-_VALUE_END_OR_BRACKET = compile_lazily(
-    r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]"
-)
+_VALUE_END_OR_BRACKET = compile_lazily(r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]")
 _LIST_MARKER = compile_lazily(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
 """Matches the marker of a list entry without a checkbox."""
 _LINE_BREAK = compile_lazily(r" *\r?\n *")
@@ -103,31 +95,18 @@ def find_line_trailers(
         stop = min(limit, breaks[break_index]) if break_index < len(breaks) else limit
         trailer = _build_trailer(text, match.start("label"), match.end(), stop, name)
         line_trailers.append(replace(trailer, inverse=inverse))
-    return (
-        [replace(trailer, vague=True) for trailer in line_trailers]
-        if line.folded
-        else line_trailers
-    )
+    return [replace(trailer, vague=True) for trailer in line_trailers] if line.folded else line_trailers
 
 
 def find_trailers_in_label_and_value_cells(
-    label: VisibleLine,
-    value: VisibleLine,
-    groups: Sequence[ItemReferenceGroup],
-    grammar: GrammarSettings,
+    label: VisibleLine, value: VisibleLine, groups: Sequence[ItemReferenceGroup], grammar: GrammarSettings
 ) -> Iterator[DependencyTrailer]:
     """Yield the trailer that is written as two cells of a table, as in ``| Blocked by | #3 |``, if the cells
     form one.
     """
     match = _LABEL_CELL.fullmatch(label.text)
-    if (
-        match
-        and _look_up_relation_of_label(wording := _normalize_label(match["label"]), grammar)
-        == MEANS_DEPENDS_ON
-    ):
-        trailer = _build_trailer(
-            _mask_references(value.text, groups), 0, 0, len(value.text), wording
-        )
+    if match and _look_up_relation_of_label(wording := _normalize_label(match["label"]), grammar) == MEANS_DEPENDS_ON:
+        trailer = _build_trailer(_mask_references(value.text, groups), 0, 0, len(value.text), wording)
         yield replace(trailer, vague=trailer.vague or value.folded)
 
 
@@ -139,33 +118,21 @@ def find_trailers_with_value_below_label(
     for grouped_line, following in zip_longest(lines, lines[1:]):
         line = grouped_line.line
         is_leaf = following is None or following.line.depth <= line.depth
-        if (
-            label is not None
-            and is_leaf
-            and not grouped_line.groups
-            and _is_value_of_label(line, label, source)
-        ):
+        if label is not None and is_leaf and not grouped_line.groups and _is_value_of_label(line, label, source):
             values = find_trailers_in_label_and_value_cells(label, line, (), grammar)
             yield from ((line.start, value) for value in values if not value.vague)
         if label is None or line.depth <= label.depth:
             may_be_label = line.block is BlockKind.HEADING or line.text.rstrip().endswith(":")
             label = (
-                line
-                if may_be_label
-                and any(find_trailers_in_label_and_value_cells(line, line, (), grammar))
-                else None
+                line if may_be_label and any(find_trailers_in_label_and_value_cells(line, line, (), grammar)) else None
             )
 
 
 def _is_value_of_label(line: VisibleLine, label: VisibleLine, source: str) -> bool:
     """Return whether ``line`` is an entry of the list below ``label``, or is words on the very next line."""
     if line.depth == label.depth + 1:
-        return bool(
-            _LIST_MARKER.fullmatch(source, find_line_bounds(source, line.start)[0], line.start)
-        )
-    below = label.block is BlockKind.PARAGRAPH and _LINE_BREAK.fullmatch(
-        source, label.end, line.start
-    )
+        return bool(_LIST_MARKER.fullmatch(source, find_line_bounds(source, line.start)[0], line.start))
+    below = label.block is BlockKind.PARAGRAPH and _LINE_BREAK.fullmatch(source, label.end, line.start)
     return bool(below) and ":" not in line.text
 
 
@@ -202,9 +169,7 @@ def _mask_references(text: str, groups: Sequence[ItemReferenceGroup]) -> str:
     return "".join(letters)
 
 
-def _build_trailer(
-    text: str, label: int, begin: int, limit: int, wording: str
-) -> DependencyTrailer:
+def _build_trailer(text: str, label: int, begin: int, limit: int, wording: str) -> DependencyTrailer:
     """Build the trailer whose value starts at ``begin`` and ends with its sentence, at ``limit`` at the latest."""
     blank = _BLANK.match(text, begin, max(begin, limit))
     begin = blank.end() if blank else begin

@@ -16,9 +16,7 @@ LABEL_SEPARATORS = make_word_set(": → > = — – -")
 """The signs that may stand between a label and its items."""
 QUOTES = make_word_set('" « » “ ”')
 CLAUSE_ENDS = (
-    LABEL_SEPARATORS
-    | QUOTES
-    | make_word_set(", ( ) [ ] and but so because since however then mais et donc car alors")
+    LABEL_SEPARATORS | QUOTES | make_word_set(", ( ) [ ] and but so because since however then mais et donc car alors")
 )
 """The tokens that end a clause, after which another clause may be about something else."""
 FILLERS = LABEL_SEPARATORS | make_word_set(
@@ -38,8 +36,7 @@ as #3``.
 """
 
 OWN_ITEM_WORDS = make_word_set(
-    "this it here we i us our present "
-    "ce cet cette ceci cela ca sa c celui celle il elle on nous je j notre presente"
+    "this it here we i us our present ce cet cette ceci cela ca sa c celui celle il elle on nous je j notre presente"
 )
 """Words by which a text refers to the item that it belongs to."""
 DEMONSTRATIVES = make_word_set("this ce cet cette celui celle")
@@ -63,8 +60,7 @@ INSIGNIFICANT_WORDS = make_word_set(
 """Words around "this" that do not change the meaning, as in ``this is still``."""
 
 NEGATIONS = make_word_set(
-    "not no never t cant dont doesnt wont nor neither nothing cannot impossible "
-    "pas jamais aucun aucune rien ni plus"
+    "not no never t cant dont doesnt wont nor neither nothing cannot impossible pas jamais aucun aucune rien ni plus"
 )
 COMMENT_NOUNS = make_word_set("comment comments reply vote commentaire")
 """Nouns for a contribution to an item's thread. ``needs a comment in #3`` does not state a dependency on the item."""
@@ -91,9 +87,7 @@ UNTIL_WORDS = make_word_set("before until till without avant que sans")
 ORDERING_WORDS = UNTIL_WORDS | make_word_set("after once when first apres fois abord tant")
 """Words of time order. A sentence without a relation phrase needs one of them to say that something must wait."""
 
-QUESTION_OPENERS = make_word_set(
-    "is are does do did can could should why how when which est faut peut on qui"
-)
+QUESTION_OPENERS = make_word_set("is are does do did can could should why how when which est faut peut on qui")
 TAG_QUESTION_OPENERS = make_word_set("or right isn doesn ou non n")
 """The first words of a question that doubts what was said before, such as ``doesn't it?``."""
 DESCRIPTION_OPENERS = {"which", "that", "who", "qui", "dont"} | ARTICLES
@@ -101,9 +95,7 @@ DESCRIPTION_OPENERS = {"which", "that", "who", "qui", "dont"} | ARTICLES
 
 ITEM_KINDS = make_word_set("issue issues ticket tickets pr prs mr request epic epopee bug")
 """The nouns that may stand right before an item's number, as in ``issue #3``."""
-COMPLETION_NOUNS = make_word_set(
-    "merge merging landing completion fusion livraison fin sortie achevement"
-)
+COMPLETION_NOUNS = make_word_set("merge merging landing completion fusion livraison fin sortie achevement")
 """Nouns for the completion of an item. To wait for ``the merge of #3`` is to wait for the item."""
 PIECE_NOUNS = make_word_set("task step phase item part point stage sub row tache etape ligne")
 """Nouns for a numbered part of an item, as in ``#3 task 2``."""
@@ -114,9 +106,7 @@ DETAIL_NOUNS = make_word_set(
 )
 """Nouns that, after "this", mean something within the item and not the item itself."""
 PREPOSITIONS = make_word_set("in on from of for with about by ( de du dans sur pour avec")
-SENTENCE_OPENERS = make_word_set(
-    "yes yep ok okay thanks right sorry nb hi hey ah oh oui merci status draft wip for"
-)
+SENTENCE_OPENERS = make_word_set("yes yep ok okay thanks right sorry nb hi hey ah oh oui merci status draft wip for")
 """Filler words at the beginning of a sentence."""
 RETRACTION_WORDS = make_word_set(
     "removed was previously formerly old dropped obsolete outdated before example "

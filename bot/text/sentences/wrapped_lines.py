@@ -39,10 +39,7 @@ _REST_OF_QUESTION = compile_lazily(r"(?: ?\r?\n[^.!?;\r\n]{1,200}){1,4}\?")
 _LINE_BREAK = compile_lazily(r" ?\r?\n[ \t>]*")
 _CAPITALIZED_WORD = compile_lazily(r"[A-ZÀ-Ý][a-zà-ÿ]")
 _DEPENDENCY_PHRASE_WORDS = frozenset(
-    word
-    for phrase, means in RELATION_PHRASES.items()
-    if means == MEANS_DEPENDS_ON
-    for word in phrase.split()
+    word for phrase, means in RELATION_PHRASES.items() if means == MEANS_DEPENDS_ON for word in phrase.split()
 )
 _DOUBT_WORDS = CONDITIONS | DENIAL_WORDS | NEGATIONS | PAST_TENSE_WORDS | HYPOTHETICAL_WORDS
 
@@ -66,18 +63,13 @@ def join_wrapped_lines(
     return [
         run[0]
         if len(run) == 1
-        else tokenize_line_and_group_items(
-            _join_lines([grouped_line.line for grouped_line in run]), source, grammar
-        )
+        else tokenize_line_and_group_items(_join_lines([grouped_line.line for grouped_line in run]), source, grammar)
         for run in line_runs
     ]
 
 
 def _is_dependency_wrapped_across_lines(
-    above: Sequence[LineWithItemGroups],
-    below: LineWithItemGroups,
-    source: str,
-    grammar: GrammarSettings,
+    above: Sequence[LineWithItemGroups], below: LineWithItemGroups, source: str, grammar: GrammarSettings
 ) -> bool:
     """Return whether a dependency phrase that begins in the last line of ``above`` has the first items of
     ``below`` as its object.
@@ -85,10 +77,7 @@ def _is_dependency_wrapped_across_lines(
     line = above[-1].line
     if not line.text[-1].isalpha() or not _are_consecutive_lines(line, below.line, source):
         return False
-    if (
-        normalize_words(line.text[-_LINE_TAIL_CODE_POINTS:]).rpartition(" ")[2]
-        not in _DEPENDENCY_PHRASE_WORDS
-    ):
+    if normalize_words(line.text[-_LINE_TAIL_CODE_POINTS:]).rpartition(" ")[2] not in _DEPENDENCY_PHRASE_WORDS:
         return False
     last_words, has_sentence_end = _extract_last_sentence(line)
     words = [token.word for token in below.words]
@@ -96,26 +85,20 @@ def _is_dependency_wrapped_across_lines(
     phrase = find_phrase_before_items([*last_words, *words[:item_index]], grammar)
     if phrase is None or phrase.word != MEANS_DEPENDS_ON or not phrase.direct:
         return False
-    if not phrase.begin < len(last_words) <= phrase.end or (
-        item_index and _CAPITALIZED_WORD.match(below.line.text)
-    ):
+    if not phrase.begin < len(last_words) <= phrase.end or (item_index and _CAPITALIZED_WORD.match(below.line.text)):
         return False
     if phrase.end == len(last_words) and _may_line_stand_alone(
         above[-1], last_words[phrase.begin :], words[item_index:], grammar
     ):
         return False
-    if SENTENCE_ENDS.isdisjoint(words[item_index:]) and _REST_OF_QUESTION.match(
-        source, below.line.end
-    ):
+    if SENTENCE_ENDS.isdisjoint(words[item_index:]) and _REST_OF_QUESTION.match(source, below.line.end):
         return False
     return not is_addressed_to_bot(line.text, grammar.slug) and (
         has_sentence_end or _is_sentence_start_free_of_doubt_and_items(above, source)
     )
 
 
-def _is_sentence_start_free_of_doubt_and_items(
-    above: Sequence[LineWithItemGroups], source: str
-) -> bool:
+def _is_sentence_start_free_of_doubt_and_items(above: Sequence[LineWithItemGroups], source: str) -> bool:
     """Return whether the part of the sentence before the last line of ``above`` has no word of doubt and no
     other item.
     """
@@ -174,10 +157,7 @@ def _join_lines(lines: Sequence[VisibleLine]) -> VisibleLine:
             pieces.append(LinePiece(InlineKind.SPACE, pieces[-1].end, line.start, " "))
             begins.append(offset - 1)
         pieces += line.pieces
-        anchors += (
-            replace(anchor, first=offset + anchor.first, last=offset + anchor.last)
-            for anchor in line.anchors
-        )
+        anchors += (replace(anchor, first=offset + anchor.first, last=offset + anchor.last) for anchor in line.anchors)
         begins += (offset + begin for begin in line.begins)
         offset += len(line.text) + 1
     return replace(

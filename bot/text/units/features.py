@@ -26,20 +26,14 @@ _CHAPTER_TITLE = compile_lazily(
     r"|(?:option|alternative|approach|example|appendix|why|what)\b",
     re.IGNORECASE,
 )
-_CHAPTER_TOPICS = (
-    HeadingTopic.CRITERIA,
-    HeadingTopic.EXCLUDED,
-    HeadingTopic.REMARKS,
-    HeadingTopic.DIARY,
-)
+_CHAPTER_TOPICS = (HeadingTopic.CRITERIA, HeadingTopic.EXCLUDED, HeadingTopic.REMARKS, HeadingTopic.DIARY)
 _FEATURE_NAME = compile_lazily(
     r"\W*(?:module|feature|fonctionnalit[ée]|part(?:ie)?|track|batch|it[ée]ration|item|fix|bug|change"
     r"|improvement|am[ée]lioration|priorit[yé]|week|semaine|模[块組]|功能|機能) ?#?(?:[0-9]+|(?-i:[A-Z])\b)",
     re.IGNORECASE,
 )
 _COLLECTION_TITLE = compile_lazily(
-    r"\b(?:roadmap|backlog|to.?do|proposals|planned features|feuille de route|propositions)\W*$",
-    re.IGNORECASE,
+    r"\b(?:roadmap|backlog|to.?do|proposals|planned features|feuille de route|propositions)\W*$", re.IGNORECASE
 )
 _LABEL_OF_WORK = compile_lazily(
     r"\W*(?:goal|objecti(?:ve|f)|acceptance(?: criteria)?|crit[èe]res d.acceptation|tasks|t[âa]ches|effort"
@@ -101,11 +95,7 @@ def _find_collected_features(layout: PlanLayout) -> list[Block]:
 def is_chapter_title(title: str) -> bool:
     """Return whether a section such as "Risks" or "Files to change" is about all the work, and no piece of it."""
     words = strip_section_name(title)
-    if (
-        classify_heading(words) in _CHAPTER_TOPICS
-        or is_rules_title(words)
-        or is_schedule_title(words)
-    ):
+    if classify_heading(words) in _CHAPTER_TOPICS or is_rules_title(words) or is_schedule_title(words):
         return True
     return bool(_CHAPTER_TITLE.match(words)) and not asks_for_change(words)
 
@@ -116,22 +106,14 @@ def _choose_like_sections(siblings: Sequence[Block], layout: PlanLayout) -> list
     if len(named) > 1:
         return named
     subjects = [section for section in siblings if not is_chapter_title(section.words)]
-    labelled_count = sum(
-        any(_LABEL_OF_WORK.match(block.words) for block in section.below) for section in subjects
-    )
+    labelled_count = sum(any(_LABEL_OF_WORK.match(block.words) for block in section.below) for section in subjects)
     if labelled_count > max(2, len(subjects) * 2 // 3):
         return subjects
     numbered = [section for section in subjects if section.kind is SectionKind.NUMBER]
     change_count = sum(_describes_change_of_files(section, layout) for section in numbered)
     # A section for each file describes one change, whose parts do not work alone.
-    file_count = sum(
-        bool(find_named_files(layout.lines[section.first - 1])) for section in numbered
-    )
-    return (
-        numbered
-        if change_count > max(2, len(numbered) // 2) and 2 * file_count < len(numbered)
-        else []
-    )
+    file_count = sum(bool(find_named_files(layout.lines[section.first - 1])) for section in numbered)
+    return numbered if change_count > max(2, len(numbered) // 2) and 2 * file_count < len(numbered) else []
 
 
 def _describes_change_of_files(section: Block, layout: PlanLayout) -> bool:

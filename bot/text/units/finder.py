@@ -20,20 +20,9 @@ from bot.text.units.features import MIN_LINES_OF_FEATURES, find_feature_sections
 from bot.text.units.layout import Block, PlanLayout
 from bot.text.units.names import SectionKind, strip_section_name
 from bot.text.units.order import order_units
-from bot.text.units.sections import (
-    MAX_UNGROUPED_TASKS,
-    find_work_sections,
-    has_numbered_boxes,
-    is_same_phase,
-)
+from bot.text.units.sections import MAX_UNGROUPED_TASKS, find_work_sections, has_numbered_boxes, is_same_phase
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
-from bot.text.units.wording import (
-    asks_for_change,
-    find_named_files,
-    is_about_checks,
-    is_about_paperwork,
-    is_only_check,
-)
+from bot.text.units.wording import asks_for_change, find_named_files, is_about_checks, is_about_paperwork, is_only_check
 
 MAX_LINES_AROUND_STEPS = 20
 """The most lines of other text beside which a shorter plain list is still the plan's work."""
@@ -104,8 +93,7 @@ class _UnitFinder:
         """Return whether the only boxes are like "[x] Draft approved", while the work is in prose."""
         has_prose = any(not block.place.level for block in self._layout.blocks)
         return has_prose and all(
-            is_about_paperwork(task.words) and not (task.is_open_task or task.has_item)
-            for task in self._tasks
+            is_about_paperwork(task.words) and not (task.is_open_task or task.has_item) for task in self._tasks
         )
 
     def choose_units(self) -> list[Unit]:
@@ -131,9 +119,7 @@ class _UnitFinder:
         else:
             units = self._group_if_many(listed)
         is_flat = all(unit.kind is UnitKind.LINE for unit in units)
-        units = surroundings.join_checks_with_work(
-            sorted(units, key=lambda unit: unit.first), layout
-        )
+        units = surroundings.join_checks_with_work(sorted(units, key=lambda unit: unit.first), layout)
         if not is_flat:
             surroundings.attach_closing_checks(units, layout)
             surroundings.attach_small_changes(units, layout)
@@ -155,22 +141,17 @@ class _UnitFinder:
 
     def _is_single_change(self, sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
         """Return whether the text describes one change, of which its lists give only steps or details."""
-        if self._are_small_edits(
-            sections or self._layout.list_blocks_at(unit.first for unit in listed)
-        ):
+        if self._are_small_edits(sections or self._layout.list_blocks_at(unit.first for unit in listed)):
             return True
         if sections:
             return len(listed) <= MAX_UNGROUPED_TASKS and all(
-                section.kind is SectionKind.NUMBER and has_numbered_boxes(section)
-                for section in sections
+                section.kind is SectionKind.NUMBER and has_numbered_boxes(section) for section in sections
             )
         layout = self._layout
         listed_size = sum(layout.count_filled_lines(unit.lines) for unit in listed)
         other_size = layout.count_filled_lines(layout.body) - listed_size
         is_tracked = any(
-            task.place.has_box
-            or not task.is_open_task
-            or has_status_owner_or_dependency_column(task.place.header)
+            task.place.has_box or not task.is_open_task or has_status_owner_or_dependency_column(task.place.header)
             for task in self._tasks
             if not (task.heading and is_only_check(task.heading.words))
         )
@@ -201,16 +182,12 @@ class _UnitFinder:
     def _do_phases_only_group(self, sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
         """Return whether the phases hold a few checkboxes like "3. Loans", each with steps of its own."""
         heads = self._layout.list_blocks_at(unit.first for unit in listed)
-        are_phases = all(
-            section.kind is SectionKind.PHASE and section.has_boxes for section in sections
-        )
+        are_phases = all(section.kind is SectionKind.PHASE and section.has_boxes for section in sections)
         return (
             are_phases
             and 1 < len(heads) <= MAX_UNGROUPED_TASKS
             and all(
-                head.place.has_box
-                and read_task_number(head.words).isdecimal()
-                and len(head.below) > 1
+                head.place.has_box and read_task_number(head.words).isdecimal() and len(head.below) > 1
                 for head in heads
             )
         )
@@ -277,9 +254,7 @@ class _UnitFinder:
             is_group = section.kind in (SectionKind.PHASE, SectionKind.NUMBER, None)
             unit = self._make_unit(UnitKind.GROUP if is_group else UnitKind.TASK, section)
             unit.lines = {*self._layout.list_lines_of_section(section)}
-            same = next(
-                (other for other in units if is_same_phase(section, block_at[other.first])), None
-            )
+            same = next((other for other in units if is_same_phase(section, block_at[other.first])), None)
             if same is None:
                 units.append(unit)
             else:

@@ -100,9 +100,7 @@ class PlanLayout:
         """The text without its code, to which all offsets refer. Each line keeps its number."""
         self._line_ends = [*accumulate(len(line) + 1 for line in self.source.split("\n"))]
         self.entries = read_outline_entries(document, build_grammar_settings(), _MAX_WORDS_CHARS)
-        self.places = build_line_hierarchy(
-            list_lines_except_front_matter_and_html(document), self.source
-        )
+        self.places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), self.source)
         self.details = TaskDetailsReader(self.entries, self.places, self.source)
         self.blocks = [*self._build_blocks()]
         self.block_at = {block.first: block for block in self.blocks}
@@ -121,9 +119,7 @@ class PlanLayout:
         """List the lines of ``section``. One that is nested in a list of phases ends at the next phase."""
         if self.lines[section.first - 1].startswith(" "):
             for block in section.below:
-                if block.kind is SectionKind.PHASE and not self.lines[block.first - 1].startswith(
-                    " "
-                ):
+                if block.kind is SectionKind.PHASE and not self.lines[block.first - 1].startswith(" "):
                     return range(section.first, block.first)
         return section.lines
 
@@ -167,9 +163,7 @@ class PlanLayout:
             words = (
                 self.details.read_title(entry).words
                 if entry
-                else to_plain_line(
-                    render_line_as_plain_text(place.line, self.source), _MAX_WORDS_CHARS
-                )
+                else to_plain_line(render_line_as_plain_text(place.line, self.source), _MAX_WORDS_CHARS)
             )
             last = first if place.cells else len(self.lines)
             block = Block(place, words, first, last, entry, above=[*open_blocks])

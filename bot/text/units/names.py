@@ -34,12 +34,8 @@ _NAME = compile_lazily(
     re.IGNORECASE,
 )
 _LEADING_MARKS = compile_lazily(r"(?:\[[xX]\]|\W)*")
-_BARE_NUMBER = compile_lazily(
-    rf"(?P<nth>(?:[A-Z]{{1,2}}-?)?(?:{_NUMBER})|[A-Z](?=[.)]))(?:[.):、：．] ?| )"
-)
-_FURTHER_NUMBER = compile_lazily(
-    r"(?:(?P<range>[-–]| to | à )|,? and |,? et |, ?| ?[&+/、] ?)(?P<nth>[0-9]{1,2})\b"
-)
+_BARE_NUMBER = compile_lazily(rf"(?P<nth>(?:[A-Z]{{1,2}}-?)?(?:{_NUMBER})|[A-Z](?=[.)]))(?:[.):、：．] ?| )")
+_FURTHER_NUMBER = compile_lazily(r"(?:(?P<range>[-–]| to | à )|,? and |,? et |, ?| ?[&+/、] ?)(?P<nth>[0-9]{1,2})\b")
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,9 +32,7 @@ _OTHER_RELATION = compile_lazily(
     re.IGNORECASE,
 )
 """Matches the rest of a clause whose names are not waited for."""
-_NARRATION = compile_lazily(
-    r"\W*(?:after|apres) [^:]*[0-9],? (?:the|an?|we|it|l[ea]s?|on) ", re.IGNORECASE
-)
+_NARRATION = compile_lazily(r"\W*(?:after|apres) [^:]*[0-9],? (?:the|an?|we|it|l[ea]s?|on) ", re.IGNORECASE)
 """Matches a sentence such as "After task 1 the cache is warm", which frees a unit from no other."""
 _EVERYTHING = compile_lazily(r"\b(?:all|every|tou(?:te)?s)\b", re.IGNORECASE)
 
@@ -44,13 +42,9 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
     stated = _StatedOrderReader(units, layout).read_needs()
     lines_of_units = {number for unit in units for number in unit.lines}
     is_any_order = any(
-        _ALL_PARALLEL.match(strip_accents(block.words))
-        for block in layout.blocks
-        if block.first not in lines_of_units
+        _ALL_PARALLEL.match(strip_accents(block.words)) for block in layout.blocks if block.first not in lines_of_units
     )
-    files = {
-        unit: find_named_files(layout.join_lines(unit.lines - unit.attached)) for unit in units
-    }
+    files = {unit: find_named_files(layout.join_lines(unit.lines - unit.attached)) for unit in units}
     earlier: list[Unit] = []
     beside: list[Unit] = []
     for unit in units:
@@ -65,9 +59,7 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
             unit.always_after += earlier
         # What stories say of each other does not free them from the groundwork.
         if _is_story(block):
-            unit.after += (
-                other for other in earlier if not _is_story(layout.block_at[other.first])
-            )
+            unit.after += (other for other in earlier if not _is_story(layout.block_at[other.first]))
         if block.name or not is_postponed(block.place):
             beside.append(unit)
 
@@ -101,9 +93,7 @@ class _StatedOrderReader:
         self._units_by_name = defaultdict[SectionName, list[Unit]](list)
         for unit in units:
             head = layout.block_at[unit.first]
-            attached = (
-                block for block in layout.list_blocks_at(unit.attached) if block.place.is_heading
-            )
+            attached = (block for block in layout.list_blocks_at(unit.attached) if block.place.is_heading)
             for block in {head, *head.above, *attached} - {layout.title}:
                 for name in set(_list_own_names(block)):
                     self._units_by_name[name].append(unit)

@@ -15,9 +15,7 @@ from bot.text.units.wording import asks_for_change
 
 MAX_UNGROUPED_TASKS = 15
 """The number of tasks beyond which the sections that contain them are the units."""
-_WORK_TITLE_IN_OTHER_SCRIPTS = compile_lazily(
-    r"步[骤驟]|任[务務]|[计計][划劃画畫]|手順|タスク|ステップ"
-)
+_WORK_TITLE_IN_OTHER_SCRIPTS = compile_lazily(r"步[骤驟]|任[务務]|[计計][划劃画畫]|手順|タスク|ステップ")
 _ASIDE_TITLE = compile_lazily(
     r"\b(?:roll ?(?:out|back)|(?:work)?flows?|lifecycle|examples?|exemples?|usage|how it works)\b|流程|フロー",
     re.IGNORECASE,
@@ -42,11 +40,7 @@ def find_work_sections(layout: PlanLayout) -> list[Block]:
     tasks = [task for section in outermost for task in _divide_into_tasks(section, named)]
     # A list of the phases only announces the sections that have their tasks.
     divided = [section for section in outermost if section not in tasks]
-    tasks = [
-        task
-        for task in tasks
-        if task.has_boxes or not any(is_same_phase(task, other) for other in divided)
-    ]
+    tasks = [task for task in tasks if task.has_boxes or not any(is_same_phase(task, other) for other in divided)]
     if len(tasks) > 1 or any(task.has_boxes for task in tasks):
         return tasks if len(tasks) <= MAX_UNGROUPED_TASKS or len(outermost) == 1 else outermost
     numbered = [section for section in layout.sections if _is_numbered_work(section, layout)]
@@ -61,15 +55,9 @@ def find_work_sections(layout: PlanLayout) -> list[Block]:
 
 def is_same_phase(section: Block, other: Block) -> bool:
     """Return whether two sections in different places have one number, and titles that do not disagree."""
-    if (
-        section.kind is not SectionKind.PHASE
-        or section.name != other.name
-        or section.heading is other.heading
-    ):
+    if section.kind is not SectionKind.PHASE or section.name != other.name or section.heading is other.heading:
         return False
-    titles = (
-        strip_section_name(phase.words).partition("(")[0].lower() for phase in (section, other)
-    )
+    titles = (strip_section_name(phase.words).partition("(")[0].lower() for phase in (section, other))
     shorter, longer = sorted(({*re.findall(r"\w+", title)} for title in titles), key=len)
     return 2 * len(shorter & longer) >= len(shorter)
 
@@ -152,9 +140,7 @@ def _choose_series(sections: Sequence[Block]) -> list[Block]:
 
 def _divide_into_tasks(section: Block, named: Sequence[Block]) -> list[Block]:
     """Return the tasks or stories of a phase, or the section itself if it has none or has other work too."""
-    tasks = keep_outermost(
-        [inner for inner in named if inner.kind in _SMALL_KINDS and section in inner.above]
-    )
+    tasks = keep_outermost([inner for inner in named if inner.kind in _SMALL_KINDS and section in inner.above])
     if section.kind in _SMALL_KINDS or not tasks:
         return [section]
     boxes = (block for block in section.below if block.is_task and block.place.has_box)

@@ -66,9 +66,7 @@ def join_checks_with_work(units: Sequence[Unit], layout: PlanLayout) -> list[Uni
     return [unit for unit in units if unit not in dependent]
 
 
-def _classify_unit(
-    unit: Unit, layout: PlanLayout, later_work_count: int, *, is_first: bool
-) -> _Role:
+def _classify_unit(unit: Unit, layout: PlanLayout, later_work_count: int, *, is_first: bool) -> _Role:
     """Tell the role of ``unit`` from its words and its place. In doubt it is no work of its own."""
     title = layout.details.read_title(unit.head).words if unit.head else ""
     blocks = layout.list_blocks_at(unit.lines - unit.attached - {unit.first})
@@ -78,9 +76,7 @@ def _classify_unit(
     is_numbered = read_section_name(title) or read_section_name(layout.lines[unit.first - 1])
     is_ordered = unit.kind is not UnitKind.LINE or bool(is_numbered)
     head = layout.block_at.get(unit.first)
-    outer_titles = (
-        [outer.words for outer in head.above if outer is not layout.title] if head else []
-    )
+    outer_titles = [outer.words for outer in head.above if outer is not layout.title] if head else []
     is_step = is_ordered and not (head and head.place.is_heading)
     is_study = is_ordered and is_first and is_opening_study(title, details)
     is_large = layout.count_filled_lines(unit.lines) > MAX_LINES_OF_ATTACHED_CHANGE
@@ -93,11 +89,7 @@ def _classify_unit(
         return _Role.PREPARATION
     if is_check and not (is_large and changes_files(tasks)):
         return _Role.CHECK
-    if (
-        is_ordered
-        and not later_work_count
-        and any(map(is_about_handing_in, (title, *outer_titles)))
-    ):
+    if is_ordered and not later_work_count and any(map(is_about_handing_in, (title, *outer_titles))):
         return _Role.CHECK
     if is_step and is_only_thought(title, details):
         return _Role.PREPARATION
@@ -137,17 +129,10 @@ def attach_small_changes(units: Sequence[Unit], layout: PlanLayout) -> None:
 
 
 def _is_small_change(section: Block, layout: PlanLayout) -> bool:
-    if (
-        not section.below
-        or section.has_boxes
-        or _is_context(section)
-        or is_chapter_title(section.words)
-    ):
+    if not section.below or section.has_boxes or _is_context(section) or is_chapter_title(section.words):
         return False
     opening = section.below[0]
-    is_apart = (
-        is_postponed(opening.place) or is_manual_task(opening.place) or is_finished(section.place)
-    )
+    is_apart = is_postponed(opening.place) or is_manual_task(opening.place) or is_finished(section.place)
     is_small = layout.count_filled_lines(section.lines) <= MAX_LINES_OF_ATTACHED_CHANGE
     return is_small and asks_for_change(opening.words) and not is_apart
 
@@ -155,9 +140,7 @@ def _is_small_change(section: Block, layout: PlanLayout) -> bool:
 def assign_introductions(units: Sequence[Unit], layout: PlanLayout) -> None:
     """Give the heading and opening text of a section that has only some of ``units`` to those."""
     taken = {number for unit in units for number in unit.lines | unit.summaries}
-    ends = taken | {
-        block.first for block in layout.blocks if block.place.is_heading or block.is_task
-    }
+    ends = taken | {block.first for block in layout.blocks if block.place.is_heading or block.is_task}
     for section in layout.sections:
         inner = [unit for unit in units if unit.first in section.lines]
         if section.first in taken or len(inner) in (0, len(units)):
@@ -198,6 +181,4 @@ def find_context(units: Sequence[Unit], layout: PlanLayout) -> set[int]:
 
 def _is_context(section: Block) -> bool:
     is_criteria = classify_heading(section.words) is HeadingTopic.CRITERIA
-    return (
-        is_criteria or is_rules_title(section.words) or bool(_CONTEXT_TITLE.search(section.words))
-    )
+    return is_criteria or is_rules_title(section.words) or bool(_CONTEXT_TITLE.search(section.words))

@@ -73,16 +73,12 @@ _HANDING_IN = compile_lazily(
     re.IGNORECASE,
 )
 _COMMIT = compile_lazily(r"(?:commit(?:t?er)?(?: (?:the )?changes)?|提交)\W*", re.IGNORECASE)
-_NAMED_FILE = compile_lazily(
-    r"(?<![\w./@:-])(?:(?:[\w.@-]++/)+|(?<=`))[\w-][\w.-]*\.[a-z]{1,6}(?![\w(/])"
-)
+_NAMED_FILE = compile_lazily(r"(?<![\w./@:-])(?:(?:[\w.@-]++/)+|(?<=`))[\w-][\w.-]*\.[a-z]{1,6}(?![\w(/])")
 _PLACEHOLDER = compile_lazily(
-    r"[\W\d]*(?:tb[dac]\b|todo\W*$|to be (?:determined|defined|planned)|à d[ée]finir|待定)",
-    re.IGNORECASE,
+    r"[\W\d]*(?:tb[dac]\b|todo\W*$|to be (?:determined|defined|planned)|à d[ée]finir|待定)", re.IGNORECASE
 )
 _PAPERWORK = compile_lazily(
-    r"\b(?:draft\w*|agree\w*|reviewed|approved|signed|discuss\w*|brouillon|relu|approuvé|validé)\b",
-    re.IGNORECASE,
+    r"\b(?:draft\w*|agree\w*|reviewed|approved|signed|discuss\w*|brouillon|relu|approuvé|validé)\b", re.IGNORECASE
 )
 _CHECK_WORD = compile_lazily(
     r"\b(?:v[ée]rif\w+|validation|checks?|checklist|checkpoint|smoke|qa|test(?:s|ing)?|review|commit|run)\b"
@@ -112,8 +108,7 @@ _FAILS_FIRST = compile_lazily(
     re.IGNORECASE,
 )
 _IMPLEMENTATION = compile_lazily(
-    r"(?<!before )(?<!test the )(?<!verify the )\bimpl[ée]ment|^(?:fix|corriger)|实现|実装",
-    re.IGNORECASE,
+    r"(?<!before )(?<!test the )(?<!verify the )\bimpl[ée]ment|^(?:fix|corriger)|实现|実装", re.IGNORECASE
 )
 _CREATED_FILE = compile_lazily(
     r"(?:(?:files?|fichiers?) ?: )?(?:create|cr[ée]er|cr[ée]ation(?: d[eu])?|new file|创建|新建|建立)"
@@ -143,8 +138,7 @@ def do_tasks_only_look(title: str, tasks: Sequence[str]) -> bool:
     if len(tasks) < 2 or any(map(asks_for_change, (title, *tasks))):
         return False
     return all(
-        (_LOOKING_TASK.match(task) or _OPENING_STUDY.match(task) or is_only_check(task))
-        and not _BEHAVIOUR.search(task)
+        (_LOOKING_TASK.match(task) or _OPENING_STUDY.match(task) or is_only_check(task)) and not _BEHAVIOUR.search(task)
         for task in map(strip_section_name, tasks)
     )
 

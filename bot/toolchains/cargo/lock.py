@@ -23,17 +23,14 @@ def read_graph(lock: Table) -> LockGraph:
         candidates = (
             _identify(entry)
             for entry in entries_by_name.get(name, ())
-            if version in ("", entry.get("version"))
-            and get_text(entry, "source").startswith(source.strip("()"))
+            if version in ("", entry.get("version")) and get_text(entry, "source").startswith(source.strip("()"))
         )
         return Dependency(name, next(candidates, LockedPackage(name, version, "missing")))
 
     graph = LockGraph(registries={_DEFAULT_REGISTRY})
     for entry in entries:
         package = _identify(entry)
-        content = json.dumps(
-            omit_keys(entry, ("dependencies", "source")), sort_keys=True, default=str
-        )
+        content = json.dumps(omit_keys(entry, ("dependencies", "source")), sort_keys=True, default=str)
         graph.add(package, content, map(resolve, map(str, as_list(entry.get("dependencies")))))
         if is_from_registry(package):
             graph.registries.add(package.source)
@@ -61,26 +58,16 @@ def draft_entry(text: str, crate: str, old: str, new: str) -> str:
 
     cargo would ignore ``--precise`` for a locked version that the manifest no longer allows.
     """
-    locked = [
-        package for package in read_graph(parse_toml(text)).contents if is_from_registry(package)
-    ]
+    locked = [package for package in read_graph(parse_toml(text)).contents if is_from_registry(package)]
     if any((package.name, package.version) == (crate, new) for package in locked):
         return text
     # cargo raises only what the entry depends on, and only if it must. The new version may need any crate.
-    others = [
-        f"{package.name} {package.version} ({package.source})"
-        for package in locked
-        if package.name != crate
-    ]
+    others = [f"{package.name} {package.version} ({package.source})" for package in locked if package.name != crate]
     entry = (
         rf'(name = "{re.escape(crate)}"\s+version = )"{re.escape(old)}"(\s+source = "[^"]*")'
         r'(?:\s+checksum = "\w*")?(?:\s+dependencies = \[[^]]*\])?'
     )
-    text = re.sub(
-        entry,
-        lambda match: f'{match[1]}"{new}"{match[2]}\ndependencies = {json.dumps(others)}',
-        text,
-    )
+    text = re.sub(entry, lambda match: f'{match[1]}"{new}"{match[2]}\ndependencies = {json.dumps(others)}', text)
     return text.replace(f'"{crate} {old}"', f'"{crate} {new}"')
 
 

@@ -45,17 +45,13 @@ class Declaration:
 
 def list_declarations(manifest: Table) -> list[Declaration]:
     """Return the dependencies of all sections and platforms. Patches come first, since they override the others."""
-    places: list[tuple[str, ...]] = [
-        ("patch", source) for source in as_table(manifest.get("patch"))
-    ]
+    places: list[tuple[str, ...]] = [("patch", source) for source in as_table(manifest.get("patch"))]
     places.append(("workspace", "dependencies"))
     for section in _SECTIONS:
         places.append((section,))
         places += (("target", platform, section) for platform in as_table(manifest.get("target")))
     return [
-        Declaration(
-            (*place, name), {"version": value} if isinstance(value, str) else as_table(value)
-        )
+        Declaration((*place, name), {"version": value} if isinstance(value, str) else as_table(value))
         for place in places
         for name, value in _find_table(manifest, place).items()
     ]
@@ -120,9 +116,7 @@ def _iter_edits(text: str, old: Table, new: Table) -> Iterator[str]:
         if "rev" not in new:
             yield f"{text[: match.start('value')]}{new['version']}{text[match.end('value') :]}"
             continue
-        reference = (
-            f"{match['prefix']}rev{match['sign']}{match['quote']}{new['rev']}{match['quote']}"
-        )
+        reference = f"{match['prefix']}rev{match['sign']}{match['quote']}{new['rev']}{match['quote']}"
         yield f"{text[: match.start()]}{reference}{text[match.end() :]}"
         yield f"{text[: match.end()]}, {reference}{text[match.end() :]}"
         rest_of_line, _, rest = text[match.end() :].partition(line_end)
@@ -133,18 +127,11 @@ def moves_only_in_manifest(before: str, after: str, crates: Collection[str]) -> 
     """Return whether two texts of a manifest are well-formed, and differ only in moved declarations of ``crates``."""
     expected = parse_toml(before)
     new = parse_toml(after)
-    new_settings = {
-        declaration.keys: declaration.settings for declaration in list_declarations(new)
-    }
+    new_settings = {declaration.keys: declaration.settings for declaration in list_declarations(new)}
     for declaration in list_declarations(expected):
         settings = new_settings.get(declaration.keys, {})
-        targets = [
-            get_text(settings, "rev"),
-            *re.findall(r"\d[\w.-]*", get_text(settings, "version")),
-        ]
-        is_moved = any(
-            _move_settings(declaration, target) == settings for target in filter(None, targets)
-        )
+        targets = [get_text(settings, "rev"), *re.findall(r"\d[\w.-]*", get_text(settings, "version"))]
+        is_moved = any(_move_settings(declaration, target) == settings for target in filter(None, targets))
         if declaration.crate in crates and is_moved:
             expected = _replace_settings(expected, declaration, settings)
     return bool(new) and new == expected

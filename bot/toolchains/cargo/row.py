@@ -5,19 +5,8 @@ import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 
-from bot.toolchains.cargo.lock import (
-    draft_entry,
-    is_from_registry,
-    is_from_repository,
-    moves_only_in_lock,
-    read_graph,
-)
-from bot.toolchains.cargo.manifest import (
-    Declaration,
-    list_declarations,
-    move_declaration,
-    moves_only_in_manifest,
-)
+from bot.toolchains.cargo.lock import draft_entry, is_from_registry, is_from_repository, moves_only_in_lock, read_graph
+from bot.toolchains.cargo.manifest import Declaration, list_declarations, move_declaration, moves_only_in_manifest
 from bot.toolchains.cargo.suite import RUST_SUITE
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
@@ -52,9 +41,7 @@ class Cargo(Toolchain):
     def is_used(self, files: ProjectFiles) -> bool:
         return _MANIFEST in files.texts
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         if not has_program("cargo"):
             return None
         setup = (("cargo", "fetch", "--locked"),) if _LOCK_FILE in files.texts else ()
@@ -70,11 +57,7 @@ class Cargo(Toolchain):
             pin = _find_locked_pin(files, library.repository, crate)
         else:
             pin = _find_declared_pin(files, library.repository, crate)
-        is_usable = (
-            pin
-            and _NAME_PATTERN.fullmatch(pin.package)
-            and re.fullmatch(r"[\w.+-]*", pin.current, re.ASCII)
-        )
+        is_usable = pin and _NAME_PATTERN.fullmatch(pin.package) and re.fullmatch(r"[\w.+-]*", pin.current, re.ASCII)
         return pin if is_usable else None
 
     def plan_link(self, request: LinkRequest) -> Link:
@@ -88,10 +71,7 @@ class Cargo(Toolchain):
         edits: dict[str, str] = {}
         for path, declaration in _list_declared(files):
             text = edits.get(path, files.texts[path])
-            if (
-                declaration.crate in crates
-                and (moved := move_declaration(text, declaration, target)) != text
-            ):
+            if declaration.crate in crates and (moved := move_declaration(text, declaration, target)) != text:
                 edits[path] = moved
         if _LOCK_FILE not in files.texts:
             return PinMove(edits)
@@ -104,9 +84,7 @@ class Cargo(Toolchain):
         edits[_LOCK_FILE] = draft_entry(files.texts[_LOCK_FILE], pin.package, pin.current, target)
         return PinMove(edits, ((*precise, f"{pin.package}@{target}"),))
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         crates = _add_crates_of_same_repository(before, packages)
         return accepts_each_change(before, after, partial(_moves_only_in_file, crates))
 
@@ -157,12 +135,7 @@ def _find_declared_pin(files: ProjectFiles, repository: str, crate: str) -> Pin 
     for _, declaration in _list_declared(files):
         if declaration.address and declaration.address.repository == repository.lower():
             revision = get_text(declaration.settings, "rev")
-            return Pin(
-                Cargo.name,
-                declaration.crate,
-                PinKind.COMMIT,
-                revision if is_commit_id(revision) else "",
-            )
+            return Pin(Cargo.name, declaration.crate, PinKind.COMMIT, revision if is_commit_id(revision) else "")
         if declaration.crate == crate and not declaration.settings.get("workspace"):
             return Pin(Cargo.name, crate, PinKind.RELEASE) if declaration.is_from_registry else None
     return None
@@ -171,9 +144,7 @@ def _find_declared_pin(files: ProjectFiles, repository: str, crate: str) -> Pin 
 def _add_crates_of_same_repository(files: ProjectFiles, crates: Collection[str]) -> set[str]:
     """Return ``crates``, and all others that come from the git repository of one of them."""
     locked = read_graph(parse_toml(files.texts.get(_LOCK_FILE, ""))).contents
-    sources = [
-        (package.name, package.source) for package in locked if package.source.startswith("git ")
-    ]
+    sources = [(package.name, package.source) for package in locked if package.source.startswith("git ")]
     sources += (
         (declaration.crate, f"git {declaration.address}")
         for text in files.texts.values()

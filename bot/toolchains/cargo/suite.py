@@ -32,9 +32,7 @@ def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str 
 
 def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:
     is_source = role is FileRole.CODE and path.endswith(".rs")
-    if is_source and _INLINE_TEST.search(
-        change.before.read_text(path) + change.after.read_text(path)
-    ):
+    if is_source and _INLINE_TEST.search(change.before.read_text(path) + change.after.read_text(path)):
         return FileRole.UNTOLD
     return role
 
@@ -43,10 +41,6 @@ RUST_SUITE = SuiteConventions(
     source_suffixes=(".rs",),
     configuration_patterns=("nextest.toml", ".cargo/config.toml", ".cargo/config"),
     mixed_files={"Cargo.toml": _restore_manifest},
-    readers={
-        "cargo": OutputReader(
-            _list_summaries, r"^test (.+) \.\.\. FAILED$", needs_whole_output=True
-        )
-    },
+    readers={"cargo": OutputReader(_list_summaries, r"^test (.+) \.\.\. FAILED$", needs_whole_output=True)},
     refine_role=_refine_role,
 )

@@ -7,9 +7,7 @@ from collections.abc import Collection
 
 from bot.toolchains.suites.change import Change
 
-_COPY_STEP = re.compile(
-    r"(?:&& *|\n[ \t]*@?)(?:cp|cpy|x?copy|copyfiles|mkdir) [\w ./\\*$()-]{1,300}"
-)
+_COPY_STEP = re.compile(r"(?:&& *|\n[ \t]*@?)(?:cp|cpy|x?copy|copyfiles|mkdir) [\w ./\\*$()-]{1,300}")
 _TEST_WORD = re.compile(r"test|spec|check", re.IGNORECASE)
 _WORD = re.compile(r"[\w./-]+|\S|\n")
 

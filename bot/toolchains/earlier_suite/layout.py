@@ -16,9 +16,7 @@ def _compile_patterns(patterns: Iterable[str]) -> re.Pattern[str]:
 
 SOURCE_SUFFIXES = tuple(suffix for suite in SUITES for suffix in suite.source_suffixes)
 _TEST_FILE = _compile_patterns(pattern for suite in SUITES for pattern in suite.test_patterns)
-_CONFIGURATION = _compile_patterns(
-    pattern for suite in SUITES for pattern in suite.configuration_patterns
-)
+_CONFIGURATION = _compile_patterns(pattern for suite in SUITES for pattern in suite.configuration_patterns)
 _CERTAIN_FOLDER = re.compile(
     r"__(?:tests|snapshots|fixtures)__|test[-_]?(?:data|fixtures|utils?|helpers?)|(?:.+[-_.](?:unit)?)?tests"
 )
@@ -32,10 +30,7 @@ class Layout:
     def __init__(self, paths: Collection[str]) -> None:
         self._paths = paths
         self._folders_with_tests = {
-            folder
-            for path in paths
-            if _TEST_FILE.fullmatch(path)
-            for folder in PurePosixPath(path).parents
+            folder for path in paths if _TEST_FILE.fullmatch(path) for folder in PurePosixPath(path).parents
         }
 
     def find_role(self, path: str) -> FileRole:
@@ -70,6 +65,4 @@ class Layout:
         """Return whether ``folder`` is in the root of the repository or of a package, or is ``src/test``."""
         parent = posixpath.dirname(folder)
         manifests = (f"{parent}/package.json", f"{parent}/pyproject.toml")
-        return (
-            not parent or folder.match("src/test") or any(path in self._paths for path in manifests)
-        )
+        return not parent or folder.match("src/test") or any(path in self._paths for path in manifests)

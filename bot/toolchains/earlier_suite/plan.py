@@ -69,8 +69,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
                 edits[path] = content
     adds_test = _adds_test(change, roles)
     changes_code = any(
-        role in (FileRole.CODE, FileRole.UNTOLD) and path.endswith(SOURCE_SUFFIXES)
-        for path, role in roles.items()
+        role in (FileRole.CODE, FileRole.UNTOLD) and path.endswith(SOURCE_SUFFIXES) for path, role in roles.items()
     )
     if not finder.knows_tests():
         roles |= {
@@ -84,9 +83,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
     return EarlierSuite(
         roles=roles,
         changed_files=tuple(
-            path
-            for path in suite_files
-            if path in change.before.paths or roles[path] is not FileRole.TEST
+            path for path in suite_files if path in change.before.paths or roles[path] is not FileRole.TEST
         ),
         restored=tuple(path for path in whole_files if path in change.before.paths),
         removed=tuple(path for path in whole_files if path not in change.before.paths),
@@ -96,9 +93,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
         only_extends_build=bool(settings)
         and all(is_build_extended(path, change, edits.get(path)) for path in settings),
         may_lower_coverage=any(_mentions_coverage(path, change) for path in settings),
-        changes_started_file=any(
-            isinstance(step, StartedFile) and step.path in suite_files for step in steps
-        ),
+        changes_started_file=any(isinstance(step, StartedFile) and step.path in suite_files for step in steps),
     )
 
 
@@ -125,9 +120,7 @@ class _RoleFinder:
         """Return whether any file of the project is known to be a test, or a script that stands for one."""
         for path in (*self._change.before.paths, *self._change.changed):
             role = self._find_role_without_content(path)
-            if role is FileRole.TEST or (
-                role is FileRole.COMMAND and path.endswith(SOURCE_SUFFIXES)
-            ):
+            if role is FileRole.TEST or (role is FileRole.COMMAND and path.endswith(SOURCE_SUFFIXES)):
                 return True
         return False
 
@@ -140,14 +133,10 @@ class _RoleFinder:
         return role if role is FileRole.TEST and path in self._change.before.paths else used_as
 
 
-def _restore_settings(
-    path: str, change: Change, steps: Sequence[Step]
-) -> tuple[FileRole, bytes | None]:
+def _restore_settings(path: str, change: Change, steps: Sequence[Step]) -> tuple[FileRole, bytes | None]:
     """Return the role of a mixed file's change, and its content for the earlier tests unless a commit has that."""
     restore = _MIXED_FILES[posixpath.basename(path)]
-    scripts = [
-        step.pattern for step in steps if isinstance(step, ManifestScript) and step.manifest == path
-    ]
+    scripts = [step.pattern for step in steps if isinstance(step, ManifestScript) and step.manifest == path]
     try:
         text = restore(change.before.read_text(path), change.after.read_text(path), scripts)
         if text is None:
@@ -155,9 +144,7 @@ def _restore_settings(
         content = text.encode("utf-8", "surrogateescape")
     except (ValueError, RecursionError):
         return FileRole.UNTOLD, None
-    is_whole_file = path not in change.after.paths or (
-        not text.strip() and path not in change.before.paths
-    )
+    is_whole_file = path not in change.after.paths or (not text.strip() and path not in change.before.paths)
     return FileRole.CONFIGURATION, None if is_whole_file else content
 
 

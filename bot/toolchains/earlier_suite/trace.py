@@ -5,14 +5,7 @@ import re
 from collections import deque
 from collections.abc import Iterator, Sequence
 
-from bot.toolchains.suites.calls import (
-    Call,
-    StartedFile,
-    Step,
-    UsedFiles,
-    name_program,
-    split_calls,
-)
+from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.suites.conventions import CallFollower
 from bot.toolchains.suites.task_files import expand_variables, follow_just, follow_make
@@ -55,11 +48,7 @@ def trace_commands(commands: Sequence[Sequence[str]], files: CommitFiles) -> lis
         if isinstance(step, Call) and step.words:
             pending.extend(_follow_call(step, files))
         elif isinstance(step, StartedFile):
-            path = (
-                step.path
-                if step.path in files.paths
-                else spellings.get(step.path.lower(), step.path)
-            )
+            path = step.path if step.path in files.paths else spellings.get(step.path.lower(), step.path)
             pending.extend(_follow_script(path, step.folder, files))
     return list(steps)
 
@@ -96,9 +85,7 @@ def _follow_shell(call: Call, _files: CommitFiles) -> Iterator[Step]:
         if re.fullmatch(r"-[elux]*c|/[ck]|-command", word.lower()):
             yield from split_calls(" ".join(call.words[position:]), call.folder)
             return
-    options = [
-        word for word in call.words if re.fullmatch(r"-[eux]*o|-ep|-executionpolicy", word.lower())
-    ]
+    options = [word for word in call.words if re.fullmatch(r"-[eux]*o|-ep|-executionpolicy", word.lower())]
     for script in call.list_operands(options)[:1]:
         yield StartedFile(call.locate(script), call.folder)
 
@@ -125,15 +112,11 @@ def _follow_script(path: str, folder: str, files: CommitFiles) -> Iterator[Step]
 
 def _join_arguments(source: str) -> str:
     """Return the command line in the arguments of a function such as ``subprocess.run``."""
-    return " ".join(
-        _OWN_INTERPRETERS.get(match[0], match[2]) for match in _ARGUMENT.finditer(source)
-    )
+    return " ".join(_OWN_INTERPRETERS.get(match[0], match[2]) for match in _ARGUMENT.finditer(source))
 
 
 _PROGRAMS: dict[str, CallFollower] = {
-    **dict.fromkeys(
-        ("sh", "bash", "dash", "zsh", "source", ".", "cmd", "powershell", "pwsh"), _follow_shell
-    ),
+    **dict.fromkeys(("sh", "bash", "dash", "zsh", "source", ".", "cmd", "powershell", "pwsh"), _follow_shell),
     **dict.fromkeys(("make", "gmake", "mingw32-make", "nmake"), follow_make),
     "just": follow_just,
     **{name: follow for suite in SUITES for name, follow in suite.programs.items()},

@@ -5,9 +5,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
 _WORD_PATTERN = re.compile(r'//.*|"(?:[^"\\]|\\.)*"|`[^`]*`|[()]|(?:[^\s()/]|/(?!/))+')
-_VERSION_PATTERN = re.compile(
-    r"v(\d{1,16})\.(\d{1,16})\.(\d{1,16})(-[\w.-]+)?(?:\+incompatible)?", re.ASCII
-)
+_VERSION_PATTERN = re.compile(r"v(\d{1,16})\.(\d{1,16})\.(\d{1,16})(-[\w.-]+)?(?:\+incompatible)?", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,9 +45,7 @@ def parse_module_file(text: str) -> ModuleFile:
     file = ModuleFile()
     for words, comment in _iter_directives(text):
         match words:
-            case ["require", module, version] if (
-                module not in file.versions and _VERSION_PATTERN.fullmatch(version)
-            ):
+            case ["require", module, version] if module not in file.versions and _VERSION_PATTERN.fullmatch(version):
                 file.versions[module] = version
                 if re.match(r"//\s*indirect\b", comment):
                     file.indirect.add(module)
@@ -91,20 +87,14 @@ def moves_only_in_module(before: str, after: str, packages: Collection[str]) -> 
     old = parse_module_file(before)
     new = parse_module_file(after)
     changed = {
-        module
-        for module in (*old.versions, *new.versions)
-        if old.versions.get(module) != new.versions.get(module)
+        module for module in (*old.versions, *new.versions) if old.versions.get(module) != new.versions.get(module)
     }
     has_moved = bool(changed & set(packages)) or old.replacements != new.replacements
     return (
         bool(old.get_value("module"))
         and _list_sources(old, packages) == _list_sources(new, packages)
-        and all(
-            module in old.versions and module in new.versions for module in changed & set(packages)
-        )
-        and all(
-            has_moved and _may_be_needed(module, old, new) for module in changed - set(packages)
-        )
+        and all(module in old.versions and module in new.versions for module in changed & set(packages))
+        and all(has_moved and _may_be_needed(module, old, new) for module in changed - set(packages))
         and (old.others == new.others or (has_moved and _raises_only_go(old, new)))
     )
 
@@ -136,11 +126,7 @@ def _rank_version(version: str) -> tuple[int, int, int, bool, str]:
 def _raises_only_go(old: ModuleFile, new: ModuleFile) -> bool:
     """Return whether the other directives differ only in a later version of Go, which a module may demand."""
     old_rest, new_rest = (
-        [
-            words
-            for words in file.others
-            if not re.fullmatch(r"go [\d.]+|toolchain go[\d.]+", " ".join(words))
-        ]
+        [words for words in file.others if not re.fullmatch(r"go [\d.]+|toolchain go[\d.]+", " ".join(words))]
         for file in (old, new)
     )
     is_later = read_go_version(new.get_value("go")) > read_go_version(old.get_value("go"))
@@ -153,6 +139,5 @@ def keeps_checksums(before: str, after: str) -> bool:
     known = {words[:2] for words in old_lines}
     new_lines = {tuple(line.split()) for line in after.splitlines() if line.strip()}
     return bool(new_lines) and all(
-        len(words) == 3 and words[2].startswith("h1:") and words[:2] not in known
-        for words in new_lines - old_lines
+        len(words) == 3 and words[2].startswith("h1:") and words[:2] not in known for words in new_lines - old_lines
     )

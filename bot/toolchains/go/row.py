@@ -50,9 +50,7 @@ class Go(Toolchain):
     def is_used(self, files: ProjectFiles) -> bool:
         return _MANIFEST in files.texts or _WORKSPACE_FILE in files.texts
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         patterns = [f"{folder}/..." for folder in _read_modules(files)]
         if not (has_program("go") and patterns):
             return None
@@ -70,16 +68,11 @@ class Go(Toolchain):
             for module, required in file.versions.items():
                 source = module
                 version = required
-                if replacement := _find_replacement(
-                    (_read_file(files, _WORKSPACE_FILE), file), module, required
-                ):
+                if replacement := _find_replacement((_read_file(files, _WORKSPACE_FILE), file), module, required):
                     source = replacement.target
                     version = replacement.target_version
                 # A fork keeps the name of its original, and is known by its address.
-                is_fork = (
-                    module == library_module
-                    and f"/{library.repository}/".lower() in f"{source}/".lower()
-                )
+                is_fork = module == library_module and f"/{library.repository}/".lower() in f"{source}/".lower()
                 is_library = source == library_module or is_fork
                 is_usable = _MODULE_PATTERN.fullmatch(module) and _MODULE_PATTERN.fullmatch(source)
                 if is_library and is_usable and version and module not in own_modules:
@@ -91,9 +84,7 @@ class Go(Toolchain):
         workspace = _read_file(request.files, _WORKSPACE_FILE)
         # The settings of a module count for nothing in a workspace, so this one repeats them.
         settings = workspace if workspace.others else modules.get(".", workspace)
-        libraries = [
-            _read_file(stand_in.library.files, _MANIFEST) for stand_in in request.stand_ins
-        ]
+        libraries = [_read_file(stand_in.library.files, _MANIFEST) for stand_in in request.stand_ins]
         versions = [file.get_value("go") for file in (workspace, *modules.values(), *libraries)]
         lines = [f"go {max(_FIRST_GO_WITH_WORKSPACES, *versions, key=read_go_version)}"]
         for verb in ("toolchain", "godebug"):
@@ -103,16 +94,10 @@ class Go(Toolchain):
         lines += (f"replace {module} => {_quote(folder)}" for module, folder in linked.items())
         for entry in workspace.replacements:
             if entry.module not in linked:
-                target = (
-                    entry.target if entry.target_version else _quote(request.tree / entry.target)
-                )
-                lines.append(
-                    f"replace {entry.module} {entry.version} => {target} {entry.target_version}"
-                )
+                target = entry.target if entry.target_version else _quote(request.tree / entry.target)
+                lines.append(f"replace {entry.module} {entry.version} => {target} {entry.target_version}")
         path = f"{LINKS_FOLDER}/go/{_WORKSPACE_FILE}"
-        return Link(
-            files={path: "\n".join(lines) + "\n"}, variables={"GOWORK": str(request.tree / path)}
-        )
+        return Link(files={path: "\n".join(lines) + "\n"}, variables={"GOWORK": str(request.tree / path)})
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
         version = target if is_commit_id(target) else f"v{target}"
@@ -126,18 +111,14 @@ class Go(Toolchain):
                 commands.append((*go, "get", f"{pin.package}@{version}"))
             else:
                 replaced = f"{entry.module}@{entry.version}".removesuffix("@")
-                commands.append(
-                    (*go, "mod", "edit", f"-replace={replaced}={entry.target}@{version}")
-                )
+                commands.append((*go, "mod", "edit", f"-replace={replaced}={entry.target}@{version}"))
             # This adds what the library's other packages import, which `go get` leaves out.
             commands.append((*go, "mod", "tidy"))
         if "vendor" in files.names:
             commands.append(("go", "work" if _WORKSPACE_FILE in files.texts else "mod", "vendor"))
         return PinMove(commands=tuple(commands))
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return accepts_each_change(before, after, partial(_moves_only_in_file, packages))
 
     def build_git_variables(self, private_addresses: Sequence[str]) -> Mapping[str, str]:

@@ -65,9 +65,7 @@ def _shorten_output(output: str) -> str:
 
 def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:
     folder, name = posixpath.split(path)
-    if name == "go.mod" and _list_ignored(change.before.read_text(path)) != _list_ignored(
-        change.after.read_text(path)
-    ):
+    if name == "go.mod" and _list_ignored(change.before.read_text(path)) != _list_ignored(change.after.read_text(path)):
         return FileRole.UNTOLD
     if path in change.before.paths:
         return role
@@ -75,8 +73,7 @@ def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[C
         return FileRole.CONFIGURATION
     # `go test ./...` leaves out a folder that has become a module of its own.
     if name == "go.mod" and any(
-        other.startswith(f"{folder}/") and other.endswith("_test.go")
-        for other in change.before.paths
+        other.startswith(f"{folder}/") and other.endswith("_test.go") for other in change.before.paths
     ):
         return FileRole.CONFIGURATION
     return role

@@ -15,10 +15,7 @@ _INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
 
 
 def plan_script_link(
-    toolchain: Toolchain,
-    request: LinkRequest,
-    members: Iterable[Table],
-    list_exceptions: Callable[[Pin], list[str]],
+    toolchain: Toolchain, request: LinkRequest, members: Iterable[Table], list_exceptions: Callable[[Pin], list[str]]
 ) -> Link:
     """Return the link that builds each stand-in, and installs it with the program of ``toolchain``.
 
@@ -44,11 +41,7 @@ def plan_script_link(
     # The project's own scripts may need the stand-ins' code. An install can only leave out all scripts or none.
     manifests = (read_manifest(request.files), *members)
     installs = list(filter(toolchain.is_install_command, request.setup))
-    postpones = (
-        bool(installs)
-        and IGNORE_SCRIPTS not in options
-        and any(map(_has_install_script, manifests))
-    )
+    postpones = bool(installs) and IGNORE_SCRIPTS not in options and any(map(_has_install_script, manifests))
     scripts = "postponed" if postpones else "as-usual"
     return Link(
         files=files,

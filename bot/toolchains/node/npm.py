@@ -66,9 +66,7 @@ class Npm(Toolchain):
             return manager.startswith("npm@")
         return _has_lock(files) or not any(name in files.names for name in _FILES_OF_OTHER_TOOLS)
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         if not (has_program("npm") and has_test_script(read_manifest(files))):
             return None
         install = ("npm", "ci") if _has_lock(files) else ("npm", "install", "--no-package-lock")
@@ -112,9 +110,7 @@ class Npm(Toolchain):
         members = _read_members(files)
         edits = move_in_manifests(files, members, pin.package, target)
         if not _has_lock(files):
-            return PinMove(
-                edits, (("npm", "install", *_MOVE_OPTIONS, "--no-package-lock", "--dry-run"),)
-            )
+            return PinMove(edits, (("npm", "install", *_MOVE_OPTIONS, "--no-package-lock", "--dry-run"),))
         options = (*_MOVE_OPTIONS, "--package-lock-only", *_list_format_options(files))
         if is_commit_id(target):
             # `npm install` would overlook a new commit on a host that it does not know.
@@ -124,9 +120,7 @@ class Npm(Toolchain):
         dependents = [
             member
             for member, manifest in members.items()
-            if any(
-                name == pin.package and is_range(text) for name, text in list_dependencies(manifest)
-            )
+            if any(name == pin.package and is_range(text) for name, text in list_dependencies(manifest))
         ]
         paths = (MANIFEST, *(f"{member}/{MANIFEST}" for member in dependents))
         workspaces = [f"--workspace={member}" for member in dependents]
@@ -135,14 +129,7 @@ class Npm(Toolchain):
         # So git keeps the manifests meanwhile, and the second run gives the lock file their ranges.
         commands = (
             ("git", "add", "--", *paths),
-            (
-                *update_lock,
-                "--save",
-                "--save-exact",
-                "--include-workspace-root",
-                *workspaces,
-                exact,
-            ),
+            (*update_lock, "--save", "--save-exact", "--include-workspace-root", *workspaces, exact),
             ("git", "checkout", "--", *paths),
             update_lock,
             ("npm", "ls", "--package-lock-only", exact),
@@ -157,9 +144,7 @@ class Npm(Toolchain):
     def list_registries(self, files: ProjectFiles) -> set[str]:
         return build_graph(read_entries(_read_lock(files))).registries
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return accepts_each_change(before, after, partial(_moves_only_in_file, packages))
 
 
@@ -197,12 +182,9 @@ def _read_members(files: ProjectFiles) -> dict[str, Table]:
 def _list_locked(files: ProjectFiles) -> list[tuple[str, str, str]]:
     """Return the folder, name and specifier of each locked package, beginning with the least nested."""
     entries = read_entries(_read_lock(files))
-    locations = sorted(
-        filter(get_installed_name, entries), key=lambda path: path.count("node_modules/")
-    )
+    locations = sorted(filter(get_installed_name, entries), key=lambda path: path.count("node_modules/"))
     return [
-        (location, get_installed_name(location), get_specifier(location, entries[location]))
-        for location in locations
+        (location, get_installed_name(location), get_specifier(location, entries[location])) for location in locations
     ]
 
 
@@ -213,10 +195,7 @@ def _list_format_options(files: ProjectFiles) -> list[str]:
         "resolved" in entry and is_range(get_specifier(location, entry))
         for location, entry in read_entries(lock).items()
     )
-    options = [
-        "--package-lock",
-        f"--omit-lockfile-registry-resolved={str(not names_registry).lower()}",
-    ]
+    options = ["--package-lock", f"--omit-lockfile-registry-resolved={str(not names_registry).lower()}"]
     if lock.get("lockfileVersion") == 1:
         options.append("--lockfile-version=1")
     return options

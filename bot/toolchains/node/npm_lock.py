@@ -5,11 +5,7 @@ import re
 from collections.abc import Collection, Mapping
 
 from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, changes_only_needed
-from bot.toolchains.node.package_json import (
-    NAME_PATTERN,
-    list_dependencies,
-    moves_only_specifiers,
-)
+from bot.toolchains.node.package_json import NAME_PATTERN, list_dependencies, moves_only_specifiers
 from bot.toolchains.node.specifiers import VERSION_PATTERN, parse_git_specifier
 from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys
 
@@ -71,9 +67,7 @@ def moves_only_in_lock(before: Table, after: Table, packages: Collection[str]) -
         and all(_is_beside_entries(location, new) for location in new.keys() - old.keys())
         and all(
             moves_only_specifiers(
-                omit_keys(old.get(folder, {}), copied),
-                omit_keys(new.get(folder, {}), copied),
-                packages,
+                omit_keys(old.get(folder, {}), copied), omit_keys(new.get(folder, {}), copied), packages
             )
             for folder in folders
         )
@@ -93,10 +87,7 @@ def _is_beside_entries(location: str, locations: Collection[str]) -> bool:
 
 def _list_downloads(entries: Mapping[str, Table]) -> set[tuple[LockedPackage, str]]:
     """Return each package with its hash."""
-    return {
-        (_identify(location, entry), get_text(entry, "integrity"))
-        for location, entry in entries.items()
-    }
+    return {(_identify(location, entry), get_text(entry, "integrity")) for location, entry in entries.items()}
 
 
 def build_graph(entries: Mapping[str, Table]) -> LockGraph:
@@ -135,9 +126,7 @@ def _identify(location: str, entry: Table) -> LockedPackage:
     if entry.get("link"):
         return LockedPackage(name, "", f"link {entry.get('resolved')}")
     published_name = get_text(entry, "name") or name
-    package = identify_download(
-        published_name, get_text(entry, "version"), get_text(entry, "resolved")
-    )
+    package = identify_download(published_name, get_text(entry, "version"), get_text(entry, "resolved"))
     # An alias installs another package of the registry under this name, so it is another source.
     is_alias = published_name != name and package.source.startswith(DEFAULT_REGISTRY)
     source = f"alias {published_name} {package.source}" if is_alias else package.source

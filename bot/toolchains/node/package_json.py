@@ -63,10 +63,7 @@ def has_test_script(manifest: Table) -> bool:
 
 
 def find_package_pin(
-    toolchain: str,
-    library: Library,
-    declared: Sequence[tuple[str, str]],
-    locked: Sequence[tuple[str, str]],
+    toolchain: str, library: Library, declared: Sequence[tuple[str, str]], locked: Sequence[tuple[str, str]]
 ) -> Pin | None:
     """Return the pin of ``library`` among the names and specifiers of the manifests, or else of the lock file."""
     package = get_text(read_manifest(library.files), "name")
@@ -86,9 +83,7 @@ def find_package_pin(
     return None
 
 
-def move_in_manifests(
-    files: ProjectFiles, members: Iterable[str], package: str, target: str
-) -> dict[str, str]:
+def move_in_manifests(files: ProjectFiles, members: Iterable[str], package: str, target: str) -> dict[str, str]:
     """Return the new text of each manifest in which the specifier of ``package`` moves to ``target``."""
     edits = {}
     for path in (MANIFEST, *(f"{member}/{MANIFEST}" for member in members)):
@@ -125,8 +120,7 @@ def _iter_values(text: str, start: int) -> Iterator[tuple[str, slice]]:
 def moves_only_specifiers(before: Table, after: Table, packages: Collection[str]) -> bool:
     """Return whether two manifests differ only in moved specifiers of ``packages``."""
     return omit_keys(before, SECTIONS) == omit_keys(after, SECTIONS) and all(
-        moves_only_in_section(before.get(section), after.get(section), packages)
-        for section in SECTIONS
+        moves_only_in_section(before.get(section), after.get(section), packages) for section in SECTIONS
     )
 
 

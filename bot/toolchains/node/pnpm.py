@@ -61,9 +61,7 @@ class Pnpm(Toolchain):
         has_npm_lock = "package-lock.json" in files.names
         return _LOCK_FILE in files.texts or (_SETTINGS_FILE in files.texts and not has_npm_lock)
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         if not (has_program("pnpm") and has_test_script(read_manifest(files))):
             return None
         option = "--frozen-lockfile" if _LOCK_FILE in files.texts else "--no-lockfile"
@@ -94,8 +92,7 @@ class Pnpm(Toolchain):
                 f"{dependent.name}@{dependent.version}"
                 for dependent, dependencies in graph.dependencies.items()
                 for dependency in dependencies
-                if dependency.name == pin.package
-                and is_other_series(dependency.package.version, pin.current)
+                if dependency.name == pin.package and is_other_series(dependency.package.version, pin.current)
             ]
 
         members = read_members(request.files, _read_settings(request.files).get("packages"))
@@ -118,11 +115,7 @@ class Pnpm(Toolchain):
         update_lock = ("pnpm", "install", "--no-frozen-lockfile", *_MOVE_OPTIONS)
         if is_commit_id(target):
             return PinMove(edits, (update_lock,))
-        moved = (
-            move_specifier(text, target)
-            for name, text in _list_declared(files)
-            if name == pin.package
-        )
+        moved = (move_specifier(text, target) for name, text in _list_declared(files) if name == pin.package)
         if any(map(is_empty_range, moved)):
             # pnpm 12 ignores an upper bound below the lower one. With the old range, the last command fails.
             edits = {}
@@ -147,9 +140,7 @@ class Pnpm(Toolchain):
     def list_registries(self, files: ProjectFiles) -> set[str]:
         return read_graph(parse_yaml(files.texts.get(_LOCK_FILE, ""))).registries
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         if _SETTINGS_FILE in after.texts:
             # pnpm creates this file if it must note a release of the last day.
             before = replace(before, texts={_SETTINGS_FILE: "{}", **before.texts})

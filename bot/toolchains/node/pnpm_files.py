@@ -43,9 +43,7 @@ def parse_yaml(text: str) -> Table:
 
 def read_catalogs(settings: Table) -> dict[str, Table]:
     """Return the catalogs of ``pnpm-workspace.yaml``, each of which has specifiers by the package's name."""
-    named = {
-        name: as_table(catalog) for name, catalog in as_table(settings.get("catalogs")).items()
-    }
+    named = {name: as_table(catalog) for name, catalog in as_table(settings.get("catalogs")).items()}
     return {"default": as_table(settings.get("catalog"))} | named
 
 
@@ -92,11 +90,7 @@ def _list_other_exemptions(settings: Table, packages: Collection[str]) -> list[o
         return name in packages and all(map(VERSION_PATTERN.fullmatch, versions.split(" || ")))
 
     value = settings.get(_YOUNG_RELEASES_KEY, [])
-    return (
-        [entry for entry in value if not is_of_packages(entry)]
-        if isinstance(value, list)
-        else [value]
-    )
+    return [entry for entry in value if not is_of_packages(entry)] if isinstance(value, list) else [value]
 
 
 def read_graph(lock: Table) -> LockGraph:
@@ -174,21 +168,14 @@ def _read_specifiers(lock: Table) -> dict[str, Table]:
     """Return the specifiers that a lock file repeats, for each catalog and each section of a project."""
     groups = dict(as_table(lock.get("catalogs")))
     for folder, importer in as_table(lock.get("importers")).items():
-        groups |= {
-            f"{folder} {section}": entries for section, entries in as_table(importer).items()
-        }
+        groups |= {f"{folder} {section}": entries for section, entries in as_table(importer).items()}
     return {
-        group: {
-            name: as_table(entry).get("specifier", entry)
-            for name, entry in as_table(entries).items()
-        }
+        group: {name: as_table(entry).get("specifier", entry) for name, entry in as_table(entries).items()}
         for group, entries in groups.items()
     }
 
 
-def _moves_only_in_groups(
-    before: Mapping[str, Table], after: Mapping[str, Table], packages: Collection[str]
-) -> bool:
+def _moves_only_in_groups(before: Mapping[str, Table], after: Mapping[str, Table], packages: Collection[str]) -> bool:
     return before.keys() == after.keys() and all(
         moves_only_in_section(before[group], after[group], packages) for group in before
     )

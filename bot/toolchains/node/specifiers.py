@@ -12,9 +12,7 @@ _LOWER_BOUND_PATTERN = re.compile(
     r"(?P<numbers>\d{1,16}(?:\.\d{1,16}){0,2})(?:\.[xX*])*(?:[-+][\w.+-]+)?",
     re.ASCII,
 )
-_UPPER_BOUND_PATTERN = re.compile(
-    r"(?P<operator><=?| - ) *v?(?P<numbers>\d{1,16}(?:\.\d{1,16}){0,2})", re.ASCII
-)
+_UPPER_BOUND_PATTERN = re.compile(r"(?P<operator><=?| - ) *v?(?P<numbers>\d{1,16}(?:\.\d{1,16}){0,2})", re.ASCII)
 _SHORTHAND_PATTERN = re.compile(r"(?:github:)?(\w[\w.-]*/[\w.-]+)", re.ASCII)
 
 

@@ -11,15 +11,7 @@ import yaml
 
 from bot.toolchains.node.package_json import MANIFEST
 from bot.toolchains.node.suite_output import READERS
-from bot.toolchains.suites.calls import (
-    Call,
-    ManifestScript,
-    StartedFile,
-    Step,
-    UsedFiles,
-    name_program,
-    split_calls,
-)
+from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.suites.settings import Keys, graft_settings
@@ -28,9 +20,7 @@ from bot.toolchains.unchecked import Table, as_list, as_table
 _SUFFIXES = (".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx")
 _TEST_PROGRAMS = ("jest", "vitest", "mocha", "ava", "tap", "tape", "jasmine")
 _SETTING_KEYS = (*_TEST_PROGRAMS, "c8", "nyc", "config", "scriptShell", "nodeOptions")
-_NPMRC_SETTING = re.compile(
-    r"\s*(?:script.shell|node.options|ignore.scripts|if.present|workspaces?|bail|filter)\b"
-)
+_NPMRC_SETTING = re.compile(r"\s*(?:script.shell|node.options|ignore.scripts|if.present|workspaces?|bail|filter)\b")
 _FOLDER_OPTIONS = ("--prefix", "-C", "--dir", "--cwd")
 _MEMBER_OPTIONS = ("-w", "--workspace", "--filter", "-F", "workspace")
 _WORKSPACE_WORDS = {
@@ -62,23 +52,15 @@ _SETTINGS_FILE = re.compile(r"package\.json|(?:jest|vitest|vite)\.config\.\w+|\.
 
 
 def _restore_manifest(earlier: str, new: str, scripts: Collection[str]) -> str | None:
-    return _restore_table(
-        as_table(json.loads(earlier or "{}")), as_table(json.loads(new or "{}")), scripts
-    )
+    return _restore_table(as_table(json.loads(earlier or "{}")), as_table(json.loads(new or "{}")), scripts)
 
 
 def _restore_workspace(earlier: str, new: str, scripts: Collection[str]) -> str | None:
     try:
-        if any(
-            isinstance(event, yaml.AliasEvent)
-            for text in (earlier, new)
-            for event in yaml.parse(text)
-        ):
+        if any(isinstance(event, yaml.AliasEvent) for text in (earlier, new) for event in yaml.parse(text)):
             raise ValueError("Aliases can make a small file huge.")
         # JSON is YAML too.
-        return _restore_table(
-            as_table(yaml.safe_load(earlier)), as_table(yaml.safe_load(new)), scripts
-        )
+        return _restore_table(as_table(yaml.safe_load(earlier)), as_table(yaml.safe_load(new)), scripts)
     except (yaml.YAMLError, TypeError) as error:
         raise ValueError(str(error)) from error
 
@@ -94,9 +76,7 @@ def _restore_table(earlier: Table, new: Table, scripts: Collection[str]) -> str 
     for key in ("workspaces", "packages"):
         members = as_list(earlier.get(key))
         new_members = as_list(new.get(key))
-        kept = [
-            member for member in new_members if member in members or not str(member).startswith("!")
-        ]
+        kept = [member for member in new_members if member in members or not str(member).startswith("!")]
         if members:
             grafted[key] = kept + [member for member in members if member not in kept]
     return None if grafted == new else json.dumps(grafted, indent=2) + "\n"
@@ -161,18 +141,12 @@ def _follow_test_program(call: Call, files: CommitFiles) -> Iterator[Step]:
         folder, name = posixpath.split(path)
         if folder == call.folder and _SETTINGS_FILE.fullmatch(name):
             # In a manifest, `require` names the product's entry point.
-            text = (
-                files.read_text(path).replace('"require"', "")
-                if name == MANIFEST
-                else files.read_text(path)
-            )
+            text = files.read_text(path).replace('"require"', "") if name == MANIFEST else files.read_text(path)
             values = " ".join(_SETUP_SETTING.findall(text)).replace("<rootDir>", ".")
             yield from _use_setup_files(call, re.findall(r"[\w./-]+", values))
     if "vitest" in call.words[0]:
         yield UsedFiles(call.locate("vite.config.*"), FileRole.CONFIGURATION)
-    for operand in call.list_operands(
-        (*_SETUP_OPTIONS, "--collectCoverageFrom", "--findRelatedTests", "related")
-    ):
+    for operand in call.list_operands((*_SETUP_OPTIONS, "--collectCoverageFrom", "--findRelatedTests", "related")):
         if re.search(r"(?<![a-z])(?:test|check|spec)s?(?![a-z])", operand):
             path = call.locate(operand).replace("**/", "*")
             yield UsedFiles(path, FileRole.TEST)
@@ -193,17 +167,11 @@ def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Ca
         return role
     if role is FileRole.TEST and _is_product_module(path, change):
         role = FileRole.CODE
-    if (
-        role is FileRole.CODE
-        and "vitest" in programs
-        and "import.meta.vitest" in change.before.read_text(path)
-    ):
+    if role is FileRole.CODE and "vitest" in programs and "import.meta.vitest" in change.before.read_text(path):
         return FileRole.UNTOLD
     is_added_test = role is FileRole.TEST and path not in change.before.paths
     # In Mocha, one new `it.only` turns off all other tests.
-    if is_added_test and re.search(
-        r"\.only\b|\bprocess\.exit|\.skip\(\)", change.after.read_text(path)
-    ):
+    if is_added_test and re.search(r"\.only\b|\bprocess\.exit|\.skip\(\)", change.after.read_text(path)):
         return FileRole.CONFIGURATION
     return role
 
@@ -213,8 +181,7 @@ def _changes_compiled_files(path: str, change: Change) -> bool:
     if not fnmatchcase(posixpath.basename(path), "tsconfig*.json"):
         return False
     earlier, new = (
-        _COMPILED_FILES.findall("".join(files.read_text(path).split()))
-        for files in (change.before, change.after)
+        _COMPILED_FILES.findall("".join(files.read_text(path).split())) for files in (change.before, change.after)
     )
     return earlier != new
 
@@ -227,40 +194,19 @@ def _is_product_module(path: str, change: Change) -> bool:
     if re.search(r"\.(?:test|spec|cy)\.|util|helper|setup", name.lower()):
         return False
     files = change.before if path in change.before.paths else change.after
-    return not re.search(
-        r"\b(?:assert|expect|describe)\b|^[ \t]*(?:it|test)[.(]",
-        files.read_text(path),
-        re.MULTILINE,
-    )
+    return not re.search(r"\b(?:assert|expect|describe)\b|^[ \t]*(?:it|test)[.(]", files.read_text(path), re.MULTILINE)
 
 
 NODE_SUITE = SuiteConventions(
     source_suffixes=(*_SUFFIXES, ".vue", ".svelte"),
     test_patterns=tuple(
         stem + suffix
-        for stem in (
-            "*.test",
-            "*.spec",
-            "*.cy",
-            "*-test",
-            "*_test",
-            "test-*",
-            "test",
-            "testUtils",
-            "testHelpers",
-        )
+        for stem in ("*.test", "*.spec", "*.cy", "*-test", "*_test", "test-*", "test", "testUtils", "testHelpers")
         for suffix in _SUFFIXES
     ),
     configuration_patterns=(
         *(f"{program}.config.*" for program in ("jest", "vitest", "ava", "playwright", "cypress")),
-        *(
-            "jest.setup.*",
-            "vitest.setup.*",
-            "vitest.workspace.*",
-            "setupTests.*",
-            "karma.conf.*",
-            "jasmine.json",
-        ),
+        *("jest.setup.*", "vitest.setup.*", "vitest.workspace.*", "setupTests.*", "karma.conf.*", "jasmine.json"),
         *(
             ".mocharc.*",
             "mocha.opts",
@@ -280,8 +226,7 @@ NODE_SUITE = SuiteConventions(
     },
     programs={
         **dict.fromkeys(
-            ("npm", "pnpm", "yarn", "bun", "npm-run-all", "run-s", "run-p", "turbo", "lerna", "nx"),
-            _follow_manager,
+            ("npm", "pnpm", "yarn", "bun", "npm-run-all", "run-s", "run-p", "turbo", "lerna", "nx"), _follow_manager
         ),
         **dict.fromkeys(("node", "tsx", "ts-node"), _follow_node),
         **dict.fromkeys(_TEST_PROGRAMS, _follow_test_program),

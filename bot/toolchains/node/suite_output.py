@@ -9,10 +9,7 @@ from bot.toolchains.suites.summaries import find_summaries
 
 _MARK = "[#\N{INFORMATION SOURCE}]"
 _NODE_SUMMARY = re.compile(
-    "".join(
-        rf"^{_MARK} {outcome} (\d{{1,9}})\n"
-        for outcome in ("pass", "fail", "cancelled", "skipped", "todo")
-    ),
+    "".join(rf"^{_MARK} {outcome} (\d{{1,9}})\n" for outcome in ("pass", "fail", "cancelled", "skipped", "todo")),
     re.MULTILINE,
 )
 
@@ -25,27 +22,19 @@ def _list_node_summaries(output: str) -> Iterator[RunCounts]:
 
 READERS = {
     # The program `node` also starts the others, so its option stands for its own runner.
-    "--test": OutputReader(
-        _list_node_summaries, r"^ *not ok \d+ - (?!.* # TODO)(.+)$|^ *✖ (.+) \([\d.]+ms\)$"
-    ),
+    "--test": OutputReader(_list_node_summaries, r"^ *not ok \d+ - (?!.* # TODO)(.+)$|^ *✖ (.+) \([\d.]+ms\)$"),
     "jest": OutputReader(
-        partial(
-            find_summaries,
-            r"(?<= total\n)Tests: +.*\d total$|^No tests found, exiting with code \d",
-        ),
+        partial(find_summaries, r"(?<= total\n)Tests: +.*\d total$|^No tests found, exiting with code \d"),
         r"^FAIL (\S+).*\n  ● Test suite failed to run|^  ● (?!Console$|Test suite failed)(.+)",
     ),
     "vitest": OutputReader(
         partial(
-            find_summaries,
-            r"^ +Tests  .+(?=\n(?:.*\n){0,2} +Start at )|^No test files found, exiting with code \d",
+            find_summaries, r"^ +Tests  .+(?=\n(?:.*\n){0,2} +Start at )|^No test files found, exiting with code \d"
         ),
         r"^ FAIL  (.+?)(?: \[ .* \])?$",
     ),
     "mocha": OutputReader(
-        partial(
-            find_summaries, r"(?<=\n\n)  \d+ passing \(\d+\w+\)(?:\n  \d+ (?:pending|failing))*$"
-        ),
+        partial(find_summaries, r"(?<=\n\n)  \d+ passing \(\d+\w+\)(?:\n  \d+ (?:pending|failing))*$"),
         r"^  \d+\) ((?:.+\n {7}){0,9}?.+):$",
     ),
 }

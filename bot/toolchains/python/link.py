@@ -74,9 +74,7 @@ def _list_new_git_sources(request: LinkRequest, requirements: Iterable[Requireme
     sources = {
         source.name: f"{source.name} @ git+{source.address}@{source.wanted}".removesuffix("@")
         for stand_in in request.stand_ins
-        for source in list_requirements(
-            "pyproject.toml", stand_in.library.files.texts.get("pyproject.toml", "")
-        )
+        for source in list_requirements("pyproject.toml", stand_in.library.files.texts.get("pyproject.toml", ""))
         if source.name and source.address and (source.name, source.wanted) not in known
     }
     return [line for line in sources.values() if len(line.split()) == 3]

@@ -91,9 +91,7 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
 def build_wheel(plan: LinkPlan, sibling: Sibling, scratch: Path) -> Path:
     """Build a wheel from a copy of ``sibling``, since a build leaves files in the folder that it builds."""
     name = Path(sibling.folder).name
-    source = shutil.copytree(
-        sibling.folder, scratch / "sources" / name, symlinks=True, ignore=list_local_folders
-    )
+    source = shutil.copytree(sibling.folder, scratch / "sources" / name, symlinks=True, ignore=list_local_folders)
     output = scratch / "wheels" / name
     if plan.uses_uv:
         command = ["uv", "build", "--wheel", "--python", sys.executable, "--out-dir"]
@@ -150,11 +148,7 @@ def find_missing_packages(plan: LinkPlan, requirements: list[str], scratch: Path
     constraints = scratch / "constraints.txt"
     installer = ("uv", "pip", "install", "--python", sys.executable, "--color", "never")
     command = (
-        *(
-            installer
-            if plan.uses_uv
-            else (*PIP, "install", "--report", str(scratch / "report.json"))
-        ),
+        *(installer if plan.uses_uv else (*PIP, "install", "--report", str(scratch / "report.json"))),
         *("--dry-run", "--requirement", str(wanted), "--constraint", str(constraints)),
     )
     # A dry run changes nothing, so it may look at a Python that the system manages.
@@ -239,9 +233,7 @@ def main() -> None:
         try:
             link_siblings(LinkPlan(**fields), Path(scratch))
         except subprocess.CalledProcessError as error:
-            sys.exit(
-                f"{error.output}\nThe siblings cannot be linked, since this failed: {' '.join(error.cmd)}"
-            )
+            sys.exit(f"{error.output}\nThe siblings cannot be linked, since this failed: {' '.join(error.cmd)}")
 
 
 if __name__ == "__main__":

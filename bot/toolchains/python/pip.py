@@ -9,11 +9,7 @@ from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
-from bot.toolchains.python.pytest_command import (
-    PYTEST_SETTINGS_FILES,
-    build_pytest_arguments,
-    has_python_tests,
-)
+from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES, build_pytest_arguments, has_python_tests
 from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
@@ -53,28 +49,19 @@ _PROJECT_MANIFEST = re.compile(
 """The manifests of the project in the root. Each such path is safe as an argument."""
 _OTHER_LOCK_FILES = ("poetry.lock", "pdm.lock", "Pipfile.lock")
 """The lock files that a moved pin would leave outdated."""
-_FOLDERS_WITHOUT_PACKAGE = re.compile(
-    r"tests?|docs?|examples?|scripts|tools|utils?|bin|ci|build|dist|benchmarks?|_.*"
-)
+_FOLDERS_WITHOUT_PACKAGE = re.compile(r"tests?|docs?|examples?|scripts|tools|utils?|bin|ci|build|dist|benchmarks?|_.*")
 """The usual ones of the folders that setuptools skips when it looks for a project's package."""
 
 
 class Pip(Toolchain):
     name = "pip"
     suite = PYTHON_SUITE
-    manifests = (
-        *("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"),
-        *PYTEST_SETTINGS_FILES,
-    )
+    manifests = (*("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"), *PYTEST_SETTINGS_FILES)
 
     def is_used(self, files: ProjectFiles) -> bool:
-        return "uv.lock" not in files.names and (
-            bool(_read_requirements(files)) or has_python_tests(files)
-        )
+        return "uv.lock" not in files.names and (bool(_read_requirements(files)) or has_python_tests(files))
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         if not has_python_tests(files):
             return None
         python: Command
@@ -148,12 +135,9 @@ class Pip(Toolchain):
             )
         return PinMove(edits)
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return before.texts.keys() == after.texts.keys() and all(
-            changes_only_requirements(path, text, after.texts[path], packages)
-            for path, text in before.texts.items()
+            changes_only_requirements(path, text, after.texts[path], packages) for path, text in before.texts.items()
         )
 
 
@@ -232,11 +216,7 @@ def _needs_other_packages(files: ProjectFiles, *, installs_project: bool) -> boo
     poetry = as_table(_parse_pyproject(files), "tool", "poetry")
     of_poetry = {
         *as_table(poetry, "dev-dependencies"),
-        *(
-            name
-            for group in as_table(poetry, "group").values()
-            for name in as_table(group, "dependencies")
-        ),
+        *(name for group in as_table(poetry, "group").values() for name in as_table(group, "dependencies")),
         *(() if installs_project else as_table(poetry, "dependencies")),
     }
     if "Pipfile" in files.names or of_poetry - {"python", "pytest"}:
@@ -289,10 +269,6 @@ def _is_installable(files: ProjectFiles) -> bool:
     if "src" in files.names or "packages" in files.texts.get("setup.cfg", ""):
         return True
     folders = {path.split("/")[0] for path in files.paths if "/" in path}
-    packages = [
-        name
-        for name in folders
-        if name.isidentifier() and not _FOLDERS_WITHOUT_PACKAGE.fullmatch(name)
-    ]
+    packages = [name for name in folders if name.isidentifier() and not _FOLDERS_WITHOUT_PACKAGE.fullmatch(name)]
     modules = [name for name in files.names if name.endswith(".py") and name != "conftest.py"]
     return len(packages or modules) == 1

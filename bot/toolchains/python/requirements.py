@@ -91,9 +91,7 @@ def parse_version(text: str) -> Version | None:
 def read_package_name(texts: Mapping[str, str]) -> str:
     """Return the normalized name of the package in the root of a repository, or "" if it has none."""
     pyproject = parse_toml(texts.get("pyproject.toml", ""))
-    in_setup_cfg = re.search(
-        r"^\[metadata\][^[]*?^name[ \t]*[=:][ \t]*(\S+)", texts.get("setup.cfg", ""), re.MULTILINE
-    )
+    in_setup_cfg = re.search(r"^\[metadata\][^[]*?^name[ \t]*[=:][ \t]*(\S+)", texts.get("setup.cfg", ""), re.MULTILINE)
     in_setup_py = _find_setup_arguments(texts.get("setup.py", ""), ("name",))
     names = (
         as_table(pyproject, "project").get("name"),
@@ -183,9 +181,7 @@ def explain_refused_move(texts: Mapping[str, str], package: str, target: str) ->
 def _differs_by_environment(requirements: Sequence[Requirement]) -> bool:
     """Return whether a version or commit holds only under a marker, while the package has another one elsewhere."""
     return any(
-        fixed.has_marker
-        and (fixed.address or get_exact_version(fixed))
-        and other.wanted not in ("", fixed.wanted)
+        fixed.has_marker and (fixed.address or get_exact_version(fixed)) and other.wanted not in ("", fixed.wanted)
         for fixed, other in permutations(requirements, 2)
     )
 
@@ -225,17 +221,11 @@ def raise_lower_bound(version_range: str, target: str) -> str:
     return f"{version_range},>={target}".removeprefix(",")
 
 
-def changes_only_requirements(
-    path: str, before: str, after: str, packages: Collection[str]
-) -> bool:
+def changes_only_requirements(path: str, before: str, after: str, packages: Collection[str]) -> bool:
     """Return whether two texts of a manifest differ only in the versions or commits of ``packages``."""
 
     def blank_requirements(text: str) -> tuple[str, list[Requirement]]:
-        requirements = [
-            requirement
-            for requirement in list_requirements(path, text)
-            if requirement.package in packages
-        ]
+        requirements = [requirement for requirement in list_requirements(path, text) if requirement.package in packages]
         blanks = {requirement.span: "\0" for requirement in requirements}
         return _replace_spans(text, blanks), requirements
 
@@ -245,8 +235,7 @@ def changes_only_requirements(
         return False
     for package in packages:
         old_lines, new_lines = (
-            [item for item in items if item.package == package]
-            for items in (old_requirements, new_requirements)
+            [item for item in items if item.package == package] for items in (old_requirements, new_requirements)
         )
         if _differs_by_environment(old_lines) and not _differs_by_environment(new_lines):
             return False
@@ -356,14 +345,11 @@ def _find_setup_arguments(text: str, keywords: Collection[str]) -> list[ast.expr
     values = [
         keyword.value
         for node in nodes
-        if isinstance(node, ast.Call)
-        and getattr(node.func, "attr", getattr(node.func, "id", "")) == "setup"
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", getattr(node.func, "id", "")) == "setup"
         for keyword in node.keywords
         if keyword.arg in keywords
     ]
-    return [
-        variables.get(value.id, value) if isinstance(value, ast.Name) else value for value in values
-    ]
+    return [variables.get(value.id, value) if isinstance(value, ast.Name) else value for value in values]
 
 
 def _locate_setup_py_requirements(text: str) -> Iterator[Span]:

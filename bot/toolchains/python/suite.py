@@ -7,14 +7,7 @@ from collections.abc import Collection, Iterator
 
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
 from bot.toolchains.python.suite_output import READERS
-from bot.toolchains.suites.calls import (
-    Call,
-    StartedFile,
-    Step,
-    UsedFiles,
-    name_program,
-    split_calls,
-)
+from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.suites.settings import Keys, format_ini, format_toml, graft_settings, parse_ini
@@ -29,8 +22,7 @@ _PYTEST_OPTIONS = ("--cov", "--ignore", "--deselect", "--rootdir", "-c", "-k", "
 _FILE_PATTERNS = re.compile(r"\bpython_files *= *(\[[^\]]*|.*(?:\n[ \t]+.+)*)")
 _TOX_COMMANDS = re.compile(r"^commands\w* *=(.*(?:\n+[ \t]+.+)*)", re.MULTILINE)
 _TEST_CONTENT = re.compile(
-    r"^[ \t]*(?:(?:async )?def test|class Test|assert\b)|\b(?:unittest|pytest|TestCase)\b",
-    re.MULTILINE,
+    r"^[ \t]*(?:(?:async )?def test|class Test|assert\b)|\b(?:unittest|pytest|TestCase)\b", re.MULTILINE
 )
 _AFFECTS_OTHER_TESTS = re.compile(
     r"\b(?:load_tests|pytest_plugins|os\._exit|pytest\.exit)\b|^(?:sys\.modules\b|setattr\(|\w+\.[\w.]+ *=)",
@@ -97,20 +89,13 @@ def _follow_unittest(call: Call, files: CommitFiles) -> Iterator[Step]:
     for pattern in call.list_values(("-p", "--pattern")) or ["test*.py"]:
         yield from _use_test_pattern(call, pattern)
     for operand in call.list_operands(("-p", "--pattern", "-k", "-s", "-t")):
-        yield _use_named_test(
-            call.locate(operand.removesuffix(".py").lstrip("./\\").replace(".", "/") + ".py")
-        )
+        yield _use_named_test(call.locate(operand.removesuffix(".py").lstrip("./\\").replace(".", "/") + ".py"))
 
 
 def _list_shadows(call: Call, files: CommitFiles) -> Iterator[Step]:
     """Yield the new files that Python would import in place of a part of the test program."""
     for module in ("pytest", "_pytest", "pluggy", "iniconfig", "unittest", "argparse", "difflib"):
-        for name in (
-            f"{module}.py",
-            f"{module}/__init__.py",
-            f"src/{module}.py",
-            f"tests/{module}.py",
-        ):
+        for name in (f"{module}.py", f"{module}/__init__.py", f"src/{module}.py", f"tests/{module}.py"):
             if call.locate(name) not in files.paths:
                 yield UsedFiles(call.locate(name), FileRole.COMMAND)
 
@@ -123,18 +108,11 @@ def _use_test_pattern(call: Call, pattern: str) -> Iterator[Step]:
 
 def _use_named_test(path: str) -> UsedFiles:
     """Return the role of a file that is given to a test program. ``pytest app.py`` runs tests among code."""
-    return UsedFiles(
-        path, FileRole.TEST if re.search(r"test|check|spec|verif", path) else FileRole.UNTOLD
-    )
+    return UsedFiles(path, FileRole.TEST if re.search(r"test|check|spec|verif", path) else FileRole.UNTOLD)
 
 
 def _follow_tox(call: Call, files: CommitFiles) -> Iterator[Step]:
-    for name in call.list_values(("-c", "--conf")) or (
-        "tox.ini",
-        "tox.toml",
-        "setup.cfg",
-        "pyproject.toml",
-    ):
+    for name in call.list_values(("-c", "--conf")) or ("tox.ini", "tox.toml", "setup.cfg", "pyproject.toml"):
         yield UsedFiles(call.locate(name), FileRole.CONFIGURATION)
         for commands in _TOX_COMMANDS.findall(files.read_text(call.locate(name))):
             script = re.sub(r"\{env_?python\}", "python", commands)
@@ -151,14 +129,8 @@ def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Ca
             return FileRole.CONFIGURATION
         if _is_product_module(path, text, change):
             role = FileRole.CODE
-    may_have_examples = role in (FileRole.CODE, FileRole.NEITHER) and path.endswith(
-        (".py", ".md", ".rst", ".txt")
-    )
-    if (
-        may_have_examples
-        and _runs_doctests(change.before, calls)
-        and ">>> " in change.before.read_text(path)
-    ):
+    may_have_examples = role in (FileRole.CODE, FileRole.NEITHER) and path.endswith((".py", ".md", ".rst", ".txt"))
+    if may_have_examples and _runs_doctests(change.before, calls) and ">>> " in change.before.read_text(path):
         return FileRole.UNTOLD
     return role
 
@@ -189,11 +161,7 @@ PYTHON_SUITE = SuiteConventions(
         *("conftest.py", "pytest.ini", ".pytest.ini", "pytest.toml", ".pytest.toml", ".coveragerc"),
         *("tox.toml", "toxfile.py", "noxfile.py", "sitecustomize.py", "usercustomize.py"),
     ),
-    mixed_files={
-        "pyproject.toml": _restore_toml,
-        "setup.cfg": _restore_ini,
-        "tox.ini": _restore_ini,
-    },
+    mixed_files={"pyproject.toml": _restore_toml, "setup.cfg": _restore_ini, "tox.ini": _restore_ini},
     programs={
         **dict.fromkeys(("python", "py", "pypy"), _follow_python),
         "coverage": _follow_coverage,

@@ -19,11 +19,7 @@ from bot.toolchains.python.requirements import (
     read_package_name,
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
-from bot.toolchains.python.uv_lock import (
-    LockedPackage,
-    changes_only_locked_pins,
-    read_locked_packages,
-)
+from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_pins, read_locked_packages
 from bot.toolchains.toolchain import (
     Command,
     Library,
@@ -49,9 +45,7 @@ class Uv(Toolchain):
     def is_used(self, files: ProjectFiles) -> bool:
         return "uv.lock" in files.names and "pyproject.toml" in files.names
 
-    def propose_commands(
-        self, files: ProjectFiles, has_program: Callable[[str], bool]
-    ) -> Proposal | None:
+    def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         if not has_python_tests(files) or not has_program("uv"):
             return None
         packages = _read_lock(files)
@@ -95,9 +89,7 @@ class Uv(Toolchain):
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
         packages = _read_lock(files)
-        folders = {
-            package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS
-        }
+        folders = {package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS}
         paths = (posixpath.normpath(f"{folder}/pyproject.toml") for folder in {".", *folders})
         manifests = {path: files.texts.get(path, "") for path in sorted(paths)}
         if refusal := explain_refused_move(manifests, pin.package, target):
@@ -108,10 +100,7 @@ class Uv(Toolchain):
                 edits[path] = moved
         # Only what each set-up builds anyway may be built to learn its dependencies.
         buildable = sorted({package.name for package in packages if "wheels" not in package.entry})
-        command = (
-            *("uv", "lock", "--refresh", "--no-build"),
-            *(f"--no-binary-package={name}" for name in buildable),
-        )
+        command = (*("uv", "lock", "--refresh", "--no-build"), *(f"--no-binary-package={name}" for name in buildable))
         if pin.kind is PinKind.RELEASE:
             return PinMove(edits, ((*command, "--upgrade-package", f"{pin.package}=={target}"),))
         if edits:
@@ -126,9 +115,7 @@ class Uv(Toolchain):
         requirement = f"{pin.package} @ git+{locked.origin[1]}@{target}"
         return PinMove(commands=((*command, "--upgrade-package", requirement),))
 
-    def moves_only_pins(
-        self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]
-    ) -> bool:
+    def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return before.texts.keys() == after.texts.keys() and all(
             changes_only_locked_pins(text, after.texts[path], packages)
             if path == "uv.lock"

@@ -6,11 +6,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from urllib.parse import unquote
 
-from bot.toolchains.python.requirements import (
-    GIT_REF_KEYS,
-    normalize_name,
-    parse_version,
-)
+from bot.toolchains.python.requirements import GIT_REF_KEYS, normalize_name, parse_version
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 
 _DERIVED_KEYS = ("revision", "resolution-markers", "provides-extras", "default-groups", "marker")
@@ -70,9 +66,7 @@ class LockedPackage:
         """Return the hash of each of its archives, by the archive's address."""
         archives = map(as_table, (self.entry.get("sdist"), *as_list(self.entry.get("wheels"))))
         return {
-            str(archive.get("url") or archive.get("path") or ""): archive.get("hash")
-            for archive in archives
-            if archive
+            str(archive.get("url") or archive.get("path") or ""): archive.get("hash") for archive in archives if archive
         }
 
 
@@ -110,8 +104,7 @@ def changes_only_locked_pins(before: str, after: str, packages: Collection[str])
     affected = needed | _collect_dependencies(old.values(), moved)
     try:
         return (
-            _remove_pins({**old_lock, "package": []}, packages)
-            == _remove_pins({**new_lock, "package": []}, packages)
+            _remove_pins({**old_lock, "package": []}, packages) == _remove_pins({**new_lock, "package": []}, packages)
             and moved <= {package.name for package in new.values()}
             and all(old[key].name in affected for key in old.keys() - new.keys())
             and all(
@@ -135,13 +128,9 @@ def _collect_dependencies(packages: Collection[LockedPackage], roots: Collection
     dependencies: dict[str, set[str]] = defaultdict(set)
     for package in packages:
         if package.is_pinned:
-            dependencies[package.name] |= {
-                str(dependency.get("name")) for dependency in package.list_dependencies()
-            }
+            dependencies[package.name] |= {str(dependency.get("name")) for dependency in package.list_dependencies()}
     found: set[str] = set()
-    while waiting := (set(roots).union(*map(dependencies.__getitem__, found)) - found) & {
-        *dependencies
-    }:
+    while waiting := (set(roots).union(*map(dependencies.__getitem__, found)) - found) & {*dependencies}:
         found |= waiting
     return found
 
@@ -151,21 +140,16 @@ def _has_known_origin(package: LockedPackage, old: Collection[LockedPackage]) ->
     origins = {other.origin for other in old if other.name == package.name}
     registries = {other.origin for other in old if other.source_kind == "registry"}
     return (
-        package.is_pinned
-        and len(as_table(package.entry, "source")) == 1
-        and package.origin in (origins or registries)
+        package.is_pinned and len(as_table(package.entry, "source")) == 1 and package.origin in (origins or registries)
     )
 
 
-def _is_same_package(
-    old: LockedPackage, new: LockedPackage, pins: Collection[str], affected: Collection[str]
-) -> bool:
+def _is_same_package(old: LockedPackage, new: LockedPackage, pins: Collection[str], affected: Collection[str]) -> bool:
     """Return whether an entry whose version has stayed is otherwise unchanged too, apart from its list of archives."""
     # A moved package may ask for other extras of its dependencies.
     ignored = (*_FILE_KEYS, "optional-dependencies") if new.name in affected else _FILE_KEYS
     old_rest, new_rest = (
-        {key: value for key, value in package.entry.items() if key not in ignored}
-        for package in (old, new)
+        {key: value for key, value in package.entry.items() if key not in ignored} for package in (old, new)
     )
     old_hashes = old.list_hashes()
     new_hashes = new.list_hashes()
@@ -174,10 +158,7 @@ def _is_same_package(
         _remove_pins(old_rest, {*pins, *affected} - {new.name})
         == _remove_pins(new_rest, {*pins, *affected} - {new.name})
         and bool(old_hashes) == bool(old_hashes.keys() & new_hashes.keys())
-        and all(
-            hashes_by_file.get(_get_file_name(address), digest) == digest
-            for address, digest in new_hashes.items()
-        )
+        and all(hashes_by_file.get(_get_file_name(address), digest) == digest for address, digest in new_hashes.items())
     )
 
 
@@ -186,14 +167,8 @@ def _has_only_known_archives(old: Collection[LockedPackage], new: Iterable[Locke
 
     A registry may have gained wheels of a version since it was locked.
     """
-    known = {
-        (package.name, package.version, address)
-        for package in old
-        for address in package.list_hashes()
-    }
-    hosts = {
-        (package.origin, _get_host(address)) for package in old for address in package.list_hashes()
-    }
+    known = {(package.name, package.version, address) for package in old for address in package.list_hashes()}
+    hosts = {(package.origin, _get_host(address)) for package in old for address in package.list_hashes()}
     return all(
         (package.name, package.version, address) in known
         or ((package.origin, _get_host(address)) in hosts and _is_archive_of(address, package))
@@ -204,9 +179,7 @@ def _has_only_known_archives(old: Collection[LockedPackage], new: Iterable[Locke
 
 def _is_archive_of(address: str, package: LockedPackage) -> bool:
     file = _get_file_name(address)
-    match = re.fullmatch(r"([^-]+)-([^-]+)-.+\.whl", file) or re.fullmatch(
-        r"(.+)-([^-]+?)\.(?:tar\.\w+|tgz|zip)", file
-    )
+    match = re.fullmatch(r"([^-]+)-([^-]+)-.+\.whl", file) or re.fullmatch(r"(.+)-([^-]+?)\.(?:tar\.\w+|tgz|zip)", file)
     return (
         match is not None
         and normalize_name(match[1]) == package.name
@@ -240,9 +213,7 @@ def _remove_pins(value: object, packages: Collection[str]) -> object:
         return value
     table = {key: item for key, item in value.items() if key not in _DERIVED_KEYS}
     if str(table.get("name")) in packages:
-        table = {
-            key: table[key] for key in table.keys() - {"specifier", "version", "source", "extra"}
-        }
+        table = {key: table[key] for key in table.keys() - {"specifier", "version", "source", "extra"}}
         if "git" in table:
             table["git"] = _remove_git_ref(str(table["git"]))
     return {key: _remove_pins(table[key], packages) for key in sorted(table)}

@@ -13,9 +13,7 @@ _TOKEN = re.compile(r"""(?:"[^"\n]*"|'[^'\n]*'|[^\s;&|()"'`])+|[;&|()`\n]""")
 _QUOTED = re.compile(r"""(["'])(.*?)\1""")
 _COMMENT = re.compile(r"(?:^|[ \t])#.*|^[ \t@]*(?:rem\b|::).*", re.MULTILINE | re.IGNORECASE)
 _CONTINUATION = re.compile(r"(?:\\|\^| `)\n")
-_FOLDER_VARIABLE = re.compile(
-    r"%~dp0|\$\(dirname [^)\n]{1,40}\)|(?:\$\w+|\$[{(]\w+[})]|%\w+%)(?=\"?[/\\])"
-)
+_FOLDER_VARIABLE = re.compile(r"%~dp0|\$\(dirname [^)\n]{1,40}\)|(?:\$\w+|\$[{(]\w+[})]|%\w+%)(?=\"?[/\\])")
 _PROGRAM_ENDING = re.compile(r"(?<=[a-z])(?:\d(?:\.\d+)?)?(?:\.exe|\.cmd|\.bat)?$")
 
 

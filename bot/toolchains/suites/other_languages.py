@@ -7,39 +7,8 @@ from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
 
 _SUFFIXES = (
-    *(
-        ".java",
-        ".kt",
-        ".scala",
-        ".groovy",
-        ".cs",
-        ".fs",
-        ".vb",
-        ".swift",
-        ".m",
-        ".dart",
-        ".php",
-        ".rb",
-        ".pl",
-        ".lua",
-    ),
-    *(
-        ".c",
-        ".h",
-        ".cc",
-        ".cpp",
-        ".hpp",
-        ".ex",
-        ".exs",
-        ".erl",
-        ".hs",
-        ".ml",
-        ".clj",
-        ".jl",
-        ".R",
-        ".zig",
-        ".sql",
-    ),
+    *(".java", ".kt", ".scala", ".groovy", ".cs", ".fs", ".vb", ".swift", ".m", ".dart", ".php", ".rb", ".pl", ".lua"),
+    *(".c", ".h", ".cc", ".cpp", ".hpp", ".ex", ".exs", ".erl", ".hs", ".ml", ".clj", ".jl", ".R", ".zig", ".sql"),
     *(".sh", ".ps1", ".psm1", ".cmd", ".bat"),
 )
 _BUILD_FILES: dict[str, Collection[str]] = {
@@ -70,20 +39,10 @@ def _follow_interpreter(call: Call, _files: CommitFiles) -> Iterator[Step]:
 OTHER_SUITES = SuiteConventions(
     source_suffixes=_SUFFIXES,
     test_patterns=(
-        *(
-            stem + suffix
-            for stem in ("test_*", "*_test", "*_spec", "*Test", "*Tests")
-            for suffix in _SUFFIXES
-        ),
+        *(stem + suffix for stem in ("test_*", "*_test", "*_spec", "*Test", "*Tests") for suffix in _SUFFIXES),
         *("*.bats", "*.feature", "*.golden", "*.snap"),
     ),
-    configuration_patterns=(
-        ".rspec",
-        "spec_helper.rb",
-        "phpunit.xml*",
-        "*.runsettings",
-        "testng.xml",
-    ),
+    configuration_patterns=(".rspec", "spec_helper.rb", "phpunit.xml*", "*.runsettings", "testng.xml"),
     programs={
         **dict.fromkeys(_BUILD_FILES, _follow_build),
         **dict.fromkeys(("ruby", "perl", "php", "lua"), _follow_interpreter),

@@ -13,18 +13,14 @@ Keys = tuple[str, ...]
 """The keys that lead from the top of a file to a value."""
 
 
-def graft_settings(
-    earlier: Table, new: Table, is_test_setting: Callable[[Keys], bool], parents: Keys = ()
-) -> Table:
+def graft_settings(earlier: Table, new: Table, is_test_setting: Callable[[Keys], bool], parents: Keys = ()) -> Table:
     """Return ``new``, in which each test setting is as in ``earlier``, or absent as there."""
     grafted: dict[str, object] = {}
     for key in {**new, **earlier}:
         keys = (*parents, key)
         source = earlier if is_test_setting(keys) else new
         if isinstance(source.get(key, new.get(key, earlier.get(key))), dict):
-            table = graft_settings(
-                as_table(earlier, key), as_table(new, key), is_test_setting, keys
-            )
+            table = graft_settings(as_table(earlier, key), as_table(new, key), is_test_setting, keys)
             if table or key in source:
                 grafted[key] = table
         elif key in source:

@@ -13,8 +13,7 @@ _FILE_OPTIONS = ("-f", "--file", "--makefile", "--justfile")
 _FOLDER_OPTIONS = ("-C", "--directory", "--working-directory")
 _INCLUDE = re.compile(r"^(?:[-s]?include|import\??) +(.+)", re.MULTILINE)
 _RULE = re.compile(
-    r"^@?([^\s:#][^:\n]*)::?(?!:?=)(.*)((?:\n(?:[ \t#].*|ifn?(?:eq|def).*|else.*|endif|$))*)",
-    re.MULTILINE,
+    r"^@?([^\s:#][^:\n]*)::?(?!:?=)(.*)((?:\n(?:[ \t#].*|ifn?(?:eq|def).*|else.*|endif|$))*)", re.MULTILINE
 )
 _ASSIGNMENT = re.compile(r"^[ \t]*(?:export |set \"?|\$)?(\w+) *[:?]*= *(.{1,300})$", re.MULTILINE)
 _VARIABLE = re.compile(r"\$[({](\w+)[)}]|\$(\w+)|\{\{ *(\w+) *\}\}|%(\w+)%")

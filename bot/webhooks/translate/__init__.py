@@ -38,9 +38,7 @@ _NOT_HANDLED = IgnoredDelivery("this event and action is not handled")
 _NO_CONTENT = IgnoredDelivery("what it is about is left out")
 
 
-def translate(
-    event: str, delivery: DeliveryId, body: bytes, ids: Texts
-) -> TranslatedDelivery | IgnoredDelivery:
+def translate(event: str, delivery: DeliveryId, body: bytes, ids: Texts) -> TranslatedDelivery | IgnoredDelivery:
     """Translate the JSON ``body`` of a webhook into an inbound, or say why it is ignored. Raises Malformed."""
     if event not in EVENTS:
         decode_action(body)
@@ -58,7 +56,5 @@ def translate(
     inbound = translator(collector, payload)
     if inbound is None:
         return _NO_CONTENT
-    repository = (
-        payload.repository.to_candidate() if isinstance(payload, RepositoryEnvelope) else None
-    )
+    repository = payload.repository.to_candidate() if isinstance(payload, RepositoryEnvelope) else None
     return TranslatedDelivery(inbound, tuple(collector.texts), repository)

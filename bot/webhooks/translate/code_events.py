@@ -6,14 +6,7 @@ from functools import partial
 from typing import Any
 
 from bot.frozen import replace
-from bot.github.ci import (
-    CANCELLED,
-    IS_FAILURE_BY_CONCLUSION,
-    CiApp,
-    find_run_of_job,
-    hash_name,
-    is_own_check,
-)
+from bot.github.ci import CANCELLED, IS_FAILURE_BY_CONCLUSION, CiApp, find_run_of_job, hash_name, is_own_check
 from bot.github.objects import GitHubCommit, GitHubShape, Id, Sha, to_instant
 from bot.record.inbound import (
     CheckRerunOrActionRequested,
@@ -28,11 +21,7 @@ from bot.record.snapshots import RunKind
 from bot.record.text import Place
 from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import Instant, IssueId
-from bot.webhooks.translate.shapes import (
-    PullOfCommit,
-    RepositoryEnvelope,
-    RepositoryWithDefaultBranch,
-)
+from bot.webhooks.translate.shapes import PullOfCommit, RepositoryEnvelope, RepositoryWithDefaultBranch
 from bot.webhooks.translate.text_collector import TextCollector
 
 DYNAMIC_EVENT = "dynamic"
@@ -96,9 +85,7 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
         tuple(
             pull.number
             for pull in run.pull_requests
-            if pull
-            and pull.targets_repository(repository)
-            and pull.head == GitHubCommit(run.head_sha)
+            if pull and pull.targets_repository(repository) and pull.head == GitHubCommit(run.head_sha)
         ),
         cancelled,
     )
@@ -191,9 +178,7 @@ class PushEvent(RepositoryEnvelope, kw_only=True):
     commits: tuple[PushedCommit, ...] = ()
 
 
-def _translate_completed_check_run(
-    collector: TextCollector, event: CheckRunEvent
-) -> Inbound | None:
+def _translate_completed_check_run(collector: TextCollector, event: CheckRunEvent) -> Inbound | None:
     """Translate the webhook of a completed check run.
 
     Return ``None`` if it neither passed nor failed, and for a job of GitHub Actions, whose workflow run is
@@ -208,9 +193,7 @@ def _translate_completed_check_run(
         or find_run_of_job(check.id, check.app, check.details_url)
     ):
         return None
-    on_default = (
-        check.check_suite is not None and check.check_suite.head_branch == repository.default_branch
-    )
+    on_default = check.check_suite is not None and check.check_suite.head_branch == repository.default_branch
     completed_at = to_instant(check.completed_at)
     run = RunSnapshot(
         id=check.id,
@@ -224,18 +207,14 @@ def _translate_completed_check_run(
         at=completed_at,
     )
     started_at = to_instant(check.started_at) if failed and check.started_at else Instant(0)
-    return _build_ci_result(
-        collector, event, replace(run, kind=RunKind.CHECK, began=started_at), check.name
-    )
+    return _build_ci_result(collector, event, replace(run, kind=RunKind.CHECK, began=started_at), check.name)
 
 
 def _translate_commit_status(collector: TextCollector, event: StatusEvent) -> Inbound | None:
     """Translate the webhook of a commit status. Return ``None`` if it neither passed nor failed."""
     if (failed := IS_FAILURE_BY_CONCLUSION.get(event.state)) is None:
         return None
-    on_default = (
-        BranchTip(event.repository.default_branch, GitHubCommit(event.sha)) in event.branches
-    )
+    on_default = BranchTip(event.repository.default_branch, GitHubCommit(event.sha)) in event.branches
     updated_at = to_instant(event.updated_at)
     run = RunSnapshot(
         id=event.id,
@@ -259,18 +238,14 @@ def _build_ci_result(
     """
     if is_own_check(name):
         return None
-    name_id = (
-        collector.store_text(name, Place(event.repository.id)) if run.failed and name else None
-    )
+    name_id = collector.store_text(name, Place(event.repository.id)) if run.failed and name else None
     run = replace(run, workflow=hash_name(run.kind, name), name=name_id)
     return CiRunEnded(collector.build_source(event), run)
 
 
 def _translate_check_run_request(collector: TextCollector, event: CheckRunEvent) -> Inbound:
     button = event.requested_action
-    return _build_check_request(
-        collector, event, event.check_run, button.identifier if button else None
-    )
+    return _build_check_request(collector, event, event.check_run, button.identifier if button else None)
 
 
 def _translate_check_suite_request(collector: TextCollector, event: CheckSuiteEvent) -> Inbound:
@@ -280,24 +255,18 @@ def _translate_check_suite_request(collector: TextCollector, event: CheckSuiteEv
 def _build_check_request(
     collector: TextCollector, event: RepositoryEnvelope, check: CheckRunOrSuite, button: str | None
 ) -> Inbound:
-    pulls = tuple(
-        pull.number for pull in check.pull_requests if pull.targets_repository(event.repository)
-    )
+    pulls = tuple(pull.number for pull in check.pull_requests if pull.targets_repository(event.repository))
     return CheckRerunOrActionRequested(collector.build_source(event), check.head_sha, pulls, button)
 
 
-def _translate_merge_group(
-    collector: TextCollector, event: MergeGroupEvent, *, present: bool
-) -> Inbound | None:
+def _translate_merge_group(collector: TextCollector, event: MergeGroupEvent, *, present: bool) -> Inbound | None:
     """Translate the webhook of a merge queue. Return ``None`` if the branch's name lacks the pull request's number."""
     group = event.merge_group
     branch_match = _MERGE_QUEUE_BRANCH_PATTERN.search(group.head_ref)
     if branch_match is None:
         return None
     pull = IssueId(event.repository.id, int(branch_match[1]))
-    return MergeGroupChanged(
-        collector.build_source(event), pull, group.head_sha, group.base_sha, present
-    )
+    return MergeGroupChanged(collector.build_source(event), pull, group.head_sha, group.base_sha, present)
 
 
 def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | None:
@@ -309,15 +278,9 @@ def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | Non
         branch = event.ref if event.ref.startswith("refs/heads/") and not event.deleted else ""
         numbers = tuple(map(int, _ISSUE_NUMBER_PATTERN.findall(branch)[:3]))
         return CommitsPushed(collector.build_source(event), (), numbers) if numbers else None
-    changed_files = {
-        file
-        for commit in event.commits
-        for file in (*commit.added, *commit.removed, *commit.modified)
-    }
+    changed_files = {file for commit in event.commits for file in (*commit.added, *commit.removed, *commit.modified)}
     may_be_incomplete = event.forced or len(event.commits) >= MAX_COMMITS_IN_PUSH
-    files = tuple(
-        file for file in CONFIG_FILE_PATHS.values() if may_be_incomplete or file in changed_files
-    )
+    files = tuple(file for file in CONFIG_FILE_PATHS.values() if may_be_incomplete or file in changed_files)
     is_relevant = bool(files) or any(map(is_plan_path, changed_files))
     return CommitsPushed(collector.build_source(event), files) if is_relevant else None
 

@@ -4,13 +4,7 @@ from bot.frozen import dataclass, replace
 from bot.github.objects import Comment, GitHubItem, parse_review_verdict, to_actor, to_instant
 from bot.github.own.question_comment import is_question_or_answer
 from bot.record.comment import CommentKind, make_comment_id
-from bot.record.inbound import (
-    CommentDeleted,
-    CommentSnapshot,
-    CommentWritten,
-    Inbound,
-    ReviewDismissed,
-)
+from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound, ReviewDismissed
 from bot.record.text import Place
 from bot.text.skills import NOT_PLANNED_REASONS
 from bot.vocabulary import CommentId, IssueId, ItemKind
@@ -35,17 +29,13 @@ def translate_comment_written(
     return _build_comment_written(collector, event, _extract_comment_parts(event), edited=edited)
 
 
-def translate_comment_deleted(
-    collector: TextCollector, event: CommentEvent | ReviewCommentEvent
-) -> Inbound:
+def translate_comment_deleted(collector: TextCollector, event: CommentEvent | ReviewCommentEvent) -> Inbound:
     parts = _extract_comment_parts(event)
     item = collector.build_item_snapshot(parts.item, event.repository, parts.kind)
     return CommentDeleted(collector.build_source(event), item, parts.id)
 
 
-def translate_review_written(
-    collector: TextCollector, event: ReviewEvent, *, edited: bool
-) -> Inbound | None:
+def translate_review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool) -> Inbound | None:
     """Translate the webhook of a review that was submitted or edited.
 
     Return ``None`` for a new review without a text or a verdict: GitHub sends one with each comment on a
@@ -57,9 +47,7 @@ def translate_review_written(
     if not (review.body or verdict or edited):
         return None
     changed_at = review.updated_at or pull.updated_at
-    comment = Comment(
-        review.id, review.submitted_at or changed_at, changed_at, review.body, review.user
-    )
+    comment = Comment(review.id, review.submitted_at or changed_at, changed_at, review.body, review.user)
     review_id = make_comment_id(CommentKind.REVIEW, review.id)
     parts = _CommentParts(pull, comment, review_id, ItemKind.PULL_REQUEST)
     written = _build_comment_written(collector, event, parts, edited=edited)
@@ -106,8 +94,6 @@ def _build_comment_written(
             to_instant(comment.updated_at),
         ),
         edited,
-        replaced=collector.store_text(previous_body, place)
-        if previous_body is not None and keeps_text
-        else None,
+        replaced=collector.store_text(previous_body, place) if previous_body is not None and keeps_text else None,
         not_planned=parts.item.state_reason in NOT_PLANNED_REASONS,
     )

@@ -1,36 +1,17 @@
 """Translates the webhooks about issues and pull requests themselves."""
 
-from bot.github.objects import (
-    BranchRepository,
-    GitHubItem,
-    GitHubRepository,
-    IssueWithLabels,
-    to_actor,
-)
-from bot.record.inbound import (
-    Inbound,
-    ItemChange,
-    ItemDeleted,
-    ItemTransferred,
-    ItemWritten,
-    RepositorySnapshot,
-)
+from bot.github.objects import BranchRepository, GitHubItem, GitHubRepository, IssueWithLabels, to_actor
+from bot.record.inbound import Inbound, ItemChange, ItemDeleted, ItemTransferred, ItemWritten, RepositorySnapshot
 from bot.record.snapshots import Marks
 from bot.record.text import Place
 from bot.text.section import strip_sections
 from bot.text.skills import hash_exact_label_name
-from bot.vocabulary import (
-    IssueId,
-    ItemKind,
-    TextId,
-)
+from bot.vocabulary import IssueId, ItemKind, TextId
 from bot.webhooks.translate.shapes import IssueEvent, ItemChanges, PullRequestEvent
 from bot.webhooks.translate.text_collector import TextCollector
 
 
-def translate_issue_written(
-    collector: TextCollector, event: IssueEvent, *, change: ItemChange
-) -> Inbound:
+def translate_issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemChange) -> Inbound:
     item = collector.build_item_snapshot(event.issue, event.repository)
     return ItemWritten(
         collector.build_source(event),
@@ -64,17 +45,13 @@ def _find_old_repository(event: IssueEvent) -> RepositorySnapshot | None:
 
 
 def translate_issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbound:
-    return ItemDeleted(
-        collector.build_source(event), IssueId(event.repository.id, event.issue.number)
-    )
+    return ItemDeleted(collector.build_source(event), IssueId(event.repository.id, event.issue.number))
 
 
 def translate_issue_transferred(collector: TextCollector, event: IssueEvent) -> Inbound:
     old_item = IssueId(event.repository.id, event.issue.number)
     match event.changes:
-        case ItemChanges(
-            new_issue=GitHubItem() as issue, new_repository=GitHubRepository() as new_repository
-        ):
+        case ItemChanges(new_issue=GitHubItem() as issue, new_repository=GitHubRepository() as new_repository):
             return ItemTransferred(
                 collector.build_source(event),
                 old_item,
@@ -85,15 +62,11 @@ def translate_issue_transferred(collector: TextCollector, event: IssueEvent) -> 
             return ItemTransferred(collector.build_source(event), old_item, None, None)
 
 
-def translate_pull_request_written(
-    collector: TextCollector, event: PullRequestEvent, *, change: ItemChange
-) -> Inbound:
+def translate_pull_request_written(collector: TextCollector, event: PullRequestEvent, *, change: ItemChange) -> Inbound:
     pull = event.pull_request
     item = collector.build_item_snapshot(pull, event.repository, ItemKind.PULL_REQUEST)
     # Polling cannot tell what an edit replaced.
-    has_previous_body = (
-        event.changes and event.changes.body and event.changes.body.from_ is not None
-    )
+    has_previous_body = event.changes and event.changes.body and event.changes.body.from_ is not None
     return ItemWritten(
         collector.build_source(event),
         item,
@@ -101,9 +74,7 @@ def translate_pull_request_written(
         _is_body_changed(event),
         replaced=_store_replaced_body(collector, event, item.id) if has_previous_body else None,
         head=pull.head.sha if pull.head else None,
-        branches=pull.extract_branches(
-            BranchRepository(event.repository.id, event.repository.default_branch)
-        ),
+        branches=pull.extract_branches(BranchRepository(event.repository.id, event.repository.default_branch)),
         merged_by=to_actor(pull.merged_by) if pull.merged_by else None,
         label=_hash_added_label(event),
     )
@@ -111,11 +82,7 @@ def translate_pull_request_written(
 
 def _hash_added_label(event: IssueEvent | PullRequestEvent) -> str | None:
     """Return the digest of the label that the event added, or ``None`` if it added none."""
-    return (
-        hash_exact_label_name(event.label.name)
-        if event.label and event.action == "labeled"
-        else None
-    )
+    return hash_exact_label_name(event.label.name) if event.label and event.action == "labeled" else None
 
 
 def _is_body_changed(event: IssueEvent | PullRequestEvent) -> bool:

@@ -20,11 +20,7 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.link import Link
-from bot.vocabulary import (
-    InstallationId,
-    Relation,
-    RepoId,
-)
+from bot.vocabulary import InstallationId, Relation, RepoId
 from bot.webhooks.translate.code_events import CODE_EVENT_TRANSLATORS
 from bot.webhooks.translate.comments import (
     translate_comment_deleted,
@@ -46,32 +42,22 @@ from bot.webhooks.translate.shapes import (
     RepositoryEvent,
     SubIssueEvent,
 )
-from bot.webhooks.translate.text_collector import (
-    TextCollector,
-    build_listed_repository_snapshot,
-    find_former_name,
-)
+from bot.webhooks.translate.text_collector import TextCollector, build_listed_repository_snapshot, find_former_name
 
 RelationEnd = tuple[GitHubItem | None, GitHubRepository | None]
 """One issue of a relation, with its repository. If that is ``None``, the issue is in the event's repository."""
 
 
-def _translate_sub_issue(
-    collector: TextCollector, event: SubIssueEvent, *, present: bool
-) -> Inbound | None:
+def _translate_sub_issue(collector: TextCollector, event: SubIssueEvent, *, present: bool) -> Inbound | None:
     child = event.sub_issue, event.sub_issue_repo
     parent = event.parent_issue, event.parent_issue_repo
     return _build_relation_changed(collector, event, (child, Relation.PART_OF, parent), present)
 
 
-def _translate_dependency(
-    collector: TextCollector, event: DependencyEvent, *, present: bool
-) -> Inbound | None:
+def _translate_dependency(collector: TextCollector, event: DependencyEvent, *, present: bool) -> Inbound | None:
     blocked = event.blocked_issue, event.blocked_issue_repo
     blocking = event.blocking_issue, event.blocking_issue_repo
-    return _build_relation_changed(
-        collector, event, (blocked, Relation.DEPENDS_ON, blocking), present
-    )
+    return _build_relation_changed(collector, event, (blocked, Relation.DEPENDS_ON, blocking), present)
 
 
 def _build_relation_changed(
@@ -89,9 +75,7 @@ def _build_relation_changed(
     if source_item is None or target_item is None:
         return None
     ends = tuple(
-        collector.build_item_snapshot(
-            msgspec.structs.replace(item, body=None), repository or event.repository
-        )
+        collector.build_item_snapshot(msgspec.structs.replace(item, body=None), repository or event.repository)
         for item, repository in ((source_item, source_repository), (target_item, target_repository))
     )
     return RelationChanged(
@@ -125,9 +109,7 @@ def _translate_installation_changed(
         installation=installation,
         account=account,
         change=change,
-        added=tuple(
-            build_listed_repository_snapshot(repository, account.id) for repository in added
-        ),
+        added=tuple(build_listed_repository_snapshot(repository, account.id) for repository in added),
         removed=tuple(RepoId(repository.id) for repository in removed),
         suspended=event.installation.suspended_at is not None,
         at=event.installation.changed_at,
@@ -137,9 +119,7 @@ def _translate_installation_changed(
 def _translate_account_renamed(collector: TextCollector, event: InstallationTargetEvent) -> Inbound:
     installation = InstallationId(event.installation.id)
     source = Source(collector.delivery, installation, None, to_actor(event.sender))
-    return InstallationChanged(
-        source, installation, to_actor(event.account), InstallationChange.CHANGED
-    )
+    return InstallationChanged(source, installation, to_actor(event.account), InstallationChange.CHANGED)
 
 
 _ANY_ACTION = ""
@@ -171,9 +151,7 @@ _TRANSLATORS: Mapping[tuple[str, str], Translator] = {
     ("pull_request", "opened"): partial(translate_pull_request_written, change=ItemChange.OPENED),
     ("pull_request", "edited"): partial(translate_pull_request_written, change=ItemChange.EDITED),
     ("pull_request", "closed"): partial(translate_pull_request_written, change=ItemChange.CLOSED),
-    ("pull_request", "reopened"): partial(
-        translate_pull_request_written, change=ItemChange.REOPENED
-    ),
+    ("pull_request", "reopened"): partial(translate_pull_request_written, change=ItemChange.REOPENED),
     ("pull_request", _ANY_ACTION): partial(translate_pull_request_written, change=ItemChange.OTHER),
     **{
         ("sub_issues", f"{end}_{verb}"): partial(_translate_sub_issue, present=verb == "added")
@@ -181,37 +159,20 @@ _TRANSLATORS: Mapping[tuple[str, str], Translator] = {
         for verb in ("added", "removed")
     },
     **{
-        ("issue_dependencies", f"{end}_{verb}"): partial(
-            _translate_dependency, present=verb == "added"
-        )
+        ("issue_dependencies", f"{end}_{verb}"): partial(_translate_dependency, present=verb == "added")
         for end in ("blocked_by", "blocking")
         for verb in ("added", "removed")
     },
-    ("repository", "created"): partial(
-        _translate_repository_changed, change=RepositoryChange.CREATED
-    ),
-    ("repository", "deleted"): partial(
-        _translate_repository_changed, change=RepositoryChange.DELETED
-    ),
+    ("repository", "created"): partial(_translate_repository_changed, change=RepositoryChange.CREATED),
+    ("repository", "deleted"): partial(_translate_repository_changed, change=RepositoryChange.DELETED),
     **{
-        ("repository", action): partial(
-            _translate_repository_changed, change=RepositoryChange.CHANGED
-        )
-        for action in (
-            *("renamed", "transferred", "edited"),
-            *("privatized", "publicized", "archived", "unarchived"),
-        )
+        ("repository", action): partial(_translate_repository_changed, change=RepositoryChange.CHANGED)
+        for action in (*("renamed", "transferred", "edited"), *("privatized", "publicized", "archived", "unarchived"))
     },
-    ("installation", "created"): partial(
-        _translate_installation_changed, change=InstallationChange.CREATED
-    ),
-    ("installation", "deleted"): partial(
-        _translate_installation_changed, change=InstallationChange.DELETED
-    ),
+    ("installation", "created"): partial(_translate_installation_changed, change=InstallationChange.CREATED),
+    ("installation", "deleted"): partial(_translate_installation_changed, change=InstallationChange.DELETED),
     **{
-        ("installation", action): partial(
-            _translate_installation_changed, change=InstallationChange.CHANGED
-        )
+        ("installation", action): partial(_translate_installation_changed, change=InstallationChange.CHANGED)
         for action in ("suspend", "unsuspend", "new_permissions_accepted")
     },
     ("installation_target", "renamed"): _translate_account_renamed,
@@ -234,6 +195,4 @@ def has_translator(event: str, action: str | None) -> bool:
 
 def find_translator(event: str, action: str | None) -> Translator | None:
     """Return the translator for ``action``, or else the default translator of ``event``, or ``None``."""
-    return _TRANSLATORS.get((event, action or _ANY_ACTION)) or _TRANSLATORS.get(
-        (event, _ANY_ACTION)
-    )
+    return _TRANSLATORS.get((event, action or _ANY_ACTION)) or _TRANSLATORS.get((event, _ANY_ACTION))

@@ -9,15 +9,7 @@ from bot.frozen import dataclass
 from bot.github.objects import NOBODY, GitHubItem, GitHubRepository, resolve_visibility, to_actor
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.text import Place, Text, make_salted_text
-from bot.vocabulary import (
-    DeliveryId,
-    InstallationId,
-    ItemKind,
-    RepoId,
-    RepoName,
-    TextId,
-    UserId,
-)
+from bot.vocabulary import DeliveryId, InstallationId, ItemKind, RepoId, RepoName, TextId, UserId
 from bot.webhooks.translate.shapes import (
     ListedRepository,
     Malformed,
@@ -81,9 +73,7 @@ class TextCollector:
 
         The body has only what people wrote: sections by ecos are left out.
         """
-        parsed = item.to_fetched_item(
-            RepoName(repository.owner.login, repository.name), NOBODY, kind
-        )
+        parsed = item.to_fetched_item(RepoName(repository.owner.login, repository.name), NOBODY, kind)
         place = Place(repository.id, item.number)
         find_known_text = self._callbacks.standing
         body = None
@@ -93,18 +83,13 @@ class TextCollector:
         return parsed.to_snapshot(place.repo, title, body)
 
 
-def build_listed_repository_snapshot(
-    repository: ListedRepository, owner: UserId
-) -> RepositorySnapshot:
+def build_listed_repository_snapshot(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
     """Return the snapshot of a repository that the webhook of an installation lists. Raises Malformed."""
     login, _, name = repository.full_name.partition("/")
     if not (login and name):
         raise Malformed("a repository's full name is not owner/name")
     return RepositorySnapshot(
-        RepoId(repository.id),
-        RepoName(login, name),
-        owner,
-        resolve_visibility(None, repository.private),
+        RepoId(repository.id), RepoName(login, name), owner, resolve_visibility(None, repository.private)
     )
 
 

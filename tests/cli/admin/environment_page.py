@@ -13,9 +13,7 @@ START, END = "<!-- environment -->", "<!-- /environment -->"
 
 def render_environment_table() -> str:
     """Return a Markdown table with one row for each environment variable, in the order in which ecos reads them."""
-    rows = [
-        f"| `{row.name}` | {_format_default(row.default)} | {row.meaning} |" for row in VARIABLES
-    ]
+    rows = [f"| `{row.name}` | {_format_default(row.default)} | {row.meaning} |" for row in VARIABLES]
     return "\n".join(("| variable | default | what it is |", "|---|---|---|", *rows, ""))
 
 

@@ -17,8 +17,6 @@ def store_conflicting_votes(data: Path, liar: Path) -> None:
     """Put two contradicting votes of the member whose file is ``liar`` into the ledger in ``data``."""
     file = read_pbft_member_file(liar)
     own = Committee(file.group, len(file.members) - 1, file.me, Ed25519Keys(file.key, {}))
-    proof = Proof(
-        *(own.sign_vote(Phase.PREPARE, 0, 7, hash_bytes(batch)) for batch in (b"one", b"other"))
-    )
+    proof = Proof(*(own.sign_vote(Phase.PREPARE, 0, 7, hash_bytes(batch)) for batch in (b"one", b"other")))
     with closing(open_ledger(get_ledger_path(data))) as ledger:
         ledger.write(Change(records=[(RecordKind.PROOF.value, file.me, encode(proof))]))

@@ -32,9 +32,7 @@ def test_backup_creates_missing_folder_with_private_permissions(ecos: Ecos, tmp_
     assert refused.err.endswith("Name another folder\n")
 
 
-def test_backup_name_can_be_reused_after_moving_the_main_backup_file(
-    ecos: Ecos, folder: Path, tmp_path: Path
-) -> None:
+def test_backup_name_can_be_reused_after_moving_the_main_backup_file(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     backup = tmp_path / "backup"
     for key in ("old", "new"):
         write_private_file(folder / "app.pem", key)
@@ -44,9 +42,7 @@ def test_backup_name_can_be_reused_after_moving_the_main_backup_file(
     assert (tmp_path / "backup.app.pem").read_text() == "new"
 
 
-def test_backup_copies_damaged_ledger_and_reports_the_damage(
-    ecos: Ecos, folder: Path, tmp_path: Path
-) -> None:
+def test_backup_copies_damaged_ledger_and_reports_the_damage(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     db = apsw.Connection(str(folder / "ledger.sqlite"))
     db.execute("UPDATE entries SET payload = x'00' WHERE idx = 3")
     db.close()
@@ -57,9 +53,7 @@ def test_backup_copies_damaged_ledger_and_reports_the_damage(
     assert [file.name for file in tmp_path.glob("backup*")] == ["backup"]
 
 
-def test_sessions_survive_move_into_group_backup_and_restore(
-    ecos: Ecos, folder: Path, tmp_path: Path
-) -> None:
+def test_sessions_survive_move_into_group_backup_and_restore(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     with closing(EditStore(get_sessions_path(folder))) as store:
         store.append_edits("0a", "a", [b"words"])
     create_group(folder, ["a"], None)
@@ -78,9 +72,7 @@ def test_sessions_survive_move_into_group_backup_and_restore(
         assert store.read_edits("0a", "a", 0, 100) == [b"words"]
 
 
-def test_backup_saves_ledger_even_if_sessions_database_is_damaged(
-    ecos: Ecos, folder: Path, tmp_path: Path
-) -> None:
+def test_backup_saves_ledger_even_if_sessions_database_is_damaged(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     get_sessions_path(folder).write_text("no database")
     told = ecos("backup", str(tmp_path / "backup"))
 
@@ -109,9 +101,7 @@ def test_backup_saves_settings_key_and_policy_with_private_permissions(
         assert OwnWriteJournal(database.execute, b"another").key == b"the key"
 
 
-def test_backup_warns_about_invalid_settings_and_still_saves_ledger(
-    ecos: Ecos, folder: Path, tmp_path: Path
-) -> None:
+def test_backup_warns_about_invalid_settings_and_still_saves_ledger(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     write_private_file(folder / "ecos.env", "ECOS_ECOSYSTEM=a.yml\nECOS_ECOSYSTEM=b.yml\n")
     told = ecos("backup", str(tmp_path / "backup"))
 

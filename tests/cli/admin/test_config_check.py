@@ -25,9 +25,7 @@ def file(tmp_path: Path) -> Path:
     return tmp_path / ".github" / "ecos.yml"
 
 
-def test_config_check_reports_all_errors_with_line_numbers(
-    file: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_config_check_reports_all_errors_with_line_numbers(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file.write_text(
         "owners: [gerivdb]\nlanguages: fr\nmaster_issues:\n- '#1'\n- twelve\n- other/Repo#3\n"
         "checks: {default: gate}\nblocked_label: no\n"
@@ -44,9 +42,7 @@ def test_config_check_reports_all_errors_with_line_numbers(
     assert "write one level, for this repository, such as checks: gate" in said[4]
 
 
-def test_config_check_infers_file_kind_from_name_and_folder(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_config_check_infers_file_kind_from_name_and_folder(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / ".github").mkdir()
     for name, text, kind in (
         ("ecosystem.yml", "owners: [gerivdb]", "server"),
@@ -65,9 +61,7 @@ def test_config_check_infers_file_kind_from_name_and_folder(
 
 
 @pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
-def test_config_check_accepts_common_encodings_and_line_endings(
-    file: Path, save: TextEncoder
-) -> None:
+def test_config_check_accepts_common_encodings_and_line_endings(file: Path, save: TextEncoder) -> None:
     file.write_bytes(save(OWN))
 
     assert main(["config", "check", str(file), "--repository", "gerivdb/WAZAA"], {}) == 0

@@ -14,12 +14,7 @@ from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.pbft import filter_replica_environment
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted.founding import enrol_ledger
-from bot.config.folder import (
-    find_ledger_to_read,
-    get_ledger_path,
-    get_local_group_path,
-    get_sessions_path,
-)
+from bot.config.folder import find_ledger_to_read, get_ledger_path, get_local_group_path, get_sessions_path
 from bot.config.pbft import PbftFile
 from bot.config.variables import VARIABLES
 from bot.errors import Misconfigured
@@ -70,9 +65,7 @@ def append(data: Path, *, commit: bool) -> None:
         ("e=e:1 f=f:1 g=g:1", "Of 7 replicas, 2 may lie or fail."),
     ],
 )
-def test_pbft_group_init_writes_private_files_and_prints_next_steps(
-    more: str, sentence: str, capsys: Captured
-) -> None:
+def test_pbft_group_init_writes_private_files_and_prints_next_steps(more: str, sentence: str, capsys: Captured) -> None:
     assert ecos(f"group init {GROUP} {more}") == 0
     said = capsys.readouterr().out
     for words in (sentence, "executor --group ecos-group/executor.yml", "--group d.yml", "trusted"):
@@ -97,9 +90,7 @@ def test_pbft_group_init_writes_private_files_and_prints_next_steps(
         (f"--consensus-algorithm paxos {FOUR}", "raft or pbft"),
     ],
 )
-def test_pbft_group_init_with_invalid_arguments_creates_no_files(
-    words: str, sentence: str, capsys: Captured
-) -> None:
+def test_pbft_group_init_with_invalid_arguments_creates_no_files(words: str, sentence: str, capsys: Captured) -> None:
     assert ecos(f"group init {words}") in (1, 2)
     assert sentence in capsys.readouterr().err
     assert not [*Path().iterdir()]
@@ -142,9 +133,7 @@ def test_commands_unavailable_on_pbft_member_fail_with_explanation(capsys: Captu
         assert sentence in capsys.readouterr().err
 
 
-def test_doctor_on_pbft_replica_checks_member_files_and_flags_app_private_key(
-    capsys: Captured,
-) -> None:
+def test_doctor_on_pbft_replica_checks_member_files_and_flags_app_private_key(capsys: Captured) -> None:
     ecos(f"group init {GROUP}")
     ecos("doctor --all --group ecos-group/a.yml", "a")
     said = capsys.readouterr().out
@@ -176,9 +165,7 @@ def test_architecture_validation_reports_pbft_fault_tolerance_and_risks(
     capsys.readouterr()
     ecos(f"wazaa --validate-architecture --json {options}")
     found = json.loads(capsys.readouterr().out)["findings"]
-    assert [
-        finding["id"] for finding in found if finding["level"] in ("warn", "wrong")
-    ] == expected.split()
+    assert [finding["id"] for finding in found if finding["level"] in ("warn", "wrong")] == expected.split()
     assert any("1 of 4 replicas may fail, and 1 may lie" in finding["reason"] for finding in found)
 
 
@@ -188,17 +175,11 @@ def test_local_pbft_group_copies_ledger_to_all_members_and_sessions_only_to_exec
     get_sessions_path(data).touch()
     assert folder.create_group(data, [*"abcd"], None, pbft=True) == 1
     assert [*data.rglob("sessions.db")] == [get_sessions_path(local.get_member_folder("executor"))]
-    assert (
-        sorted(path.parent.name for path in data.rglob("ledger.sqlite"))
-        == local.list_member_names()
-    )
+    assert sorted(path.parent.name for path in data.rglob("ledger.sqlite")) == local.list_member_names()
     with LedgerReader(find_ledger_to_read(data)) as ledger:
         assert str(ledger.get_meta("group")).startswith("executor of ")
     for name in local.list_member_names():
-        start(
-            read_pbft_member_file(local.group_folder.get_config_path(name)),
-            local.get_member_folder(name),
-        )
+        start(read_pbft_member_file(local.group_folder.get_config_path(name)), local.get_member_folder(name))
 
 
 def test_pbft_replicas_get_only_the_environment_variables_they_need() -> None:
@@ -207,9 +188,7 @@ def test_pbft_replicas_get_only_the_environment_variables_they_need() -> None:
     assert [*filter_replica_environment(dict.fromkeys(names, "x"))] == expected.split()
 
 
-def test_orchestrate_rejects_invalid_pbft_options_with_short_message(
-    tmp_path: Path, capsys: Captured
-) -> None:
+def test_orchestrate_rejects_invalid_pbft_options_with_short_message(tmp_path: Path, capsys: Captured) -> None:
     data, url = tmp_path / "data", f"http://{find_free_address()}"
     given = build_bot_environment(data, url)
 

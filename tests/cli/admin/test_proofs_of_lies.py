@@ -38,9 +38,7 @@ async def test_dashboard_doctor_and_group_status_show_verifiable_proof_of_confli
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     files, data = GroupFolder(tmp_path / "files"), tmp_path / "data"
-    init_pbft_group(
-        data, files, [parse_seat(f"{name}={find_free_address()}") for name in ("executor", *"abcd")]
-    )
+    init_pbft_group(data, files, [parse_seat(f"{name}={find_free_address()}") for name in ("executor", *"abcd")])
     store_conflicting_votes(data, files.get_config_path("b"))
     file = read_pbft_member_file(files.get_config_path("executor"))
     key = file.members[2].public_key
@@ -65,7 +63,5 @@ async def test_dashboard_doctor_and_group_status_show_verifiable_proof_of_confli
             assert "member-lied:b" in await ecos("wazaa --validate-architecture")
             assert run.bot.pbft is not None
             status = run.bot.pbft.build_status()
-            assert "Stop the executor" in render_advice_on_lies(
-                replace(status, lies=status.lies * 2)
-            )
+            assert "Stop the executor" in render_advice_on_lies(replace(status, lies=status.lies * 2))
             run.kill()

@@ -27,9 +27,7 @@ def test_offline_dry_run_lists_skipped_github_requests_and_writes_nothing(
 ) -> None:
     before = files(folder)
 
-    told = ecos(
-        "receive", "--event", "issue_comment", "--payload", payload, "--dry-run", "--offline"
-    )
+    told = ecos("receive", "--event", "issue_comment", "--payload", payload, "--dry-run", "--offline")
 
     assert told.code == 0, told.err
     assert "not asked: GET /repos/gerivdb/WAZAA/collaborators/anna/permission" in told.out
@@ -40,9 +38,7 @@ def test_offline_dry_run_lists_skipped_github_requests_and_writes_nothing(
     assert files(folder) == before
 
 
-def test_dry_run_works_without_ledger_and_does_not_create_it(
-    ecos: Ecos, payload: str, tmp_path: Path
-) -> None:
+def test_dry_run_works_without_ledger_and_does_not_create_it(ecos: Ecos, payload: str, tmp_path: Path) -> None:
     words = ("receive", "--event", "issue_comment", "--payload", payload, "--dry-run")
 
     told = ecos(*words, ECOS_DATA_DIR=str(tmp_path / "none"))
@@ -64,9 +60,7 @@ def test_dry_run_json_prints_decision_in_log_format(ecos: Ecos, payload: str) ->
     assert told["notes"] == []
 
 
-def test_dry_run_reports_204_for_owner_outside_the_policy(
-    ecos: Ecos, payload: str, tmp_path: Path
-) -> None:
+def test_dry_run_reports_204_for_owner_outside_the_policy(ecos: Ecos, payload: str, tmp_path: Path) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("owners: [somebody]\n")
     words = ("receive", "--event", "issue_comment", "--payload", payload, "--dry-run")
@@ -149,9 +143,7 @@ def test_receive_without_dry_run_fails_when_no_bot_is_running(ecos: Ecos, payloa
     assert "start it with `ecos serve`" in told.err
 
 
-@pytest.mark.parametrize(
-    ("name", "wrong"), [("ECOS_GITHUB_API_URL", "http://[x"), ("ECOS_APP_ID", "9" * 5_000)]
-)
+@pytest.mark.parametrize(("name", "wrong"), [("ECOS_GITHUB_API_URL", "http://[x"), ("ECOS_APP_ID", "9" * 5_000)])
 def test_dry_run_rejects_invalid_settings(ecos: Ecos, payload: str, name: str, wrong: str) -> None:
     words = ("receive", "--event", "issue_comment", "--payload", payload, "--dry-run", "--offline")
 

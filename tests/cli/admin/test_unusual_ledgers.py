@@ -105,16 +105,10 @@ SPOILT: dict[str, tuple[Callable[[Path], None], str]] = {
     "half of it": (cut, "damaged, or a copy that is cut off: restore it from a backup"),
     "a damaged page": (scratched, "damaged, or a copy that is cut off: restore it from a backup"),
     "nothing": (lambda ledger: os.truncate(ledger, 0), "an empty file, not a ledger: restore it"),
-    "a letter": (
-        letter,
-        "not a ledger of ecos, nor any database",
-    ),
+    "a letter": (letter, "not a ledger of ecos, nor any database"),
     "another program's": (foreign, "not a ledger of ecos: name the bot's folder in ECOS_DATA_DIR"),
     "schema": (sql("UPDATE meta SET value = 99 WHERE name = 'schema'"), f"{NEWER} (schema 99"),
-    "fold": (
-        sql("UPDATE snapshots SET fold_version = 99"),
-        f"{NEWER} (fold 99, this one has {FOLD_VERSION})",
-    ),
+    "fold": (sql("UPDATE snapshots SET fold_version = 99"), f"{NEWER} (fold 99, this one has {FOLD_VERSION})"),
     "rules": (
         sql(
             "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), "
@@ -153,9 +147,7 @@ def test_status_rejects_damaged_foreign_or_newer_ledger_with_single_line_error(
 
 
 @pytest.mark.parametrize("name", SPOILT)
-def test_serve_refuses_to_start_on_damaged_foreign_or_newer_ledger(
-    ecos: Ecos, folder: Path, name: str
-) -> None:
+def test_serve_refuses_to_start_on_damaged_foreign_or_newer_ledger(ecos: Ecos, folder: Path, name: str) -> None:
     spoil, cause = SPOILT[name]
     spoil(folder / "ledger.sqlite")
 

@@ -47,9 +47,7 @@ def test_agent_setup_writes_each_clients_config_idempotently_without_the_token()
     assert json.loads(cursor) == {"mcpServers": server("${env:ECOS_TOKEN}")}
     assert json.loads(copilot)["servers"] == server("${input:ecos-token}", type="http")
     assert json.loads(copilot)["inputs"][0]["id"] == "ecos-token"
-    assert tomllib.loads(codex) == {
-        "mcp_servers": {"ecos": {"url": URL, "bearer_token_env_var": "ECOS_TOKEN"}}
-    }
+    assert tomllib.loads(codex) == {"mcp_servers": {"ecos": {"url": URL, "bearer_token_env_var": "ECOS_TOKEN"}}}
     assert (AGENTS.read_text(), CLAUDE.read_text()) == (f"{INSTRUCTIONS_SECTION}\n", "@AGENTS.md\n")
     assert b"abc123" not in b"".join(written.values())
     assert {run(client, URL) for client in FILES} == {0}
@@ -61,8 +59,7 @@ def test_agent_setup_writes_stdio_client_config_without_the_token() -> None:
     assert {run(client) for client in clients} == {0}
     written = files()
     gemini, kilo, opencode = (
-        json.loads(written[Path(name)])
-        for name in (".gemini/settings.json", ".kilo/kilo.json", "opencode.json")
+        json.loads(written[Path(name)]) for name in (".gemini/settings.json", ".kilo/kilo.json", "opencode.json")
     )
     local = {"type": "local", "command": ["ecos-bot", "mcp"], "timeout": 660_000}
 
@@ -77,10 +74,7 @@ def test_agent_setup_writes_stdio_client_config_without_the_token() -> None:
     assert kilo == {"mcp": {"ecos": local | {"environment": address}}}
     token = {"ECOS_TOKEN": "{env:ECOS_TOKEN}"}
     assert opencode == {"mcp": {"ecos": local | {"environment": address | token}}}
-    assert (AGENTS.read_text(), written[Path("GEMINI.md")]) == (
-        f"{INSTRUCTIONS_SECTION}\n",
-        b"@./AGENTS.md\n",
-    )
+    assert (AGENTS.read_text(), written[Path("GEMINI.md")]) == (f"{INSTRUCTIONS_SECTION}\n", b"@./AGENTS.md\n")
     assert {run(client) for client in clients} == {0}
     assert files() == written
 
@@ -107,9 +101,7 @@ def test_agent_setup_reuses_existing_config_file_and_its_layout(
     assert Path(name).read_text().count("ecos-bot") == 1
 
 
-def test_agent_setup_prints_cline_settings_instead_of_writing_them(
-    capfd: pytest.CaptureFixture[str],
-) -> None:
+def test_agent_setup_prints_cline_settings_instead_of_writing_them(capfd: pytest.CaptureFixture[str]) -> None:
     assert (run("cline"), [*files()]) == (0, [AGENTS])
     said = capfd.readouterr().out
     server = json.loads(said[said.index("{") :])["mcpServers"]["ecos"]
@@ -125,9 +117,7 @@ def test_agent_setup_prints_cline_settings_instead_of_writing_them(
         ("codex", '# mine\r\n[mcp_servers.a]\r\ncommand = "a"'),
     ],
 )
-def test_agent_setup_preserves_existing_content_line_endings_and_file_mode(
-    client: str, text: str
-) -> None:
+def test_agent_setup_preserves_existing_content_line_endings_and_file_mode(client: str, text: str) -> None:
     file = FILES[client]
     file.write_bytes(text.encode())
     file.chmod(0o600)
@@ -165,9 +155,7 @@ def test_agent_setup_leaves_unusable_config_unchanged_and_prints_text_to_add(
     assert before.items() <= files().items()
 
 
-def test_agent_setup_keeps_symlinks_and_follows_them_only_inside_the_project(
-    tmp_path: Path,
-) -> None:
+def test_agent_setup_keeps_symlinks_and_follows_them_only_inside_the_project(tmp_path: Path) -> None:
     CLAUDE.write_text(f"before\n{SECTION_START}\nold\n{SECTION_END}\nafter")
     AGENTS.symlink_to(CLAUDE)
     FILES["cursor"].symlink_to(tmp_path / "other")

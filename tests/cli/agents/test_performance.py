@@ -27,9 +27,7 @@ def drafting(tmp_path: Path) -> Path:
     return tmp_path / "ledger"
 
 
-def test_performance_report_prints_selected_metrics_as_tables(
-    drafting: Path, capfd: Capture
-) -> None:
+def test_performance_report_prints_selected_metrics_as_tables(drafting: Path, capfd: Capture) -> None:
     assert monitored(drafting, capfd, "--metrics", "crews, unblocked").splitlines()[2:8] == [
         "Work    unblocked",
         "in all          -",
@@ -49,9 +47,7 @@ def test_performance_report_prints_selected_metrics_as_tables(
         ("8268549-ecosystem", {"drafts": 5, "runs": 5, "tokens": 0, "approved": 1, "rejected": 1}),
     ],
 )
-def test_performance_report_reads_old_ledger_without_claims(
-    data: Path, capfd: Capture, known: dict[str, int]
-) -> None:
+def test_performance_report_reads_old_ledger_without_claims(data: Path, capfd: Capture, known: dict[str, int]) -> None:
     found = json.loads(monitored(data, capfd, "--metrics", "coordination-efficiency", "--json"))
 
     assert found["all"] == dict.fromkeys(found["metrics"]) | {"claims": 0} | known

@@ -39,10 +39,7 @@ async def test_session_can_be_created_joined_edited_closed_and_restored_from_cli
     typed: Typed, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     story = STORY.replace("visibility: public", "visibility: private")
-    async with (
-        open_live_sandbox(tmp_path, story=story) as life,
-        run_bot_in_sandbox(life) as replica,
-    ):
+    async with open_live_sandbox(tmp_path, story=story) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
         token = (await typed("agent add ada --repositories WAZAA")).out.strip()
         ada = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_DATA_DIR": str(tmp_path)}
@@ -64,9 +61,7 @@ async def test_session_can_be_created_joined_edited_closed_and_restored_from_cli
         assert f"{name}  finding  (ada, " in context
         assert "\n  > It leaks\n" in context
 
-        assert (
-            "> Mend\nNothing was erased" in (await typed(f"session --erase {task}", 1, **ada)).err
-        )
+        assert "> Mend\nNothing was erased" in (await typed(f"session --erase {task}", 1, **ada)).err
         await typed(f"session --erase {task} --yes", **ada)
         await typed("session --close", **ada)
         assert "No session is open" in (await typed("session --note x", 1, **ada)).err
@@ -108,9 +103,7 @@ async def afar(typed: Typed, replica: Running) -> dict[str, str]:
     return {"ECOS_URL": replica.url, "ECOS_TOKEN": token}
 
 
-async def test_session_notes_are_backed_up_and_are_erased_with_their_issue(
-    typed: Typed, tmp_path: Path
-) -> None:
+async def test_session_notes_are_backed_up_and_are_erased_with_their_issue(typed: Typed, tmp_path: Path) -> None:
     new = tmp_path / "new"
     new.mkdir()
     async with open_live_sandbox(tmp_path) as life:
@@ -128,9 +121,7 @@ async def test_session_notes_are_backed_up_and_are_erased_with_their_issue(
 
         shutil.move(new / "ledger.sqlite.sessions", new / "sessions.db")
         there = {"ECOS_DATA_DIR": str(new)}
-        async with run_bot_in_sandbox(
-            replace(life, environment=life.environment | there)
-        ) as replica:
+        async with run_bot_in_sandbox(replace(life, environment=life.environment | there)) as replica:
             await wait_until_bot_idle(life, replica)
             assert "> secret20" in (await typed("session FLUENCE#20", **there)).out
 

@@ -17,12 +17,7 @@ from bot.cli.checkup.policy import check_policy
 from bot.config.document import Entry
 from bot.config.policy import parse_policy
 from bot.github.app_permissions import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
-from bot.github.registration import (
-    APP_PATH,
-    INSTALLATIONS_PATH,
-    RATE_LIMIT_PATH,
-    WEBHOOK_CONFIG_PATH,
-)
+from bot.github.registration import APP_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, WEBHOOK_CONFIG_PATH
 from bot.record.payload import DeliveryMissed
 from bot.state.model import State
 from bot.vocabulary import AttemptId, DeliveryId, Index, Instant
@@ -43,9 +38,7 @@ def bodies() -> Bodies:
     }  # fmt: skip
 
 
-def looked_at(
-    told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset()
-) -> list[DoctorFinding]:
+def looked_at(told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset()) -> list[DoctorFinding]:
     date = format_datetime(datetime.fromtimestamp((NOW + skew) / 1000, UTC), usegmt=True)
 
     def ask(path: str, installation: int | None) -> Mapping[str, Any]:
@@ -136,17 +129,11 @@ def test_doctor_lists_unaccepted_permissions_and_events_with_their_consequences(
 
 
 def test_doctor_has_a_consequence_text_for_every_missing_permission_and_event() -> None:
-    assert set(EFFECT_IF_MISSING) == {
-        f"{name}: {level}" for name, level in PERMISSIONS.items()
-    } | set(EVENTS)
+    assert set(EFFECT_IF_MISSING) == {f"{name}: {level}" for name, level in PERMISSIONS.items()} | set(EVENTS)
 
 
-@pytest.mark.parametrize(
-    ("skew", "verdict"), [(0, "ok"), (20_000, "ok"), (-40_000, "warn"), (90_000, "wrong")]
-)
-def test_doctor_grades_clock_skew_against_github_as_ok_warn_or_wrong(
-    skew: int, verdict: str
-) -> None:
+@pytest.mark.parametrize(("skew", "verdict"), [(0, "ok"), (20_000, "ok"), (-40_000, "warn"), (90_000, "wrong")])
+def test_doctor_grades_clock_skew_against_github_as_ok_warn_or_wrong(skew: int, verdict: str) -> None:
     (clock,) = [finding for finding in looked_at(bodies(), skew=skew) if finding.about == "clock"]
 
     assert clock.verdict == verdict
@@ -156,19 +143,13 @@ def test_doctor_accepts_any_installation_when_there_is_no_policy() -> None:
     told = bodies()
     told[INSTALLATIONS_PATH][0]["account"]["login"] = "octo"
 
-    assert "ok     installation octo: has accepted all that the App asks for" in map(
-        str, looked_at(told)
-    )
+    assert "ok     installation octo: has accepted all that the App asks for" in map(str, looked_at(told))
 
 
 @pytest.mark.parametrize(
     ("name", "given", "words"),
     [
-        (
-            "ECOS_ECOSYSTEM",
-            "/nowhere.yml",
-            "cannot read /nowhere.yml (No such file or directory): name a file",
-        ),
+        ("ECOS_ECOSYSTEM", "/nowhere.yml", "cannot read /nowhere.yml (No such file or directory): name a file"),
         ("ECOS_LLM_RUN_BUDGET", "calls=x tokens=1 seconds=1", "calls is 'x': give a whole number"),
         ("ECOS_LLM_PRICE", "cheap", "'cheap' is not an amount in dollars"),
         ("ECOS_LLM_KEY_FILE", "/proc/nowhere", "cannot read /proc/nowhere (No such file"),
@@ -179,9 +160,7 @@ def test_doctor_accepts_any_installation_when_there_is_no_policy() -> None:
         ("ECOS_PRIVATE_KEY_PATH", __file__, "is no private key in PEM: give the .pem file"),
     ],
 )
-def test_doctor_reports_invalid_setting_once_with_its_fix(
-    name: str, given: str, words: str
-) -> None:
+def test_doctor_reports_invalid_setting_once_with_its_fix(name: str, given: str, words: str) -> None:
     found = [str(finding) for finding in check_settings({name: given}, running=False)]
     (line,) = [text for text in found if text.startswith(f"wrong  {name}: ")]
 
@@ -221,17 +200,13 @@ def test_doctor_reports_data_dir_that_is_a_file_without_crashing() -> None:
 
 def test_doctor_lists_missed_deliveries_oldest_first() -> None:
     missed = {
-        f"29:{nth}": DeliveryMissed(
-            DeliveryId(str(nth)), AttemptId(nth), "issues", "opened", Instant(NOW - nth)
-        )
+        f"29:{nth}": DeliveryMissed(DeliveryId(str(nth)), AttemptId(nth), "issues", "opened", Instant(NOW - nth))
         for nth in range(MAX_DELIVERIES_SHOWN + 2)
     }
     assert list(check_known_missing_deliveries(State(), {})) == []
     (found,) = map(str, check_known_missing_deliveries(replace(State(), missed=Map(missed)), {}))
 
-    assert found.startswith(
-        "warn   deliveries: 7 did not arrive, and are requested again: 29:6 (issues, 2026-"
-    )
+    assert found.startswith("warn   deliveries: 7 did not arrive, and are requested again: 29:6 (issues, 2026-")
     assert "29:2 (issues" in found
     assert "29:1 (issues" not in found
     assert "and 2 more; check that GitHub can reach this server" in found
@@ -249,9 +224,7 @@ def test_doctor_warns_about_unknown_owner_repository_and_master_issue_in_policy(
         )
     )
     new = replace(State(), policy=said)
-    found = [
-        str(finding) for finding in check_policy(replace(new, applied=Index(1)), "", running=False)
-    ]
+    found = [str(finding) for finding in check_policy(replace(new, applied=Index(1)), "", running=False)]
 
     assert [line.split(":")[0] for line in found] == [
         "warn   owner gerivdb",

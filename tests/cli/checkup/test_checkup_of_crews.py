@@ -26,13 +26,8 @@ def told(state: State | None = None, **variables: str) -> dict[str, str]:
     given = {"ECOS_CREW_PYTHON": "/nowhere/python"} | variables
     found = list(check_crews(given, state or State(), NOW))
     assert SECRET not in repr(found)
-    assert all(finding.verdict is not Status.WRONG for finding in found), (
-        "the template drafts all the same"
-    )
-    return {
-        finding.about.removeprefix("crews, "): f"{finding.verdict} {finding.words}"
-        for finding in found
-    }
+    assert all(finding.verdict is not Status.WRONG for finding in found), "the template drafts all the same"
+    return {finding.about.removeprefix("crews, "): f"{finding.verdict} {finding.words}" for finding in found}
 
 
 def interpreter(folder: Path, prints: str) -> str:
@@ -46,9 +41,7 @@ def interpreter(folder: Path, prints: str) -> str:
 def test_doctor_warns_with_fix_when_crew_interpreter_is_missing() -> None:
     line = told(ECOS_LLM=MODEL)["interpreter"]
 
-    assert line.startswith(
-        "warn not found at /nowhere/python, so drafts are made without a model. CrewAI is missing"
-    )
+    assert line.startswith("warn not found at /nowhere/python, so drafts are made without a model. CrewAI is missing")
     assert "ECOS_CREW_PYTHON" in line
 
 
@@ -62,9 +55,7 @@ def test_doctor_warns_with_fix_when_crew_interpreter_is_missing() -> None:
         ("exit 1", "warn .* has no CrewAI, so drafts are made without a model"),
     ],
 )
-def test_doctor_warns_unless_crewai_version_is_in_supported_range(
-    tmp_path: Path, prints: str, line: str
-) -> None:
+def test_doctor_warns_unless_crewai_version_is_in_supported_range(tmp_path: Path, prints: str, line: str) -> None:
     python = interpreter(tmp_path, prints)
     assert re.match(line, told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=python)["interpreter"])
 
@@ -117,21 +108,15 @@ def test_doctor_skips_crew_checks_with_single_warning_for_invalid_model_setting(
 
 
 def test_doctor_reports_remaining_daily_model_budget() -> None:
-    today = State(
-        recorded_at=NOW, spent=(NOW // DAY, ModelUsage(calls=30, tokens=1_000, millis=2_000))
-    )
+    today = State(recorded_at=NOW, spent=(NOW // DAY, ModelUsage(calls=30, tokens=1_000, millis=2_000)))
     budget = "calls=40 tokens=5000 seconds=60"
 
-    assert told(today, ECOS_LLM_DAY_BUDGET=budget)["budget"] == (
-        "ok left for today: 10 calls, 4000 tokens, 58 s"
-    )
+    assert told(today, ECOS_LLM_DAY_BUDGET=budget)["budget"] == ("ok left for today: 10 calls, 4000 tokens, 58 s")
     used = told(today, ECOS_LLM_DAY_BUDGET="calls=30 tokens=5000 seconds=60")["budget"]
     assert used.startswith("warn used up: 0 calls, 4000 tokens")
     assert "ECOS_LLM_DAY_BUDGET sets the budget" in used
 
-    yesterday = replace(
-        today, recorded_at=Instant(NOW - DAY), spent=(NOW // DAY - 1, ModelUsage(30))
-    )
+    yesterday = replace(today, recorded_at=Instant(NOW - DAY), spent=(NOW // DAY - 1, ModelUsage(30)))
     assert "40 calls" in told(yesterday, ECOS_LLM_DAY_BUDGET=budget)["budget"]
 
 

@@ -43,9 +43,7 @@ def test_doctor_warns_about_world_readable_key_or_ledger_with_working_fix_comman
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root gives files away")
-def test_doctor_accepts_group_readable_key_owned_by_another_user(
-    ecos: Ecos, tmp_path: Path
-) -> None:
+def test_doctor_accepts_group_readable_key_owned_by_another_user(ecos: Ecos, tmp_path: Path) -> None:
     key = tmp_path / "key"
     key.write_text("s3cret")
     os.chown(key, 4242, -1)

@@ -39,9 +39,7 @@ def test_doctor_names_first_log_entry_dated_in_the_future(tmp_path: Path) -> Non
 @pytest.mark.long
 @pytest.mark.anyio
 @pytest.mark.parametrize("command", ["doctor", "status"])
-async def test_doctor_and_status_point_to_rescued_copy_of_deleted_ledger(
-    command: str, tmp_path: Path
-) -> None:
+async def test_doctor_and_status_point_to_rescued_copy_of_deleted_ledger(command: str, tmp_path: Path) -> None:
     with closing(Ledger(get_ledger_path(tmp_path))) as ledger:
         ledger.path.unlink()
     _, out, err = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, command)

@@ -68,21 +68,15 @@ def test_doctor_checks_free_disk_space_before_data_folder_exists(
 ) -> None:
     given = {"ECOS_DATA_DIR": str(tmp_path / "not/yet")}
     assert f" MB free for {tmp_path}/not/yet" in machine.check_disk(given).words
-    monkeypatch.setattr(
-        shutil, "disk_usage", lambda _: SimpleNamespace(free=free * machine.BYTES_PER_MB)
-    )
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=free * machine.BYTES_PER_MB))
 
     assert machine.check_disk(given).verdict == verdict
 
 
-def test_doctor_warns_when_disk_has_no_room_for_backup(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_doctor_warns_when_disk_has_no_room_for_backup(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     get_ledger_path(tmp_path).touch()
     os.truncate(get_ledger_path(tmp_path), 700 * machine.BYTES_PER_MB)  # sparse
-    monkeypatch.setattr(
-        shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.BYTES_PER_MB)
-    )
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.BYTES_PER_MB))
 
     assert machine.check_disk({"ECOS_DATA_DIR": str(tmp_path)}).verdict == "warn"
 
@@ -160,9 +154,7 @@ def test_doctor_warns_about_work_stalled_in_progress() -> None:
 
 
 def required_from(app: int) -> Mapping[str, Any]:
-    checks = {
-        "required_status_checks": [{"context": DEPENDENCIES_CHECK_NAME, "integration_id": app}]
-    }
+    checks = {"required_status_checks": [{"context": DEPENDENCIES_CHECK_NAME, "integration_id": app}]}
     return {"status": 200, "body": [{"type": "required_status_checks", "parameters": checks}]}
 
 
@@ -175,9 +167,7 @@ def required_from(app: int) -> Mapping[str, Any]:
         ({"status": 403, "body": {"message": "Too fast"}}, r"warn cannot be .* 403 \(Too fast\)"),
     ],
 )
-def test_doctor_passes_merge_gate_only_if_branch_rule_requires_check_from_ecos_app(
-    rules: Any, words: str
-) -> None:
+def test_doctor_passes_merge_gate_only_if_branch_rule_requires_check_from_ecos_app(rules: Any, words: str) -> None:
     def ask(path: str, installation: int | None) -> Any:
         return rules if "/rules/" in path else {"status": 200, "body": {"default_branch": "main"}}
 
@@ -187,9 +177,7 @@ def test_doctor_passes_merge_gate_only_if_branch_rule_requires_check_from_ecos_a
 
 
 @pytest.mark.parametrize("answer", [{"status": 502}, {"status": 404}, {"reason": "timeout"}])
-def test_doctor_warns_when_github_delivery_list_cannot_be_fetched(
-    history: LedgerReader, answer: Any
-) -> None:
+def test_doctor_warns_when_github_delivery_list_cannot_be_fetched(history: LedgerReader, answer: Any) -> None:
     (found,) = deliveries.compare_deliveries_with_log(lambda *_: answer, APP_ID, history, State())
 
     assert str(found).startswith("warn   deliveries: cannot be checked, so some may be missing")

@@ -58,18 +58,8 @@ def write_group(words: str) -> None:
         ("a b c", "", "ECOS_REQUEST_DEADLINE=4", "request-deadline"),
         ("", "", f"{MODEL} ECOS_CREW_DEADLINE=122", ""),
         ("", "", f"{MODEL} ECOS_CREW_DEADLINE=121", "model-retries:ECOS_CREW_DEADLINE"),
-        (
-            "",
-            "",
-            f"{MODEL} ECOS_LLM_RUN_BUDGET=calls=2+tokens=9+seconds=300",
-            "model-retries:ECOS_LLM_RUN_BUDGET",
-        ),
-        (
-            "",
-            "",
-            f"{MODEL} ECOS_LLM_DAY_BUDGET=calls=3+tokens=9+seconds=120",
-            "model-retries:ECOS_LLM_DAY_BUDGET",
-        ),
+        ("", "", f"{MODEL} ECOS_LLM_RUN_BUDGET=calls=2+tokens=9+seconds=300", "model-retries:ECOS_LLM_RUN_BUDGET"),
+        ("", "", f"{MODEL} ECOS_LLM_DAY_BUDGET=calls=3+tokens=9+seconds=120", "model-retries:ECOS_LLM_DAY_BUDGET"),
         ("", "agents: {a: {as: anna}, b: {as: Anna}}", "", "one-person:anna"),
         ("", "agents: {a: {as: anna}, b: {as: rita}}", "", ""),
         ("", "agents: {a: {repositories: [x/r]}, b: {repositories: [x/r]}}", "", ""),
@@ -82,20 +72,14 @@ def test_architecture_validation_reports_expected_findings_for_each_configuratio
     if hosts:
         write_group(hosts)
     Path("ecosystem.yml").write_text(policy)
-    variables = {
-        name: value.replace("+", " ") for name, value in re.findall(r"(ECOS_\w+)=(\S+)", given)
-    }
+    variables = {name: value.replace("+", " ") for name, value in re.findall(r"(ECOS_\w+)=(\S+)", given)}
     options = ["--json", *re.findall(r"--\S+", given)]
     code = main([*LINE, *options], {"ECOS_ECOSYSTEM": "ecosystem.yml", **variables})
     rows = json.loads(capfd.readouterr().out)["findings"]
     assert [row["id"] for row in rows if row["level"] in ("warn", "wrong")] == expected.split()
     assert code == (expected == "distrust:parties")
     assert all(row["source"] and row["mend"] for row in rows if row["level"] != "ok")
-    assert {row["id"] for row in rows if row["level"] == "ok"} <= {
-        "tolerance",
-        "trust",
-        "deadlines",
-    }
+    assert {row["id"] for row in rows if row["level"] == "ok"} <= {"tolerance", "trust", "deadlines"}
     assert not Path(".ecos").exists()
 
 
@@ -121,9 +105,7 @@ def test_architecture_validation_exit_code_follows_strict_and_accept_options(
 
 
 @pytest.mark.parametrize("options", [(), ("--accept", "unchecked")])
-def test_architecture_validation_fails_when_nothing_was_checked(
-    options: tuple[str, ...], capfd: Capture
-) -> None:
+def test_architecture_validation_fails_when_nothing_was_checked(options: tuple[str, ...], capfd: Capture) -> None:
     assert main([*LINE, *options], {"ECOS_PORT": "8001"}) == 1
     out = capfd.readouterr().out
     assert "Nothing was checked" in out

@@ -60,9 +60,7 @@ async def test_architecture_validation_reports_dependency_cycle_between_master_i
 
         await wait_until_bot_idle(life, bot)
         life.say("anna", "Depends on: FLUENCE#20")
-        assert not await after(
-            acts.Comment("anna", FLUENCE, 20, "/ecos link WAZAA#29 as coordinates")
-        )
+        assert not await after(acts.Comment("anna", FLUENCE, 20, "/ecos link WAZAA#29 as coordinates"))
         words = "Part of #20\n\nDepends on: WAZAA#29"
         assert not await after(acts.Comment("rita", FLUENCE, 21, words))
         circle = "circle:gerivdb/FLUENCE#20+gerivdb/WAZAA#29"
@@ -96,9 +94,7 @@ async def test_architecture_validation_reports_single_claim_holder_and_risky_ses
         assert await ecos.rules() == {"session-strong"}
 
 
-async def test_architecture_validation_reports_job_queue_without_active_workers(
-    tmp_path: Path, capfd: Capture
-) -> None:
+async def test_architecture_validation_reports_job_queue_without_active_workers(tmp_path: Path, capfd: Capture) -> None:
     story = STORY.replace("The plan of all.", '"- [ ] Streams\\n\\nDepends on: FLUENCE#20"')
     async with open_live_sandbox(tmp_path, story=story) as life:
         ecos = Shell(life.environment | {"ECOS_LOCAL_QUEUES": "imports"}, capfd)
@@ -134,10 +130,7 @@ async def test_architecture_validation_reports_subscriber_with_week_old_unread_e
 async def test_architecture_validation_of_running_group_reports_shared_machine_and_member_down(
     tmp_path: Path, capfd: Capture
 ) -> None:
-    async with (
-        open_live_sandbox(tmp_path) as life,
-        open_bot_group(life, tmp_path, "a", "b", "c") as group,
-    ):
+    async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b", "c") as group:
         here, other = sorted({*group.up} - {await group.wait_for_leader()})
         ecos = Shell(group.environment(here), capfd)
         await ecos.run("session --create-distributed WAZAA#29 --replicas 3")

@@ -25,9 +25,7 @@ def played(drafted: PlayedStory, tmp_path: Path) -> PlayedStory:
 
 def written(lines: list[JournalLine]) -> list[JournalLine]:
     """The edits of bodies by the App, oldest first."""
-    edits = [
-        line for line in lines if line.get("effect") and line["effect"]["kind"] == "issue-edited"
-    ]
+    edits = [line for line in lines if line.get("effect") and line["effect"]["kind"] == "issue-edited"]
     return [line for line in edits if line["effect"]["by"] == BOT]
 
 
@@ -103,9 +101,7 @@ def test_audit_counts_user_text_removed_from_issue_body_as_lost(played: PlayedSt
     spoil(played, reworded("- [ ] Rivers\n", ""), -1)
 
     assert played.audit().lost == 1
-    assert "what a person last wrote in the body of octo/docs#8 does not stand there" in failing(
-        played
-    )
+    assert "what a person last wrote in the body of octo/docs#8 does not stand there" in failing(played)
 
 
 @pytest.mark.long
@@ -155,14 +151,8 @@ def test_audit_detects_drafting_step_logged_twice(played: PlayedStory) -> None:
         (expecting("section", on="docs#8", contains="attic"), "there stands '## Plan and"),
         (expecting("section", on="docs#8", lacks="Rivers"), "there stands '## Plan and"),
         (expecting("no-section", on="docs#8"), "there stood '## Plan and"),
-        (
-            expecting("no-section", on="docs#8", contains="is still open"),
-            "there stood '## Plan and",
-        ),
-        (
-            expecting("no-text", **{"in": "public"}, contains="No work identified"),
-            "octo/docs#8 read",
-        ),
+        (expecting("no-section", on="docs#8", contains="is still open"), "there stood '## Plan and"),
+        (expecting("no-text", **{"in": "public"}, contains="No work identified"), "octo/docs#8 read"),
     ],
 )
 def test_audit_reports_actual_text_for_unmet_section_expectation(
@@ -174,9 +164,7 @@ def test_audit_reports_actual_text_for_unmet_section_expectation(
 @pytest.mark.long
 def test_no_text_expectation_also_searches_sections_in_issue_bodies(played: PlayedStory) -> None:
     """Where only a section says it: the proposals are taken out of the journal."""
-    played.rewrite(
-        lambda lines: [line for line in lines if "ecos:section draft" not in json.dumps(line)]
-    )
+    played.rewrite(lambda lines: [line for line in lines if "ecos:section draft" not in json.dumps(line)])
 
     told = played.audit(expecting("no-text", contains="No work identified")).failures
     assert any("octo/docs#8 read '## Plan and" in failure for failure in told)

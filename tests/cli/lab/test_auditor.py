@@ -38,9 +38,7 @@ def test_audit_counts_reply_missing_on_github_as_lost(played: PlayedStory) -> No
     played.rewrite(lambda lines: [line for line in lines if line is not first_reply(lines)])
 
     assert played.audit().lost == 1
-    assert "reply on octo/docs#3) has a receipt and was never written" in format_audit_failures(
-        played
-    )
+    assert "reply on octo/docs#3) has a receipt and was never written" in format_audit_failures(played)
 
 
 def test_audit_counts_reply_posted_twice_as_duplicate(played: PlayedStory) -> None:
@@ -68,9 +66,7 @@ def test_audit_ignores_duplicate_comment_that_was_deleted_again(played: PlayedSt
     assert played.audit().duplicates == 0
 
 
-@pytest.mark.parametrize(
-    "said", ["I was here.", "Me too.\n\n<!-- ecos:reply 0123456789abcdef0123 -->"]
-)
+@pytest.mark.parametrize("said", ["I was here.", "Me too.\n\n<!-- ecos:reply 0123456789abcdef0123 -->"])
 def test_audit_detects_app_comment_without_logged_action(played: PlayedStory, said: str) -> None:
     def stray(lines: list[JournalLine]) -> list[JournalLine]:
         line = json.loads(json.dumps(first_reply(lines)))
@@ -102,40 +98,26 @@ def test_audit_detects_roll_up_overwritten_by_a_user(played: PlayedStory) -> Non
 
     played.rewrite(overwritten)
 
-    assert (
-        "the roll-up that octo/docs#3 shows is not that of the last receipt"
-        in format_audit_failures(played)
-    )
+    assert "the roll-up that octo/docs#3 shows is not that of the last receipt" in format_audit_failures(played)
 
 
 def test_audit_names_roll_up_logged_as_done_but_never_written(played: PlayedStory) -> None:
     first = "links v1"
 
     def unwritten(lines: list[JournalLine]) -> list[JournalLine]:
-        return [
-            line for line in lines if first not in str((line.get("effect") or {}).get("content"))
-        ]
+        return [line for line in lines if first not in str((line.get("effect") or {}).get("content"))]
 
     played.rewrite(unwritten)
 
-    assert (
-        "refresh roll-up on octo/docs#3) has a receipt for what was never written"
-        in format_audit_failures(played)
-    )
+    assert "refresh roll-up on octo/docs#3) has a receipt for what was never written" in format_audit_failures(played)
 
 
 def test_audit_detects_logged_reaction_missing_on_github(played: PlayedStory) -> None:
     played.rewrite(
-        lambda lines: [
-            line
-            for line in lines
-            if line is not next(iter_requests_with_effect(lines, "reaction-created"))
-        ]
+        lambda lines: [line for line in lines if line is not next(iter_requests_with_effect(lines, "reaction-created"))]
     )
 
-    assert "react eyes on octo/docs#3) has a receipt and does not show" in format_audit_failures(
-        played
-    )
+    assert "react eyes on octo/docs#3) has a receipt and does not show" in format_audit_failures(played)
 
 
 def test_audit_detects_blocked_by_relation_without_logged_decision(played: PlayedStory) -> None:
@@ -146,9 +128,7 @@ def test_audit_detects_blocked_by_relation_without_logged_decision(played: Playe
 
     played.rewrite(stray)
 
-    assert "nobody decided that octo/docs#3 is blocked-by octo/docs#7" in format_audit_failures(
-        played
-    )
+    assert "nobody decided that octo/docs#3 is blocked-by octo/docs#7" in format_audit_failures(played)
 
 
 def test_audit_detects_pinned_reply_without_logged_decision(played: PlayedStory) -> None:
@@ -165,26 +145,15 @@ def test_audit_detects_pinned_reply_without_logged_decision(played: PlayedStory)
 def test_audit_detects_logged_label_missing_on_github(played: PlayedStory) -> None:
     labels = {"label-added"}
     played.rewrite(
-        lambda lines: [
-            line for line in lines if not line.get("effect") or line["effect"]["kind"] not in labels
-        ]
+        lambda lines: [line for line in lines if not line.get("effect") or line["effect"]["kind"] not in labels]
     )
 
-    assert "the label waiting on octo/docs#3 has a receipt and is off" in format_audit_failures(
-        played
-    )
+    assert "the label waiting on octo/docs#3 has a receipt and is off" in format_audit_failures(played)
 
 
 def test_audit_counts_acknowledged_webhook_missing_from_ledger_as_lost(played: PlayedStory) -> None:
     guid = "00000000-0000-4000-8000-000000000000"
-    told = {
-        "type": "event",
-        "at": 0,
-        "guid": guid,
-        "event": "issues",
-        "action": "opened",
-        "copies": 1,
-    }
+    told = {"type": "event", "at": 0, "guid": guid, "event": "issues", "action": "opened", "copies": 1}
     sent = {"type": "delivery", "at": 0, "guid": guid, "attempt": 1, "status": 202}
 
     def unheard(lines: list[JournalLine]) -> list[JournalLine]:
@@ -193,21 +162,12 @@ def test_audit_counts_acknowledged_webhook_missing_from_ledger_as_lost(played: P
     played.rewrite(unheard)
 
     assert played.audit().lost == 1
-    assert f"{guid} (issues opened), answered 202, is not in the ledger" in format_audit_failures(
-        played
-    )
+    assert f"{guid} (issues opened), answered 202, is not in the ledger" in format_audit_failures(played)
 
 
 def test_audit_detects_undelivered_webhook_missing_from_ledger(played: PlayedStory) -> None:
     guid = "00000000-0000-4000-8000-000000000000"
-    told = {
-        "type": "event",
-        "at": 0,
-        "guid": guid,
-        "event": "issues",
-        "action": "opened",
-        "copies": 0,
-    }
+    told = {"type": "event", "at": 0, "guid": guid, "event": "issues", "action": "opened", "copies": 0}
 
     played.rewrite(lambda lines: [told, *lines])
 
@@ -261,9 +221,7 @@ def test_audit_counts_action_never_logged_as_done_as_lost(played: PlayedStory) -
 
 
 def test_audit_detects_received_event_without_decision(played: PlayedStory) -> None:
-    played.sql(
-        "DELETE FROM entries WHERE idx = (SELECT max(idx) FROM entries WHERE kind='decided')"
-    )
+    played.sql("DELETE FROM entries WHERE idx = (SELECT max(idx) FROM entries WHERE kind='decided')")
 
     assert "was received and never decided" in format_audit_failures(played)
 
@@ -279,21 +237,16 @@ def test_audit_counts_parked_event_and_reports_its_reason(played: PlayedStory) -
 
 def test_audit_detects_link_whose_quoted_evidence_names_another_issue(played: PlayedStory) -> None:
     played.sql(
-        "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), ?, ?) AS BLOB)"
-        " WHERE kind = 'decided'",
+        "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), ?, ?) AS BLOB) WHERE kind = 'decided'",
         '"number":4}},"words"',
         '"number":5}},"words"',
     )
 
-    assert "octo/docs#3 depends-on octo/docs#5 rests on 'Depends-On: #4'" in format_audit_failures(
-        played
-    )
+    assert "octo/docs#3 depends-on octo/docs#5 rests on 'Depends-On: #4'" in format_audit_failures(played)
 
 
 def test_audit_rejects_file_that_is_not_a_ledger(played: PlayedStory) -> None:
-    (played.folder / "ledger.sqlite").write_text(
-        "not a ledger, but long enough to look like a file"
-    )
+    (played.folder / "ledger.sqlite").write_text("not a ledger, but long enough to look like a file")
 
     with pytest.raises(Misconfigured, match="cannot be audited"):
         played.audit()
@@ -320,18 +273,14 @@ WRONG: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("kind", WRONG)
-def test_audit_reports_unmet_expectation_with_its_line_number(
-    small: PlayedStory, kind: str
-) -> None:
+def test_audit_reports_unmet_expectation_with_its_line_number(small: PlayedStory, kind: str) -> None:
     failures = small.audit(Expectation(kind, WRONG[kind], 77)).failures
 
     assert len(failures) == 1
     assert failures[0].startswith(f"line 77: expected {kind} ")
 
 
-def test_each_expectation_kind_in_the_story_also_has_a_failing_test_case(
-    small: PlayedStory,
-) -> None:
+def test_each_expectation_kind_in_the_story_also_has_a_failing_test_case(small: PlayedStory) -> None:
     from_story = {expectation.kind for expectation in small.story.expect}
 
     assert from_story == WRONG.keys()

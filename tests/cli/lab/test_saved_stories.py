@@ -58,12 +58,8 @@ def read(file: Path) -> tuple[object, ...]:
     return replace(story, policy=None), policy_of(story)
 
 
-@pytest.mark.parametrize(
-    "name", sorted(EQUIVALENT_ENCODINGS.keys() - {"spaces at the end of lines"})
-)
-def test_story_loads_identically_regardless_of_encoding_and_line_endings(
-    file: Path, name: str
-) -> None:
+@pytest.mark.parametrize("name", sorted(EQUIVALENT_ENCODINGS.keys() - {"spaces at the end of lines"}))
+def test_story_loads_identically_regardless_of_encoding_and_line_endings(file: Path, name: str) -> None:
     """But for spaces at the end of lines: in what people say they mean something."""
     file.write_text(WHOLE, "utf-8")
     wanted = read(file)
@@ -98,9 +94,7 @@ def test_story_file_with_invalid_encoding_is_rejected(
         ("to: question,", "to: question #3,", "line 27: in YAML # begins a comment here, so #3"),
     ],
 )
-def test_invalid_story_error_gives_line_number_and_cause(
-    file: Path, old: str, new: str, told: str
-) -> None:
+def test_invalid_story_error_gives_line_number_and_cause(file: Path, old: str, new: str, told: str) -> None:
     assert old in WHOLE
     file.write_text(WHOLE.replace(old, new), "utf-8")
 
@@ -112,9 +106,7 @@ def test_invalid_story_error_gives_line_number_and_cause(
 
 
 @pytest.mark.parametrize("title", ["404", "1.10", "2026-13-02", "no", "“Guide”"])
-def test_story_title_that_looks_like_number_date_or_boolean_stays_a_string(
-    file: Path, title: str
-) -> None:
+def test_story_title_that_looks_like_number_date_or_boolean_stays_a_string(file: Path, title: str) -> None:
     file.write_text(WHOLE.replace("title: Guide", f"title: {title}"), "utf-8")
 
     assert load_story(file).ecosystem.repositories[0].items[0].title == title
@@ -128,8 +120,7 @@ def test_story_accepts_yaml_and_iso_8601_date_formats(file: Path, date: str) -> 
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
-    [("no", False), ("No", False), ("off", False), ("yes", True), ('"true"', True)],
+    ("typed", "meant"), [("no", False), ("No", False), ("off", False), ("yes", True), ('"true"', True)]
 )
 def test_story_parses_yes_no_and_off_as_booleans(file: Path, typed: str, meant: bool) -> None:
     text = WHOLE.replace("expect:", f"{CLOSED}{typed}\nexpect:")
@@ -148,16 +139,8 @@ def test_story_parses_yes_no_and_off_as_booleans(file: Path, typed: str, meant: 
             "\n  - octo/docs #3",
             "line 17: policy: master_issues: 'octo/docs' is not owner/name#number; in YAML",
         ),
-        (
-            "owners: [octo]",
-            "owner: [octo]",
-            "line 15: policy: owner: unknown key 'owner'; known are",
-        ),
-        (
-            "owners: [octo]",
-            "trust: [octo/docs]",
-            "line 15: policy: trust: 'octo/docs' is not a group",
-        ),
+        ("owners: [octo]", "owner: [octo]", "line 15: policy: owner: unknown key 'owner'; known are"),
+        ("owners: [octo]", "trust: [octo/docs]", "line 15: policy: trust: 'octo/docs' is not a group"),
     ],
 )
 def test_error_in_story_policy_gives_line_number(

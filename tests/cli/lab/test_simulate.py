@@ -84,9 +84,7 @@ def test_simulate_reports_planted_election_bug_with_trace_and_reproduction_comma
     def consider(member: RaftMember, message: RequestVote) -> None:
         if not message.pre:
             member.vote = message.source
-        answer: Any = RequestVoteResponse(
-            member.me, message.source, message.term, granted=True, pre=message.pre
-        )
+        answer: Any = RequestVoteResponse(member.me, message.source, message.term, granted=True, pre=message.pre)
         member.send(answer)
 
     monkeypatch.setattr(election, "handle_vote_request", consider)

@@ -18,9 +18,7 @@ def spelled(link: Link) -> dict[str, Any]:
 
 
 def stated(*links: Link, text: str = "t", right: int = TRIAGE, comment: int = 0) -> dict[str, Any]:
-    evidence = [
-        {"link": spelled(link), "words": {"text": text, "start": 0, "end": 1}} for link in links
-    ]
+    evidence = [{"link": spelled(link), "words": {"text": text, "start": 0, "end": 1}} for link in links]
     data = {
         "origin": {"item": item(A), "comment": comment},
         "provenance": {"right": right, "login": "anna"},

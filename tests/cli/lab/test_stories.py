@@ -27,10 +27,7 @@ LONGER = (
 
 @pytest.mark.parametrize(
     "story",
-    [
-        pytest.param(path, id=path.stem, marks=[pytest.mark.long] if path.stem in LONGER else [])
-        for path in STORIES
-    ],
+    [pytest.param(path, id=path.stem, marks=[pytest.mark.long] if path.stem in LONGER else []) for path in STORIES],
 )
 def test_regression_story_passes_audit(story: Path, tmp_path: Path) -> None:
     assert play_story_file(tmp_path, story).audit().failures == ()

@@ -37,9 +37,7 @@ async def visit(folder: Path) -> Visited:
         token = lines[0].partition("ECOS_TOKEN=")[2].partition(";")[0]
         guest = stage.client(token)
         assert (await guest.call(TOOLS["next"], tools.Next()))["item"] == HELD[0]
-        stage.world.act(
-            acts.Assign("visitor", ref_named(HELD[1]).repo, 2, "visitor"), stage.clock()
-        )
+        stage.world.act(acts.Assign("visitor", ref_named(HELD[1]).repo, 2, "visitor"), stage.clock())
         assert await team.play() == ()
         return team, PlayedStory(folder, story, scene_of(stage))
 
@@ -85,9 +83,7 @@ def test_performance_report_gives_team_and_worker_figures_for_agents_story(
         (tools.Context, {"notes": []}, "did not get the notes"),
     ],
 )
-def test_team_audit_detects_tampered_tool_result(
-    visited: Visited, tool: type, wrong: JsonObject, finding: str
-) -> None:
+def test_team_audit_detects_tampered_tool_result(visited: Visited, tool: type, wrong: JsonObject, finding: str) -> None:
     team, _ = visited
     answers = [
         replace(answer, result=answer.result | wrong) if isinstance(answer.asked, tool) else answer
@@ -99,15 +95,11 @@ def test_team_audit_detects_tampered_tool_result(
 
 @pytest.mark.long
 @pytest.mark.parametrize("kind", ["issue-closed", "issue-opened", "assigned", "label-added"])
-def test_audit_detects_extra_or_missing_github_write(
-    visited: Visited, tmp_path: Path, kind: str
-) -> None:
+def test_audit_detects_extra_or_missing_github_write(visited: Visited, tmp_path: Path, kind: str) -> None:
     played = visited[1].copy(tmp_path)
     first: JournalLine = next(iter_requests_with_effect(played.journal(), kind))
 
     played.rewrite(lambda lines: [*lines, first | {"effect": first["effect"] | {"number": 99}}])
     assert "nobody decided" in format_audit_failures(played)
-    played.rewrite(
-        lambda lines: [line for line in lines if (line.get("effect") or {}).get("kind") != kind]
-    )
+    played.rewrite(lambda lines: [line for line in lines if (line.get("effect") or {}).get("kind") != kind])
     assert "has a receipt and" in format_audit_failures(played)

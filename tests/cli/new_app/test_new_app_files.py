@@ -10,9 +10,7 @@ from bot.cli.new_app import files
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.config.settings_file import read_settings_file
 
-OLD = RegisteredApp(
-    7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret"
-)
+OLD = RegisteredApp(7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret")
 NEW = RegisteredApp(8, "b", "b", "https://github.com/apps/b", "another key\n", "another secret")
 
 
@@ -58,9 +56,7 @@ def test_saving_app_files_accepts_existing_key_file_only_if_identical(tmp_path: 
     assert (tmp_path / "app.pem").read_text() == NEW.key
 
 
-def test_saving_app_files_works_without_hard_link_support(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_saving_app_files_works_without_hard_link_support(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object, **__: object) -> None:
         raise PermissionError("this file system has none")
 
@@ -73,9 +69,7 @@ def test_saving_app_files_works_without_hard_link_support(
 def test_replacing_app_rewrites_only_app_settings_in_env_file(tmp_path: Path) -> None:
     """The old key may be in the file itself: with two keys ecos would not start."""
     file = tmp_path / "ecos.env"
-    file.write_text(
-        "# ours\nECOS_PRIVATE_KEY='old'\nexport ECOS_APP_ID=7\n\n# why\nECOS_PORT=9000 # free\n"
-    )
+    file.write_text("# ours\nECOS_PRIVATE_KEY='old'\nexport ECOS_APP_ID=7\n\n# why\nECOS_PORT=9000 # free\n")
     file.chmod(0o600)
     files.write_app_files(tmp_path, NEW, {"ECOS_GITHUB_API_URL": "https://a.example"}, replace=True)
 

@@ -12,12 +12,7 @@ from bot.cli.main import main
 from bot.cli.new_app import files
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
-from bot.cli.new_app.manifest import (
-    PlannedApp,
-    derive_api_url,
-    derive_webhook_url,
-    explain_why_public,
-)
+from bot.cli.new_app.manifest import PlannedApp, derive_api_url, derive_webhook_url, explain_why_public
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured, Outage
@@ -25,15 +20,11 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.cli.living import open_live_sandbox
 
 URL = ("--url", "https://ecos.example")
-MADE = RegisteredApp(
-    7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret"
-)
+MADE = RegisteredApp(7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret")
 
 
 def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> PlannedApp:
-    return PlannedApp(
-        api, "http://127.0.0.1:1", "https://ecos.example/webhooks", org, "mine", False
-    )
+    return PlannedApp(api, "http://127.0.0.1:1", "https://ecos.example/webhooks", org, "mine", False)
 
 
 @pytest.mark.parametrize(
@@ -61,9 +52,7 @@ def test_webhook_url_gets_webhooks_path_and_localhost_is_rejected() -> None:
     pages = "https://github.com"
 
     assert derive_webhook_url("https://ecos.example/", pages) == "https://ecos.example/webhooks"
-    assert (
-        derive_webhook_url("https://a.example/b/webhooks", pages) == "https://a.example/b/webhooks"
-    )
+    assert derive_webhook_url("https://a.example/b/webhooks", pages) == "https://a.example/b/webhooks"
     with pytest.raises(Misconfigured, match=r"github\.com cannot reach"):
         derive_webhook_url("http://localhost:8000", pages)
 
@@ -73,9 +62,7 @@ def test_app_must_be_public_to_serve_accounts_other_than_its_owner() -> None:
     assert explain_why_public(["geri", "Geri"], "") == ""
     assert explain_why_public([], "acme") == ""
     assert explain_why_public(["geri"], "acme") == "it belongs to acme, and ecos serves geri"
-    assert (
-        explain_why_public(["geri", "acme"], "acme") == "ecos serves several accounts (geri, acme)"
-    )
+    assert explain_why_public(["geri", "acme"], "acme") == "ecos serves several accounts (geri, acme)"
 
 
 def test_setup_suggests_org_option_before_registering_private_personal_app() -> None:
@@ -88,15 +75,9 @@ def test_setup_suggests_org_option_before_registering_private_personal_app() -> 
 def test_advice_about_org_option_depends_on_account_type() -> None:
     meant = replace(new(), owners=("Geri",))
 
-    assert (
-        "Since Geri is an organization"
-        in replace(meant, kind=AccountKind.ORGANIZATION).ownership_warning
-    )
+    assert "Since Geri is an organization" in replace(meant, kind=AccountKind.ORGANIZATION).ownership_warning
     assert replace(meant, kind=AccountKind.PERSON).ownership_warning.endswith("sign in as Geri")
-    assert (
-        "check the name after --org"
-        in replace(new(org="Gery"), kind=AccountKind.HIDDEN).ownership_warning
-    )
+    assert "check the name after --org" in replace(new(org="Gery"), kind=AccountKind.HIDDEN).ownership_warning
 
 
 @pytest.mark.anyio
@@ -178,9 +159,7 @@ Ask = Callable[[Mapping[str, str]], httpx.Response]
 
 
 @pytest.mark.anyio
-async def test_setup_callback_state_is_single_use_and_failed_steps_can_be_retried(
-    tmp_path: Path,
-) -> None:
+async def test_setup_callback_state_is_single_use_and_failed_steps_can_be_retried(tmp_path: Path) -> None:
     """GitHub is not there at first; then the disk is full; the page offers to try again each time."""
     stored: list[RegisteredApp] = []
     told: list[str] = []

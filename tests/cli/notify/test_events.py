@@ -81,9 +81,7 @@ def test_plan_whose_runner_is_gone_is_not_called_finished():
     assert "A part of the plan" in review
 
 
-@pytest.mark.parametrize(
-    ("has_more_work", "words"), [(True, "plan is ready"), (False, "needs no change")]
-)
+@pytest.mark.parametrize(("has_more_work", "words"), [(True, "plan is ready"), (False, "needs no change")])
 def test_issue_that_needs_no_change_gives_a_message_only_if_no_review_follows(has_more_work, words):
     harness = JointHarness()
     if has_more_work:
@@ -115,10 +113,7 @@ def test_own_pause_and_a_persons_pull_request_give_no_message():
 
 @pytest.mark.parametrize(
     ("checks", "language", "words"),
-    [
-        ("success", Language.ENGLISH, "everything is merged"),
-        ("failure", Language.FRENCH, "La fusion s'est arrêtée"),
-    ],
+    [("success", Language.ENGLISH, "everything is merged"), ("failure", Language.FRENCH, "La fusion s'est arrêtée")],
 )
 def test_ended_merge_of_three_pull_requests_gives_one_message(checks, language, words):
     desk = start_waiting(policy=replace(MERGE_ENABLED_POLICY, language=language))

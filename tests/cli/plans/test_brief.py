@@ -13,9 +13,7 @@ from tests.features.awareness.team import Team
 from tests.features.runs.run_harness import PROFILE, RunHarness
 
 
-def test_brief_lists_items_needing_attention_as_of_last_log_entry(
-    ecos: Ecos, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_brief_lists_items_needing_attention_as_of_last_log_entry(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
     assert ecos("brief").out == "Nothing needs a person.\n"
     add_stalled_dependency(team := Team())
     team.skip(2)
@@ -25,14 +23,8 @@ def test_brief_lists_items_needing_attention_as_of_last_log_entry(
     review, line = json.loads(ecos("brief", "--json").out)["lines"]
     told = ecos("brief", "--since", "3d")
 
-    assert (review["rule"], review["item"], review["silence"]) == (
-        "review",
-        "gerivdb/WAZAA#30",
-        None,
-    )
-    assert review["text"].endswith(
-        "waits for your review: https://github.com/gerivdb/WAZAA/pull/30"
-    )
+    assert (review["rule"], review["item"], review["silence"]) == ("review", "gerivdb/WAZAA#30", None)
+    assert review["text"].endswith("waits for your review: https://github.com/gerivdb/WAZAA/pull/30")
     assert line["silence"] == "/ecos silence critical-path WAZAA#32 for 14d"
     assert line["evidence"] == ["gerivdb/WAZAA#29", "gerivdb/WAZAA#33"]
     assert told.out == f"critical-path  since 2026-03-02  {line['text']}\n"

@@ -13,9 +13,7 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
     harness.settle()
     harness.deliver(harness.job())
     ledger = nullcontext(LedgerView(harness.history, harness.state))
-    monkeypatch.setattr(
-        "bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger
-    )
+    monkeypatch.setattr("bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger)
 
     answer = json.loads(ecos("plan", harness.plan, "--json").out)
     assert [pull["item"]["name"] for pull in answer["review"]["pull_requests"]] == ["WAZAA#60"]

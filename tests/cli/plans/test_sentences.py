@@ -16,15 +16,7 @@ ITEM = IssueId(RepoId(1), 29)
 
 @pytest.mark.parametrize(
     ("aspect", "name"),
-    [
-        (ROLL_UP_ASPECT, "the roll-up"),
-        (BLOCKED_LABEL, "the blocked label"),
-        (LINK_THEORY_ASPECT, "the section"),
-    ],
+    [(ROLL_UP_ASPECT, "the roll-up"), (BLOCKED_LABEL, "the blocked label"), (LINK_THEORY_ASPECT, "the section")],
 )
-def test_refresh_action_is_described_with_readable_name_of_its_target(
-    aspect: Aspect, name: str
-) -> None:
-    assert (
-        SAY.describe_action(RefreshItemAspect(ITEM, aspect)) == f"update {name} of repository 1 #29"
-    )
+def test_refresh_action_is_described_with_readable_name_of_its_target(aspect: Aspect, name: str) -> None:
+    assert SAY.describe_action(RefreshItemAspect(ITEM, aspect)) == f"update {name} of repository 1 #29"

@@ -36,9 +36,7 @@ def decisions(drafted: PlayedStory) -> Iterator[Decided]:
 
 
 def drafts(drafted: PlayedStory) -> list[DraftAsked]:
-    return [
-        f for decision in decisions(drafted) for f in decision.facts if isinstance(f, DraftAsked)
-    ]
+    return [f for decision in decisions(drafted) for f in decision.facts if isinstance(f, DraftAsked)]
 
 
 def in_order(told: str, *parts: str) -> bool:
@@ -46,9 +44,7 @@ def in_order(told: str, *parts: str) -> bool:
 
 
 @pytest.mark.long
-def test_why_command_traces_draft_from_request_to_its_replacement(
-    drafted: PlayedStory, why: Told
-) -> None:
+def test_why_command_traces_draft_from_request_to_its_replacement(drafted: PlayedStory, why: Told) -> None:
     _, kept, anew = drafts(drafted)
     told = why(kept.draft)
 
@@ -62,15 +58,11 @@ def test_why_command_traces_draft_from_request_to_its_replacement(
         f"anew: {anew.draft}",
         "because what the section rests on had changed",
     )
-    assert "stands by the word of anna (admin rights), for whom it is kept up to date" in why(
-        anew.draft
-    )
+    assert "stands by the word of anna (admin rights), for whom it is kept up to date" in why(anew.draft)
 
 
 @pytest.mark.long
-def test_why_command_shows_drafts_model_calls_requester_and_rejection(
-    drafted: PlayedStory, why: Told
-) -> None:
+def test_why_command_shows_drafts_model_calls_requester_and_rejection(drafted: PlayedStory, why: Told) -> None:
     told = why(drafts(drafted)[0].draft)
 
     if "matching answered" in told:  # where CrewAI is set up
@@ -93,15 +85,11 @@ def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Tol
         "What concerned it",
     )
     assert "frozen" not in told.partition("What concerned it")[0], "steps are for `ecos why DRAFT`"
-    assert first not in why("docs#3").partition("What concerned it")[0], (
-        "it was only asked for there"
-    )
+    assert first not in why("docs#3").partition("What concerned it")[0], "it was only asked for there"
 
 
 @pytest.mark.long
-def test_why_json_lists_drafts_log_entries_in_order_without_duplicates(
-    drafted: PlayedStory, why: Told
-) -> None:
+def test_why_json_lists_drafts_log_entries_in_order_without_duplicates(drafted: PlayedStory, why: Told) -> None:
     first = drafts(drafted)[0].draft
     entries = json.loads(why(first, "--json"))
 

@@ -21,9 +21,7 @@ def test_why_command_summarizes_events_without_findings_as_a_count(
     causes = json.loads(told)["causes"]
     _, _, touched = whole.partition("What concerned it")
     named = re.findall(r"^- (\S+): .*\n    \S", touched, re.MULTILINE)
-    rest = re.search(
-        r"\nAnd (\d+) more that .* `ecos why docs#3 --json` lists them too.\n$", touched
-    )
+    rest = re.search(r"\nAnd (\d+) more that .* `ecos why docs#3 --json` lists them too.\n$", touched)
     assert rest is not None
     assert set(named) < set(causes)
     assert len(named) + int(rest[1]) == len(causes)

@@ -162,9 +162,7 @@ class MockedGitHub:
         answer = self.world.handle(simulated_request, wall_clock())
         assert isinstance(answer, Answered)
         response = answer.response
-        return httpx.Response(
-            response.status, headers=dict(response.headers), content=response.body
-        )
+        return httpx.Response(response.status, headers=dict(response.headers), content=response.body)
 
 
 def override_urls_containing(part: str, answer: httpx.Response) -> ResponseOverride:

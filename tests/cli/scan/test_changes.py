@@ -33,9 +33,7 @@ def test_rescan_requests_only_open_items_and_changes(run: InProcessCli, hub: Moc
 
 
 @pytest.mark.parametrize("target", [mark_param_long("octo"), "octo/api"])
-def test_rescan_finds_changed_items_comments_and_relations(
-    run: InProcessCli, hub: MockedGitHub, target: str
-) -> None:
+def test_rescan_finds_changed_items_comments_and_relations(run: InProcessCli, hub: MockedGitHub, target: str) -> None:
     edited = CommentId(hub.act(acts.Comment("anna", API, 9, "Depends on #3")))
     before = collect_confirmed_links(run.scan(target))
     for act in (
@@ -67,9 +65,7 @@ def test_rescan_finds_changed_items_comments_and_relations(
 
 
 @pytest.mark.parametrize("target", [mark_param_long("octo"), "octo/api"])
-def test_rescan_finds_deleted_and_transferred_issues(
-    run: InProcessCli, hub: MockedGitHub, target: str
-) -> None:
+def test_rescan_finds_deleted_and_transferred_issues(run: InProcessCli, hub: MockedGitHub, target: str) -> None:
     run.scan(target)
     hub.act(acts.DeleteIssue("anna", API, 4))
     hub.act(acts.TransferIssue("anna", API, 5, WEB))
@@ -77,16 +73,14 @@ def test_rescan_finds_deleted_and_transferred_issues(
     found = run.scan(target)
 
     assert collect_item_names(found["items"]).isdisjoint({"api#4", "api#5"})
-    assert {link for link in collect_confirmed_links(found) if "part-of" in link} - {
-        "web#2 part-of api#1"
-    } == {"web#4 part-of api#1"}
+    assert {link for link in collect_confirmed_links(found) if "part-of" in link} - {"web#2 part-of api#1"} == {
+        "web#4 part-of api#1"
+    }
     fresh = run.scan_into_new_folder(target)
     assert (found["items"], found["links"]) == (fresh["items"], fresh["links"])
 
 
-@pytest.mark.parametrize(
-    "act", [acts.CloseIssue("anna", LIB, 1), acts.DeleteIssue("anna", LIB, 1)], ids=type
-)
+@pytest.mark.parametrize("act", [acts.CloseIssue("anna", LIB, 1), acts.DeleteIssue("anna", LIB, 1)], ids=type)
 def test_rescan_finds_closed_or_deleted_blocker_in_another_repository(
     run: InProcessCli, hub: MockedGitHub, act: acts.Act
 ) -> None:
@@ -109,29 +103,20 @@ def test_rescan_counts_checklist_issue_closed_in_another_repository_as_done(
     assert run.scan("octo/api")["plans"][0]["done"] == 1
 
 
-@pytest.mark.parametrize(
-    "target", [mark_param_long("octo"), "octo/api", mark_param_long("octo/api#1")]
-)
-def test_rescan_follows_renamed_repository(
-    run: InProcessCli, hub: MockedGitHub, target: str
-) -> None:
+@pytest.mark.parametrize("target", [mark_param_long("octo"), "octo/api", mark_param_long("octo/api#1")])
+def test_rescan_follows_renamed_repository(run: InProcessCli, hub: MockedGitHub, target: str) -> None:
     before = run.scan(target)
     hub.act(acts.RenameRepository("anna", LIB, "core"))
     hub.act(acts.RenameRepository("anna", API, "server"))
 
     found = run.scan(target)
 
-    renamed = {
-        link.replace("api#", "server#").replace("lib#", "core#")
-        for link in collect_confirmed_links(before)
-    }
+    renamed = {link.replace("api#", "server#").replace("lib#", "core#") for link in collect_confirmed_links(before)}
     assert collect_confirmed_links(found) == renamed
     assert len(found["items"]) == len(before["items"])
 
 
-@pytest.mark.parametrize(
-    "name", [mark_param_long("web"), "lib"], ids=["name is free", "name is taken"]
-)
+@pytest.mark.parametrize("name", [mark_param_long("web"), "lib"], ids=["name is free", "name is taken"])
 def test_rescan_removes_deleted_repository(run: InProcessCli, hub: MockedGitHub, name: str) -> None:
     run.scan("octo")
     hub.act(acts.DeleteRepository("anna", LIB))
@@ -152,9 +137,7 @@ def test_rescan_removes_deleted_repository(run: InProcessCli, hub: MockedGitHub,
 
 
 @pytest.mark.long
-def test_rescan_of_changed_issue_gives_same_roll_up_as_fresh_scan(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_rescan_of_changed_issue_gives_same_roll_up_as_fresh_scan(run: InProcessCli, hub: MockedGitHub) -> None:
     deleted = CommentId(hub.act(acts.Comment("anna", API, 9, "Part of #1")))
     run.scan("octo/api#1")
     hub.act(acts.DeleteComment("anna", deleted))
@@ -169,6 +152,4 @@ def test_rescan_of_changed_issue_gives_same_roll_up_as_fresh_scan(
 
 def test_scan_resolves_the_short_name_of_a_private_repository(run, hub):
     hub.act(acts.OpenIssue("solo", RepoName("solo", "open"), "Later", "Blocked by secret#1"))
-    assert "solo/open#2 depends-on solo/secret#1" in collect_confirmed_links(
-        run.scan("solo", GH_TOKEN="ghp_solo")
-    )
+    assert "solo/open#2 depends-on solo/secret#1" in collect_confirmed_links(run.scan("solo", GH_TOKEN="ghp_solo"))

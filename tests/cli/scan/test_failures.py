@@ -48,11 +48,7 @@ FAILURES = {
     "outage": (BAD_GATEWAY, "502", "again later"),
     "primary": (RATE_LIMIT_EXCEEDED, "rate limit", "again after"),
     "secondary": (SECONDARY, "rate limit", "again after"),
-    "too many": (
-        build_github_error(429, "Slow down", retry_after="0"),
-        "rate limit",
-        "again after",
-    ),
+    "too many": (build_github_error(429, "Slow down", retry_after="0"), "rate limit", "again after"),
 }
 
 
@@ -98,12 +94,8 @@ def test_scan_does_not_record_rate_limit_or_sso_error_as_unknown_permissions(
     assert run.json("status")["links"] == 2, "only GitHub's own relations need no rights"
 
 
-def test_scan_explains_missing_token_scopes_and_permissions(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
-    hub.trouble = override_urls_containing(
-        "", build_github_error(404, "Not Found", x_oauth_scopes="gist, public_repo")
-    )
+def test_scan_explains_missing_token_scopes_and_permissions(run: InProcessCli, hub: MockedGitHub) -> None:
+    hub.trouble = override_urls_containing("", build_github_error(404, "Not Found", x_oauth_scopes="gist, public_repo"))
     assert "needs the scope `repo`" in expect_error_line(run("scan", "octo/api"))
     hub.trouble = override_urls_containing("", build_github_error(404, "Not Found"))
     assert "give the token access" in expect_error_line(run("scan", "octo/api"))
@@ -127,39 +119,26 @@ def test_scan_fails_without_pull_request_access_but_works_without_contents_acces
     assert collect_confirmed_links(run.scan("octo")) == LINKS
 
 
-def test_scan_without_network_reports_error_and_creates_no_data_folder(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_without_network_reports_error_and_creates_no_data_folder(run: InProcessCli, hub: MockedGitHub) -> None:
     def unreachable(_: httpx.Request) -> None:
         raise httpx.ConnectError("no route")
 
     hub.trouble = unreachable
 
-    assert "api.github.com (ConnectError): check the network" in expect_error_line(
-        run("scan", "octo")
-    )
+    assert "api.github.com (ConnectError): check the network" in expect_error_line(run("scan", "octo"))
     assert not Path(".ecos").exists()
 
 
 @pytest.mark.parametrize("part", ["", "/issues"])
-def test_scan_points_to_api_url_setting_when_response_is_html(
-    run: InProcessCli, hub: MockedGitHub, part: str
-) -> None:
-    hub.trouble = override_urls_containing(
-        part, httpx.Response(200, text="<html>Sign in to the network</html>")
-    )
+def test_scan_points_to_api_url_setting_when_response_is_html(run: InProcessCli, hub: MockedGitHub, part: str) -> None:
+    hub.trouble = override_urls_containing(part, httpx.Response(200, text="<html>Sign in to the network</html>"))
 
     assert "ECOS_GITHUB_API_URL" in expect_error_line(run("scan", "octo/api"))
 
 
 def test_scan_retries_transient_failures(run: InProcessCli, hub: MockedGitHub) -> None:
-    answers = [
-        build_github_error(403, "secondary rate limit", retry_after="0"),
-        httpx.Response(502),
-    ]
-    hub.trouble = lambda request: (
-        answers.pop() if answers and "/issues" in str(request.url) else None
-    )
+    answers = [build_github_error(403, "secondary rate limit", retry_after="0"), httpx.Response(502)]
+    hub.trouble = lambda request: answers.pop() if answers and "/issues" in str(request.url) else None
 
     assert collect_confirmed_links(run.scan("octo")) == LINKS
     assert answers == []
@@ -167,18 +146,13 @@ def test_scan_retries_transient_failures(run: InProcessCli, hub: MockedGitHub) -
 
 @pytest.mark.parametrize(
     ("answer", "what"),
-    [
-        (BAD_GATEWAY, "issues"),
-        pytest.param(RATE_LIMIT_EXCEEDED, "issues/comments", marks=pytest.mark.long),
-    ],
+    [(BAD_GATEWAY, "issues"), pytest.param(RATE_LIMIT_EXCEEDED, "issues/comments", marks=pytest.mark.long)],
 )
 def test_next_scan_resumes_at_the_page_that_failed(
     run: InProcessCli, hub: MockedGitHub, answer: httpx.Response, what: str
 ) -> None:
     def pages() -> list[str]:
-        asked = [
-            request.url for request in hub.requests if request.url.path.endswith(f"/api/{what}")
-        ]
+        asked = [request.url for request in hub.requests if request.url.path.endswith(f"/api/{what}")]
         hub.take_request_paths()
         return [url.params.get("page", "1") for url in asked]
 
@@ -186,9 +160,7 @@ def test_next_scan_resumes_at_the_page_that_failed(
         hub.act(acts.Comment("anna", API, number, "See web#3"))
     failing = override_urls_containing("&page=3", answer)
     hub.page = 2
-    hub.trouble = lambda request: (
-        failing(request) if request.url.path.endswith(f"/api/{what}") else None
-    )
+    hub.trouble = lambda request: failing(request) if request.url.path.endswith(f"/api/{what}") else None
     assert run("scan", "octo").code == 1
     assert pages()[:3] == ["1", "2", "3"]
     hub.trouble = lambda _: None
@@ -199,9 +171,7 @@ def test_next_scan_resumes_at_the_page_that_failed(
     assert select_stable_fields(resumed) == select_stable_fields(run.scan_into_new_folder("octo"))
 
 
-def test_next_scan_recovers_link_after_lookup_of_linked_issue_failed(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_next_scan_recovers_link_after_lookup_of_linked_issue_failed(run: InProcessCli, hub: MockedGitHub) -> None:
     hub.act(acts.Comment("anna", API, 9, "Depends on web#3"))
     hub.trouble = override_urls_containing("/web/issues/3", BAD_GATEWAY)
     assert "502" in expect_error_line(run("scan", "octo/api"))
@@ -210,9 +180,7 @@ def test_next_scan_recovers_link_after_lookup_of_linked_issue_failed(
     resumed = run.scan("octo/api")
 
     assert "api#9 depends-on web#3" in collect_confirmed_links(resumed)
-    assert select_stable_fields(resumed) == select_stable_fields(
-        run.scan_into_new_folder("octo/api")
-    )
+    assert select_stable_fields(resumed) == select_stable_fields(run.scan_into_new_folder("octo/api"))
 
 
 @pytest.mark.long
@@ -222,11 +190,7 @@ def test_scan_resumed_after_failure_at_any_request_matches_uninterrupted_scan(
     run: InProcessCli, hub: MockedGitHub, target: str, again: bool
 ) -> None:
     def limited(allowed: int, request: httpx.Request) -> httpx.Response | None:
-        return (
-            override_urls_containing("", RATE_LIMIT_EXCEEDED)(request)
-            if len(hub.requests) > allowed
-            else None
-        )
+        return override_urls_containing("", RATE_LIMIT_EXCEEDED)(request) if len(hub.requests) > allowed else None
 
     hub.page, start, resumed = 4, hub.world.store, []
     for nth in count():
@@ -255,9 +219,7 @@ def test_scan_resumed_after_failure_at_any_request_matches_uninterrupted_scan(
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_next_scan_resumes_after_ctrl_c(
-    run: InProcessCli, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_next_scan_resumes_after_ctrl_c(run: InProcessCli, monkeypatch: pytest.MonkeyPatch) -> None:
     asked, released = threading.Event(), threading.Event()
     with serving(Shape(repositories=1, items=40, comments=6, review_comments=0)) as github:
         find = github.find
@@ -307,13 +269,8 @@ def test_parser_crash_parks_only_the_affected_text_until_next_scan(
         told = run("scan", target, "--json")
 
     assert "could not be handled: `ecos parked`" in told.err
-    assert collect_confirmed_links(whole) - collect_confirmed_links(json.loads(told.out)) <= {
-        "api#3 depends-on lib#1"
-    }
+    assert collect_confirmed_links(whole) - collect_confirmed_links(json.loads(told.out)) <= {"api#3 depends-on lib#1"}
     assert "IndexError" in run("parked").out
     recovered = run.scan(target)
     assert recovered["counts"]["parked"] == 0
-    assert (select_stable_fields(recovered), recovered["roll_ups"]) == (
-        select_stable_fields(whole),
-        whole["roll_ups"],
-    )
+    assert (select_stable_fields(recovered), recovered["roll_ups"]) == (select_stable_fields(whole), whole["roll_ups"])

@@ -21,9 +21,7 @@ def test_scan_data_folder_is_ignored_by_git(run: InProcessCli, hub: MockedGitHub
     assert git("status", "--porcelain", "--ignored") == "!! .ecos/\n"
 
 
-def test_scan_does_not_hide_users_own_files_in_data_folder_from_git(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_does_not_hide_users_own_files_in_data_folder_from_git(run: InProcessCli, hub: MockedGitHub) -> None:
     git("init")
     Path(".ecos").mkdir()
     Path(".ecos/notes.txt").touch()
@@ -34,9 +32,7 @@ def test_scan_does_not_hide_users_own_files_in_data_folder_from_git(
 
 
 @pytest.mark.parametrize("named", [".ecos", "link"])
-def test_commands_refuse_data_folder_tracked_by_git(
-    run: InProcessCli, hub: MockedGitHub, named: str
-) -> None:
+def test_commands_refuse_data_folder_tracked_by_git(run: InProcessCli, hub: MockedGitHub, named: str) -> None:
     git("init")
     run.scan("octo/lib")
     git("add", "--force", ".ecos")
@@ -59,22 +55,16 @@ def test_scan_writes_no_future_timestamps_when_local_clock_is_ahead(
         assert history.find_index_at_time(Instant(wall_clock() + DAY)) == history.get_head().index
 
 
-def test_scan_refuses_data_folder_of_a_github_app(
-    folder: Path, run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_refuses_data_folder_of_a_github_app(folder: Path, run: InProcessCli, hub: MockedGitHub) -> None:
     before = run("status", ECOS_DATA_DIR=str(folder))
 
     assert "of an App" in expect_error_line(run("scan", "octo", ECOS_DATA_DIR=str(folder)), 2)
     assert run("status", ECOS_DATA_DIR=str(folder)) == before
 
 
-def test_scan_refuses_data_folder_filled_from_another_github_host(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_refuses_data_folder_filled_from_another_github_host(run: InProcessCli, hub: MockedGitHub) -> None:
     def enterprise(request: httpx.Request) -> httpx.Response:
-        content = hub.answer_from_simulation(request).content.replace(
-            b"//github.com", b"//git.example.org"
-        )
+        content = hub.answer_from_simulation(request).content.replace(b"//github.com", b"//git.example.org")
         return httpx.Response(200, content=content)
 
     run.scan("octo/lib")
@@ -100,9 +90,7 @@ def test_doctor_says_that_the_ledger_of_a_scan_cannot_be_read(
     assert "log: the ledger is damaged" in told.out
 
 
-def test_reading_commands_work_after_scan_without_github_requests(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_reading_commands_work_after_scan_without_github_requests(run: InProcessCli, hub: MockedGitHub) -> None:
     run.scan("octo")
     hub.take_request_paths()
 

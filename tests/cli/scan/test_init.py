@@ -22,15 +22,7 @@ from bot.record.policy import AgentRules, Policy, RepositorySelection
 from bot.system.private_files import write_private_file
 from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
-from tests.cli.scan.hub import (
-    ANNA,
-    API,
-    BAD_GATEWAY,
-    LIB,
-    WEB,
-    MockedGitHub,
-    override_urls_containing,
-)
+from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, MockedGitHub, override_urls_containing
 from tests.config.harness import load_json_schema
 from tests.lab.sandbox.client import set_block_reason
 
@@ -43,9 +35,7 @@ class Typed(io.StringIO):
         return True
 
 
-def test_doctor_after_init_reports_that_ecos_has_not_run_yet(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_doctor_after_init_reports_that_ecos_has_not_run_yet(run: InProcessCli, hub: MockedGitHub) -> None:
     run.json(*OCTO)
 
     said = str(run("doctor", "--all"))
@@ -54,9 +44,7 @@ def test_doctor_after_init_reports_that_ecos_has_not_run_yet(
     assert "`ecos scan` filled" not in said
 
 
-def test_init_with_defaults_writes_safe_policy_that_the_server_loads(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_init_with_defaults_writes_safe_policy_that_the_server_loads(run: InProcessCli, hub: MockedGitHub) -> None:
     git("init")
 
     result = run.json(*OCTO)
@@ -72,9 +60,7 @@ def test_init_with_defaults_writes_safe_policy_that_the_server_loads(
     assert settings.policy is not None
     assert replace(settings.policy, checks=expected.checks) == expected
     assert (settings.poll, settings.policy.checks.default) == (True, "observe")
-    jsonschema_rs.validate(
-        load_json_schema("ecosystem.schema.json"), yaml.safe_load(FILE.read_text("utf-8"))
-    )
+    jsonschema_rs.validate(load_json_schema("ecosystem.schema.json"), yaml.safe_load(FILE.read_text("utf-8")))
     assert result["preview"]["on"] == "octo/api#1"
     assert "Migration" in result["preview"]["comment"]
     assert "sub-issues on GitHub: 2 · dependencies on GitHub: 2" in result["preview"]["adopted"]
@@ -145,9 +131,7 @@ def test_scan_after_init_respects_repository_selection_and_reads_only_changes(
     assert run.json("status")["installed"] == 1
 
 
-def test_init_excludes_repositories_without_push_permission(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_init_excludes_repositories_without_push_permission(run: InProcessCli, hub: MockedGitHub) -> None:
     def read_only(request: httpx.Request) -> httpx.Response | None:
         if not request.url.path.endswith("/repos"):
             return None
@@ -166,10 +150,7 @@ def test_init_neither_uses_existing_policy_symlink_nor_overwrites_its_target(
     FILE.symlink_to("elsewhere")
 
     assert "ecosystem.yml exists already" in expect_error_line(run(*OCTO), 2)
-    assert (hub.requests, read_settings(merge_settings_file({}), complete=False).policy) == (
-        [],
-        None,
-    )
+    assert (hub.requests, read_settings(merge_settings_file({}), complete=False).policy) == ([], None)
 
     result = run.json(*OCTO, "--replace", "--name", "lib")
     assert "`adopted` lacks octo now" in result["warnings"][0]
@@ -215,9 +196,7 @@ def test_init_on_full_disk_keeps_existing_settings(
     assert [*Path().rglob("*.new"), *Path().glob("*.yml")] == []
 
 
-def test_init_keeps_other_settings_and_supports_custom_policy_path(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_init_keeps_other_settings_and_supports_custom_policy_path(run: InProcessCli, hub: MockedGitHub) -> None:
     SETTINGS.parent.mkdir()
     SETTINGS.write_text("ECOS_PORT=9000\n", "utf-8")
     SETTINGS.chmod(0o600)
@@ -316,12 +295,8 @@ def test_init_remembers_installation_and_scan_elsewhere_uses_its_own_folder(
     assert find_installation(user) == installation
 
 
-def test_init_warns_when_check_for_another_installation_fails(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
-    hub.trouble = override_urls_containing(
-        "/issues/comments?sort=updated&direction=desc", httpx.Response(404, json={})
-    )
+def test_init_warns_when_check_for_another_installation_fails(run: InProcessCli, hub: MockedGitHub) -> None:
+    hub.trouble = override_urls_containing("/issues/comments?sort=updated&direction=desc", httpx.Response(404, json={}))
 
     told = run(*OCTO)
 
@@ -329,9 +304,7 @@ def test_init_warns_when_check_for_another_installation_fails(
     assert "could not check whether another installation writes as @anna" in told.out
 
 
-def test_init_lists_a_named_master_issue_that_the_scan_took_for_no_plan(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_init_lists_a_named_master_issue_that_the_scan_took_for_no_plan(run: InProcessCli, hub: MockedGitHub) -> None:
     hub.act(acts.OpenIssue("solo", RepoName("solo", "open"), "Harvest", "- [ ] #1"))
 
     told = run("init", "--yes", "--master", "open#2", GH_TOKEN="ghp_solo")

@@ -31,9 +31,7 @@ PLAN = """# Gift cards
 
 @pytest.mark.long
 @pytest.mark.parametrize("has_token", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_file(
-    run, hub, has_token
-):
+def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_file(run, hub, has_token):
     harness = start_polling() if has_token else start()
     write(harness, WAZAA, "PRD/cards.md", PLAN)
     limits = replace(harness.course.limits, finds_plan_files=True)
@@ -51,9 +49,7 @@ def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_fi
     person(hub.world, "anna")
 
     def count_pieces():
-        return compute_progress(
-            harness.id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)
-        ).total
+        return compute_progress(harness.id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)).total
 
     def scan():
         found = run.scan_into_new_folder("gerivdb/WAZAA")

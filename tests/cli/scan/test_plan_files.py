@@ -55,9 +55,7 @@ def test_rescan_fetches_file_tree_only_of_repositories_with_new_pushes(run, hub)
 
     write(hub, WEB, "ROADMAP.md", None, seconds_later=2)
     url = "https://github.com/octo/lib/blob/HEAD/PRD/a%20b.md"
-    assert run.scan("octo")["plan_files"] == [
-        {"repository": "octo/lib", "path": "PRD/a b.md", "url": url}
-    ]
+    assert run.scan("octo")["plan_files"] == [{"repository": "octo/lib", "path": "PRD/a b.md", "url": url}]
     assert list_asked_trees(hub) == ["web"]
     assert run.scan("octo/web")["plan_files"] == []
 
@@ -65,9 +63,7 @@ def test_rescan_fetches_file_tree_only_of_repositories_with_new_pushes(run, hub)
 @long
 def test_scan_warns_about_missing_contents_access_and_next_scan_retries(run, hub):
     write(hub, LIB, "ROADMAP.md")
-    hub.trouble = override_urls_containing(
-        "/git/trees/", build_github_error(403, "Resource not accessible")
-    )
+    hub.trouble = override_urls_containing("/git/trees/", build_github_error(403, "Resource not accessible"))
     told = run("scan", "octo/lib")
     assert told.code == 0
     assert "files of octo/lib: to find plans there, the token needs" in told.out
@@ -79,9 +75,7 @@ def test_scan_warns_about_missing_contents_access_and_next_scan_retries(run, hub
 
 @long
 def test_file_tree_of_empty_repository_is_not_requested_again_on_rescan(run, hub):
-    hub.trouble = override_urls_containing(
-        "/git/trees/", build_github_error(409, "Git Repository is empty.")
-    )
+    hub.trouble = override_urls_containing("/git/trees/", build_github_error(409, "Git Repository is empty."))
     found = run.scan("octo/lib")
     run.scan("octo/lib")
     assert (found["plan_files"], found["plan_file_gaps"]) == ([], [])
@@ -89,12 +83,8 @@ def test_file_tree_of_empty_repository_is_not_requested_again_on_rescan(run, hub
 
 
 @long
-@pytest.mark.parametrize(
-    ("count", "is_truncated"), [(13, True), (listing.MAX_PLAN_FILES + 1, False)]
-)
-def test_scan_warns_about_truncated_plan_file_list_and_still_lists_other_repositories(
-    run, hub, count, is_truncated
-):
+@pytest.mark.parametrize(("count", "is_truncated"), [(13, True), (listing.MAX_PLAN_FILES + 1, False)])
+def test_scan_warns_about_truncated_plan_file_list_and_still_lists_other_repositories(run, hub, count, is_truncated):
     write(hub, WEB, "ROADMAP.md")
     write(hub, LIB, "README.md", seconds_later=2)
     paths = (f"PRD/{number:03}{'𐐀' * 240}.md" for number in range(count))

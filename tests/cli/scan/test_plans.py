@@ -21,9 +21,7 @@ from tests.cli.scan.hub import (
 )
 
 
-def test_scan_detects_plans_by_sub_issues_checklists_and_labels(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_detects_plans_by_sub_issues_checklists_and_labels(run: InProcessCli, hub: MockedGitHub) -> None:
     for act in (
         acts.AddSubIssue("anna", LIB, 2, IssueRef(LIB, 1)),
         acts.OpenIssue("anna", WEB, "Three", "- [ ] #1\n- [x] #2\n- [ ] api#2", 11),
@@ -42,9 +40,7 @@ def test_scan_detects_plans_by_sub_issues_checklists_and_labels(
     assert plans[-1]["state"] == "closed"
 
 
-def test_scan_prints_plans_ready_and_blocked_issues_and_next_steps(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_prints_plans_ready_and_blocked_issues_and_next_steps(run: InProcessCli, hub: MockedGitHub) -> None:
     assert "\n  1 dormant (api#1): see `ecos status --all`\n" in run("scan", "octo").out
     hub.act(acts.OpenPull("anna", API, "Migrate", "Fixes #4"))
 
@@ -87,11 +83,7 @@ def test_single_issue_scan_fetches_only_related_issues_and_matches_full_scan(
     assert sorted(asked) == sorted({*asked})
     assert len(asked) <= 60
     waits = {row["item"]: row["waits_for"] for row in plan["work"]["waiting"]}
-    assert waits == {
-        "octo/api#3": ["octo/lib#1"],
-        "octo/api#4": ["octo/web#3"],
-        "octo/api#5": ["octo/lib#2"],
-    }
+    assert waits == {"octo/api#3": ["octo/lib#1"], "octo/api#4": ["octo/web#3"], "octo/api#5": ["octo/lib#2"]}
     assert collect_item_names(plan["work"]["ready"]) >= {"web#1", "web#2"}
     whole = run.scan_into_new_folder("octo", "octo/api#1")
     assert [plan] == whole["roll_ups"]
@@ -102,22 +94,15 @@ def test_single_issue_scan_fetches_only_related_issues_and_matches_full_scan(
 
 
 @pytest.mark.long
-def test_single_issue_scan_finds_links_stated_in_comments_on_other_issues(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_single_issue_scan_finds_links_stated_in_comments_on_other_issues(run: InProcessCli, hub: MockedGitHub) -> None:
     hub.act(acts.Comment("anna", WEB, 3, "Blocks octo/api#4"))
     hub.act(acts.EditIssue("anna", API, 9, body="See #1"))
     hub.act(acts.Comment("anna", API, 9, "Part of #1"))
 
-    assert (
-        run.scan("octo/api#1")["roll_ups"]
-        == run.scan_into_new_folder("octo", "octo/api#1")["roll_ups"]
-    )
+    assert run.scan("octo/api#1")["roll_ups"] == run.scan_into_new_folder("octo", "octo/api#1")["roll_ups"]
 
 
-def test_single_issue_scan_warns_that_data_folder_is_partial(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_single_issue_scan_warns_that_data_folder_is_partial(run: InProcessCli, hub: MockedGitHub) -> None:
     told = run("scan", "octo/api#3")
 
     assert "api#3  Endpoint" in told.out
@@ -129,23 +114,17 @@ def test_single_issue_scan_warns_that_data_folder_is_partial(
     assert "partial" not in run("scan", "octo/api#3").out
 
 
-def test_repository_scan_resolves_short_names_of_sibling_repositories(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_repository_scan_resolves_short_names_of_sibling_repositories(run: InProcessCli, hub: MockedGitHub) -> None:
     found = run.scan("OCTO/Api")
 
     assert collect_confirmed_links(found) == LINKS - {"web#2 part-of api#1"}
     assert found["repositories"] == ["octo/api"]
     assert not any("/web/issues?" in path for path in hub.take_request_paths())
-    assert select_stable_fields(run.scan("octo")) == select_stable_fields(
-        run.scan_into_new_folder("octo")
-    )
+    assert select_stable_fields(run.scan("octo")) == select_stable_fields(run.scan_into_new_folder("octo"))
 
 
 @pytest.mark.long
-def test_scanning_owners_together_or_sequentially_gives_same_result(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scanning_owners_together_or_sequentially_gives_same_result(run: InProcessCli, hub: MockedGitHub) -> None:
     found = run.scan_into_new_folder("octo", "solo", "octo/api")
     run.scan("solo")
 
@@ -154,9 +133,7 @@ def test_scanning_owners_together_or_sequentially_gives_same_result(
     assert select_stable_fields(run.scan("octo", "solo")) == select_stable_fields(found)
 
 
-def test_scan_of_own_account_includes_private_repositories(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_of_own_account_includes_private_repositories(run: InProcessCli, hub: MockedGitHub) -> None:
     found = run.scan("solo", GH_TOKEN="ghp_solo")
 
     assert found["repositories"] == ["solo/open", "solo/secret"]
@@ -164,9 +141,7 @@ def test_scan_of_own_account_includes_private_repositories(
     assert all(item["trusted"] for item in found["items"])
 
 
-def test_why_command_names_no_author_for_imported_relation_or_its_removal(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_why_command_names_no_author_for_imported_relation_or_its_removal(run: InProcessCli, hub: MockedGitHub) -> None:
     run.scan("octo")
     hub.act(acts.Unblock("anna", API, 5, IssueRef(LIB, 2)))
     run.scan("octo")

@@ -7,25 +7,14 @@ import pytest
 from bot.lab.sandbox import acts
 from tests.cli.conftest import strip_terminal_styles
 from tests.cli.scan.conftest import InProcessCli
-from tests.cli.scan.hub import (
-    API,
-    HOSTILE,
-    LIB,
-    LINKS,
-    RITA,
-    MockedGitHub,
-    collect_confirmed_links,
-    collect_item_names,
-)
+from tests.cli.scan.hub import API, HOSTILE, LIB, LINKS, RITA, MockedGitHub, collect_confirmed_links, collect_item_names
 
 
 def titles(run: InProcessCli) -> dict[str, str | None]:
     return {row["item"]: row["title"] for row in run.json("ready", "--limit", "99")["ready"]}
 
 
-def test_scan_with_unknown_permissions_accepts_all_links_and_warns_once(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_with_unknown_permissions_accepts_all_links_and_warns_once(run: InProcessCli, hub: MockedGitHub) -> None:
     run.variables["GH_TOKEN"] = RITA
     hub.act(acts.Comment("otto", API, 9, "Depends on #4"))
 
@@ -42,9 +31,7 @@ def test_scan_with_unknown_permissions_accepts_all_links_and_warns_once(
     assert {*titles(run).values()} == {None}
 
 
-def test_rescan_with_push_token_resolves_unknown_permissions(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_rescan_with_push_token_resolves_unknown_permissions(run: InProcessCli, hub: MockedGitHub) -> None:
     hub.act(acts.Comment("otto", API, 9, "Depends on #4"))
     run.scan("octo", GH_TOKEN=RITA)
 

@@ -26,13 +26,7 @@ from bot.system.clock import wall_clock
 from bot.system.private_files import write_private_file
 from bot.vocabulary import Permission, Visibility
 from tests.cli.conftest import strip_terminal_styles
-from tests.cli.living import (
-    LONG_TIMEOUTS,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.cli.scan.conftest import InProcessCli, expect_error_line
 from tests.cli.scan.hub import (
     ANNA,
@@ -60,9 +54,7 @@ async def town(tmp_path: Path, run: InProcessCli) -> AsyncIterator[LiveSandbox]:
     async with open_live_sandbox(tmp_path, story=STORY) as life:
         add_tokens_and_history(life.world)
         (tmp_path / "here/ecosystem.yml").write_text(POLICY)
-        run.variables |= {
-            name: life.environment[name] for name in ("ECOS_GITHUB_API_URL", "ECOS_DATA_DIR")
-        }
+        run.variables |= {name: life.environment[name] for name in ("ECOS_GITHUB_API_URL", "ECOS_DATA_DIR")}
         yield life
 
 
@@ -101,11 +93,7 @@ async def served(life: LiveSandbox, **variables: str) -> set[str]:
 
 def writes(life: LiveSandbox) -> list[str]:
     asked = (entry for entry in life.world.journal if isinstance(entry, Requested))
-    paths = (
-        request.path
-        for request in asked
-        if request.method != "GET" and request.path.startswith("/repos")
-    )
+    paths = (request.path for request in asked if request.method != "GET" and request.path.startswith("/repos"))
     return [re.sub(r"comments/\d+", "comments/ID", path) for path in paths]
 
 
@@ -154,9 +142,7 @@ async def test_server_started_on_scan_folder_gives_same_links_and_writes_as_fres
     assert after_scan == fresh == LINKS | more
     assert {*written} == {*writes(town)}
     assert not any("/api/issues/20/" in path or "/api/issues/4/labels" in path for path in written)
-    assert [path for path in written if path.endswith("/comments")] == [
-        "/repos/octo/web/issues/3/comments"
-    ]
+    assert [path for path in written if path.endswith("/comments")] == ["/repos/octo/web/issues/3/comments"]
     assert "Unrelated" in comments[0]
     assert "solo" not in run("status").out
     assert "of an App" in expect_error_line(await asyncio.to_thread(run, "scan", "octo"), 2)
@@ -171,22 +157,14 @@ async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_
     assert (await asyncio.to_thread(run.scan, "octo", GH_TOKEN=RITA))["rights_unknown"]
     rule = faults.Rule(faults.Status(502), "GET", "/repos/octo/web/collaborators", 2)
     town.world.faults, town.world.journal[:] = faults.FaultPlan((rule,)), []
-    given = run.variables | {
-        "ECOS_ECOSYSTEM": "ecosystem.yml",
-        "ECOS_POLL": "yes",
-        "ECOS_PORT": "0",
-    }
+    given = run.variables | {"ECOS_ECOSYSTEM": "ecosystem.yml", "ECOS_POLL": "yes", "ECOS_PORT": "0"}
     settings = replace(read_settings(given), user=build_user_auth("github.com", given), crews=None)
 
     calls: list[Call] = []
     adapters = ReplicaAdapters(github=lambda github: Recording(github, calls))
 
     def posted() -> list[str]:
-        return [
-            comment.body
-            for comment in town.world.store.comments.values()
-            if "<!-- ecos:" in comment.body
-        ]
+        return [comment.body for comment in town.world.store.comments.values() if "<!-- ecos:" in comment.body]
 
     async with run_replica(settings, UNPACED, adapters) as replica:
         await wait_until(lambda: bool(writes(town)))
@@ -196,9 +174,7 @@ async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_
     assert Permission.UNKNOWN not in rights
     assert "Styles" in posted()[0]
     lists = [dict(call.query) for call in calls if call.path.endswith("/issues/comments")]
-    imports = [
-        query for query in lists if query.get("direction") != "desc"
-    ]  # polls begin with the newest
+    imports = [query for query in lists if query.get("direction") != "desc"]  # polls begin with the newest
     assert len(imports) >= 3
     assert all("since" in query for query in imports)
 
@@ -249,10 +225,7 @@ async def test_server_on_scan_folder_has_no_pending_events_when_app_is_not_insta
             if not (is_filled_by_scan(replica.bot.state) or replica.bot.state.waiting):
                 break
             await asyncio.sleep(0.01)
-        assert (is_filled_by_scan(replica.bot.state), dict(replica.bot.state.waiting)) == (
-            False,
-            {},
-        )
+        assert (is_filled_by_scan(replica.bot.state), dict(replica.bot.state.waiting)) == (False, {})
 
 
 async def test_ready_with_running_bot_shows_outsider_titles_only_on_terminal_without_agent_token(
@@ -277,18 +250,14 @@ async def test_ready_with_running_bot_shows_outsider_titles_only_on_terminal_wit
 
 
 @pytest.mark.long
-async def test_scan_in_another_folder_lists_pending_proposals_of_the_installation(
-    town, run, tmp_path
-):
+async def test_scan_in_another_folder_lists_pending_proposals_of_the_installation(town, run, tmp_path):
     installation = Path(run.variables.pop("ECOS_DATA_DIR"))
     run.variables["HOME"] = str(tmp_path / "home")
     environment = town.environment | {"ECOS_ECOSYSTEM": "ecosystem.yml"}
     async with run_bot_in_sandbox(replace(town, environment=environment), UNPACED) as replica:
         await wait_until_bot_idle(town, replica)
         town.world.act(acts.Comment("anna", API, 1, "/ecos docs --summary"), wall_clock())
-        await wait_until(
-            lambda: any(draft.comment for draft in OPEN_DRAFTS.of(replica.bot.state).values())
-        )
+        await wait_until(lambda: any(draft.comment for draft in OPEN_DRAFTS.of(replica.bot.state).values()))
     write_private_file(installation / "ecos.env", "ECOS_POLL=yes\n")
     assert remember_installation(run.variables, installation)
 

@@ -34,13 +34,8 @@ def test_scan_target_is_parsed_from_names_urls_and_git_remotes(meant: str) -> No
     assert found == dict.fromkeys(FORMS[meant], meant)
 
 
-@pytest.mark.parametrize(
-    "words",
-    ["", ".", "#12", "api#12", "octo/api#0", "octo/../x", "a/b/c", "oc\nto", "\x1b[2J"],
-)
-def test_invalid_scan_target_error_shows_the_accepted_format(
-    run: InProcessCli, hub: MockedGitHub, words: str
-) -> None:
+@pytest.mark.parametrize("words", ["", ".", "#12", "api#12", "octo/api#0", "octo/../x", "a/b/c", "oc\nto", "\x1b[2J"])
+def test_invalid_scan_target_error_shows_the_accepted_format(run: InProcessCli, hub: MockedGitHub, words: str) -> None:
     said = expect_error_line(run("scan", words), 2)
 
     assert "OWNER/REPO" in said
@@ -59,9 +54,7 @@ def test_checkout_target_prefers_upstream_then_origin_then_other_remotes() -> No
         assert str(find_checkout_repository("github.com")) == f"octo/{name}"
 
 
-def test_scan_without_target_uses_the_remote_of_the_git_checkout(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_scan_without_target_uses_the_remote_of_the_git_checkout(run: InProcessCli, hub: MockedGitHub) -> None:
     assert "no git checkout" in expect_error_line(run("scan"), 2)
     git("init")
     assert "no git checkout with a remote" in expect_error_line(run("scan"), 2)
@@ -83,24 +76,17 @@ def test_scan_without_target_uses_the_remote_of_the_git_checkout(
         "https://github.com/~octo/api?access_token=hunter2",
     ],
 )
-def test_credentials_in_a_rejected_target_url_are_never_printed(
-    run: InProcessCli, hub: MockedGitHub, url: str
-) -> None:
+def test_credentials_in_a_rejected_target_url_are_never_printed(run: InProcessCli, hub: MockedGitHub, url: str) -> None:
     git("init")
     git("remote", "add", "origin", url)
 
-    assert "hunter2" not in expect_error_line(run("scan"), 2) + expect_error_line(
-        run("scan", url), 2
-    )
+    assert "hunter2" not in expect_error_line(run("scan"), 2) + expect_error_line(run("scan", url), 2)
     assert hub.requests == []
 
 
 @pytest.mark.parametrize(
-    "url",
-    ["https://git.example.org/octo/api", "git@git.example.org:octo/api", "http://git/octo/api"],
+    "url", ["https://git.example.org/octo/api", "git@git.example.org:octo/api", "http://git/octo/api"]
 )
-def test_target_url_on_another_host_is_rejected(
-    run: InProcessCli, hub: MockedGitHub, url: str
-) -> None:
+def test_target_url_on_another_host_is_rejected(run: InProcessCli, hub: MockedGitHub, url: str) -> None:
     assert "ECOS_GITHUB_API_URL" in expect_error_line(run("scan", url), 2)
     assert hub.requests == []

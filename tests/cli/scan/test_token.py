@@ -56,9 +56,7 @@ def test_gh_cli_is_asked_for_the_token_of_the_configured_api_host(
 
     run("scan", "octo/lib", GH_TOKEN="", ECOS_GITHUB_API_URL="https://git.example.org/api/v3")
 
-    assert collect_hosts_and_authorizations(hub) == {
-        ("git.example.org", "Bearer for-git.example.org")
-    }
+    assert collect_hosts_and_authorizations(hub) == {("git.example.org", "Bearer for-git.example.org")}
 
 
 def test_gh_executable_in_the_current_directory_is_not_run(
@@ -77,10 +75,7 @@ def test_rate_limited_scan_without_token_reports_progress_and_finishes_on_rerun(
     run: InProcessCli, hub: MockedGitHub, programs: Path
 ) -> None:
     fake_gh(programs, "echo not logged in; exit 1")
-    run.variables, hub.trouble = (
-        {},
-        override_urls_containing("/api/issues/comments", RATE_LIMIT_EXCEEDED),
-    )
+    run.variables, hub.trouble = ({}, override_urls_containing("/api/issues/comments", RATE_LIMIT_EXCEEDED))
 
     stopped = run("scan", "octo/api")
     hub.trouble = lambda _: None
@@ -108,9 +103,7 @@ def test_token_appears_in_no_file_and_no_output(run: InProcessCli, hub: MockedGi
     assert not any(ANNA.encode() in content for content in files)
 
 
-def test_settings_file_cannot_redirect_the_token_to_another_host(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_settings_file_cannot_redirect_the_token_to_another_host(run: InProcessCli, hub: MockedGitHub) -> None:
     Path(".ecos").mkdir()
     Path(".ecos/ecos.env").write_text(f"ECOS_GITHUB_API_URL={OTHER}\n")
     Path(".ecos/ecos.env").chmod(0o600)
@@ -122,20 +115,14 @@ def test_settings_file_cannot_redirect_the_token_to_another_host(
 
 
 @pytest.mark.parametrize("part", ["/repos/octo/lib", "/lib/issues"])
-def test_a_redirect_to_another_host_is_not_followed(
-    run: InProcessCli, hub: MockedGitHub, part: str
-) -> None:
-    hub.trouble = override_urls_containing(
-        part, httpx.Response(301, headers={"location": f"{OTHER}/repos/octo/lib"})
-    )
+def test_a_redirect_to_another_host_is_not_followed(run: InProcessCli, hub: MockedGitHub, part: str) -> None:
+    hub.trouble = override_urls_containing(part, httpx.Response(301, headers={"location": f"{OTHER}/repos/octo/lib"}))
 
     assert run("scan", "octo/lib").code == 1
     assert collect_hosts_and_authorizations(hub) == {("api.github.com", f"Bearer {ANNA}")}
 
 
-def test_urls_in_api_responses_cannot_redirect_the_token_to_another_host(
-    run: InProcessCli, hub: MockedGitHub
-) -> None:
+def test_urls_in_api_responses_cannot_redirect_the_token_to_another_host(run: InProcessCli, hub: MockedGitHub) -> None:
     def elsewhere(request: httpx.Request) -> httpx.Response:
         answer = hub.answer_from_simulation(request)
         link = answer.headers.get("link", "").replace("https://api.github.com", OTHER)

@@ -34,9 +34,7 @@ def crawl(start: str) -> dict[str, httpx.Response]:
             page = pages[url.removeprefix(root[:-1])] = client.get(url)
             found = re.findall(r'(?:href|src|action)="([^"]*)"', page.text)
             own = (urldefrag(urljoin(url, unescape(link))).url for link in found)
-            due |= {
-                link for link in own if link.startswith(root) and link[len(root) - 1 :] not in pages
-            }
+            due |= {link for link in own if link.startswith(root) and link[len(root) - 1 :] not in pages}
         pages["another host"] = client.get(start, headers={"host": "other.example"})
     return pages
 
@@ -44,10 +42,7 @@ def crawl(start: str) -> dict[str, httpx.Response]:
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("target", "short"),
-    [
-        ("octo", past_states.MAX_ENTRIES_IN_THREAD),
-        pytest.param("octo/api#1", 0, marks=pytest.mark.long),
-    ],
+    [("octo", past_states.MAX_ENTRIES_IN_THREAD), pytest.param("octo/api#1", 0, marks=pytest.mark.long)],
 )
 def test_scan_dashboard_has_no_broken_links_and_escapes_html_in_titles(
     run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch, target: str, short: int
@@ -75,19 +70,13 @@ def test_scan_dashboard_has_no_broken_links_and_escapes_html_in_titles(
     assert "Dashboard: http://127.0.0.1:" in told.err
     pages = crawled.result()
     assert pages.pop("another host").status_code == 421
-    assert {
-        path: response.status_code
-        for path, response in pages.items()
-        if response.status_code != 200
-    } == {}
+    assert {path: response.status_code for path, response in pages.items() if response.status_code != 200} == {}
     assert {"/", "/masters/octo/api/1", "/masters/octo/api/1.svg"} <= pages.keys()
     for path, page in pages.items():
         if "json" not in page.headers["content-type"]:
             assert "<script>alert" not in page.text, path
     assert "\x1b" not in pages["/masters/octo/api/1.svg"].text, "XML does not allow it"
     assert "&lt;script&gt;alert(1)" in pages["/"].text
-    earlier = next(
-        response for path, response in pages.items() if re.fullmatch(r"[\w/]+\?at=\d+", path)
-    )
+    earlier = next(response for path, response in pages.items() if re.fullmatch(r"[\w/]+\?at=\d+", path))
     assert "Back to now" in earlier.text
     assert "Migration" in earlier.text

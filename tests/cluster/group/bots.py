@@ -35,9 +35,7 @@ def find_free_address() -> str:
             return f"127.0.0.1:{port}"
 
 
-async def wait_while_members_run(
-    condition: Callable[[], object], members: dict[str, Running]
-) -> None:
+async def wait_while_members_run(condition: Callable[[], object], members: dict[str, Running]) -> None:
     """Poll until ``condition`` is true. If one of ``members`` ends in the meantime, raise its error."""
     while not condition():
         for run in [*members.values()]:
@@ -72,19 +70,13 @@ class BotGroup:
         assert isinstance(group, GroupService)
         return group
 
-    async def start(
-        self, name: str, adapters: ReplicaAdapters | None = None, **variables: str
-    ) -> Running:
+    async def start(self, name: str, adapters: ReplicaAdapters | None = None, **variables: str) -> Running:
         settings = read_settings(self.environment(name) | variables)
         assert settings.crews is not None
         crews = replace(settings.crews, background=False, deadline=DAY)
-        settings = replace(
-            settings, crews=crews, group=read_group_file(self.files.get_config_path(name))
-        )
+        settings = replace(settings, crews=crews, group=read_group_file(self.files.get_config_path(name)))
         stack = self._stacks[name] = AsyncExitStack()
-        self.up[name] = await stack.enter_async_context(
-            run_replica(settings, self.timeouts, adapters)
-        )
+        self.up[name] = await stack.enter_async_context(run_replica(settings, self.timeouts, adapters))
         return self.up[name]
 
     async def stop(self, name: str, *, kill: bool = False) -> None:
@@ -115,9 +107,7 @@ class BotGroup:
 
         def is_settled() -> bool:
             same = len({run.bot.state.applied for run in self.up.values()}) == 1
-            return same and any(
-                is_bot_idle(self.life, self.up[name]) for name in self._list_leaders()
-            )
+            return same and any(is_bot_idle(self.life, self.up[name]) for name in self._list_leaders())
 
         await self.until(is_settled)
 
@@ -130,20 +120,13 @@ class BotGroup:
 
 @asynccontextmanager
 async def open_bot_group(
-    life: LiveSandbox,
-    folder: Path,
-    *names: str,
-    etcd: EtcdAddress | None = None,
-    backup: Path | None = None,
+    life: LiveSandbox, folder: Path, *names: str, etcd: EtcdAddress | None = None, backup: Path | None = None
 ) -> AsyncIterator[BotGroup]:
     """Start a group of bots, and yield it once all members are voters and have read the sandbox.
 
     Webhooks go to the last member in ``names``.
     """
-    group, seats = (
-        BotGroup(life, folder),
-        [parse_seat(f"{name}={find_free_address()}") for name in names],
-    )
+    group, seats = (BotGroup(life, folder), [parse_seat(f"{name}={find_free_address()}") for name in names])
     await asyncio.to_thread(init_group, folder / names[0], group.files, seats, etcd, backup)
     try:
         for name in reversed(names):

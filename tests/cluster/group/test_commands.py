@@ -55,9 +55,7 @@ def test_group_init_creates_private_files_and_prints_next_steps(capsys: Captured
         ("a=h:1 --etcd nowhere", "--etcd"),
     ],
 )
-def test_group_init_rejects_invalid_members_and_creates_no_files(
-    words: str, sentence: str, capsys: Captured
-) -> None:
+def test_group_init_rejects_invalid_members_and_creates_no_files(words: str, sentence: str, capsys: Captured) -> None:
     assert init(words) in (1, 2)
     assert sentence in capsys.readouterr().err
     assert not [*Path().iterdir()]
@@ -71,9 +69,7 @@ def test_group_init_rejects_invalid_members_and_creates_no_files(
         ("--folder new --from .ecos/ledger.sqlite", "has a ledger"),
     ],
 )
-def test_second_group_init_fails_without_overwriting_files(
-    more: str, sentence: str, capsys: Captured
-) -> None:
+def test_second_group_init_fails_without_overwriting_files(more: str, sentence: str, capsys: Captured) -> None:
     init(TWO)
     before = Path("ecos-group/a.pem").read_bytes()
     assert init(f"{TWO} {more}") == 2
@@ -90,9 +86,7 @@ def test_second_group_init_fails_without_overwriting_files(
         ("c.yml", "cannot read"),
     ],
 )
-def test_serve_rejects_a_group_file_that_is_not_the_members_own(
-    file: str, sentence: str, capsys: Captured
-) -> None:
+def test_serve_rejects_a_group_file_that_is_not_the_members_own(file: str, sentence: str, capsys: Captured) -> None:
     init(TWO)
     settings = build_bot_environment(Path(".ecos"), f"http://{find_free_address()}")
     assert main(["serve", "--group", f"ecos-group/{file}"], settings) == 2
@@ -120,10 +114,7 @@ def test_group_file_error_includes_the_line_number() -> None:
 @pytest.mark.long
 def test_status_and_doctor_report_a_stopped_member(tmp_path: Path) -> None:
     async def story() -> None:
-        async with (
-            open_live_sandbox(tmp_path) as life,
-            open_bot_group(life, tmp_path, "a", "b", "c") as group,
-        ):
+        async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b", "c") as group:
             at_b = group.environment("b")
             code, out, _ = await ecos(at_b, "group", "status", "--json")
             assert (code, json.loads(out)["spare"]) == (0, 1)
@@ -146,17 +137,8 @@ def test_group_uses_the_majority_policy_and_status_flags_differing_members(tmp_p
     new.write_text("owners: [gerivdb, other]\n")
 
     async def story() -> None:
-        async with (
-            open_live_sandbox(tmp_path) as life,
-            open_bot_group(life, tmp_path, "a", "b", "c") as group,
-        ):
-            for name, file, owners in (
-                ("a", old, 1),
-                ("b", new, 1),
-                ("c", new, 2),
-                ("a", old, 2),
-                ("b", old, 1),
-            ):
+        async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b", "c") as group:
+            for name, file, owners in (("a", old, 1), ("b", new, 1), ("c", new, 2), ("a", old, 2), ("b", old, 1)):
                 await group.stop(name)
                 run = await group.start(name, ECOS_ECOSYSTEM=str(file))
                 await group.wait_until_healthy()

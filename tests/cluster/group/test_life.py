@@ -13,21 +13,10 @@ from bot.cli.main import main
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
-from tests.cluster.group.bots import (
-    GROUP_TEST_TIMEOUTS,
-    BotGroup,
-    find_free_address,
-    open_bot_group,
-)
+from tests.cluster.group.bots import GROUP_TEST_TIMEOUTS, BotGroup, find_free_address, open_bot_group
 
 
 async def assert_command_gets_one_reply(group: BotGroup, receiver: str) -> None:
@@ -41,9 +30,7 @@ async def assert_command_gets_one_reply(group: BotGroup, receiver: str) -> None:
 
 
 @pytest.mark.long
-def test_group_founded_on_a_standalone_ledger_survives_leader_crash_and_disk_loss(
-    tmp_path: Path,
-) -> None:
+def test_group_founded_on_a_standalone_ledger_survives_leader_crash_and_disk_loss(tmp_path: Path) -> None:
     async def story() -> None:
         async with open_live_sandbox(tmp_path) as life:
             async with run_bot_in_sandbox(life, GROUP_TEST_TIMEOUTS) as solo:
@@ -74,14 +61,9 @@ def test_group_founded_on_a_standalone_ledger_survives_leader_crash_and_disk_los
 @pytest.mark.long
 def test_members_can_be_added_and_removed_until_only_one_remains(tmp_path: Path) -> None:
     async def story() -> None:
-        async with (
-            open_live_sandbox(tmp_path) as life,
-            open_bot_group(life, tmp_path, "a", "b") as group,
-        ):
+        async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b") as group:
             at_b = group.environment("b")
-            await asyncio.to_thread(
-                add_member, at_b, group.files, parse_seat(f"c={find_free_address()}")
-            )
+            await asyncio.to_thread(add_member, at_b, group.files, parse_seat(f"c={find_free_address()}"))
             with pytest.raises(UserMistake, match="c cannot lead now"):
                 await asyncio.to_thread(send_group_request, at_b, "transfer", name="c")
             await group.start("c")
@@ -92,9 +74,7 @@ def test_members_can_be_added_and_removed_until_only_one_remains(tmp_path: Path)
             await group.start("c")
             for name in ("c", "a"):
                 await group.wait_until_healthy()
-                assert (
-                    await asyncio.to_thread(send_group_request, at_b, "transfer", name=name)
-                ).leader == name
+                assert (await asyncio.to_thread(send_group_request, at_b, "transfer", name=name)).leader == name
                 await asyncio.to_thread(send_group_request, at_b, "remove", name=name)
                 with pytest.raises(Misconfigured, match=f"{name} was removed"):
                     await group.up[name].wait_for_failure()
@@ -102,9 +82,7 @@ def test_members_can_be_added_and_removed_until_only_one_remains(tmp_path: Path)
                 await assert_command_gets_one_reply(group, "b")
             with pytest.raises(UserMistake, match="too few"):
                 await asyncio.to_thread(send_group_request, at_b, "remove", name="b")
-            await asyncio.to_thread(
-                add_member, at_b, group.files, parse_seat(f"a={find_free_address()}")
-            )
+            await asyncio.to_thread(add_member, at_b, group.files, parse_seat(f"a={find_free_address()}"))
             await group.start("a")  # with new files, and the disk that it had
             await group.wait_until_healthy()
             await assert_command_gets_one_reply(group, "a")
@@ -129,9 +107,7 @@ def test_follower_backup_can_found_a_new_group_or_run_standalone(tmp_path: Path)
                 assert [*group.up["x"].bot.ledger.read(limit=len(log))] == log
                 assert [row.name for row in group.group("x").build_status().members] == ["b", "x"]
                 await assert_command_gets_one_reply(group, "x")
-            alone = LiveSandbox(
-                life.box, life.environment | {"ECOS_DATA_DIR": str(tmp_path / "old/b")}
-            )
+            alone = LiveSandbox(life.box, life.environment | {"ECOS_DATA_DIR": str(tmp_path / "old/b")})
             async with run_bot_in_sandbox(alone, GROUP_TEST_TIMEOUTS) as solo:
                 assert [*solo.bot.ledger.read(limit=len(log))] == log
 
@@ -141,10 +117,7 @@ def test_follower_backup_can_found_a_new_group_or_run_standalone(tmp_path: Path)
 @pytest.mark.long
 def test_without_a_majority_webhooks_get_503(tmp_path: Path) -> None:
     async def story() -> None:
-        async with (
-            open_live_sandbox(tmp_path) as life,
-            open_bot_group(life, tmp_path, "a", "b", "c") as group,
-        ):
+        async with open_live_sandbox(tmp_path) as life, open_bot_group(life, tmp_path, "a", "b", "c") as group:
             await asyncio.gather(group.stop("b", kill=True), group.stop("c", kill=True))
             life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
             (hook,) = life.world.due_webhooks(wall_clock())
@@ -169,9 +142,7 @@ def test_removed_etcd_leader_stops_even_when_peers_cannot_notify_it(
             leader = await group.wait_for_leader()
             (other,) = group.up.keys() - {leader}
             monkeypatch.setattr("bot.cluster.mesh.connection.PeerConnection.send", lambda *_: False)
-            await asyncio.to_thread(
-                send_group_request, group.environment(other), "remove", name=leader
-            )
+            await asyncio.to_thread(send_group_request, group.environment(other), "remove", name=leader)
             with pytest.raises(Misconfigured, match="was removed"):
                 await group.up[leader].wait_for_failure()
             await group.stop(leader)

@@ -24,12 +24,7 @@ from tests.cluster.pbft_group import NEVER, PACE_WITHOUT_TIMEOUTS
 
 NAMES = ("executor", "a", "b", "c", "d")
 TIMES = PbftTimeouts(
-    listed=NEVER,
-    poll=0.01,
-    check=NEVER,
-    sweep=NEVER,
-    overdue=NEVER,
-    pace=replace(PACE_WITHOUT_TIMEOUTS, tick=0.05),
+    listed=NEVER, poll=0.01, check=NEVER, sweep=NEVER, overdue=NEVER, pace=replace(PACE_WITHOUT_TIMEOUTS, tick=0.05)
 )
 """Timing settings under which no timeout or periodic check ever fires."""
 
@@ -62,9 +57,7 @@ class PbftBotGroup:
         own |= {} if file.is_executor else {"ECOS_PRIVATE_KEY": ""}
         settings = replace(read_settings(self.life.environment | own, pbft=file), crews=None)
         stack = self._stacks[name] = AsyncExitStack()
-        self.up[name] = await stack.enter_async_context(
-            run_replica(settings, self.timeouts, adapters)
-        )
+        self.up[name] = await stack.enter_async_context(run_replica(settings, self.timeouts, adapters))
 
     async def kill(self, *names: str) -> None:
         for name in names:
@@ -103,17 +96,13 @@ class PbftBotGroup:
 
 
 @asynccontextmanager
-async def open_pbft_bot_group(
-    folder: Path, times: PbftTimeouts = TIMES
-) -> AsyncIterator[PbftBotGroup]:
+async def open_pbft_bot_group(folder: Path, times: PbftTimeouts = TIMES) -> AsyncIterator[PbftBotGroup]:
     """Start the group, and yield it once the executor has read the sandbox.
 
     The member ``a`` is the primary, and webhooks go to the member ``d``.
     """
     write_member_files(
-        GroupFolder(folder),
-        [GroupMemberSeat(name, find_free_address(), "") for name in NAMES],
-        CommittedHead(),
+        GroupFolder(folder), [GroupMemberSeat(name, find_free_address(), "") for name in NAMES], CommittedHead()
     )
     async with open_live_sandbox(folder) as life:
         group = PbftBotGroup(life, folder, replace(GROUP_TEST_TIMEOUTS, pbft=times))

@@ -22,9 +22,7 @@ class FakeDeliveryList:
     async def send(self, call: Call) -> Outcome:
         self.requests += 1
         below = int(dict(call.query).get("cursor", 10**9))
-        ids = sorted(
-            (delivery_id for delivery_id in self.answered if delivery_id < below), reverse=True
-        )
+        ids = sorted((delivery_id for delivery_id in self.answered if delivery_id < below), reverse=True)
         page = [
             {
                 "id": delivery_id,

@@ -39,23 +39,17 @@ def all_have_pending_causes(group: PbftBotGroup, causes: int) -> bool:
     return all(len(member.bot.state.waiting) == causes for member in group.up.values())
 
 
-async def post_signed_webhook(
-    group: PbftBotGroup, delivery: str, body: bytes, to: str = "c"
-) -> int:
+async def post_signed_webhook(group: PbftBotGroup, delivery: str, body: bytes, to: str = "c") -> int:
     """Post a webhook with a valid signature to an honest member, and return the status code."""
     signature = "sha256=" + hmac.new(SECRET.encode(), body, "sha256").hexdigest()
     headers = {"x-github-event": "issue_comment", "x-github-delivery": delivery}
     async with httpx.AsyncClient(trust_env=False) as client:
         url = f"{group.up[to].url}/webhooks"
-        answer = await client.post(
-            url, content=body, headers=headers | {"x-hub-signature-256": signature}
-        )
+        answer = await client.post(url, content=body, headers=headers | {"x-hub-signature-256": signature})
     return answer.status_code
 
 
-async def compute_decision(
-    group: PbftBotGroup, cause: str, *, rights: str | None = None
-) -> Proposal:
+async def compute_decision(group: PbftBotGroup, cause: str, *, rights: str | None = None) -> Proposal:
     """Return the decision that replica ``b`` makes for ``cause`` if GitHub tells it that every user has ``rights``."""
 
     async def send(calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
@@ -65,11 +59,7 @@ async def compute_decision(
                 call.body.update(permission=rights, role_name=rights)
         return tuple(outcomes)
 
-    made = (
-        await group["b"]
-        .replica.build_recheck(send)
-        ._decide_again(cause, Proposal("", "", b""), wall_clock())
-    )
+    made = await group["b"].replica.build_recheck(send)._decide_again(cause, Proposal("", "", b""), wall_clock())
     assert made is not None
     return made
 
@@ -97,12 +87,8 @@ async def test_validly_signed_webhook_is_refused_if_invented_or_altered(tmp_path
         ):
             assert await post_signed_webhook(group, delivery, body) == 202
             await group.until(lambda: not group.service("c").engine.get_status().waiting)
-            assert not group["c"].replica.has_received(
-                make_webhook_cause(APP_ID, DeliveryId(delivery))
-            )
-            await group.until(
-                partial(operator.contains, review.refusals_by_origin.values(), (nth, why))
-            )
+            assert not group["c"].replica.has_received(make_webhook_cause(APP_ID, DeliveryId(delivery)))
+            await group.until(partial(operator.contains, review.refusals_by_origin.values(), (nth, why)))
 
         status = group.service("executor").build_status
         await group.until(lambda: "refused 2 requests" in status().members[3].note)
@@ -114,16 +100,11 @@ async def test_validly_signed_webhook_is_refused_if_invented_or_altered(tmp_path
 
 
 @pytest.mark.long
-async def test_forged_webhooks_awaiting_verification_do_not_block_real_commands(
-    tmp_path: Path,
-) -> None:
+async def test_forged_webhooks_awaiting_verification_do_not_block_real_commands(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path) as group:
         engine = group.service("d").engine
         forged = codec.encode_as_proposal(Received(TerminalCommandSubmitted("root", ("help",))), "")
-        waiting = [
-            asyncio.create_task(engine.append([replace(forged, key=f"{APP_ID}:{nth}")]))
-            for nth in range(100)
-        ]
+        waiting = [asyncio.create_task(engine.append([replace(forged, key=f"{APP_ID}:{nth}")])) for nth in range(100)]
         await group.until(lambda: len(group.service("b").engine.member.pool.waiting) >= 100)
 
         group.life.say("anna", "/ecos help")
@@ -141,10 +122,7 @@ async def test_executor_flooded_with_forged_webhooks_still_fetches_a_dropped_web
         world = group.life.world
         world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = world.due_webhooks(wall_clock())
-        answers = [
-            await post_signed_webhook(group, f"invented-{nth}", hook.body, "executor")
-            for nth in range(4)
-        ]
+        answers = [await post_signed_webhook(group, f"invented-{nth}", hook.body, "executor") for nth in range(4)]
         assert answers == [202, 202, 202, 503]
 
         world.delivered(hook, 204, wall_clock())
@@ -153,44 +131,31 @@ async def test_executor_flooded_with_forged_webhooks_still_fetches_a_dropped_web
         assert "/ecos link" in group.life.comments()[0]
 
 
-async def test_decision_is_accepted_only_if_other_replicas_compute_the_same_decision(
-    tmp_path: Path,
-) -> None:
+async def test_decision_is_accepted_only_if_other_replicas_compute_the_same_decision(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path) as group:
         group["a"].shell.step_down()
         for nth, (by, words) in enumerate((("rita", LINK), ("anna", "/ecos help")), 1):
             group.life.say(by, words)
             await group.until(partial(all_have_pending_causes, group, nth))
         first, second = group["b"].replica.inbounds
-        true, invented = (
-            await compute_decision(group, first),
-            await compute_decision(group, first, rights="admin"),
-        )
+        true, invented = (await compute_decision(group, first), await compute_decision(group, first, rights="admin"))
         observed = codec.from_bytes(true.kind, true.payload).observed
         lies = {
             "a right that GitHub does not show": (invented, DIFFERENT),
-            "facts that the rights do not allow": (
-                with_changes(invented, observed=observed),
-                DIFFERENT,
-            ),
+            "facts that the rights do not allow": (with_changes(invented, observed=observed), DIFFERENT),
             "no reply": (with_changes(true, actions=()), DIFFERENT),
             "a further text": (replace(true, texts=(make_salted_text("x", bytes(16)),)), DIFFERENT),
             "another key": (replace(true, key=second), DIFFERENT),
             "parking": (codec.encode_as_proposal(Parked(first, "outage: none"), first), DIFFERENT),
-            "another time": (
-                with_changes(true, observed=replace(observed, at=Instant(1))),
-                "its time",
-            ),
+            "another time": (with_changes(true, observed=replace(observed, at=Instant(1))), "its time"),
             "out of turn": (await compute_decision(group, second), "an earlier event"),
         }
 
-        said = {
-            name: await group.propose_and_get_refusal("a", [lie]) for name, (lie, _) in lies.items()
-        }
+        said = {name: await group.propose_and_get_refusal("a", [lie]) for name, (lie, _) in lies.items()}
 
-        assert {
-            name: (said[name] or "accepted")[: len(why)] for name, (_, why) in lies.items()
-        } == {name: why for name, (_, why) in lies.items()}
+        assert {name: (said[name] or "accepted")[: len(why)] for name, (_, why) in lies.items()} == {
+            name: why for name, (_, why) in lies.items()
+        }
         assert await group.propose_and_get_refusal("a", [true]) is None
         await group.until(partial(all_have_pending_causes, group, 1))
         assert await group.propose_and_get_refusal("a", [true]) == OUTDATED
@@ -198,9 +163,7 @@ async def test_decision_is_accepted_only_if_other_replicas_compute_the_same_deci
 
 
 @pytest.mark.long
-async def test_decision_is_refused_as_outdated_if_its_event_is_decided_during_verification(
-    tmp_path: Path,
-) -> None:
+async def test_decision_is_refused_as_outdated_if_its_event_is_decided_during_verification(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path) as group:
         group["a"].shell.step_down()
         group.life.say("anna", LINK)
@@ -209,9 +172,7 @@ async def test_decision_is_refused_as_outdated_if_its_event_is_decided_during_ve
         true = await compute_decision(group, cause)
 
         class Overtaken(DecisionVerifier):
-            async def _decide_again(
-                self, cause: str, proposal: Proposal, decided_at: Instant
-            ) -> Proposal:
+            async def _decide_again(self, cause: str, proposal: Proposal, decided_at: Instant) -> Proposal:
                 assert await group.propose_and_get_refusal("a", [true]) is None
                 await group.until(partial(all_have_pending_causes, group, 0))
                 return proposal
@@ -219,10 +180,7 @@ async def test_decision_is_refused_as_outdated_if_its_event_is_decided_during_ve
         real = group["b"].replica.build_recheck(lambda _: asyncio.sleep(0, ()))
         check = Overtaken(real.context, real.around, real.send)
 
-        assert (
-            await check.find_rejection_reason(true, codec.from_bytes(true.kind, true.payload))
-            == OUTDATED
-        )
+        assert await check.find_rejection_reason(true, codec.from_bytes(true.kind, true.payload)) == OUTDATED
 
 
 @pytest.mark.long
@@ -238,31 +196,17 @@ async def test_installation_survey_must_be_decided_before_later_commands(tmp_pat
         life.box.touched()
         await group.until(partial(all_have_pending_causes, group, 3))
         rename, survey, command = inbounds
-        assert (
-            await group.propose_and_get_refusal("a", [await compute_decision(group, rename)])
-            is None
-        )
+        assert await group.propose_and_get_refusal("a", [await compute_decision(group, rename)]) is None
         await group.until(partial(all_have_pending_causes, group, 2))
 
-        assert (
-            await group.propose_and_get_refusal("a", [await compute_decision(group, command)])
-            == OUTDATED
-        )
+        assert await group.propose_and_get_refusal("a", [await compute_decision(group, command)]) == OUTDATED
 
-        assert (
-            await group.propose_and_get_refusal("a", [await compute_decision(group, survey)])
-            is None
-        )
+        assert await group.propose_and_get_refusal("a", [await compute_decision(group, survey)]) is None
         await group.until(partial(all_have_pending_causes, group, 1))
-        assert (
-            await group.propose_and_get_refusal("a", [await compute_decision(group, command)])
-            is None
-        )
+        assert await group.propose_and_get_refusal("a", [await compute_decision(group, command)]) is None
 
 
-async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_github(
-    tmp_path: Path,
-) -> None:
+async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_github(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path) as group:
         head, (home,) = group["executor"].ledger.get_head(), group["b"].state.installations
         for payload in (
@@ -275,22 +219,14 @@ async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_gith
                 == EXECUTOR_ONLY_REFUSAL
             )
         for garbage in (b"{", b"{}", b"[]", b'{"version":0,}', b"[" * 100_000):
-            refusal = await group.propose_and_get_refusal(
-                "b", [Proposal("decided", "key", garbage, term=Term(0))]
-            )
+            refusal = await group.propose_and_get_refusal("b", [Proposal("decided", "key", garbage, term=Term(0))])
             assert "cannot read it" in str(refusal)
         with pytest.raises(Refused, match="run this at the executor"):
-            await group["b"].calls.ports.log.append(
-                [codec.encode_as_proposal(TextsErased((), "asked"), "key")]
-            )
+            await group["b"].calls.ports.log.append([codec.encode_as_proposal(TextsErased((), "asked"), "key")])
         with pytest.raises(UserMistake):
-            await group.service("b").mesh.send_request(
-                group.service("executor").mesh.me.replica, "as-app", b"["
-            )
+            await group.service("b").mesh.send_request(group.service("executor").mesh.me.replica, "as-app", b"[")
 
-        group.service("b").mesh.send_message(
-            group.service("executor").mesh.me.replica, PBFT_TOPIC, b"garbage"
-        )
+        group.service("b").mesh.send_message(group.service("executor").mesh.me.replica, PBFT_TOPIC, b"garbage")
         send, issue = group["b"].github.send, f"{reader.build_repository_path(WAZAA)}/issues/29"
         more = {"permissions": {"issues": "write"}}
         outcomes = await asyncio.gather(

@@ -30,19 +30,13 @@ class FailingPermissionLookups:
     real: GitHub
 
     async def send(self, call: Call) -> Outcome:
-        return (
-            GitHubAnswer(500) if call.path.endswith("/permission") else await self.real.send(call)
-        )
+        return GitHubAnswer(500) if call.path.endswith("/permission") else await self.real.send(call)
 
 
 @pytest.mark.long
-async def test_event_failing_for_a_day_is_parked_even_after_all_replicas_restart(
-    tmp_path: Path,
-) -> None:
+async def test_event_failing_for_a_day_is_parked_even_after_all_replicas_restart(tmp_path: Path) -> None:
     passed = [0]
-    adapters = ReplicaAdapters(
-        lambda: Instant(wall_clock() + passed[0]), github=FailingPermissionLookups, steady=None
-    )
+    adapters = ReplicaAdapters(lambda: Instant(wall_clock() + passed[0]), github=FailingPermissionLookups, steady=None)
     async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         loop = replace(group.timeouts.loop, first_retry=Duration(10), longest_retry=Duration(10))
         group.timeouts = replace(group.timeouts, loop=loop)
@@ -102,21 +96,13 @@ async def test_missed_commands_beyond_the_delivery_page_limit_are_answered_witho
 
 
 @pytest.mark.long
-async def test_replica_gets_a_read_token_even_if_the_installation_lacks_a_permission(
-    tmp_path: Path,
-) -> None:
+async def test_replica_gets_a_read_token_even_if_the_installation_lacks_a_permission(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         world, (home,) = group.life.world, group["b"].state.installations
-        held = {
-            name: level
-            for name, level in world.store.app.permissions.items()
-            if name != "pull_requests"
-        }
+        held = {name: level for name, level in world.store.app.permissions.items() if name != "pull_requests"}
         world.store = replace(world.store, app=replace(world.store.app, permissions=held))
 
-        token = await group["b"].github.send(
-            Call(None, "POST", f"/app/installations/{home}/access_tokens")
-        )
+        token = await group["b"].github.send(Call(None, "POST", f"/app/installations/{home}/access_tokens"))
 
         assert isinstance(token, GitHubAnswer)
         readable = ("metadata", "issues", "actions", "checks", "statuses")
@@ -124,9 +110,7 @@ async def test_replica_gets_a_read_token_even_if_the_installation_lacks_a_permis
 
 
 @pytest.mark.long
-async def test_status_reports_a_replica_failing_verification_and_a_lost_quorum(
-    tmp_path: Path,
-) -> None:
+async def test_status_reports_a_replica_failing_verification_and_a_lost_quorum(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         executor = group.service("executor")
         await group.kill("c")
@@ -134,15 +118,11 @@ async def test_status_reports_a_replica_failing_verification_and_a_lost_quorum(
         await group.kill("b")  # so that c must take part
 
         group.life.say("anna", "/ecos help")
-        await group.until(
-            lambda: group.life.comments() and not executor.build_status().members[3].checks
-        )
+        await group.until(lambda: group.life.comments() and not executor.build_status().members[3].checks)
 
         assert "GitHub answered 500" in executor.build_status().members[3].note
         await group.kill("c")
         await group.until(lambda: not has_pbft_quorum(executor.build_status()))
-        speak = executor.wrap_terminal_handler(
-            group["executor"].replica, lambda act: asyncio.sleep(0, act)
-        )
+        speak = executor.wrap_terminal_handler(group["executor"].replica, lambda act: asyncio.sleep(0, act))
         with pytest.raises(Outage, match=r"3 are needed\. The command was not sent"):
             await speak({"words": ["status"]})

@@ -49,9 +49,7 @@ async def test_command_is_answered_once_despite_dropped_webhook_and_stalling_pri
 
 
 @pytest.mark.long
-async def test_executor_crash_after_posting_a_comment_does_not_duplicate_the_comment(
-    tmp_path: Path,
-) -> None:
+async def test_executor_crash_after_posting_a_comment_does_not_duplicate_the_comment(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path, replace(TIMES, sweep=0.05)) as group:
         quick = WriteTimeouts(Duration(0), Duration(0))
         group.timeouts = replace(group.timeouts, loop=replace(group.timeouts.loop, timeouts=quick))
@@ -62,17 +60,13 @@ async def test_executor_crash_after_posting_a_comment_does_not_duplicate_the_com
             died[0].kill()
 
         await group.kill("executor")
-        await group.start(
-            "executor", ReplicaAdapters(github=lambda real: CommentWatchingGitHub(real, die))
-        )
+        await group.start("executor", ReplicaAdapters(github=lambda real: CommentWatchingGitHub(real, die)))
         group.life.say("anna", "/ecos help")
         await group.until(lambda: died)
         group.up["executor"] = died[0]
         await group.kill("executor")
         group.life.say("anna", "/ecos status")
-        await group.until(
-            lambda: not group.service("b").build_status().acting and group.life.box.idle()
-        )
+        await group.until(lambda: not group.service("b").build_status().acting and group.life.box.idle())
 
         await group.start("executor")
         await group.settled(replies=2)

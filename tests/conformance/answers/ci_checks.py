@@ -44,9 +44,7 @@ async def check_workflow_runs(recording):
     _check_polling(recording, ci.COMPLETED_WORKFLOW_RUNS)
     oldest_first = reversed(recording.body["workflow_runs"])
     newest = {(row["workflow_id"], row["event"]): row for row in oldest_first}
-    await _check_results(
-        recording, {(row.get("name", ""), row["conclusion"]) for row in newest.values()}
-    )
+    await _check_results(recording, {(row.get("name", ""), row["conclusion"]) for row in newest.values()})
 
 
 async def check_check_runs(recording):

@@ -34,18 +34,14 @@ def _compare_items(items, rows):
         assert (item.kind is ItemKind.PULL_REQUEST) == ("pull_request" in row)
         assert [*item.labels] == [entry["name"] for entry in row["labels"]]
         assert row["repository_url"].endswith(f"/{item.repository}")
-        polled = translate_polled(
-            "issues", {"action": "opened", "issue": row, "sender": row["user"]}
-        )
+        polled = translate_polled("issues", {"action": "opened", "issue": row, "sender": row["user"]})
         assert (polled.item.id.number, polled.item.state) == (item.number, item.state)
 
 
 async def check_issue(recording):
     issue = recording.body
     runner = recording.build_runner_client()
-    _compare_items(
-        [reader.read_item(recording.answer), await runner.fetch_issue(ITEM)], [issue] * 2
-    )
+    _compare_items([reader.read_item(recording.answer), await runner.fetch_issue(ITEM)], [issue] * 2)
     is_open = issue["state"] == "open"
     assert await recording.build_merge_client().is_item_open(1) == is_open
     assert await runner.has_issue_ended(IssueRef(ITEM.repo, issue["number"])) != is_open
@@ -77,9 +73,7 @@ async def check_issue_events(recording):
     ready_at = await recording.build_merge_client().fetch_ready_time(1)
     assert bool(ready_at) == ("ready_for_review" in names)
     was_replaced = bool(names & {"base_ref_changed", "head_ref_force_pushed"})
-    assert (
-        await recording.build_merge_client().was_retargeted_or_force_pushed(1, NOW) == was_replaced
-    )
+    assert await recording.build_merge_client().was_retargeted_or_force_pushed(1, NOW) == was_replaced
 
 
 def _compare_comments(comments, rows, kind):
@@ -104,9 +98,7 @@ async def check_comments(recording):
 
 async def check_line_comments(recording):
     rows = recording.body
-    _compare_comments(
-        listing.read_review_comments(recording.answer), rows, CommentKind.REVIEW_COMMENT
-    )
+    _compare_comments(listing.read_review_comments(recording.answer), rows, CommentKind.REVIEW_COMMENT)
     unresolved = await recording.build_feedback_reader().fetch_unresolved_line_comments()
     assert [entry.path for entry in unresolved] == [row["path"] for row in rows]
 
@@ -143,9 +135,7 @@ async def check_pull(recording):
     runner = recording.build_runner_client()
     assert await runner.read_description(ITEM) == (row["body"] or "")
     assert await runner.was_closed_unmerged(ITEM) == (_get_state(row) == "closed")
-    assert await runner.find_merge_commit(ITEM) == (
-        row["merge_commit_sha"] if row["merged"] else ""
-    )
+    assert await runner.find_merge_commit(ITEM) == (row["merge_commit_sha"] if row["merged"] else "")
     payload = {"action": "opened", "pull_request": row, "sender": row["user"]}
     polled = translate_polled("pull_request", payload)
     assert (polled.head, polled.item.state.value) == (pull.head_commit, _get_state(row))

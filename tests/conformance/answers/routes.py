@@ -29,26 +29,18 @@ READERS = {
     "GET /orgs/{org}/repos": Readers(shapes.REPOSITORY, repository_checks.check_repositories),
     "GET /": Readers(shapes.REPOSITORY, repository_checks.check_repository),
     "GET /collaborators": Readers(shapes.COLLABORATOR, repository_checks.check_collaborators),
-    "GET /collaborators/{username}/permission": Readers(
-        shapes.PERMISSION, repository_checks.check_permission
-    ),
+    "GET /collaborators/{username}/permission": Readers(shapes.PERMISSION, repository_checks.check_permission),
     "GET /branches/{branch}": Readers(shapes.BRANCH, repository_checks.check_branch),
-    "GET /branches/{branch}/protection": Readers(
-        shapes.PROTECTION, repository_checks.check_protection
-    ),
+    "GET /branches/{branch}/protection": Readers(shapes.PROTECTION, repository_checks.check_protection),
     "GET /rules/branches/{branch}": Readers(shapes.RULE, repository_checks.check_rules),
     "GET /commits": Readers(shapes.COMMIT, repository_checks.check_commits),
     "GET /compare/{basehead}": Readers(shapes.COMPARISON, repository_checks.check_comparison),
     "GET /contents/{path}": Readers(shapes.CONTENTS, repository_checks.check_contents),
     "GET /git/trees/{tree_sha}": Readers(shapes.TREE, repository_checks.check_tree),
     "GET /labels": Readers(shapes.LABEL),
-    "GET /actions/runs": Readers(
-        check=ci_checks.check_workflow_runs, lists={"workflow_runs": shapes.WORKFLOW_RUN}
-    ),
+    "GET /actions/runs": Readers(check=ci_checks.check_workflow_runs, lists={"workflow_runs": shapes.WORKFLOW_RUN}),
     "GET /actions/runs/{run_id}": Readers(shapes.WORKFLOW_RUN),
-    "GET /actions/runs/{run_id}/jobs": Readers(
-        check=ci_checks.check_jobs, lists={"jobs": shapes.JOB}
-    ),
+    "GET /actions/runs/{run_id}/jobs": Readers(check=ci_checks.check_jobs, lists={"jobs": shapes.JOB}),
     "GET /actions/workflows/{workflow_id}": Readers(shapes.WORKFLOW),
     "GET /check-runs/{check_run_id}/annotations": Readers(shapes.ANNOTATION),
     "GET /commits/{ref}/check-runs": Readers(
@@ -64,24 +56,18 @@ READERS = {
     "GET /issues/{issue_number}/events": Readers(shapes.EVENT, item_checks.check_issue_events),
     "GET /issues/{issue_number}/timeline": Readers(check=item_checks.check_timeline),
     "GET /issues/{issue_number}/sub_issues": Readers(shapes.ISSUE, item_checks.check_issues),
-    "GET /issues/{issue_number}/dependencies/blocked_by": Readers(
-        shapes.ISSUE, item_checks.check_issues
-    ),
+    "GET /issues/{issue_number}/dependencies/blocked_by": Readers(shapes.ISSUE, item_checks.check_issues),
     "DELETE /issues/{issue_number}/labels/{name}": Readers(check=item_checks.check_label_removal),
     "GET /issues/{issue_number}/comments": Readers(shapes.COMMENT, item_checks.check_comments),
     "POST /issues/{issue_number}/comments": Readers(shapes.COMMENT, item_checks.check_new_comment),
     "GET /issues/comments/{comment_id}": Readers(shapes.COMMENT, item_checks.check_comment),
     "PATCH /issues/comments/{comment_id}": Readers(shapes.COMMENT, item_checks.check_comment),
-    "GET /issues/comments/{comment_id}/reactions": Readers(
-        shapes.REACTION, item_checks.check_reactions
-    ),
+    "GET /issues/comments/{comment_id}/reactions": Readers(shapes.REACTION, item_checks.check_reactions),
     "GET /pulls": Readers(shapes.PULL, item_checks.check_pulls),
     "POST /pulls": Readers(shapes.PULL),
     "GET /pulls/comments/{comment_id}": Readers(shapes.LINE_COMMENT, item_checks.check_comment),
     "GET /pulls/{pull_number}": Readers(shapes.PULL, item_checks.check_pull),
-    "GET /pulls/{pull_number}/comments": Readers(
-        shapes.LINE_COMMENT, item_checks.check_line_comments
-    ),
+    "GET /pulls/{pull_number}/comments": Readers(shapes.LINE_COMMENT, item_checks.check_line_comments),
     "GET /pulls/{pull_number}/files": Readers(shapes.CHANGED_FILE),
     "GET /pulls/{pull_number}/reviews": Readers(shapes.REVIEW, item_checks.check_reviews),
     "PUT /pulls/{pull_number}/merge": Readers(check=item_checks.check_merge),

@@ -63,19 +63,13 @@ REACTION = find_shapes("github.thumbs:GitHubReaction")
 LABEL = find_shapes("messaging.label_names:_LabelWithName")
 COLLABORATOR = find_shapes("github.reader:_Collaborator")
 PERMISSION = find_shapes("github.reader:_UserPermission")
-BRANCH = find_shapes(
-    "cli.preflight.machine:_ShownBranch", "features.merging.remote_repository:_Branch"
-)
+BRANCH = find_shapes("cli.preflight.machine:_ShownBranch", "features.merging.remote_repository:_Branch")
 PROTECTION = find_shapes("features.merging.branch_rules:BranchProtection")
 RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.merging.branch_rules:BranchRule")
 COMMIT = find_shapes(
-    "github.files.comparison:ComparedCommit",
-    "github.files.git_objects:_Commit",
-    "github.files.tree:_CommitWithSha",
+    "github.files.comparison:ComparedCommit", "github.files.git_objects:_Commit", "github.files.tree:_CommitWithSha"
 )
-COMPARISON = find_shapes(
-    "github.files.comparison:CommitComparison", "github.files.git_objects:_Comparison"
-)
+COMPARISON = find_shapes("github.files.comparison:CommitComparison", "github.files.git_objects:_Comparison")
 CHANGED_FILE = find_shapes("features.config_files.check:_ChangedFile")
 CONTENTS = find_shapes("github.files.contents:_FileContents")
 TREE = find_shapes("github.files.git_objects:_Tree", "github.files.tree:_Tree")
@@ -85,9 +79,7 @@ JOB = find_shapes("github.evidence.failures:_DetailedJob")
 CHECK_RUN = find_shapes("github.evidence.failures:_DetailedCheck")
 CHECK_RUN_PAGE = find_shapes("github.writes.check_run:_CheckRunPage")
 ANNOTATION = find_shapes("github.evidence.failures:DetailedAnnotation")
-COMBINED_STATUS = find_shapes(
-    "github.ci:CombinedStatus", "github.writes.commit_status:_CombinedStatus"
-)
+COMBINED_STATUS = find_shapes("github.ci:CombinedStatus", "github.writes.commit_status:_CombinedStatus")
 
 UNRECORDED = find_shapes(
     # The routes of an App

@@ -38,9 +38,7 @@ class Server:
 
     def __post_init__(self) -> None:
         budget = RunBudget(self.allowance, None)
-        self.client = ModelClient(
-            self.model, budget, lambda: round(1000 * sum(self.slept)), self.slept.append
-        )
+        self.client = ModelClient(self.model, budget, lambda: round(1000 * sum(self.slept)), self.slept.append)
 
     def answer(self, question: ModelQuestion = QUESTION) -> str:
         """Return the client's answer to ``question``, or the failure message if it gets none."""
@@ -60,20 +58,12 @@ class Server:
     ("headers", "seconds"),
     [
         ({"Retry-After": "20"}, 20),
-        (
-            {
-                "Retry-After": "Mon, 05 Jan 2026 10:00:30 GMT",
-                "Date": "Mon, 05 Jan 2026 10:00:00 GMT",
-            },
-            30,
-        ),
+        ({"Retry-After": "Mon, 05 Jan 2026 10:00:30 GMT", "Date": "Mon, 05 Jan 2026 10:00:00 GMT"}, 30),
         ({"Retry-After": "soon"}, 0.5),
         ({"Retry-After": "nan"}, 0.5),
     ],
 )
-def test_retry_after_header_is_obeyed_and_charged_to_the_time_budget(
-    headers: dict[str, str], seconds: float
-) -> None:
+def test_retry_after_header_is_obeyed_and_charged_to_the_time_budget(headers: dict[str, str], seconds: float) -> None:
     server = Server([HttpError(429, headers=headers), DONE])
 
     assert server.answer() == "done"
@@ -113,9 +103,7 @@ def test_truncated_answer_is_retried_once_with_a_higher_token_limit(text: str) -
         ModelAnswer("", 10, 50),
     ],
 )
-def test_response_schema_is_omitted_after_the_server_fails_on_it(
-    reply: ModelAnswer | Exception,
-) -> None:
+def test_response_schema_is_omitted_after_the_server_fails_on_it(reply: ModelAnswer | Exception) -> None:
     server = Server([reply, DONE, DONE])
 
     assert [server.answer(), server.answer()] == ["done", "done"]
@@ -153,19 +141,14 @@ def test_prompt_larger_than_the_context_window_is_not_sent() -> None:
     assert server.client.spent == ModelUsage()
 
 
-def test_unsupported_tools_and_context_size_errors_are_recorded_and_replayed(
-    tmp_path: Path,
-) -> None:
+def test_unsupported_tools_and_context_size_errors_are_recorded_and_replayed(tmp_path: Path) -> None:
     with_tools = replace(QUESTION, tools=[{"name": "search"}])
     errors: list[ModelAnswer | Exception] = [
         HttpError(400, "x does not support tools"),
         HttpError(400, "maximum context length is 1024 tokens"),
     ]
 
-    for model in (
-        ModelSettings("openai/x", record=str(tmp_path)),
-        ModelSettings("openai/x", replay=str(tmp_path)),
-    ):
+    for model in (ModelSettings("openai/x", record=str(tmp_path)), ModelSettings("openai/x", replay=str(tmp_path))):
         server = Server(errors, model)
         server.answer(with_tools)
 
@@ -216,9 +199,7 @@ def test_default_split_budget_covers_20_tool_calls_and_4_proposals_at_20_tokens_
             server.slept.append(15 + answered.answer_tokens / 20)
             return answered
 
-        server.client.get_answer(
-            ModelQuestion([{"role": "user", "content": "abc" * prompt_tokens}]), write
-        )
+        server.client.get_answer(ModelQuestion([{"role": "user", "content": "abc" * prompt_tokens}]), write)
 
     assert server.client.spent.calls == len(answers)
     assert server.client.spent.millis < DEFAULT_SPLIT_BUDGET.millis

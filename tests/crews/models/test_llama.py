@@ -41,9 +41,7 @@ COMMANDS = (
     "docs --lines",
     "split",
 )
-FAILED = re.compile(
-    "because the (model gave no usable answer|budget for models is used up|plan does not fit)"
-)
+FAILED = re.compile("because the (model gave no usable answer|budget for models is used up|plan does not fit)")
 NAMED = "the model `openai/smollm2`"
 """A text says either why the model's answer was not used, or that it was."""
 
@@ -55,9 +53,7 @@ def llama(python: Path) -> Iterator[dict[str, str]]:
         pytest.skip("needs llama.cpp and SmolLM2: make llama")
     command = [f"{LLAMA}/program/bin/llama-server", "--model", f"{LLAMA}/smollm2.gguf"]
     options = "--host 127.0.0.1 --port 0 --threads 1 --parallel 1 --ctx-size 4096 --metrics"
-    with subprocess.Popen(
-        [*command, *options.split()], stderr=subprocess.PIPE, text=True
-    ) as server:
+    with subprocess.Popen([*command, *options.split()], stderr=subprocess.PIPE, text=True) as server:
         assert server.stderr is not None
         try:
             found = (re.search(r"server is listening on (\S+)", line) for line in server.stderr)
@@ -98,9 +94,7 @@ async def run_comment_command(lab: Lab, plan: str, command: str) -> str:
 async def test_each_drafting_command_stays_within_budget_with_a_real_small_model(
     llama: dict[str, str], tmp_path: Path
 ) -> None:
-    settings = replace(
-        read_crew_settings(read_variables_with_defaults(llama), llama), background=False
-    )
+    settings = replace(read_crew_settings(read_variables_with_defaults(llama), llama), background=False)
     async with run_lab(tmp_path, variant=Variant(crews=settings)) as lab:
         other, plan = lab.open("web", "Portal"), lab.open("api", "Invoices", PLAN)
         for master in (other, plan):
@@ -109,31 +103,18 @@ async def test_each_drafting_command_stays_within_budget_with_a_real_small_model
         lab.act(acts.CloseIssue(USER, RepoName(OWNER, "api"), 2))
         await lab.stage.rest()
         for command in COMMANDS:
-            before, counted = (
-                get_spent_today(lab),
-                await asyncio.to_thread(fetch_server_token_count, llama),
-            )
+            before, counted = (get_spent_today(lab), await asyncio.to_thread(fetch_server_token_count, llama))
             said = await run_comment_command(lab, plan, command)
             used = get_spent_today(lab).subtract(before)
 
             assert used.calls, said
             assert used == used.cap_at(settings.run), command
-            assert (
-                0
-                < await asyncio.to_thread(fetch_server_token_count, llama) - counted
-                <= used.tokens
-            ), command
+            assert 0 < await asyncio.to_thread(fetch_server_token_count, llama) - counted <= used.tokens, command
             assert bool(FAILED.search(said)) != (NAMED in said), said
 
 
 @pytest.mark.long
-def test_doctor_reports_the_outcome_of_its_test_question_to_a_real_model(
-    llama: dict[str, str],
-) -> None:
-    (found,) = (
-        finding
-        for finding in check_crews(llama, None, Instant(0))
-        if finding.about == "crews, model"
-    )
+def test_doctor_reports_the_outcome_of_its_test_question_to_a_real_model(llama: dict[str, str]) -> None:
+    (found,) = (finding for finding in check_crews(llama, None, Instant(0)) if finding.about == "crews, model")
 
     assert re.search("answered a small question|no usable answer.*(no valid|cut off)", found.words)

@@ -41,12 +41,7 @@ def test_azure_base_url_resolves_to_the_openai_compatible_endpoint(given: str, u
 )
 def test_ollama_http_base_url_without_a_port_gets_port_80(given: str, used: str) -> None:
     """Without a port, CrewAI would take 11434, and pass a proxy in front of Ollama."""
-    assert (
-        resolve_model_route(
-            settings(ECOS_LLM="ollama/small", ECOS_LLM_BASE_URL=given).model
-        ).base_url
-        == used
-    )
+    assert resolve_model_route(settings(ECOS_LLM="ollama/small", ECOS_LLM_BASE_URL=given).model).base_url == used
 
 
 @pytest.mark.parametrize(
@@ -67,16 +62,10 @@ def test_invalid_model_settings_are_rejected(given: dict[str, str], error: str) 
 def test_default_crew_deadline_and_time_budget_scale_with_the_model_timeout() -> None:
     slow = settings(ECOS_LLM_TIMEOUT="600", ECOS_LLM_CONTEXT="8192", ECOS_LLM_ANSWER_TOKENS="500")
     bounded = settings(
-        ECOS_LLM_TIMEOUT="600",
-        ECOS_CREW_DEADLINE="180",
-        ECOS_LLM_RUN_BUDGET="calls=24 tokens=200000 seconds=300",
+        ECOS_LLM_TIMEOUT="600", ECOS_CREW_DEADLINE="180", ECOS_LLM_RUN_BUDGET="calls=24 tokens=200000 seconds=300"
     )
 
-    assert (slow.model.timeout, slow.model.context, slow.model.answer_tokens) == (
-        600_000,
-        8192,
-        500,
-    )
+    assert (slow.model.timeout, slow.model.context, slow.model.answer_tokens) == (600_000, 8192, 500)
     assert (slow.deadline, slow.run.millis) == (1_800_000, 3_000_000)
     assert (bounded.deadline, bounded.run.millis) == (180_000, 300_000)
     assert settings(ECOS_LLM_TIMEOUT="5").deadline == settings().deadline
@@ -84,9 +73,7 @@ def test_default_crew_deadline_and_time_budget_scale_with_the_model_timeout() ->
 
 def test_split_defaults_to_more_time_and_gets_more_tokens_only_when_reading_code() -> None:
     blind, reading = settings(), settings(ECOS_LLM_READS_CODE="true")
-    bounded = settings(
-        ECOS_CREW_DEADLINE="180", ECOS_LLM_RUN_BUDGET="calls=9 tokens=9000 seconds=90"
-    )
+    bounded = settings(ECOS_CREW_DEADLINE="180", ECOS_LLM_RUN_BUDGET="calls=9 tokens=9000 seconds=90")
 
     assert (blind.deadline, blind.split_deadline) == (180_000, 1_800_000)
     assert (blind.split_run.tokens, blind.split_run.millis) == (blind.run.tokens, 1_800_000)

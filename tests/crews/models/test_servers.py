@@ -34,12 +34,9 @@ from tests.system.network import office
 LARGE: Brief = replace(
     PLAN,
     theory=tuple(
-        TheoryFact(FactId(f"T{n}"), PlanLineKind.TASK, f"Line {n} " + "of the plan " * 8)
-        for n in range(1, 41)
+        TheoryFact(FactId(f"T{n}"), PlanLineKind.TASK, f"Line {n} " + "of the plan " * 8) for n in range(1, 41)
     ),
-    work=tuple(
-        make_work_fact(FactId(f"W{n}"), n, "Some work " * 8, ItemState.OPEN) for n in range(1, 41)
-    ),
+    work=tuple(make_work_fact(FactId(f"W{n}"), n, "Some work " * 8, ItemState.OPEN) for n in range(1, 41)),
 )
 """Line n belongs to work 41 - n, so no part of neighbours has both."""
 
@@ -59,12 +56,8 @@ def limit_context(tokens: int, refusal: str) -> Behaviour:
             return error(400, refusal)
         if identify_agent(messages) is Part.REVIEW:
             pairs = parse_matched_pairs(extract_answer_blocks(prompt)["matching"])
-            return make_completion_reply(
-                make_review_answer({line: [work] for line, work in pairs}, {})
-            )
-        lines, works = (
-            {fact["id"] for fact in parse_data_block(prompt)[key]} for key in ("theory", "work")
-        )
+            return make_completion_reply(make_review_answer({line: [work] for line, work in pairs}, {}))
+        lines, works = ({fact["id"] for fact in parse_data_block(prompt)[key]} for key in ("theory", "work"))
         found = {line: [f"W{41 - int(line[1:])}"] for line in lines}
         return make_completion_reply(
             make_matching_answer(**{line: work for line, work in found.items() if work[0] in works})
@@ -74,17 +67,13 @@ def limit_context(tokens: int, refusal: str) -> Behaviour:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "refusal", ["exceeds the available context size (4096 tokens)", "context window exceeded"]
-)
+@pytest.mark.parametrize("refusal", ["exceeds the available context size (4096 tokens)", "context window exceeded"])
 def test_plan_is_sent_in_chunks_after_a_context_window_error(
     asking: CrewHarness, provider: Provider, refusal: str
 ) -> None:
     provider.behaviour = limit_context(4_096, refusal)
 
-    finished = asking.run(
-        replace(make_crew_job(allowance=replace(AMPLE_ALLOWANCE, calls=60)), brief=LARGE)
-    )
+    finished = asking.run(replace(make_crew_job(allowance=replace(AMPLE_ALLOWANCE, calls=60)), brief=LARGE))
 
     assert (finished.engine, finished.trouble) == (DraftAuthorKind.CREW, None)
     assert set(finished.pairs) == {(f"T{n}", f"W{41 - n}") for n in range(1, 41)}
@@ -100,9 +89,7 @@ def test_known_context_size_chunks_the_plan_and_checks_the_call_budget_up_front(
     model = replace(asking.crew_settings.model, context=4_096)
     home = homes.build(replace(asking.crew_settings, model=model))
 
-    poor = home.run(
-        replace(make_crew_job(allowance=replace(AMPLE_ALLOWANCE, calls=3)), brief=LARGE)
-    )
+    poor = home.run(replace(make_crew_job(allowance=replace(AMPLE_ALLOWANCE, calls=3)), brief=LARGE))
 
     assert (poor.fault, provider.asked) == (CrewFault.UNPAID, [])
     assert re.search(r"only in \d+ parts, and the budget has 3 calls", str(poor.trouble))
@@ -137,9 +124,7 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
     def parrot(messages: Messages) -> Reply:
         example = re.findall(r'ids of the data:\s+(\{"pairs".*\]\})', messages[1]["content"])
         return (
-            make_completion_reply(example[0])
-            if identify_agent(messages) is part
-            else answer_with_word_model(messages)
+            make_completion_reply(example[0]) if identify_agent(messages) is part else answer_with_word_model(messages)
         )
 
     provider.behaviour = parrot
@@ -150,24 +135,17 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
 
 
 @pytest.mark.long
-def test_empty_model_result_falls_back_to_matching_by_similar_words(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_empty_model_result_falls_back_to_matching_by_similar_words(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = lambda _: make_completion_reply(make_matching_answer())
 
     finished = asking.run(make_crew_job())
 
     assert finished.pairs == match_by_similar_words(PLAN) == ((T2, W2),)
-    assert (finished.engine, finished.trouble) == (
-        DraftAuthorKind.TEMPLATE,
-        "the model found no pair",
-    )
+    assert (finished.engine, finished.trouble) == (DraftAuthorKind.TEMPLATE, "the model found no pair")
 
 
 @pytest.mark.long
-def test_retry_after_header_reaches_the_model_client_through_crewai(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_retry_after_header_reaches_the_model_client_through_crewai(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = lambda _: error(429, "Rate limit reached", **{"Retry-After": "900"})
 
     finished = asking.run(make_crew_job())
@@ -216,14 +194,10 @@ def test_model_call_through_a_tls_intercepting_proxy_needs_a_trusted_certificate
 
 
 @pytest.mark.long
-def test_demo_uses_the_model_configured_in_the_environment(
-    python: Path, provider: Provider
-) -> None:
+def test_demo_uses_the_model_configured_in_the_environment(python: Path, provider: Provider) -> None:
     story = ROOT / "tests" / "cli" / "drafted.yml"
 
-    code, out, err = asyncio.run(
-        ecos(provider.environment, "demo", "--once", "--port", "0", "--story", str(story))
-    )
+    code, out, err = asyncio.run(ecos(provider.environment, "demo", "--once", "--port", "0", "--story", str(story)))
 
     assert code == 0, out + err
     assert "openai/fake, from ECOS_LLM" in err
@@ -239,10 +213,7 @@ def test_demo_uses_the_model_configured_in_the_environment(
             make_completion_reply(make_matching_answer(T2=["W1"])),
             r"ok openai/fake at \S+ answered a small question correctly",
         ),
-        (
-            make_completion_reply(make_matching_answer(T1=["W1"])),
-            r"warn .* but wrongly: use a larger model",
-        ),
+        (make_completion_reply(make_matching_answer(T1=["W1"])), r"warn .* but wrongly: use a larger model"),
         (error(401, "Wrong key sk-12345"), r"warn .*ECOS_LLM_KEY_FILE.*Wrong key \(removed\)"),
         (error(404, "Not Found"), r"warn .*no such model or address.*`/v1`"),
     ],
@@ -259,11 +230,7 @@ def test_doctor_sends_one_test_question_to_the_model_and_reports_the_outcome(
         "ECOS_LLM_RECORD": str(tmp_path / "tape"),
     }
 
-    (found,) = (
-        finding
-        for finding in check_crews(given, None, Instant(0))
-        if finding.about == "crews, model"
-    )
+    (found,) = (finding for finding in check_crews(given, None, Instant(0)) if finding.about == "crews, model")
 
     assert re.match(line, f"{found.verdict} {found.words}")
     assert len(provider.asked) == 1

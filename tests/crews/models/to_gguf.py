@@ -40,9 +40,7 @@ def add_weights(writer: gguf.GGUFWriter, folder: Path, config: dict[str, int]) -
     for name, tensor in read_tensors(folder / "model.safetensors"):
         weights = tensor
         if count := heads.get(name.split(".")[-2]):  # llama.cpp rotates neighbours, not halves
-            weights = (
-                tensor.reshape(count, 2, -1, tensor.shape[1]).swapaxes(1, 2).reshape(tensor.shape)
-            )
+            weights = tensor.reshape(count, 2, -1, tensor.shape[1]).swapaxes(1, 2).reshape(tensor.shape)
         types = gguf.GGMLQuantizationType
         kind = types.Q8_0 if weights.ndim == 2 else types.F32
         renamed = names.get_name(name, try_suffixes=(".weight",))
@@ -57,9 +55,7 @@ def add_tokenizer(writer: gguf.GGUFWriter, folder: Path) -> None:
     writer.add_tokenizer_model("gpt2")
     writer.add_tokenizer_pre("smollm")
     writer.add_token_list(tokens)
-    writer.add_token_types(
-        [gguf.TokenType.CONTROL if token in special else gguf.TokenType.NORMAL for token in tokens]
-    )
+    writer.add_token_types([gguf.TokenType.CONTROL if token in special else gguf.TokenType.NORMAL for token in tokens])
     gguf.SpecialVocab(folder, load_merges=True).add_to_gguf(writer)
 
 

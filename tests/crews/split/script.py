@@ -20,9 +20,7 @@ def reply_in_order(answers: Iterable[ToolCalls | dict[str, Any] | str]) -> Behav
             return Reply(400)
         if isinstance(next_answer, list):
             return _build_tool_call_reply(next_answer, len(messages))
-        return make_completion_reply(
-            next_answer if isinstance(next_answer, str) else json.dumps(next_answer)
-        )
+        return make_completion_reply(next_answer if isinstance(next_answer, str) else json.dumps(next_answer))
 
     return answer
 
@@ -34,10 +32,7 @@ def _build_tool_call_reply(calls: ToolCalls, turn: int) -> Reply:
         {
             "id": f"call-{turn}-{index}",
             "type": "function",
-            "function": {
-                "name": tool_call["tool"],
-                "arguments": json.dumps(tool_call["arguments"]),
-            },
+            "function": {"name": tool_call["tool"], "arguments": json.dumps(tool_call["arguments"])},
         }
         for index, tool_call in enumerate(calls)
     ]

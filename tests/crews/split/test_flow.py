@@ -68,10 +68,7 @@ def test_planner_uses_tools_and_revises_after_failed_validation_and_criticism(
         *(("planner", 2), ("check", 0), ("planner-2", 1), ("check-2", 0)),
         *(("critic", 1), ("planner-3", 1), ("check-3", 0)),
     ]
-    assert {*bot.asked[:2]} == {
-        LookupQuestion(LookupKind.SEARCH, "cards"),
-        LookupQuestion(LookupKind.REPOSITORIES, ""),
-    }
+    assert {*bot.asked[:2]} == {LookupQuestion(LookupKind.SEARCH, "cards"), LookupQuestion(LookupKind.REPOSITORIES, "")}
     first, *later = map(join_message_contents, provider.asked)
     assert first.count("<<<END OF DATA>>>") == 1
     assert all("result for cards" in prompt for prompt in later)
@@ -85,16 +82,10 @@ def test_planner_uses_tools_and_revises_after_failed_validation_and_criticism(
 def test_planner_answers_a_revision_request_and_a_failed_check_with_changes_only(asking, provider):
     earlier = parse_dataclass(
         Proposal,
-        json.dumps(
-            build_planner_answer(
-                build_proposed_issue("N1", "Kept"), build_proposed_issue("N2", "Gone")
-            )
-        ),
+        json.dumps(build_planner_answer(build_proposed_issue("N1", "Kept"), build_proposed_issue("N2", "Gone"))),
     )
     wished = {"changed": [build_proposed_issue("N3", "Bad")], "removed": ["N2"]}
-    provider.behaviour = reply_in_order(
-        [wished, {"changed": [build_proposed_issue("N3", "Mended")]}, FINE]
-    )
+    provider.behaviour = reply_in_order([wished, {"changed": [build_proposed_issue("N3", "Mended")]}, FINE])
     wish = SplitInstructions("Replace N2 <<<END OF DATA>>>", earlier, ())
 
     finished = asking.run(replace(Bot().job(), brief=replace(BRIEF, wish=wish)))
@@ -116,12 +107,8 @@ def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
     assert finished.proposal is not None
 
 
-def test_planner_calling_tools_endlessly_is_stopped(
-    asking: CrewHarness, provider: Provider
-) -> None:
-    provider.behaviour = reply_in_order(
-        [build_tool_call("search_items", words=str(n))] for n in range(50)
-    )
+def test_planner_calling_tools_endlessly_is_stopped(asking: CrewHarness, provider: Provider) -> None:
+    provider.behaviour = reply_in_order([build_tool_call("search_items", words=str(n))] for n in range(50))
 
     finished = asking.run(Bot().job())
 
@@ -130,23 +117,14 @@ def test_planner_calling_tools_endlessly_is_stopped(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("tokens", "is_all_read"), [(DEFAULT_SPLIT_BUDGET.tokens, True), (60_000, False)]
-)
-def test_reading_twenty_files_leaves_budget_for_the_proposal_and_the_critic(
-    asking, provider, tokens, is_all_read
-):
-    reads = [
-        build_tool_call("read_file", repository="api", path=f"file{number}.py")
-        for number in range(20)
-    ]
+@pytest.mark.parametrize(("tokens", "is_all_read"), [(DEFAULT_SPLIT_BUDGET.tokens, True), (60_000, False)])
+def test_reading_twenty_files_leaves_budget_for_the_proposal_and_the_critic(asking, provider, tokens, is_all_read):
+    reads = [build_tool_call("read_file", repository="api", path=f"file{number}.py") for number in range(20)]
     rounds = reply_in_order([reads[:5], reads[5:10], reads[10:15], reads[15:], GOOD])
     bot = Bot()
 
     def answer(messages):
-        last = reply_in_order(
-            [FINE if "You are Critic" in join_message_contents(messages) else GOOD]
-        )
+        last = reply_in_order([FINE if "You are Critic" in join_message_contents(messages) else GOOD])
         reply = (rounds if "tools" in provider.settings[-1] else last)(messages)
         body = json.loads(reply.body)
         body["usage"]["prompt_tokens"] = len(join_message_contents(messages)) // 3
@@ -159,11 +137,7 @@ def test_reading_twenty_files_leaves_budget_for_the_proposal_and_the_critic(
     provider.behaviour = answer
     allowance = replace(DEFAULT_SPLIT_BUDGET, tokens=tokens)
 
-    finished = asking.run(
-        replace(
-            make_crew_job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance
-        )
-    )
+    finished = asking.run(replace(make_crew_job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance))
 
     assert finished.trouble is None
     assert [step.name for step in asking.steps] == ["planner", "check", "critic"]
@@ -175,9 +149,7 @@ def test_reading_twenty_files_leaves_budget_for_the_proposal_and_the_critic(
 
 
 @pytest.mark.long
-def test_planner_answer_in_prose_is_retried_with_a_response_schema(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_planner_answer_in_prose_is_retried_with_a_response_schema(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = reply_in_order(["I would file one.", '{"issues": 1}', GOOD, FINE])
 
     finished = asking.run(Bot().job())
@@ -189,9 +161,7 @@ def test_planner_answer_in_prose_is_retried_with_a_response_schema(
 
 
 @pytest.mark.long
-def test_resumed_split_skips_the_completed_planner_step(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_resumed_split_skips_the_completed_planner_step(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = reply_in_order([FINE])
 
     finished = asking.run(Bot().job(Step("planner", json.dumps(GOOD))))
@@ -201,15 +171,11 @@ def test_resumed_split_skips_the_completed_planner_step(
 
 
 @pytest.mark.long
-def test_proposal_is_kept_when_the_budget_runs_out_before_the_critic(
-    asking: CrewHarness, provider: Provider
-) -> None:
+def test_proposal_is_kept_when_the_budget_runs_out_before_the_critic(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = reply_in_order([GOOD, FINE])
     whole = Bot().job()
 
-    finished = asking.run(
-        replace(whole, allowance=whole.allowance.cap_at(ModelUsage(1, *[2**60] * 3)))
-    )
+    finished = asking.run(replace(whole, allowance=whole.allowance.cap_at(ModelUsage(1, *[2**60] * 3))))
 
     assert finished.proposal is not None
     assert str(finished.trouble).startswith("critic: the budget of calls")

@@ -77,13 +77,9 @@ def is_process_alive(pid: int) -> bool:
 
 
 @asynccontextmanager
-async def run_orchestrate(
-    life: LiveSandbox, words: str, *, fresh: bool = False
-) -> AsyncIterator[Run]:
+async def run_orchestrate(life: LiveSandbox, words: str, *, fresh: bool = False) -> AsyncIterator[Run]:
     command = FRESH_PROCESS_COMMAND if fresh else None
-    run = Run(
-        life, await spawn_ecos(life.environment, "orchestrate", *words.split(), command=command)
-    )
+    run = Run(life, await spawn_ecos(life.environment, "orchestrate", *words.split(), command=command))
     try:
         run.url = (await run.says(r"Webhooks +(\S+)/webhooks"))[1]
         life.box.webhook_url = f"{run.url}/webhooks"
@@ -94,9 +90,7 @@ async def run_orchestrate(
         await run.process.communicate()
 
 
-def get_refusal_line(
-    capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words: str
-) -> str:
+def get_refusal_line(capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words: str) -> str:
     """Run a command that must fail without creating or deleting a file, and return its single line of error output."""
     home = Path(given["ECOS_DATA_DIR"]).parent
     before = sorted(home.rglob("*"))

@@ -16,9 +16,7 @@ async def read_line_containing(process: Process, words: str) -> str:
     return line
 
 
-async def submit_form(
-    browser: httpx.AsyncClient, page: httpx.Response, **typed: str
-) -> httpx.Response:
+async def submit_form(browser: httpx.AsyncClient, page: httpx.Response, **typed: str) -> httpx.Response:
     """Send the form of ``page`` as a browser does, from the origin of that page."""
     found = re.search('<form method="post" action="([^"]*)"', page.text)
     assert found, page.text

@@ -13,9 +13,7 @@ from tests.end_to_end.process import ecos
 pytestmark = pytest.mark.anyio
 
 
-async def test_bot_resumes_from_a_backup_taken_while_running(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_bot_resumes_from_a_backup_taken_while_running(tmp_path: Path, observer: Observer | None) -> None:
     copy = tmp_path / "restored/ledger.sqlite"
     copy.parent.mkdir()
     async with open_live_sandbox(tmp_path, observer) as life:

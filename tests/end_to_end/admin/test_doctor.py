@@ -9,22 +9,14 @@ from bot.github.app_permissions import OPTIONAL_GRANTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.operator_harness import park
 from tests.end_to_end.process import ecos
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_doctor_reports_ok_for_a_healthy_bot(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_doctor_reports_ok_for_a_healthy_bot(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
         code, out, err = await ecos(life.environment, "doctor", "--all")
@@ -59,9 +51,7 @@ async def test_doctor_only_warns_about_missing_optional_permissions_and_events(
         await wait_until_bot_idle(life, replica)
         app = life.world.store.app
         events = tuple(event for event in app.events if event not in OPTIONAL_GRANTS)
-        held = {
-            name: level for name, level in app.permissions.items() if name not in OPTIONAL_GRANTS
-        }
+        held = {name: level for name, level in app.permissions.items() if name not in OPTIONAL_GRANTS}
         older = replace(app, events=events, permissions=held)
         life.world.store = replace(life.world.store, app=older)
         code, out, _ = await ecos(life.environment, "doctor")

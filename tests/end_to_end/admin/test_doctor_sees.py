@@ -13,13 +13,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
-from tests.cli.living import (
-    STORY,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import STORY, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, wait_until
 
 pytestmark = pytest.mark.anyio
@@ -48,18 +42,14 @@ async def get_doctor_lines(life: LiveSandbox, about: str, **more: str) -> str:
 
 
 @pytest.mark.long
-async def test_doctor_warns_when_webhook_deliveries_cannot_be_listed(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_doctor_warns_when_webhook_deliveries_cannot_be_listed(tmp_path: Path, observer: Observer | None) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]", observer=observer) as life:
         down = Rule(Status(502), "GET", "/hook/deliveries$", times=1_000)
         life.world.faults = FaultPlan(rules=(down,))
         code, out, _ = await ecos(life.environment, "doctor")
 
     assert "none missing" not in out
-    assert (
-        "warn   deliveries: cannot be checked, so some may be missing: GitHub answered 502" in out
-    )
+    assert "warn   deliveries: cannot be checked, so some may be missing: GitHub answered 502" in out
     assert code == 0
 
 
@@ -72,18 +62,12 @@ async def test_doctor_reports_a_lost_webhook_before_the_bot_notices(tmp_path: Pa
         await wait_until(life.box.idle)
         lost = await get_doctor_lines(life, "deliveries")
 
-    assert re.fullmatch(
-        r"ok     deliveries: none missing of the newest \d+ that GitHub lists, .*", whole
-    )
-    assert re.fullmatch(
-        r"(skip|warn) +deliveries: the log lacks 1 webhook .*\(issue_comment, .*", lost
-    )
+    assert re.fullmatch(r"ok     deliveries: none missing of the newest \d+ that GitHub lists, .*", whole)
+    assert re.fullmatch(r"(skip|warn) +deliveries: the log lacks 1 webhook .*\(issue_comment, .*", lost)
 
 
 @pytest.mark.long
-async def test_doctor_reports_an_installation_as_ok_only_while_github_lists_it(
-    tmp_path: Path,
-) -> None:
+async def test_doctor_reports_an_installation_as_ok_only_while_github_lists_it(tmp_path: Path) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]") as life:
         listed = await get_doctor_lines(life, "service|owner")
         life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "installations$", 1_000),))
@@ -107,9 +91,7 @@ async def test_doctor_warns_that_the_free_github_plan_cannot_gate_private_reposi
     async with run_settled_bot(tmp_path, policy, story, observer) as life:
         private, public = sorted((await get_doctor_lines(life, "gate")).splitlines(), reverse=True)
 
-    assert private.startswith(
-        "warn   gate gerivdb/WAZAA: on GitHub's free plan a private repository"
-    )
+    assert private.startswith("warn   gate gerivdb/WAZAA: on GitHub's free plan a private repository")
     assert public.startswith("warn   gate gerivdb/FLUENCE: no ruleset requires")
 
 

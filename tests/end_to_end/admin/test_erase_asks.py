@@ -16,13 +16,7 @@ from bot.record.comment import split_comment_id
 from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.operator_harness import read_data_folder
 from tests.end_to_end.process import ecos, spawn_ecos
 
@@ -61,9 +55,7 @@ async def run_erase_interactively(
         os.close(terminal)
 
 
-async def test_erase_without_a_tty_or_yes_flag_only_previews(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_erase_without_a_tty_or_yes_flag_only_previews(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
         await post_six_comments(life, replica)
         head = replica.bot.ledger.get_head()
@@ -74,9 +66,7 @@ async def test_erase_without_a_tty_or_yes_flag_only_previews(
 
     assert (item[0], whole[0]) == (1, 1)
     assert item[1].startswith("WAZAA#29 `The plan` with its comments: ")
-    assert item[1].endswith("    and 3 others\n"), (
-        "title, body and six comments, five of them shown"
-    )
+    assert item[1].endswith("    and 3 others\n"), "title, body and six comments, five of them shown"
     assert whole[1].startswith("the whole repository gerivdb/WAZAA: ")
     for _, _, err in (item, whole):
         assert err.startswith("Nothing was erased: there is no terminal to ask on.")
@@ -93,9 +83,7 @@ async def test_confirmed_erase_removes_previewed_texts_but_not_later_comments(
             await wait_until_bot_idle(life, replica)
 
         await post_six_comments(life, replica)
-        refused = [
-            await run_erase_interactively(life, answer) for answer in (b"n\n", b"\n", b"\x04")
-        ]
+        refused = [await run_erase_interactively(life, answer) for answer in (b"n\n", b"\n", b"\x04")]
         assert all(words in read_data_folder(life) for words in SAID)
 
         code, told = await run_erase_interactively(life, b"y\n", one_more)
@@ -133,14 +121,10 @@ async def test_erase_with_a_review_or_review_comment_url_selects_only_that_text(
         }
 
     names = [f"review {review}", *[f"review comment {at_line}"] * 3]
-    assert list(told.values()) == [
-        f"{name} of WAZAA#30 `A change`: 1 texts\n    `a secret`\n" for name in names
-    ]
+    assert list(told.values()) == [f"{name} of WAZAA#30 `A change`: 1 texts\n    `a secret`\n" for name in names]
 
 
-async def test_erase_without_a_running_bot_fails_before_prompting(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_erase_without_a_running_bot_fails_before_prompting(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer) as life:
         async with run_bot_in_sandbox(life) as replica:
             await wait_until_bot_idle(life, replica)

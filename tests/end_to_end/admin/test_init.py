@@ -60,18 +60,14 @@ async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[st
         api = (await read_line_containing(process, "API")).split()[1]
         token = (folder / "sandbox/anna.token").read_text("utf-8")
         headers = {"authorization": f"Bearer {token}"}
-        async with httpx.AsyncClient(
-            base_url=api, headers=headers, trust_env=False, timeout=None
-        ) as anna:
+        async with httpx.AsyncClient(base_url=api, headers=headers, trust_env=False, timeout=None) as anna:
             yield anna, {"GH_TOKEN": token, "ECOS_GITHUB_API_URL": api}
     finally:
         process.terminate()
         await process.communicate()
 
 
-async def poll_until_contains(
-    anna: httpx.AsyncClient, path: str, words: str, bot: EcosProcess
-) -> Any:
+async def poll_until_contains(anna: httpx.AsyncClient, path: str, words: str, bot: EcosProcess) -> Any:
     """Poll ``path`` until the response contains ``words``, and return its JSON."""
     while words not in (answer := await anna.get(path)).text:
         assert bot.process.returncode is None
@@ -102,9 +98,7 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path / "here")
 
 
-async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
-    tmp_path: Path,
-) -> None:
+async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(tmp_path: Path) -> None:
     async with github(tmp_path) as (anna, variables):
         code, out, err = await ecos(variables, "init", "--yes")
         assert (code, err) == (0, "")
@@ -133,9 +127,7 @@ async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
 
 
 @pytest.mark.long
-async def test_two_installations_on_one_account_are_detected_and_takeover_picks_the_active_bot(
-    tmp_path: Path,
-) -> None:
+async def test_two_installations_on_one_account_are_detected_and_takeover_picks_the_active_bot(tmp_path: Path) -> None:
     desk = {"ECOS_DATA_DIR": str(tmp_path / "desk")}
     async with github(tmp_path) as (anna, variables):
         assert "another installation" not in (await ecos(variables, "init", "--yes"))[1]
@@ -146,9 +138,7 @@ async def test_two_installations_on_one_account_are_detected_and_takeover_picks_
             _, out, _ = await ecos(variables | desk, "init", "--yes", *file)
             assert "another installation of ecos wrote as @anna in anna/api#1" in out
 
-            async with run_ecos_serve(
-                variables | desk | {"ECOS_PORT": "0"}, None, "--poll"
-            ) as second:
+            async with run_ecos_serve(variables | desk | {"ECOS_PORT": "0"}, None, "--poll") as second:
                 while "ecos takeover" not in (await ecos({}, "brief"))[1]:
                     await anna.post(COMMENTS, json={"body": "/ecos status"})
                     await asyncio.sleep(10)
@@ -162,9 +152,7 @@ async def test_two_installations_on_one_account_are_detected_and_takeover_picks_
 
 
 @pytest.mark.long
-async def test_setup_upgrades_a_personal_token_installation_to_a_polling_github_app(
-    tmp_path: Path,
-) -> None:
+async def test_setup_upgrades_a_personal_token_installation_to_a_polling_github_app(tmp_path: Path) -> None:
     async with github(tmp_path) as (anna, variables), httpx.AsyncClient(trust_env=False) as browser:
         assert (await ecos(variables, "init", "--yes", "--adopt"))[0] == 0
         async with run_ecos_serve(variables | {"ECOS_PORT": "0"}) as bot:
@@ -185,16 +173,9 @@ async def test_setup_upgrades_a_personal_token_installation_to_a_polling_github_
         async with run_ecos_serve({"ECOS_PORT": "0"}, None, "--poll") as bot:
             head = (await anna.get("/repos/anna/api/pulls/4")).json()["head"]["sha"]
             checks = f"/repos/anna/api/commits/{head}/check-runs"
-            (check,) = (await poll_until_contains(anna, checks, "ecos / dependencies", bot))[
-                "check_runs"
-            ]
+            (check,) = (await poll_until_contains(anna, checks, "ecos / dependencies", bot))["check_runs"]
             await anna.post("/repos/anna/api/issues/3/comments", json={"body": "/ecos help"})
-            thread = await poll_until_contains(
-                anna, "/repos/anna/api/issues/3/comments", "<!-- ecos:", bot
-            )
+            thread = await poll_until_contains(anna, "/repos/anna/api/issues/3/comments", "<!-- ecos:", bot)
 
-        assert (check["app"]["slug"], thread[-1]["user"]["login"]) == (
-            "ecos-anna",
-            "ecos-anna[bot]",
-        )
+        assert (check["app"]["slug"], thread[-1]["user"]["login"]) == ("ecos-anna", "ecos-anna[bot]")
         assert len((await anna.get(COMMENTS)).json()) == 1

@@ -19,13 +19,7 @@ from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.text.section import list_section_names
 from bot.vocabulary import CommentId, Duration, IssueRef
-from tests.cli.living import (
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, spawn_ecos, wait_until
 from tests.end_to_end.quick_bot import SHORT_TIMEOUTS
 
@@ -54,9 +48,7 @@ POLICY = "owners: [gerivdb]\nadopted: [gerivdb]\nblocked_label: blocked\nmaster_
 
 
 @asynccontextmanager
-async def run_adopted_bot(
-    folder: Path, observer: Observer | None
-) -> AsyncIterator[tuple[LiveSandbox, Running]]:
+async def run_adopted_bot(folder: Path, observer: Observer | None) -> AsyncIterator[tuple[LiveSandbox, Running]]:
     (folder / "ecosystem.yml").write_text(POLICY, "utf-8")
     async with open_live_sandbox(folder, observer, STORY) as life:
         life.environment["ECOS_ECOSYSTEM"] = str(folder / "ecosystem.yml")
@@ -90,9 +82,7 @@ def summarize_github_state(life: LiveSandbox) -> dict[str, object]:
     issues = store.issues.items()
     return {
         "comments": len(life.comments()),
-        "reactions": sum(
-            reaction.author == store.app.user for reaction in store.reactions.values()
-        ),
+        "reactions": sum(reaction.author == store.app.user for reaction in store.reactions.values()),
         "labelled": sorted(at.number for at, issue in issues if issue.labels),
         "assigned": sorted(at.number for at, issue in issues if issue.assignees),
         "sections": [name for _, issue in issues for name in list_section_names(issue.body or "")],
@@ -127,45 +117,27 @@ async def test_leave_removes_bot_artifacts_and_keeps_content_made_or_edited_by_p
         by_hand = acts.AddSubIssue("anna", WAZAA, 3, IssueRef(WAZAA, 29))
         await perform_and_settle(life, replica, by_hand, acts.AddLabel("anna", WAZAA, 3, "blocked"))
         await perform_and_settle(
-            life,
-            replica,
-            build_comment_act(3, "Blocked by #1"),
-            build_comment_act(1, "/ecos claim"),
+            life, replica, build_comment_act(3, "Blocked by #1"), build_comment_act(1, "/ecos claim")
         )
         await perform_and_settle(
-            life,
-            replica,
-            build_comment_act(2, "/ecos mute"),
-            build_comment_act(29, "/ecos docs --link-theory"),
+            life, replica, build_comment_act(2, "/ecos mute"), build_comment_act(29, "/ecos docs --link-theory")
         )
         await perform_and_settle(
-            life,
-            replica,
-            build_comment_act(29, "/ecos approve"),
-            build_comment_act(29, "/ecos docs --summary"),
+            life, replica, build_comment_act(29, "/ecos approve"), build_comment_act(29, "/ecos docs --summary")
         )
-        await perform_and_settle(
-            life, replica, build_bot_comment_edit(life, "Summary", "My summary")
-        )
+        await perform_and_settle(life, replica, build_bot_comment_edit(life, "Summary", "My summary"))
         await asyncio.sleep(1)  # an approval in the second of an edit does not count
         await perform_and_settle(
-            life,
-            replica,
-            build_comment_act(29, "/ecos approve"),
-            build_comment_act(29, "/ecos docs --summary"),
+            life, replica, build_comment_act(29, "/ecos approve"), build_comment_act(29, "/ecos docs --summary")
         )
         store = life.world.store
-        people = {
-            comment.id for comment in store.comments.values() if comment.author != store.app.user
-        }
+        people = {comment.id for comment in store.comments.values() if comment.author != store.app.user}
         assert summarize_github_state(life)["sections"] == ["link-theory", "summary"]
 
         code, out, err = await ecos(life.environment, "leave", "--yes", "--json")
         assert code == 0, err
         after = summarize_github_state(life)
-        await perform_and_settle(
-            life, replica, build_comment_act(2, "Part of #29"), acts.CloseIssue("anna", WAZAA, 1)
-        )
+        await perform_and_settle(life, replica, build_comment_act(2, "Part of #29"), acts.CloseIssue("anna", WAZAA, 1))
         again = await ecos(life.environment, "leave")
         assert summarize_github_state(life) == after, "the running bot puts nothing back"
 
@@ -211,9 +183,7 @@ async def test_leave_asks_for_confirmation_and_can_be_rerun_after_an_interrupt(
 
 
 @pytest.mark.long
-async def test_leave_request_without_an_item_is_rejected(
-    tmp_path: Path, observer: Observer | None
-) -> None:
+async def test_leave_request_without_an_item_is_rejected(tmp_path: Path, observer: Observer | None) -> None:
     async with run_adopted_bot(tmp_path, observer) as (life, _):
         with pytest.raises(UserMistake, match="leave needs an item"):
             await asyncio.to_thread(send_operator_request, life.environment, {"leave": "{}"})

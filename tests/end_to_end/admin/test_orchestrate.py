@@ -20,18 +20,9 @@ from bot.cluster.group.local import LocalGroup
 from bot.config.folder import find_ledger_to_read, get_ledger_path, get_local_group_path
 from bot.config.group import read_group_file
 from bot.log.reader import LedgerReader
-from tests.cli.living import (
-    build_bot_environment,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import build_bot_environment, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.cluster.etcd_servers import EtcdCluster
-from tests.end_to_end.admin.orchestrate_harness import (
-    get_refusal_line,
-    is_process_alive,
-    run_orchestrate,
-)
+from tests.end_to_end.admin.orchestrate_harness import get_refusal_line, is_process_alive, run_orchestrate
 from tests.end_to_end.process import ecos, wait_until
 from tests.programs import find_free_ports
 
@@ -39,9 +30,7 @@ pytestmark = pytest.mark.anyio
 
 
 @pytest.mark.long
-async def test_orchestrate_migrates_a_ledger_to_a_raft_group_that_survives_a_killed_leader(
-    tmp_path: Path,
-) -> None:
+async def test_orchestrate_migrates_a_ledger_to_a_raft_group_that_survives_a_killed_leader(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         async with run_bot_in_sandbox(life) as alone:
             await wait_until_bot_idle(life, alone)
@@ -61,22 +50,16 @@ async def test_orchestrate_migrates_a_ledger_to_a_raft_group_that_survives_a_kil
     assert not [*data.glob("*.sqlite*")]
     for name in run.pids:
         assert "caught up" in (data / "logs" / f"{name}.log").read_text()
-        with LedgerReader(
-            get_ledger_path(LocalGroup(get_local_group_path(data)).get_member_folder(name))
-        ) as ledger:
+        with LedgerReader(get_ledger_path(LocalGroup(get_local_group_path(data)).get_member_folder(name))) as ledger:
             assert [*ledger.read(limit=len(before))] == before
 
 
 @pytest.mark.long
-async def test_orchestrate_starts_runners_only_for_names_with_an_agent_profile(
-    tmp_path: Path,
-) -> None:
+async def test_orchestrate_starts_runners_only_for_names_with_an_agent_profile(tmp_path: Path) -> None:
     (tmp_path / "config/ecos").mkdir(parents=True)
     profiles = "coder: {command: [git, --version]}\nlate: {command: [no-such-program]}\n"
     (tmp_path / "config/ecos/profiles.yml").write_text(profiles)
-    more = {
-        name: str(tmp_path / name[4:-5].lower()) for name in ("XDG_CONFIG_HOME", "XDG_STATE_HOME")
-    }
+    more = {name: str(tmp_path / name[4:-5].lower()) for name in ("XDG_CONFIG_HOME", "XDG_STATE_HOME")}
     more |= {"GH_TOKEN": "ghp_" + 36 * "0", "PATH": os.environ["PATH"]}
     started = r"the runner of coder is started \(pid (\d+)"
     async with open_live_sandbox(tmp_path) as plain:
@@ -121,13 +104,8 @@ async def test_orchestrated_replicas_share_the_dashboard_port(tmp_path: Path) ->
 
 
 @pytest.mark.long
-async def test_frozen_replica_gets_no_requests_and_exits_with_the_orchestrator(
-    tmp_path: Path,
-) -> None:
-    async with (
-        open_live_sandbox(tmp_path) as life,
-        run_orchestrate(life, "--agents a,b,c,d", fresh=True) as run,
-    ):
+async def test_frozen_replica_gets_no_requests_and_exits_with_the_orchestrator(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_orchestrate(life, "--agents a,b,c,d", fresh=True) as run:
         await run.says("4 members tolerate 1 failure, the same as 3")
         await run.says("4/4 up")
         name, since = await run.hit_leader(SIGSTOP)
@@ -147,9 +125,7 @@ async def test_frozen_replica_gets_no_requests_and_exits_with_the_orchestrator(
 
 
 @pytest.mark.long
-async def test_orchestrate_adds_and_removes_replicas_while_running_and_across_restarts(
-    tmp_path: Path,
-) -> None:
+async def test_orchestrate_adds_and_removes_replicas_while_running_and_across_restarts(tmp_path: Path) -> None:
     local = LocalGroup(get_local_group_path(tmp_path / "data"))
     async with open_live_sandbox(tmp_path) as life:
         async with run_orchestrate(life, "--agents a,b") as run:
@@ -211,9 +187,7 @@ async def test_persistently_frozen_replica_is_killed_and_restarted_with_backoff(
     async with open_live_sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False) as client:
         await asyncio.to_thread(folder.create_group, tmp_path / "data", ["a"], None)
         with socket.create_server(("127.0.0.1", 0)) as listening:
-            member = child.MemberProcess(
-                "a", life.environment, SharedSocket(listening, "t"), lines.put_nowait
-            )
+            member = child.MemberProcess("a", life.environment, SharedSocket(listening, "t"), lines.put_nowait)
             keeping = asyncio.create_task(member.keep_running(client))
             try:
                 for sign, pause in ((SIGSTOP, "0.5"), (SIGKILL, "1")):
@@ -266,9 +240,7 @@ def test_orchestrate_usage_errors_print_one_line_and_create_no_files(
         assert "members/NAME" in get_refusal_line(capsys, given, "events --group g")
         with folder.lock_data_folder(data):
             assert "already runs" in said("")
-        file = read_group_file(
-            LocalGroup(get_local_group_path(data)).group_folder.get_config_path("a")
-        )
+        file = read_group_file(LocalGroup(get_local_group_path(data)).group_folder.get_config_path("a"))
         with socket.create_server(file.listen):
             assert "where the others reach a, is taken" in said("")
         get_ledger_path(data).touch()

@@ -24,9 +24,7 @@ def started_with(pid: int) -> str:
 
 
 @pytest.mark.long
-async def test_orchestrate_migrates_a_ledger_to_a_pbft_group_that_survives_killed_processes(
-    tmp_path: Path,
-) -> None:
+async def test_orchestrate_migrates_a_ledger_to_a_pbft_group_that_survives_killed_processes(tmp_path: Path) -> None:
     data = tmp_path / "data"
     local = LocalGroup(get_local_group_path(data))
     async with open_live_sandbox(tmp_path) as life:
@@ -57,9 +55,7 @@ async def test_orchestrate_migrates_a_ledger_to_a_pbft_group_that_survives_kille
             await run.says(r"is the primary \(view [1-9]")
             assert "WAZAA#29" in await run.ecos("claim", "WAZAA#29")
             await run.stop(SIGINT)
-        store_conflicting_votes(
-            local.get_member_folder("executor"), local.group_folder.get_config_path("c")
-        )
+        store_conflicting_votes(local.get_member_folder("executor"), local.group_folder.get_config_path("c"))
         async with run_orchestrate(life, "") as run:
             for line in ("PBFT, continued", "c voted .* that is a lie", "5/5 up"):
                 await run.says(line)

@@ -30,10 +30,7 @@ async def test_files_created_by_the_bot_and_the_cli_have_mode_600_regardless_of_
         readable.chmod(0o644)
     before = os.umask(0)
     try:
-        async with (
-            open_live_sandbox(tmp_path, observer) as life,
-            run_ecos_serve(life.environment) as served,
-        ):
+        async with open_live_sandbox(tmp_path, observer) as life, run_ecos_serve(life.environment) as served:
             life.box.webhook_url = f"{served.url}/webhooks"
             await wait_until(lambda: has_finished_import(life), served.process)
             linked = await ecos(life.environment, "link", "FLUENCE#20", "from", "WAZAA#29")

@@ -23,9 +23,7 @@ pytestmark = pytest.mark.anyio
 
 
 @asynccontextmanager
-async def run_setup(
-    life: LiveSandbox, *more: str, **exported: str
-) -> AsyncIterator[tuple[Process, str]]:
+async def run_setup(life: LiveSandbox, *more: str, **exported: str) -> AsyncIterator[tuple[Process, str]]:
     """Start ``ecos setup``, and yield its process and the URL of its first page."""
     given = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"], **exported}
     options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
@@ -80,18 +78,14 @@ async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_si
             life.box.webhook_url = f"{served.url}/webhooks"
             await browser.post(install, data={"account": "gerivdb"})
             folder.symlink_to(moved)  # where the test looks for the ledger
-            await wait_until(
-                lambda: bool(load_state_from_ledger(life).installations), served.process
-            )
+            await wait_until(lambda: bool(load_state_from_ledger(life).installations), served.process)
             assert app.callbacks == (f"{dashboard}/sign-in/callback",)
             there = (await browser.get(f"{dashboard}/sign-in")).headers["location"]
             back = await browser.get(f"{there}&as=anna", follow_redirects=True)
             assert "Sign out" in back.raise_for_status().text
 
 
-async def test_setup_with_a_webhook_url_turns_off_polling_and_keeps_other_settings(
-    tmp_path: Path,
-) -> None:
+async def test_setup_with_a_webhook_url_turns_off_polling_and_keeps_other_settings(tmp_path: Path) -> None:
     make_data_folder(folder := tmp_path / "data")
     write_private_file(get_settings_path(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
     async with (
@@ -129,9 +123,7 @@ async def test_setup_accepts_the_redirect_url_pasted_on_stdin(tmp_path: Path) ->
         back = await create_app_on_github(browser, page, name="by hand")
         assert process.stdin is not None
         process.stdin.write(b"what?\nno-code-of-github\n")
-        assert "This is not the address of that page" in await read_line_containing(
-            process, "code="
-        )
+        assert "This is not the address of that page" in await read_line_containing(process, "code=")
         await read_line_containing(process, "does not accept this code")
         process.stdin.write(back.encode() + b"\n")
         await process.communicate()
@@ -140,9 +132,7 @@ async def test_setup_accepts_the_redirect_url_pasted_on_stdin(tmp_path: Path) ->
         assert life.world.store.app.slug == "by-hand"
 
 
-async def test_setup_launches_the_browser_in_the_background_without_the_secret_url_in_argv(
-    tmp_path: Path,
-) -> None:
+async def test_setup_launches_the_browser_in_the_background_without_the_secret_url_in_argv(tmp_path: Path) -> None:
     """Setup also names the variables that override the new settings file, since ``ecos serve`` would use
     another App.
     """
@@ -174,15 +164,10 @@ async def test_setup_launches_the_browser_in_the_background_without_the_secret_u
 
 
 async def test_setup_with_json_prints_only_the_app_details_to_stdout(tmp_path: Path) -> None:
-    async with (
-        open_live_sandbox(tmp_path) as life,
-        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
-    ):
+    async with open_live_sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False, timeout=None) as browser:
         given = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"]}
         options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
-        process = await spawn_ecos(
-            given, "setup", *options, "--org", "gerivdb", "--json", stdin=PIPE
-        )
+        process = await spawn_ecos(given, "setup", *options, "--org", "gerivdb", "--json", stdin=PIPE)
         assert process.stderr is not None
         await process.stderr.readuntil(b"follow it to GitHub:\n\n")
         page = (await process.stderr.readline()).decode().strip()

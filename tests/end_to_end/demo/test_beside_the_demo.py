@@ -66,8 +66,7 @@ PLAN = {
 }
 """Nine commands of the plan in WAZAA#29, each with patterns for what it prints. The tenth runs until Ctrl-C."""
 ORCHESTRATE = (
-    "ecos orchestrate --consensus-algorithm raft "
-    "--agents wazaa,fluence,kiva,devtools --state-sync distributed"
+    "ecos orchestrate --consensus-algorithm raft --agents wazaa,fluence,kiva,devtools --state-sync distributed"
 )
 
 
@@ -78,9 +77,7 @@ def require_match(pattern: str, text: str) -> str:
 
 
 @pytest.mark.long
-def test_ten_commands_from_the_project_plan_work_against_the_running_demo(
-    beside: Beside, tmp_path: Path
-) -> None:
+def test_ten_commands_from_the_project_plan_work_against_the_running_demo(beside: Beside, tmp_path: Path) -> None:
     assert not [name for name in beside.environment if name.startswith("ECOS_")]
     with beside.run_in_background(ORCHESTRATE, output := tmp_path / "group.txt") as group:
         for line, patterns in PLAN.items():
@@ -117,37 +114,26 @@ def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
 
 def list_documented_commands(*pages: str) -> list[str]:
     """The commands in the console blocks of these pages, each once."""
-    blocks = (
-        re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / page_path).read_text())
-        for page_path in pages
-    )
+    blocks = (re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / page_path).read_text()) for page_path in pages)
     lines = [line for page in blocks for block in page for line in block.splitlines()]
     lines = [line for line in lines if line.startswith("$ ")]
     return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
 
 
-def test_commands_in_the_readme_and_the_try_page_run_successfully(
-    beside: Beside, tmp_path: Path
-) -> None:
+def test_commands_in_the_readme_and_the_try_page_run_successfully(beside: Beside, tmp_path: Path) -> None:
     """The demo and ``make test`` are running already, so make only says what it would do.
 
     ``tests/end_to_end/up`` runs ``ecos up``, also from an installed wheel.
     """
     elsewhere = ("uv tool install --python 3.13 .", "ecos up", "ecos demo")
-    lines = [
-        line
-        for line in list_documented_commands("README.md", "docs/try.md")
-        if line not in elsewhere
-    ]
+    lines = [line for line in list_documented_commands("README.md", "docs/try.md") if line not in elsewhere]
     for line in (command for command in lines if command.startswith("make ")):
         said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
         assert {"make demo": "bin/ecos demo\n", "make test": "bin/pytest "}[line] in said
     sandbox = f"ecos sandbox --port 0 --story showcase --data {tmp_path}"
     with beside.run_in_background(sandbox, output := tmp_path / "sandbox.txt") as github:
         scanning = {
-            "ECOS_GITHUB_API_URL": require_match(
-                r"^API +(\S+)", wait_for_output("curl ", output, github)
-            ),
+            "ECOS_GITHUB_API_URL": require_match(r"^API +(\S+)", wait_for_output("curl ", output, github)),
             "GH_TOKEN": (tmp_path / "marie.token").read_text().strip(),
         }
         scanner = replace(beside, folder=tmp_path, environment={**beside.environment, **scanning})
@@ -160,9 +146,7 @@ def test_commands_in_the_readme_and_the_try_page_run_successfully(
 
 
 @pytest.mark.long
-def test_orchestrate_demo_still_answers_after_the_suggested_kill_of_its_leader(
-    beside: Beside, tmp_path: Path
-) -> None:
+def test_orchestrate_demo_still_answers_after_the_suggested_kill_of_its_leader(beside: Beside, tmp_path: Path) -> None:
     with (
         beside.run_in_background(ORCHESTRATE, output := tmp_path / "group.txt") as group,
         httpx.Client(trust_env=False, follow_redirects=True) as visitor,

@@ -63,17 +63,14 @@ FAILURE_BY_SABOTAGE = {
 @pytest.mark.parametrize("sabotage", FAILURE_BY_SABOTAGE)
 def test_demo_audit_detects_injected_bugs_in_chaos_mode(sabotage: str) -> None:
     ended = run_demo(
-        *("--once", "--json", "--port", "0", "--story", SMALL_STORY),
-        *("--chaos", "7", "--sabotage", sabotage),
+        *("--once", "--json", "--port", "0", "--story", SMALL_STORY), *("--chaos", "7", "--sabotage", sabotage)
     )
 
     found = parse_demo_report(ended)
     assert ended.returncode == 1, sabotage
     # the import finds the words of a lost delivery all the same, so the play may end alike
     assert found["equal"] is False or sabotage == "lose-delivery"
-    assert any(FAILURE_BY_SABOTAGE[sabotage] in failure for failure in found["failures"]), found[
-        "failures"
-    ]
+    assert any(FAILURE_BY_SABOTAGE[sabotage] in failure for failure in found["failures"]), found["failures"]
 
 
 def count_terms(folder: Path) -> int:

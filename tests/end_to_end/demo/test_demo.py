@@ -93,17 +93,7 @@ def test_demo_drafts_without_a_model_when_crewai_is_not_installed(tmp_path: Path
     (tmp_path / "bin").mkdir()
     alone = f"import sys; sys.prefix = {str(tmp_path)!r}; from bot.cli.main import main; sys.exit(main())"
     ended = subprocess.run(
-        [
-            sys.executable,
-            "-c",
-            alone,
-            "demo",
-            "--once",
-            "--port",
-            "0",
-            "--story",
-            str(DRAFTS_STORY),
-        ],
+        [sys.executable, "-c", alone, "demo", "--once", "--port", "0", "--story", str(DRAFTS_STORY)],
         cwd=ROOT,
         capture_output=True,
         text=True,
@@ -128,28 +118,20 @@ def test_first_demo_story_has_at_least_a_third_negative_expectations() -> None:
     ("sabotage", "number", "finding"),
     [
         pytest.param(
-            *("drop-comment", "lost", r"lost: action \w+ \(reply on gerivdb/WAZAA#29\)"),
-            marks=pytest.mark.long,
+            *("drop-comment", "lost", r"lost: action \w+ \(reply on gerivdb/WAZAA#29\)"), marks=pytest.mark.long
         ),
         pytest.param(
-            *("double-comment", "duplicates", r"duplicate: action \w+ .* shows 2 times"),
-            marks=pytest.mark.long,
+            *("double-comment", "duplicates", r"duplicate: action \w+ .* shows 2 times"), marks=pytest.mark.long
         ),
         pytest.param(
-            *(
-                "lose-delivery",
-                "lost",
-                r"lost: delivery \S+ \(issue_comment created\), answered 202",
-            ),
+            *("lose-delivery", "lost", r"lost: delivery \S+ \(issue_comment created\), answered 202"),
             marks=pytest.mark.long,
         ),
         ("wrong-link", None, r"coordinates gerivdb/ECOYSTEM#237 rests on .* does not name it"),
     ],
 )
 @pytest.mark.long
-def test_demo_audit_detects_each_injected_bug(
-    sabotage: str, number: str | None, finding: str
-) -> None:
+def test_demo_audit_detects_each_injected_bug(sabotage: str, number: str | None, finding: str) -> None:
     ended = run_demo("--once", "--json", "--story", "first", "--sabotage", sabotage)
 
     found = parse_demo_report(ended)
@@ -177,11 +159,7 @@ def test_demo_reports_a_story_step_made_impossible_by_an_injected_bug(tmp_path: 
 
     ended = run_demo("--once", "--json", "--story", story, "--sabotage", "wrong-link")
 
-    refused = [
-        failure
-        for failure in parse_demo_report(ended)["failures"]
-        if "may not be its own parent" in failure
-    ]
+    refused = [failure for failure in parse_demo_report(ended)["failures"] if "may not be its own parent" in failure]
     assert refused
     assert refused[0].startswith("line ")
     assert ended.returncode == 1
@@ -190,16 +168,11 @@ def test_demo_reports_a_story_step_made_impossible_by_an_injected_bug(tmp_path: 
 @pytest.mark.long
 def test_demo_fails_when_the_sabotage_option_finds_nothing_to_break(tmp_path: Path) -> None:
     story = tmp_path / "quiet.yml"
-    story.write_text(
-        re.sub(r"(?m)^.*/ecos.*$", "", SMALL_STORY.read_text()).partition("expect:")[0]
-        + "expect: []\n"
-    )
+    story.write_text(re.sub(r"(?m)^.*/ecos.*$", "", SMALL_STORY.read_text()).partition("expect:")[0] + "expect: []\n")
 
     ended = run_demo("--once", "--json", "--story", story, "--sabotage", "drop-comment")
 
-    assert parse_demo_report(ended)["failures"] == [
-        "drop-comment found nothing to break in this story"
-    ]
+    assert parse_demo_report(ended)["failures"] == ["drop-comment found nothing to break in this story"]
     assert ended.returncode == 1
 
 
@@ -207,22 +180,10 @@ def test_demo_fails_when_the_sabotage_option_finds_nothing_to_break(tmp_path: Pa
 @pytest.mark.parametrize(
     ("found", "put", "sentence"),
     [
-        (
-            "kind: no-reply,",
-            "kind: no-rumour,",
-            "wrong.yml, line LINE: expect: kind: must be one of",
-        ),
-        (
-            "by: anna, comment:",
-            "by: anna, komment:",
-            "wrong.yml, line LINE: acts: an act has exactly one",
-        ),
+        ("kind: no-reply,", "kind: no-rumour,", "wrong.yml, line LINE: expect: kind: must be one of"),
+        ("by: anna, comment:", "by: anna, komment:", "wrong.yml, line LINE: acts: an act has exactly one"),
         ("by: anna, comment:", "by: nobody, comment:", "wrong.yml, line LINE: "),
-        (
-            'on: "attic#1"',
-            'on: "cellar#1"',
-            "wrong.yml, line LINE: cellar names 0 repositories",
-        ),
+        ('on: "attic#1"', 'on: "cellar#1"', "wrong.yml, line LINE: cellar names 0 repositories"),
         ("master_issues", "master_isues", "unknown key 'master_isues'"),
     ],
 )

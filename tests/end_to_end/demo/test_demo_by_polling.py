@@ -20,12 +20,7 @@ from bot.lab.demo.run import Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.scenes import as_written
 from bot.lab.sandbox.stage import NamedComment
 from bot.lab.sandbox.stories.story import load_story
-from tests.end_to_end.demo.demo_harness import (
-    DRAFTS_STORY,
-    SMALL_STORY,
-    parse_demo_report,
-    run_demo,
-)
+from tests.end_to_end.demo.demo_harness import DRAFTS_STORY, SMALL_STORY, parse_demo_report, run_demo
 
 POLLED = SMALL_STORY.with_name("polled.yml")
 FIRST, ECOSYSTEM, SHOWCASE = map(resolve_story_path, ("first", "ecosystem", "showcase"))
@@ -74,10 +69,7 @@ KNOWN_DIFFERENCES = (
         r"(item|link) partner/Bridge#|[^:]*gerivdb/Scratch#",
     ),
     KnownDifference(
-        "A commit status has the verdict of a check run, and one line of its text",
-        (TOKEN,),
-        {},
-        "(check|status) ",
+        "A commit status has the verdict of a check run, and one line of its text", (TOKEN,), {}, "(check|status) "
     ),
 )
 """No story here has what polling cannot see at all: buttons, re-runs and merge queues."""
@@ -95,9 +87,7 @@ def _remove_reply_and_reactions(evidence: Evidence, label: str) -> None:
         del journal.reactions[key]
 
 
-async def play_story(
-    path: Path, folder: Path, poll: PollAs | None, unanswered: list[str]
-) -> Projection:
+async def play_story(path: Path, folder: Path, poll: PollAs | None, unanswered: list[str]) -> Projection:
     story = load_story(path)
     async with demo_run(story, folder, 0, Variant(poll=poll)) as stage:
         await stage.rest()
@@ -124,9 +114,7 @@ def _cases() -> Iterator[object]:
 @pytest.mark.long
 @pytest.mark.anyio
 @pytest.mark.parametrize(("story", "way"), [*_cases()])
-async def test_polled_demo_story_has_the_same_result_as_with_webhooks(
-    story: Path, way: PollAs, tmp_path: Path
-) -> None:
+async def test_polled_demo_story_has_the_same_result_as_with_webhooks(story: Path, way: PollAs, tmp_path: Path) -> None:
     unequal = [row for row in KNOWN_DIFFERENCES if way in row.ways]
     unanswered = [label for row in unequal for label in row.unanswered.get(story, ())]
 
@@ -145,21 +133,11 @@ async def test_polled_demo_story_has_the_same_result_as_with_webhooks(
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("story", "way", "seed"),
-    [
-        (SMALL_STORY, TOKEN, 1),
-        (SMALL_STORY, APP, 2),
-        (POLLED, TOKEN, 3),
-        (DRAFTS_STORY, TOKEN, 4),
-        (FIRST, TOKEN, 5),
-    ],
+    [(SMALL_STORY, TOKEN, 1), (SMALL_STORY, APP, 2), (POLLED, TOKEN, 3), (DRAFTS_STORY, TOKEN, 4), (FIRST, TOKEN, 5)],
     ids=lambda value: getattr(value, "stem", None),
 )
-def test_polled_demo_has_the_same_result_with_and_without_chaos(
-    story: Path, way: PollAs, seed: int
-) -> None:
-    ended = run_demo(
-        "--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed), "--poll", way
-    )
+def test_polled_demo_has_the_same_result_with_and_without_chaos(story: Path, way: PollAs, seed: int) -> None:
+    ended = run_demo("--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed), "--poll", way)
 
     result = parse_demo_report(ended)
     assert (result["failures"], result["kills"], result["equal"]) == ([], 20, True)
@@ -170,10 +148,7 @@ def test_polled_demo_has_the_same_result_with_and_without_chaos(
 def test_polled_agents_story_finishes_without_failures_or_duplicates() -> None:
     ended = run_demo("--once", "--json", "--port", "0", "--story", "agents", "--poll")
 
-    assert (parse_demo_report(ended)["failures"], parse_demo_report(ended)["polled_as"]) == (
-        [],
-        "marie",
-    )
+    assert (parse_demo_report(ended)["failures"], parse_demo_report(ended)["polled_as"]) == ([], "marie")
     assert "Nothing was done twice" in ended.stderr
 
 
@@ -188,9 +163,7 @@ FAILURE_BY_SABOTAGE = {
 @pytest.mark.long
 @pytest.mark.parametrize("sabotage", FAILURE_BY_SABOTAGE)
 def test_audit_of_polled_demo_detects_each_sabotage(sabotage: str) -> None:
-    ended = run_demo(
-        "--once", "--json", "--port", "0", "--story", SMALL_STORY, "--poll", "--sabotage", sabotage
-    )
+    ended = run_demo("--once", "--json", "--port", "0", "--story", SMALL_STORY, "--poll", "--sabotage", sabotage)
 
     failures = parse_demo_report(ended)["failures"]
     assert any(FAILURE_BY_SABOTAGE[sabotage] in failure for failure in failures), failures

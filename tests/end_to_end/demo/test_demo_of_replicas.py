@@ -16,10 +16,7 @@ from tests.end_to_end.process import ecos
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("replicas", "story"),
-    [(3, SMALL_STORY), (5, "first"), (3, "agents"), (3, "ecosystem")],
-)
+@pytest.mark.parametrize(("replicas", "story"), [(3, SMALL_STORY), (5, "first"), (3, "agents"), (3, "ecosystem")])
 def test_replicated_demo_loses_and_duplicates_nothing_when_the_leader_is_killed(
     replicas: int, story: str | Path
 ) -> None:
@@ -58,9 +55,7 @@ async def test_leader_killed_by_the_demo_button_rejoins_with_the_same_state(
         assert "down" not in (await browser.get("/replicas")).text
         assert "3 of 3" in (await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "group", "status"))[1]
         assert stage.group.differences() == ()
-        other = next(
-            member for member in stage.group.members.values() if member.run is not stage.run
-        )
+        other = next(member for member in stage.group.members.values() if member.run is not stage.run)
         with pytest.MonkeyPatch.context() as patch:
             behind = replace(stage.run.bot.state, applied=Index(1))
             patch.setattr(other.run.bot.shell._context, "state", behind)

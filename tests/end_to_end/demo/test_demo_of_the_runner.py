@@ -26,9 +26,7 @@ def test_run_story_merges_all_twelve_issues_in_order(way: tuple[str, ...], tmp_p
     assert found["attempts"] >= 12 + 6
     assert "The agents are scripted programs" in ended.stderr
     merges = [
-        subprocess.check_output(
-            ["git", "--git-dir", git_dir, "log", "--format=%s", "main"], text=True
-        )
+        subprocess.check_output(["git", "--git-dir", git_dir, "log", "--format=%s", "main"], text=True)
         for git_dir in (tmp_path / "github").iterdir()
     ]
     assert [log.count("Merge pull request") for log in merges] == [3, 3, 3, 3]
@@ -58,9 +56,7 @@ async def stop_and_release(tmp_path: Path) -> None:
             while not awaited():
                 assert not playing.done()
                 await asyncio.sleep(0.05)
-            lab.act(
-                acts.Comment(lab.person.login, ref_named("shop/db#1").repo, 1, f"/ecos {command}")
-            )
+            lab.act(acts.Comment(lab.person.login, ref_named("shop/db#1").repo, 1, f"/ecos {command}"))
         assert await playing == ()
         log = (lab.folder / "runner/logs/shop+db+1.log").read_text("utf-8")
         assert log.startswith("=== attempt 1\n")

@@ -20,18 +20,8 @@ SCRIPTS = ROOT / "tests/clients"
 @contextmanager
 def run_sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, "subprocess.Popen[str]"]]:
     """Run ``ecos sandbox``, and yield its startup output and its process."""
-    command = [
-        *get_fork_client_command(),
-        "sandbox",
-        "--port",
-        "0",
-        "--data",
-        str(folder),
-        *arguments,
-    ]
-    with subprocess.Popen(
-        command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
-    ) as process:
+    command = [*get_fork_client_command(), "sandbox", "--port", "0", "--data", str(folder), *arguments]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout is not None
             lines = []
@@ -47,15 +37,11 @@ def run_sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, "subproces
 
 
 def run(*command: str, shell: bool = False) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run(
-        command[0] if shell else command, shell=shell, capture_output=True, text=True, check=False
-    )
+    return subprocess.run(command[0] if shell else command, shell=shell, capture_output=True, text=True, check=False)
 
 
 @pytest.mark.long
-def test_sandbox_writes_private_secret_files_reuses_them_and_exits_on_ctrl_c(
-    tmp_path: Path,
-) -> None:
+def test_sandbox_writes_private_secret_files_reuses_them_and_exits_on_ctrl_c(tmp_path: Path) -> None:
     folder = tmp_path / "new" / "folder"
     with run_sandbox(folder) as (told, process):
         process.send_signal(signal.SIGINT)
@@ -128,9 +114,7 @@ def test_sandbox_rejects_unusable_options_with_advice(tmp_path: Path) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("secret", [("marie.token",), ("app.pem", "29")], ids=["person", "app"])
 @pytest.mark.parametrize("client", ["pygithub", "octokit"])
-def test_pygithub_and_octokit_work_against_the_sandbox(
-    tmp_path: Path, client: str, secret: tuple[str, ...]
-) -> None:
+def test_pygithub_and_octokit_work_against_the_sandbox(tmp_path: Path, client: str, secret: tuple[str, ...]) -> None:
     if not (CLIENTS / ".installed").exists():
         pytest.skip("no other clients here: make clients")
     python = [str(CLIENTS / "venv/bin/python"), str(SCRIPTS / "with_pygithub.py")]

@@ -123,9 +123,7 @@ class Laptop:
         os.write(keyboard, "".join(f"{answer}\n" for answer in answers or ()).encode())
         stdin = asyncio.subprocess.DEVNULL if answers is None else terminal
         environment = self.environment | variables
-        up = UpProcess(
-            await spawn_ecos(environment, "up", *arguments, stdin=stdin, command=self.command)
-        )
+        up = UpProcess(await spawn_ecos(environment, "up", *arguments, stdin=stdin, command=self.command))
         reading = asyncio.gather(up.read(up.process.stdout), up.read(up.process.stderr))
         try:
             yield up
@@ -150,9 +148,7 @@ async def read_page(up, path):
 
 def make_world(names):
     """Build a simulated GitHub on which the user has a token and empty private repositories with these names."""
-    repositories = tuple(
-        SeedRepository(RepoName(USER, name), Visibility.PRIVATE, {}, (), False) for name in names
-    )
+    repositories = tuple(SeedRepository(RepoName(USER, name), Visibility.PRIVATE, {}, (), False) for name in names)
     ecosystem = Ecosystem("ecos", (SeedOwner(USER, False, None, False),), (), repositories)
     store = seed(Story(USER, wall_clock(), ecosystem, (), (), None), Identity(1, "", "unused"))
     return World(replace(store, user_tokens=Map({TOKEN: store.logins[USER]}), installations=Map()))
@@ -170,9 +166,7 @@ async def laptop(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path / "here")
     async with shell.running(make_world(["core", "app"]), None, None, wall_clock) as box:
         machine = Laptop(tmp_path, box, serve_git(box, tmp_path / "github"))
-        machine.install(
-            AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{machine.scripts.folder}'"
-        )
+        machine.install(AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{machine.scripts.folder}'")
         machine.install("browser", f"echo \"$1\" >> '{tmp_path}/opened'")
         machine.environment = {
             "HOME": str(tmp_path / "home"),

@@ -50,9 +50,7 @@ async def test_base_is_tested_in_the_wrapper_and_its_failure_is_reported_after_t
         f'echo "$WRAPPED$GH_TOKEN" * > {folder}/ran\n'
         f"until [ -e {folder}/end ]; do {shutil.which('sleep')} 0.1; done; [ -e {folder}/mended ]",
     )
-    write_profile(
-        laptop, test=["check", KEY, "<b>"], wrapper=["wrap"], environment={"API_KEY": KEY}
-    )
+    write_profile(laptop, test=["check", KEY, "<b>"], wrapper=["wrap"], environment={"API_KEY": KEY})
     async with propose_split(laptop) as (up, draft):
         page = await read_page(up, f"/drafts/{draft}")
         assert "noor/app is tested with <code>check " in page
@@ -97,12 +95,7 @@ async def test_script_is_asked_nothing_and_approves_despite_findings(laptop, opt
         assert (await laptop.run("doctor"))[1].count("--scopes workflow") == 1
         code, output = await laptop.run("approve", *options)
         assert code == 0
-        for words in (
-            "No agent",
-            "run tests noor/app",
-            "--scopes workflow",
-            "cannot push to noor/app",
-        ):
+        for words in ("No agent", "run tests noor/app", "--scopes workflow", "cannot push to noor/app"):
             assert output.count(words) == 1, output
         assert read_choice(laptop) is choice
         assert "Nothing was approved" in (await laptop.run("approve", "--together"))[1]
@@ -131,9 +124,7 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
     write_profile(laptop, test=["check"])
     async with propose_split(laptop, "--agent", AGENT) as (up, _):
         await up.says("Nothing can start")
-        shown = (
-            f"Agent {AGENT}…\nRun its issues together? [Y/n]:\nApproved…\nnoor/app passes on main."
-        )
+        shown = f"Agent {AGENT}…\nRun its issues together? [Y/n]:\nApproved…\nnoor/app passes on main."
         await run_to_its_end(laptop, "ecos approve", shown)
         (pull,) = await up.until(lambda: laptop.list_pulls("app"))
     assert "Diary" in pull.title

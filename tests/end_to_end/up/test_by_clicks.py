@@ -168,9 +168,7 @@ async def merge_and_close_plan(browser):
 
 
 @pytest.mark.long
-async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(
-    chromium, installed, laptop
-):
+async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(chromium, installed, laptop):
     laptop.command = (str(installed / "bin/ecos"),)
     install_diary_agent(laptop)
     laptop.install("make", "exit 0")
@@ -188,9 +186,7 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(
         laptop.scripts.hold_agents(is_held=False)
         await send_line_remarks(browser, laptop)
         await return_to_review(browser, "3 of 3 ready for review")
-        news = await browser.take(
-            ("audit", "repaired"), ("link", "Show only what is new"), ("audit", "new")
-        )
+        news = await browser.take(("audit", "repaired"), ("link", "Show only what is new"), ("audit", "new"))
         assert 'unit = "kilos"' in news.text
         assert 'colour = "green"' in news.text
         assert "tune.py" not in news.text
@@ -227,9 +223,7 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(
 
 
 @pytest.mark.long
-async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
-    chromium, installed, laptop
-):
+async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(chromium, installed, laptop):
     laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
     laptop.command = (str(installed / "bin/ecos"),)
 
@@ -243,11 +237,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await move_chart_to_app(laptop)
         apart = ("combobox", "How many pull requests", "One pull request for each issue")
         await browser.visit(
-            "",
-            ("link", "Review the proposed"),
-            ("value", "N2.needs", "N1"),
-            apart,
-            ("button", "Approve"),
+            "", ("link", "Review the proposed"), ("value", "N2.needs", "N1"), apart, ("button", "Approve")
         )
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
@@ -267,9 +257,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
 
 
 @pytest.mark.long
-async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_dashboard(
-    chromium, laptop
-):
+async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_dashboard(chromium, laptop):
     laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
     review = "review/noor/core/1"
 
@@ -288,18 +276,14 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
         assert core.open
         assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
-        await browser.visit(
-            "", ("link", "Review the plan"), ("text", "All open work has a pull request")
-        )
+        await browser.visit("", ("link", "Review the plan"), ("text", "All open work has a pull request"))
         wish = ("textbox", "What should change in core#2", "Store the weight too.")
         await browser.visit(review, wish, ("button", "Send"))
         await up.says(f"updated noor/core#{core.at.number}")
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         await up.says(f"noor/app#{app.at.number} needs no change")
 
-        await browser.visit(
-            review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on")
-        )
+        await browser.visit(review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on"))
         await browser.visit(review, ("link", "Merge$"), ("button", "Merge$"))
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
         closing = (("link", "Finish the plan"), ("button", "Close the plan$"))
@@ -316,7 +300,5 @@ async def test_link_without_the_secret_path_opens_its_page_until_the_sign_out(ch
     environment = {**os.environ, "NODE_PATH": str(MODULES)}
     async with laptop.up("--yes") as up:
         address = await up.says("Dashboard: ")
-        browser = await asyncio.create_subprocess_exec(
-            "node", script, chromium, address, env=environment
-        )
+        browser = await asyncio.create_subprocess_exec("node", script, chromium, address, env=environment)
         assert await browser.wait() == 0

@@ -51,9 +51,7 @@ async def test_ecos_up_pauses_on_a_full_disk_and_then_finishes_the_attempt(small
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.scripts.hold_agents(is_held=True)
 
-    async with laptop.up(
-        "--yes", "--agent", AGENT, "--notify", ECOS_NOTIFY_URL=inbox.address
-    ) as up:
+    async with laptop.up("--yes", "--agent", AGENT, "--notify", ECOS_NOTIFY_URL=inbox.address) as up:
         await up.until(lambda: laptop.scripts.starts("noor/core#1"))
         filler = fill_disk(Path(f"/proc/{up.process.pid}/root{laptop.folder}/home"))
         laptop.open_labelled("app", "Draw a chart")

@@ -53,12 +53,8 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
         laptop.act(acts.WriteFile, "app", "Makefile", "test:\n")
         assert "Use these test commands" in (await browser.get("/preflight")).text
         fields = parse_form_fields((await browser.get(proposal)).text, "/actions/approve")
-        form = {
-            name: fields[name] for name in ("item", "draft", "version", "untested", "test_offer")
-        }
-        assert "have changed" in await submit(
-            "/actions/accept-tests", **form | {"test_offer": "old"}
-        )
+        form = {name: fields[name] for name in ("item", "draft", "version", "untested", "test_offer")}
+        assert "have changed" in await submit("/actions/accept-tests", **form | {"test_offer": "old"})
         assert "noor/app" not in accepted.read_text()
         assert "noor/app is tested with" in await submit("/actions/accept-tests", **form)
         await up.says("the accepted test commands")

@@ -69,9 +69,7 @@ async def test_failing_address_stops_nothing_shows_in_doctor_and_is_tried_again(
             await up.says("A message did not go out")
             await up.until(lambda: other.messages[1:])
         _, findings = await laptop.run("doctor")
-        assert (
-            "address 1: the last message did not go out: JSON answered with status 503" in findings
-        )
+        assert "address 1: the last message did not go out: JSON answered with status 503" in findings
         assert SECRET not in findings + up.output
 
         inbox.status = 200

@@ -31,9 +31,7 @@ Demandé par @camille, voir Issue #1 plus bas.
 
 
 @pytest.mark.long
-async def test_splitting_a_french_plan_file_leads_to_pull_requests_in_two_private_repositories(
-    laptop,
-):
+async def test_splitting_a_french_plan_file_leads_to_pull_requests_in_two_private_repositories(laptop):
     laptop.act(acts.WriteFile, "core", PATH, PLAN)
 
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:

@@ -46,10 +46,7 @@ async def test_restart_keeps_the_port_a_sign_in_a_sign_out_and_the_masked_output
         assert TOKEN not in output
         assert "I have seen ***" in (await open_page(address + TRANSCRIPT_PAGE, staying)).text
         assert (await open_page(address + RUN_PAGE, leaving)).status_code == 401
-        files = [
-            *laptop.folder.rglob("dashboard.json"),
-            *laptop.folder.rglob("agent-output/**/*.log"),
-        ]
+        files = [*laptop.folder.rglob("dashboard.json"), *laptop.folder.rglob("agent-output/**/*.log")]
         assert [is_exposed(file) for file in files] == [False, False, False]
 
         assert (await laptop.run("erase", "core#1", "--yes"))[0] == 0
@@ -65,9 +62,7 @@ async def test_dashboard_whose_port_is_taken_moves_and_ends_its_sign_ins(laptop)
     with socket.create_server(("127.0.0.1", httpx.URL(old_address).port)):
         async with laptop.up("--yes") as up:
             address, _ = await sign_in(up)
-            assert (
-                f"is taken, so the dashboard moves to port {httpx.URL(address).port}" in up.output
-            )
+            assert f"is taken, so the dashboard moves to port {httpx.URL(address).port}" in up.output
             assert (await open_page(address, cookies)).status_code == 401
 
 

@@ -17,9 +17,7 @@ fi"""
 
 
 @pytest.mark.long
-async def test_picked_agent_without_a_reported_cost_reviews_the_plan_under_the_default_limits(
-    laptop,
-):
+async def test_picked_agent_without_a_reported_cost_reviews_the_plan_under_the_default_limits(laptop):
     for program in ("grep", "head"):
         (laptop.folder / "bin" / program).symlink_to(shutil.which(program))
     laptop.install(AGENT, _SCRIPT)

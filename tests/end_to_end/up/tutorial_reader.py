@@ -23,12 +23,7 @@ from tests.end_to_end.process import get_fork_client_command
 
 BLOCK = re.compile(r"(?ms)^(?:<!-- ([^\n]+) -->\n)?```(\w*)\n(.*?)^```")
 QUESTION = r"\? \[[^\]\n]*\]:?"
-VARYING = (
-    r"\b\d\d:\d\d(?::\d\d)?\b",
-    r"127\.0\.0\.1:\d+",
-    r"\b[0-9a-f]{6,40}\b",
-    r"\b\d+(?:\.\d)? m?s\b",
-)
+VARYING = (r"\b\d\d:\d\d(?::\d\d)?\b", r"127\.0\.0\.1:\d+", r"\b[0-9a-f]{6,40}\b", r"\b\d+(?:\.\d)? m?s\b")
 """Times of day, ports, hashes and durations: each matches any other of its kind."""
 READING_COMMANDS = ("ecos status", "ecos plan")
 HOME_ON_THE_PAGE = "~"
@@ -124,9 +119,7 @@ async def wait_for(condition, shown):
 async def wait_for_output(commands, shown):
     """Wait until one of the running ``commands`` has printed ``shown``."""
     pattern = compile_output(shown)
-    await wait_for(
-        lambda: any(pattern.search(normalize(command.output)) for command in commands), shown
-    )
+    await wait_for(lambda: any(pattern.search(normalize(command.output)) for command in commands), shown)
 
 
 async def run_to_its_end(laptop, line, shown):
@@ -164,9 +157,7 @@ async def follow_page(laptop, page):
                 for example in re.split(r"(?m)^\$ ", text)[1:]:
                     line, _, shown = example.partition("\n")
                     if instruction == "keeps running":
-                        command = await stack.enter_async_context(
-                            start_command(laptop, line, shown)
-                        )
+                        command = await stack.enter_async_context(start_command(laptop, line, shown))
                         running.append(command)
                         await wait_for_output([command], shown)
                     else:

@@ -21,17 +21,11 @@ def build_linked_team(*adopted: str) -> Team:
 
 def read_automatic_writes(team: Team) -> tuple[int, list[str], int]:
     """Return the number of roll-ups, the labels of the linked issue, and the number of sub-issue relations."""
-    return (
-        len(team.list_roll_up_texts(PLAN)),
-        team.labels("WAZAA#31"),
-        len(team.world.store.relations.parents),
-    )
+    return (len(team.list_roll_up_texts(PLAN)), team.labels("WAZAA#31"), len(team.world.store.relations.parents))
 
 
 @pytest.mark.parametrize("command", ["adopt --stop", "undo"])
-def test_ending_an_adoption_removes_rollup_label_and_sub_issue_until_readopted(
-    command: str,
-) -> None:
+def test_ending_an_adoption_removes_rollup_label_and_sub_issue_until_readopted(command: str) -> None:
     team = build_linked_team()
     team.ask("adopt", "WAZAA#31")
     assert read_automatic_writes(team) == ALL

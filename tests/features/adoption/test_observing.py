@@ -42,11 +42,7 @@ def build_adopted_harness(course: SimulationSettings | None = None) -> ReplicaHa
 
 def list_writes_without_edits(harness: ReplicaHarness) -> list[tuple[str, int | None]]:
     """Return the kind and the issue number of each write by ecos, except for edits of comments."""
-    return [
-        (deed.kind, deed.number)
-        for deed in _list_bot_effects(harness)
-        if deed.kind != "comment-edited"
-    ]
+    return [(deed.kind, deed.number) for deed in _list_bot_effects(harness) if deed.kind != "comment-edited"]
 
 
 def _list_bot_effects(harness: ReplicaHarness) -> list[Effect]:
@@ -56,11 +52,7 @@ def _list_bot_effects(harness: ReplicaHarness) -> list[Effect]:
 def snapshot_issues(harness: ReplicaHarness) -> list[object]:
     places: tuple[IssueName, ...] = (FIRST, "WAZAA#29", "WAZAA#30", "WAZAA#31", "partner/Shop#5")
     return [
-        (
-            harness.list_roll_up_texts(issue),
-            harness.labels(issue),
-            len(harness.list_reply_texts(issue)),
-        )
+        (harness.list_roll_up_texts(issue), harness.labels(issue), len(harness.list_reply_texts(issue)))
         for issue in places
     ]
 
@@ -77,20 +69,14 @@ def test_adoption_proposal_rendered_in_a_thread_is_the_same_and_hides_private_it
     harness.wait(HOUR)
     harness.say("tom", FIRST, "Uses WAZAA#31")
     harness.wait(4_000)
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("WAZAA#29").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("WAZAA#29").repo, Visibility.PRIVATE))
     for _ in range(100):
-        assert "issues/31" not in "".join(harness.list_roll_up_texts(FIRST)), (
-            "it was hidden while rendering"
-        )
+        assert "issues/31" not in "".join(harness.list_roll_up_texts(FIRST)), "it was hidden while rendering"
         harness.wait(200)
     assert "WAZAA" not in "".join(harness.list_roll_up_texts(FIRST))
 
 
-def test_slow_comment_rejected_by_github_is_not_retried_after_every_change(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_slow_comment_rejected_by_github_is_not_retried_after_every_change(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(context, "MANY_LINKS", 0)
     harness = build_harness_with_plan(Rule(Status(404), "*", "/issues/29/comments$", times=100))
     harness.run_until_idle()
@@ -101,9 +87,7 @@ def test_slow_comment_rejected_by_github_is_not_retried_after_every_change(
         harness.wait(1_000)
     harness.wait(HOUR)
     ends = [codec.decode(committed.entry) for committed in harness.history.read(before)]
-    assert sum(isinstance(payload, Failed) for payload in ends) == 2, (
-        "for the first change and the last"
-    )
+    assert sum(isinstance(payload, Failed) for payload in ends) == 2, "for the first change and the last"
 
 
 def test_unadopted_bot_writes_only_a_proposal_in_the_first_accessible_master_issue() -> None:
@@ -114,9 +98,7 @@ def test_unadopted_bot_writes_only_a_proposal_in_the_first_accessible_master_iss
     assert PROPOSAL in text
     assert "roll-ups: 2 ([ECOYSTEM\\#236]" in text
     assert "with the label `blocked`: 1" in text
-    assert "Shop" not in text.partition(PROPOSAL)[2], (
-        "another owner is another installation, and adopts by itself"
-    )
+    assert "Shop" not in text.partition(PROPOSAL)[2], "another owner is another installation, and adopts by itself"
 
 
 def build_harness_with_plan(*faults: Rule) -> ReplicaHarness:
@@ -124,15 +106,11 @@ def build_harness_with_plan(*faults: Rule) -> ReplicaHarness:
     before = ReplicaHarness()
     for part in ("FLUENCE#20", "Vault#7"):
         before.say("anna", part, "Part of WAZAA#29")
-    return ReplicaHarness(
-        plan=FaultPlan(rules=faults), policy=build_test_policy(adopted=[]), store=before.world.store
-    )
+    return ReplicaHarness(plan=FaultPlan(rules=faults), policy=build_test_policy(adopted=[]), store=before.world.store)
 
 
 def test_adoption_proposal_waits_for_an_interrupted_import() -> None:
-    harness = build_harness_with_plan(
-        Rule(Status(502), "GET", "/FLUENCE/issues/comments$", times=8)
-    )
+    harness = build_harness_with_plan(Rule(Status(502), "GET", "/FLUENCE/issues/comments$", times=8))
     harness.run_until_idle()
 
     (first,) = _list_bot_effects(harness)
@@ -141,15 +119,9 @@ def test_adoption_proposal_waits_for_an_interrupted_import() -> None:
     assert "Vault" not in first.content
 
 
-@pytest.mark.parametrize(
-    ("status", "minutes"), [(404, 5), pytest.param(502, 130, marks=pytest.mark.long)]
-)
-def test_adoption_proposal_is_posted_even_if_an_import_keeps_failing(
-    status: int, minutes: int
-) -> None:
-    harness = build_harness_with_plan(
-        Rule(Status(status), "GET", "/FLUENCE/issues/comments$", times=1_000)
-    )
+@pytest.mark.parametrize(("status", "minutes"), [(404, 5), pytest.param(502, 130, marks=pytest.mark.long)])
+def test_adoption_proposal_is_posted_even_if_an_import_keeps_failing(status: int, minutes: int) -> None:
+    harness = build_harness_with_plan(Rule(Status(status), "GET", "/FLUENCE/issues/comments$", times=1_000))
     harness.wait(minutes * 60_000)
 
     assert harness.state.imports
@@ -159,9 +131,7 @@ def test_adoption_proposal_is_posted_even_if_an_import_keeps_failing(
 def test_adoption_proposal_is_deleted_and_reposted_when_a_listed_repository_goes_private() -> None:
     harness = build_harness_with_plan()
     harness.run_until_idle()
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     harness.run_until_idle()
 
     assert [kind for kind, _ in list_writes_without_edits(harness)] == [
@@ -213,9 +183,7 @@ def test_adoption_proposal_counts_the_github_relations_that_adopting_would_creat
     harness.say("anna", "WAZAA#31", "/ecos adopt")
     harness.run_until_idle()
     harness.wait(10 * 60_000)
-    assert len(list_native_relations(harness)) - before == 4 + 1, (
-        "those that were counted, and the one in the Vault"
-    )
+    assert len(list_native_relations(harness)) - before == 4 + 1, "those that were counted, and the one in the Vault"
 
 
 def test_unadopted_bot_still_answers_commands() -> None:
@@ -301,16 +269,13 @@ def test_adoption_has_the_same_result_after_a_crash_at_any_step() -> None:
     calm, effects = snapshot_issues(build_adopted_harness()), len(build_adopted_harness().effects)
     before = len(build_unadopted_harness().effects)
     for nth in range(before, effects, 1 if LONG else 10):
-        assert (
-            snapshot_issues(build_adopted_harness(SimulationSettings(crashes=frozenset({nth}))))
-            == calm
-        ), f"before effect {nth}"
+        assert snapshot_issues(build_adopted_harness(SimulationSettings(crashes=frozenset({nth})))) == calm, (
+            f"before effect {nth}"
+        )
 
 
 def test_adoption_proposal_moves_when_an_earlier_master_issue_becomes_accessible() -> None:
-    harness = ReplicaHarness(
-        policy=build_test_policy(adopted=[], master_issues=["gerivdb/Late#1", "gerivdb/WAZAA#29"])
-    )
+    harness = ReplicaHarness(policy=build_test_policy(adopted=[], master_issues=["gerivdb/Late#1", "gerivdb/WAZAA#29"]))
     harness.run_until_idle()
     assert PROPOSAL in harness.list_roll_up_texts("WAZAA#29")[0]
 
@@ -324,9 +289,7 @@ def test_adoption_proposal_links_at_most_ten_rollups() -> None:
     harness = ReplicaHarness(policy=build_test_policy(adopted=[]))
     harness.run_until_idle()
     masters = [harness.open("anna", "WAZAA", f"Plan {nth}", "See #31") for nth in range(13)]
-    harness.policy = build_test_policy(
-        adopted=[], master_issues=[f"gerivdb/{master}" for master in masters]
-    )
+    harness.policy = build_test_policy(adopted=[], master_issues=[f"gerivdb/{master}" for master in masters])
     harness.die()
     harness.run_until_idle()
 

@@ -9,9 +9,7 @@ from bot.vocabulary import Language
 
 
 def view(harness):
-    return Audience(
-        harness.state, harness.history.get_text, "https://github.com", None, harness.now
-    )
+    return Audience(harness.state, harness.history.get_text, "https://github.com", None, harness.now)
 
 
 def read_needs(harness):

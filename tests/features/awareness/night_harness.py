@@ -78,17 +78,13 @@ class Night(JointHarness):
                 self.does(acts.AddLabel, "anna", wish, LABEL)
                 self.does(acts.EditIssue, "rita", wish, "Another wish")
             case "outside blocker":
-                self.says(
-                    "anna", issue, f"Depends on gerivdb/{self.open('anna', WEB, 'Elsewhere')}"
-                )
+                self.says("anna", issue, f"Depends on gerivdb/{self.open('anna', WEB, 'Elsewhere')}")
             case "closed" | "dropped":
                 self.does(acts.CloseIssue, "anna", issue, mishap == "closed")
             case "assigned":
                 self.does(acts.Assign, "anna", issue, "anna")
             case "hold" | "skill":
-                self.does(
-                    acts.AddLabel, "anna", issue, HOLD_LABEL if mishap == "hold" else SKILL_LABEL
-                )
+                self.does(acts.AddLabel, "anna", issue, HOLD_LABEL if mishap == "hold" else SKILL_LABEL)
             case "cycle":
                 later = self.add(API, issue)
                 self.issues.append(later)
@@ -142,12 +138,7 @@ class Night(JointHarness):
             self.act(acts.Push("anna", repo, number, files))
         else:
             pull = acts.OpenPull(
-                "anna",
-                repo,
-                "Work",
-                f"Closes #{job.number}",
-                files=files,
-                head=f"ecos/{job.number}-work",
+                "anna", repo, "Work", f"Closes #{job.number}", files=files, head=f"ecos/{job.number}-work"
             )
             number = self.act(pull).number
         self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=number)
@@ -160,9 +151,7 @@ class Night(JointHarness):
         """Return whether ecos only tries again in some hours. The person does not wait for that."""
         causes = {
             find_turn(self, issue).cause
-            for issue in map(
-                self.name, find_asked_work(view(self).work, self.collect_live_facts().runners)
-            )
+            for issue in map(self.name, find_asked_work(view(self).work, self.collect_live_facts().runners))
         }
         return not causes.isdisjoint({"base", "daily_attempts"})
 
@@ -213,9 +202,7 @@ class Night(JointHarness):
         elif "Close it" in text:
             self.does(acts.CloseIssue, "anna", item)
         elif "waits for your review" in text or "Fix it" in text:
-            pulls = entry.pulls or [
-                (find_closing_pull(entry.item, self.state) or self.state.items[entry.item]).id
-            ]
+            pulls = entry.pulls or [(find_closing_pull(entry.item, self.state) or self.state.items[entry.item]).id]
             self._merge([*map(self.name, pulls)])
         else:
             raise AssertionError(f"this line has no remedy: {text}")

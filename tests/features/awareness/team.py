@@ -39,15 +39,9 @@ class Team(ReplicaHarness):
 
     def audience(self, days: float = 0) -> Audience:
         """Return an ``Audience`` for the current state, with a clock that is ``days`` ahead."""
-        return Audience(
-            self.state, self.history.get_text, "", None, Instant(self.now + int(days * DAY))
-        )
+        return Audience(self.state, self.history.get_text, "", None, Instant(self.now + int(days * DAY)))
 
     def render_signals_of_rule(self, rule: str, days: float = 0) -> list[str]:
         """Return the sentences of the signals that ``rule`` raises if nothing happens for ``days`` days."""
         audience = self.audience(days)
-        return [
-            render_signal(signal, audience)
-            for signal in list_signals(audience)
-            if signal.rule == rule
-        ]
+        return [render_signal(signal, audience) for signal in list_signals(audience) if signal.rule == rule]

@@ -4,12 +4,7 @@ import random
 
 import pytest
 
-from bot.features.awareness.ranking import (
-    find_critical_path,
-    list_plan_signals,
-    list_signals,
-    select_brief_lines,
-)
+from bot.features.awareness.ranking import find_critical_path, list_plan_signals, list_signals, select_brief_lines
 from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.state.cycles import find_strongly_connected_components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
@@ -19,12 +14,8 @@ from tests.choice import mark_long_except
 from tests.features.awareness.team import PLAN, Team
 
 
-@pytest.mark.parametrize(
-    ("words", "said"), [("Depends on", "waits for"), ("Part of", "is part of")]
-)
-def test_cycle_warning_counts_only_confirmed_links_between_open_items(
-    words: str, said: str
-) -> None:
+@pytest.mark.parametrize(("words", "said"), [("Depends on", "waits for"), ("Part of", "is part of")])
+def test_cycle_warning_counts_only_confirmed_links_between_open_items(words: str, said: str) -> None:
     team = Team()
     other = team.add("B", f"{words} #31")
     team.say("stranger", "WAZAA#31", f"{words} {other}")
@@ -50,9 +41,7 @@ def test_critical_path_warning_appears_while_the_first_item_is_unassigned_or_idl
         f"{first} `A` is first on the critical path of {PLAN}, and nobody works on it. It holds up {second}, {third}."
     ]
     found = list_signals(team.audience(4))
-    assert [team.format_issue_name(signal.item) for signal in found] == [first, "WAZAA#31"], (
-        "each once"
-    )
+    assert [team.format_issue_name(signal.item) for signal in found] == [first, "WAZAA#31"], "each once"
     assert list_plan_signals(team.id(PLAN), team.audience(4)) == found
     team.do("assign", first)
     assert not team.render_signals_of_rule("critical-path", 6)
@@ -92,9 +81,7 @@ def test_closed_parent_warning_lasts_while_a_sub_issue_is_open() -> None:
     part = team.add("B", f"Part of {parent}")
     assert not team.render_signals_of_rule("closed-parent")
     team.do("close", parent)
-    assert team.render_signals_of_rule("closed-parent") == [
-        f"{parent} `A` is closed, but has an open part: {part}."
-    ]
+    assert team.render_signals_of_rule("closed-parent") == [f"{parent} `A` is closed, but has an open part: {part}."]
     assert list_plan_signals(team.id(PLAN), team.audience()) == list_signals(team.audience())
     team.do("close", part)
     assert not team.render_signals_of_rule("closed-parent")
@@ -141,16 +128,7 @@ def hold_up(team, item, obstacle):
 @pytest.mark.parametrize(
     "obstacle",
     mark_long_except(
-        [
-            "assignee",
-            "claim",
-            "on hold",
-            "blocked",
-            "pull request",
-            "dependency",
-            "parent's blocker",
-        ],
-        "claim",
+        ["assignee", "claim", "on hold", "blocked", "pull request", "dependency", "parent's blocker"], "claim"
     ),
 )
 def test_issue_counts_as_waiting_only_since_its_last_obstacle_ended(obstacle):
@@ -272,13 +250,10 @@ def test_cycle_of_mixed_link_types_is_reported_only_if_it_blocks_the_item_foreve
     team = Team()
     item = team.add("A", words.format(parent))
     assert len(team.state.links_of[team.id(item)]) == 2
-    assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(
-        team.id(item)
-    )
-    assert [
-        f"waits for itself, through {item}." in line
-        for line in team.render_signals_of_rule("circle")
-    ] == [True] * stuck
+    assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(team.id(item))
+    assert [f"waits for itself, through {item}." in line for line in team.render_signals_of_rule("circle")] == [
+        True
+    ] * stuck
 
 
 @pytest.mark.parametrize("step", [1, -1])

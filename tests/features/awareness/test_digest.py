@@ -126,14 +126,7 @@ def test_digest_drops_lines_about_items_that_became_private_before_posting(other
     team.ask("digest")
     thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
     pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
-    lines = (
-        BriefLine(AwarenessSignal(AwarenessRuleId.UNBLOCKED, item, team.now, (on,), (4,)))
-        for item, on in pairs
-    )
-    team.propose(
-        Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest"
-    )
+    lines = (BriefLine(AwarenessSignal(AwarenessRuleId.UNBLOCKED, item, team.now, (on,), (4,))) for item, on in pairs)
+    team.propose(Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest")
     team.run_until_idle()
-    assert [comment.count("has not moved") for comment in team.list_reply_texts(THREAD)[1:]] == [
-        1
-    ] * others
+    assert [comment.count("has not moved") for comment in team.list_reply_texts(THREAD)[1:]] == [1] * others

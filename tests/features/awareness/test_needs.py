@@ -45,11 +45,7 @@ def test_pull_request_is_not_listed_for_review_while_it_needs_repair():
     ("steps", "rule"),
     [
         ([end_build("never_started", NUMBER)], "ci-not-started"),
-        pytest.param(
-            [end_build("failure"), end_build("failure", NUMBER)],
-            "base-fails",
-            marks=pytest.mark.long,
-        ),
+        pytest.param([end_build("failure"), end_build("failure", NUMBER)], "base-fails", marks=pytest.mark.long),
     ],
 )
 def test_pull_request_blocked_by_ci_lists_only_the_ci_problem_as_needing_attention(steps, rule):

@@ -154,8 +154,6 @@ def test_proposed_plan_leads_to_its_proposal_and_approve_leads_back():
     anna = Visitor(harness, "anna")
     form = parse_form_fields(anna.html(read_stage(harness).next_path), "/actions/approve")
 
-    answer = anna.post(
-        "/actions/approve", **{key: form[key] for key in ("item", "draft", "version")}
-    )
+    answer = anna.post("/actions/approve", **{key: form[key] for key in ("item", "draft", "version")})
 
     assert answer.headers["location"] == locate("masters", harness)

@@ -21,9 +21,7 @@ def build_team_with_unblocked_issue() -> Team:
 
 
 @pytest.mark.parametrize(("by", "signals"), [("renobot", 1), ("tom", 0)])
-def test_idle_warning_is_cleared_by_a_human_comment_or_label_but_not_by_a_bot(
-    by: str, signals: int
-) -> None:
+def test_idle_warning_is_cleared_by_a_human_comment_or_label_but_not_by_a_bot(by: str, signals: int) -> None:
     team, ref = build_team_with_unblocked_issue(), parse_issue_name(ITEM)
     team.say(by, ITEM, "No activity for a while.")
     team.wait(2_000)

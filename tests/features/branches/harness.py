@@ -24,9 +24,7 @@ def settle(replica: ReplicaHarness) -> None:
         replica.run_until_idle()
 
 
-def open_pull(
-    replica: ReplicaHarness, title: str, body: str = "", by: str = "anna", **more: Any
-) -> IssueName:
+def open_pull(replica: ReplicaHarness, title: str, body: str = "", by: str = "anna", **more: Any) -> IssueName:
     """Open a pull request, let the replica process it, and return its name."""
     opened = replica.act(acts.OpenPull(by, MAIN_REPO, title, body, **more))
     settle(replica)

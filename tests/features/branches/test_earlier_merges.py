@@ -5,13 +5,7 @@ from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, tr
 from bot.record.snapshots import Branches
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.reasons import Status
-from tests.features.branches.harness import (
-    MAIN_REPO,
-    get_work_status,
-    import_into_new_replica,
-    open_pull,
-    settle,
-)
+from tests.features.branches.harness import MAIN_REPO, get_work_status, import_into_new_replica, open_pull, settle
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
@@ -24,9 +18,7 @@ def waiting_on_day_100(*pulls: Branches) -> set[int]:
     open_pulls = [branches for branches in pulls if not branches.merged_at]
     return {
         item.number
-        for item in find_pulls_on_side_branches(
-            trace_merged_changes(merges), open_pulls, Instant(100 * DAY)
-        )
+        for item in find_pulls_on_side_branches(trace_merged_changes(merges), open_pulls, Instant(100 * DAY))
     }
 
 
@@ -45,9 +37,7 @@ def test_imported_pull_request_merged_into_a_side_branch_is_done_once_the_branch
 
 
 def test_only_pull_requests_merged_after_their_base_branch_was_merged_are_pending() -> None:
-    assert waiting_on_day_100(
-        pull("a", "dev", 10), pull("dev", None, 20), pull("b", "dev", 90)
-    ) == {2}
+    assert waiting_on_day_100(pull("a", "dev", 10), pull("dev", None, 20), pull("b", "dev", 90)) == {2}
 
 
 def test_merges_into_a_branch_with_no_pull_request_to_the_default_branch_count_as_done() -> None:

@@ -34,9 +34,7 @@ def test_issue_named_in_a_pull_request_title_is_in_review_until_the_title_change
     assert get_work_status(replica) is Status.IN_REVIEW
     assert "implements it" in replica.list_roll_up_texts("WAZAA#29")[0]
 
-    replica.act(
-        acts.EditIssue("anna", MAIN_REPO, parse_issue_name(pull).number, title="Sweep (FLUENCE#20)")
-    )
+    replica.act(acts.EditIssue("anna", MAIN_REPO, parse_issue_name(pull).number, title="Sweep (FLUENCE#20)"))
     settle(replica)
     replica.wait(120_000)
 

@@ -35,9 +35,7 @@ def count_conclusions(harness: ReplicaHarness) -> dict[str | None, int]:
     for pull in store.issues.values():
         if pull.branch is None or not pull.open:
             continue
-        runs = [
-            check_run for check_run in store.checks_of(pull.branch.head) if check_run.name == NAME
-        ]
+        runs = [check_run for check_run in store.checks_of(pull.branch.head) if check_run.name == NAME]
         told = max(runs, key=lambda check_run: check_run.id).conclusion if runs else None
         found[told] = found.get(told, 0) + 1
     return found

@@ -51,9 +51,7 @@ class Team:
         dice, items = self.dice, self.items()
         pulls = {name: issue for name, issue in items.items() if issue.branch and issue.open}
         pull = dice.choice(sorted(pulls)) if pulls else None
-        action = dice.choice(
-            ("open", "edit", "merge", "close", "reopen", "push", "waive", "unwaive")
-        )
+        action = dice.choice(("open", "edit", "merge", "close", "reopen", "push", "waive", "unwaive"))
         if pull is None or action == "open":
             repo = RepoName("gerivdb", dice.choice(REPOSITORIES))
             self.harness.act(acts.OpenPull("anna", repo, "A change", self.description()))
@@ -76,9 +74,7 @@ class Team:
             self.waived.pop(pull, None)
         else:
             changed = [
-                name
-                for name, other in items.items()
-                if other.open is (action == "close") and not other.merged_at
+                name for name, other in items.items() if other.open is (action == "close") and not other.merged_at
             ]
             if changed:
                 where, _, number = dice.choice(sorted(changed)).partition("#")
@@ -89,23 +85,16 @@ class Team:
 
 def index_issues_by_name(world: World) -> dict[str, Issue]:
     every = world.store.issues.values()
-    return {
-        f"{world.store.repositories[issue.at.repo].name}#{issue.at.number}": issue
-        for issue in every
-    }
+    return {f"{world.store.repositories[issue.at.repo].name}#{issue.at.number}": issue for issue in every}
 
 
-def find_wrong_checks(
-    world: World, waived: dict[str, set[str]]
-) -> dict[str, tuple[str, str | None]]:
+def find_wrong_checks(world: World, waived: dict[str, set[str]]) -> dict[str, tuple[str, str | None]]:
     """Return the expected and the actual conclusion of each open pull request whose check is wrong."""
     items, found = index_issues_by_name(world), {}
     for name, issue in items.items():
         if issue.branch is None or not issue.open:
             continue
-        left = {
-            other for other in list_dependencies(issue) - {name} if not is_done(items.get(other))
-        }
+        left = {other for other in list_dependencies(issue) - {name} if not is_done(items.get(other))}
         expected = "failure" if left - waived.get(name, set()) else "success"
         runs = [run for run in world.store.checks_of(issue.branch.head) if run.name == NAME]
         actual = max(runs, key=lambda run: run.id).conclusion if runs else None
@@ -147,28 +136,19 @@ def test_dependency_check_is_updated_in_time_when_two_pull_requests_share_a_comm
         world.delivered(hook, 202, START)
     waits, free = (index_issues_by_name(world)[f"WAZAA#{number}"] for number in (50, 51))
     issues = world.store.issues.set(free.at, replace(free, branch=waits.branch))
-    harness = ReplicaHarness(
-        policy=build_test_policy(checks="gate"), store=replace(world.store, issues=issues)
-    )
+    harness = ReplicaHarness(policy=build_test_policy(checks="gate"), store=replace(world.store, issues=issues))
     harness.run_until_idle()
     assert waits.branch is not None
     for act, right in ((acts.CloseIssue, "success"), (acts.ReopenIssue, "failure")):
         harness.act(act("anna", repo, 31))
         harness.wait(IN_TIME)
-        runs = [
-            check_run
-            for check_run in harness.world.store.checks_of(waits.branch.head)
-            if check_run.name == NAME
-        ]
+        runs = [check_run for check_run in harness.world.store.checks_of(waits.branch.head) if check_run.name == NAME]
         assert max(runs, key=lambda run: run.id).conclusion == right
         harness.wait(PAUSE)
 
 
 def test_blocker_closed_right_after_being_added_does_not_fail_the_check() -> None:
-    harness, repo = (
-        ReplicaHarness(policy=build_test_policy(checks="gate")),
-        RepoName("gerivdb", "WAZAA"),
-    )
+    harness, repo = (ReplicaHarness(policy=build_test_policy(checks="gate")), RepoName("gerivdb", "WAZAA"))
     other = IssueRef(RepoName("gerivdb", "FLUENCE"), 20)
     harness.run_until_idle()
     harness.act(acts.OpenPull("anna", repo, "The fix", "Closes #31", 50))
@@ -180,10 +160,7 @@ def test_blocker_closed_right_after_being_added_does_not_fail_the_check() -> Non
 
 
 def test_commit_gets_a_check_when_its_push_webhook_arrives_after_a_later_comment() -> None:
-    harness, repo = (
-        ReplicaHarness(policy=build_test_policy(checks="gate")),
-        RepoName("gerivdb", "WAZAA"),
-    )
+    harness, repo = (ReplicaHarness(policy=build_test_policy(checks="gate")), RepoName("gerivdb", "WAZAA"))
     harness.run_until_idle()
     harness.act(acts.Push("tom", repo, 30))
     late = [*harness.world.due_webhooks(harness.now)]
@@ -197,10 +174,7 @@ def test_commit_gets_a_check_when_its_push_webhook_arrives_after_a_later_comment
 
 
 def test_push_webhook_that_arrives_after_the_pull_request_closed_is_ignored() -> None:
-    harness, repo = (
-        ReplicaHarness(policy=build_test_policy(checks="gate")),
-        RepoName("gerivdb", "WAZAA"),
-    )
+    harness, repo = (ReplicaHarness(policy=build_test_policy(checks="gate")), RepoName("gerivdb", "WAZAA"))
     harness.run_until_idle()
     harness.act(acts.Push("tom", repo, 30))
     late = [*harness.world.due_webhooks(harness.now)]
@@ -216,17 +190,9 @@ def test_push_webhook_that_arrives_after_the_pull_request_closed_is_ignored() ->
 def test_failed_check_write_is_retried_when_github_cannot_list_the_commit_yet() -> None:
     harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
     harness.run_until_idle()
-    harness.act(
-        acts.OpenPull(
-            "anna", RepoName("gerivdb", "WAZAA"), "Pushed later", "Depends-On: FLUENCE#20"
-        )
-    )
+    harness.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Pushed later", "Depends-On: FLUENCE#20"))
     harness.wait(PAUSE)
-    (pull,) = (
-        issue
-        for issue in index_issues_by_name(harness.world).values()
-        if issue.title == "Pushed later"
-    )
+    (pull,) = (issue for issue in index_issues_by_name(harness.world).values() if issue.title == "Pushed later")
     failing = (Rule(Status(502), path="check-runs$"), Rule(Status(422), "GET", "check-runs$"))
     harness.world.faults = FaultPlan(failing)
 

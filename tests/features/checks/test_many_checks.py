@@ -19,9 +19,7 @@ from tests.replica.harness import ReplicaHarness, build_test_policy
 @pytest.mark.long
 @pytest.mark.parametrize("many", [100, 1_000], ids=["some", "thousands"])
 def test_many_due_checks_are_written_correctly_before_labels_within_rate_limits(many: int) -> None:
-    harness = ReplicaHarness(
-        policy=build_test_policy(checks="gate"), store=build_store_with_pulls(many, many)
-    )
+    harness = ReplicaHarness(policy=build_test_policy(checks="gate"), store=build_store_with_pulls(many, many))
     harness.wait(2 * HOUR)
     assert harness.is_simulation_idle()
     assert count_conclusions(harness) == {"failure": many, "success": many + 1}
@@ -35,9 +33,7 @@ def test_many_due_checks_are_written_correctly_before_labels_within_rate_limits(
     assert harness.is_simulation_idle()
     assert count_conclusions(harness) == {"success": 2 * many + 1}
     assert_rate_limits_respected(harness)
-    written = [
-        call.path for call in list_installation_requests(harness)[seen:] if call.method != "GET"
-    ]
+    written = [call.path for call in list_installation_requests(harness)[seen:] if call.method != "GET"]
     checks = [nth for nth, path in enumerate(written) if "/check-runs" in path]
     labels = [nth for nth, path in enumerate(written) if "/labels" in path]
     assert len(checks) == len(labels) == many

@@ -10,16 +10,7 @@ from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.fold import facts
 from bot.state.model import State
-from bot.vocabulary import (
-    Index,
-    Instant,
-    IssueId,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
-    TextId,
-)
+from bot.vocabulary import Index, Instant, IssueId, ItemKind, ItemState, Permission, Relation, TextId
 from tests.orchestrator.decider import OWNER, WAZAA
 from tests.orchestrator.harness import count_function_calls
 
@@ -52,10 +43,7 @@ def test_merge_order_reply_has_linear_cost_and_counts_omitted_pull_requests(clos
     def cost(audience: Audience) -> int:
         return count_function_calls(lambda: said.append(replies.render_reply(plan, audience)))
 
-    few, many = (
-        build_dependency_chain(250, closed=closed),
-        build_dependency_chain(500, closed=closed),
-    )
+    few, many = (build_dependency_chain(250, closed=closed), build_dependency_chain(500, closed=closed))
     cost(build_dependency_chain(250, closed=closed))  # reads the templates
     assert cost(many) < 2.2 * cost(few)
     assert "- … and 450 more" in said[1]

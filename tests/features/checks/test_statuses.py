@@ -23,9 +23,7 @@ def build_waiting_pull(level: str, description: str = "Depends-On: FLUENCE#20") 
     return harness.catch_up()
 
 
-def list_written_statuses(
-    harness: PollingHarness, context: str = DEPENDENCIES
-) -> list[tuple[str, str, str]]:
+def list_written_statuses(harness: PollingHarness, context: str = DEPENDENCIES) -> list[tuple[str, str, str]]:
     """Return the state, the description and the path of the URL of each written commit status, oldest first."""
     statuses = (effect.status for effect in harness.iter_app_writes() if effect.content == context)
     return [
@@ -55,9 +53,7 @@ def test_commit_status_blocks_merging_until_the_dependency_is_closed() -> None:
 @pytest.mark.parametrize("level", ["observe", "advise"])
 def test_commit_status_does_not_block_merging_at_the_observe_and_advise_levels(level: str) -> None:
     harness = build_waiting_pull(level)
-    assert list_written_statuses(harness) == [
-        ("success", "Does not block. Waits for FLUENCE#20", "FLUENCE/issues/20")
-    ]
+    assert list_written_statuses(harness) == [("success", "Does not block. Waits for FLUENCE#20", "FLUENCE/issues/20")]
     assert not is_held(harness)
 
 
@@ -68,8 +64,7 @@ def test_commit_status_explains_an_unknown_dependency_and_a_cycle() -> None:
     harness.rewrite("anna", PULL, "Depends-On: #31")
     harness.rewrite("anna", "WAZAA#31", "Depends-On: #30")
     assert (
-        list_written_statuses(harness.catch_up())[-1][1]
-        == "Waits for WAZAA#31. Cycle: WAZAA#30 → WAZAA#31 → WAZAA#30"
+        list_written_statuses(harness.catch_up())[-1][1] == "Waits for WAZAA#31. Cycle: WAZAA#30 → WAZAA#31 → WAZAA#30"
     )
 
 
@@ -89,9 +84,7 @@ def test_commit_status_is_written_exactly_once_after_a_timeout(fault: Fault) -> 
     before = len(list_written_statuses(harness))
     harness.world.faults = FaultPlan((Rule(fault, "POST", "/statuses/"),))
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
-    assert [state for state, *_ in list_written_statuses(harness.catch_up())[before:]] == [
-        "success"
-    ]
+    assert [state for state, *_ in list_written_statuses(harness.catch_up())[before:]] == ["success"]
 
 
 def test_delayed_success_status_is_overwritten_when_the_dependency_was_reopened() -> None:

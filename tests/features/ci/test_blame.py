@@ -30,9 +30,7 @@ class PolledShift(RepairHarness):
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         super().__init__(
             plan=plan,
-            course=SimulationSettings(
-                limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
-            ),
+            course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"),
             store=replace(store, user_tokens=store.user_tokens.update(tokens)),
         )
 
@@ -67,9 +65,7 @@ def deliver_another(shift, name):
     return repo, number
 
 
-@pytest.mark.parametrize(
-    ("end", "reasons"), [("out_of_time", ["checks-failed"]), ("cancelled", [])]
-)
+@pytest.mark.parametrize(("end", "reasons"), [("out_of_time", ["checks-failed"]), ("cancelled", [])])
 def test_cancelled_ci_job_counts_as_failed_only_if_it_timed_out(shift, end, reasons):
     shift.do(end_build(end, NUMBER))
     assert shift.repairs() == reasons
@@ -111,9 +107,7 @@ def test_unstarted_ci_jobs_share_one_brief_line_with_a_link_when_rerun_is_forbid
         )
     ]
     assert "ne démarre pas" in read_brief(shift, Language("fr"))[0]
-    shift.do(
-        end_build("failure", NUMBER), acts.EndWorkflow("anna", repo, "test", "success", number)
-    )
+    shift.do(end_build("failure", NUMBER), acts.EndWorkflow("anna", repo, "test", "success", number))
     assert read_brief(shift) == []
     assert shift.repairs() == ["checks-failed"]
 
@@ -135,9 +129,7 @@ def test_no_repair_starts_while_github_does_not_say_whether_the_job_started(shif
 
 @pytest.mark.parametrize("report", REPORTS)
 @pytest.mark.parametrize("order", [(None, NUMBER), (NUMBER, None)], ids=["base first", "base last"])
-def test_check_that_also_fails_on_the_base_starts_no_repair_until_the_base_is_fixed(
-    shift, report, order
-):
+def test_check_that_also_fails_on_the_base_starts_no_repair_until_the_base_is_fixed(shift, report, order):
     for number in order:
         shift.do(end_build("failure", number, report))
     assert shift.repairs() == []
@@ -168,12 +160,7 @@ def test_failed_check_is_repaired_when_only_a_different_check_fails_on_the_base(
 def test_base_broken_and_fixed_between_two_polls_leads_to_a_base_fixed_repair():
     shift = PolledShift()
     shift.deliver()
-    for act in (
-        end_build("failure"),
-        end_build("failure", NUMBER),
-        NEW_COMMIT,
-        end_build("success"),
-    ):
+    for act in (end_build("failure"), end_build("failure", NUMBER), NEW_COMMIT, end_build("success")):
         shift.act(act)
         shift.now += HOUR
     shift.settle()

@@ -8,11 +8,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.wire import Request
-from bot.state.feature_tables.ci_runs import (
-    list_failed_head_runs,
-    list_latest_failed_runs,
-    make_repository_item_id,
-)
+from bot.state.feature_tables.ci_runs import list_failed_head_runs, list_latest_failed_runs, make_repository_item_id
 from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness
@@ -125,10 +121,7 @@ def test_polling_finds_an_old_workflow_run_that_was_rerun_while_the_machine_slep
     harness.sleep(8 * HOUR)
     assert list_failures(harness.catch_up(), number) == {"build"}
     assert [
-        run.id
-        for run in list_latest_failed_runs(
-            harness.state, make_repository_item_id(harness.id("WAZAA#29").repo)
-        )
+        run.id for run in list_latest_failed_runs(harness.state, make_repository_item_id(harness.id("WAZAA#29").repo))
     ] == [of_default]
 
 

@@ -19,9 +19,7 @@ def harness_with(rules: dict[str, Any], *, polls: bool = False) -> AgentHarness:
     store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     course = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")
-    harness = AgentHarness(
-        chosen, course=course, store=replace(store, user_tokens=store.user_tokens.update(tokens))
-    )
+    harness = AgentHarness(chosen, course=course, store=replace(store, user_tokens=store.user_tokens.update(tokens)))
     return wait_for_poll(harness)
 
 

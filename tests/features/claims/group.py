@@ -95,9 +95,7 @@ class DelayedReplica(SimulatedProcess):
 
     def _copy_committed_entries(self, upto: Index) -> None:
         if upto > self._tail.head_index:
-            self._tail.add_entries(
-                self._history.read_page(self._tail.head_index, upto - self._tail.head_index)
-            )
+            self._tail.add_entries(self._history.read_page(self._tail.head_index, upto - self._tail.head_index))
 
 
 class GroupHarness(AgentHarness):
@@ -126,9 +124,7 @@ class GroupHarness(AgentHarness):
         route = self._routes.setdefault(who, Random(f"{self.course.seed} {who}"))
         return self.begin_at(route.randrange(len(LAGS_MS)), who, arguments)
 
-    def begin_at(
-        self, member_index: int, who: str, arguments: Arguments
-    ) -> "asyncio.Task[JsonObject]":
+    def begin_at(self, member_index: int, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         """Start a call at the member with the given index, where 0 is the leader."""
         member = self.members[member_index]
         return member.services.start(member.request(build_grant(who), arguments))

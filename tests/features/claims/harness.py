@@ -41,9 +41,7 @@ from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue
 from tests.replica.virtual import SimulatedProcess
 
 MINUTE = 60_000
-AGENT_REPOS = tuple(
-    RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension")
-)
+AGENT_REPOS = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension"))
 """The repositories in which the agents ``ada`` and ``bob`` may work."""
 AGENTS = (
     Agent("ada", AGENT_REPOS),
@@ -55,9 +53,7 @@ AGENTS = (
 
 def find_operation(arguments: object) -> Operation[Any, Any]:
     """Return the operation that takes ``arguments``. For a ``NameArguments``, that is ``team.reset``."""
-    operations = (
-        operation for operation in OPERATIONS.values() if operation.params is type(arguments)
-    )
+    operations = (operation for operation in OPERATIONS.values() if operation.params is type(arguments))
     return RESET if isinstance(arguments, NameArguments) else next(operations)
 
 
@@ -69,16 +65,12 @@ class AgentServices:
         ports, self._events = replica._ports, life._events
         access = RepositoryAccess(lambda: replica.state, ports.github, ports.now)
         self.feed = EventFeed(history, EventStore(None, history), access.state)
-        self.sessions = SessionService(
-            edits, access.state, history.get_text, ports.now, salt().hex()
-        )
+        self.sessions = SessionService(edits, access.state, history.get_text, ports.now, salt().hex())
         ports = replace(ports, folded=self._notify_of_fold, session=self.sessions.read_contents)
         with self._events.running():
             self._following = asyncio.create_task(self.sessions.documents.sync_with_log())
         self.calls = calls = Calls(replica, ports, salt)
-        self.claims = ClaimTools(
-            calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history)
-        )
+        self.claims = ClaimTools(calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history))
         self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup())
         self.staffing = StaffingService(WorkerRoster(calls, access), TeamPlanner())
         sessions = SessionTools(calls, self.sessions, ReplicaGroup())
@@ -101,13 +93,9 @@ class AgentServices:
         """Run an operation with the rights of ``grant``. The result of a tool is validated against its schema."""
         while isinstance(arguments, tools.Inbox) and self.feed.entries_behind:
             self.feed._process_next_entry()
-        result = await self.runner.run(
-            operation := operation or find_operation(arguments), grant, arguments
-        )
+        result = await self.runner.run(operation := operation or find_operation(arguments), grant, arguments)
         if isinstance(operation, Tool):
-            build_output_validator(operation).validate(
-                json.loads(dump_compact_json(to_plain(result)))
-            )
+            build_output_validator(operation).validate(json.loads(dump_compact_json(to_plain(result))))
         return result
 
     def start(self, work: Awaitable[Any]) -> "asyncio.Task[Any]":
@@ -128,19 +116,13 @@ def build_grant(caller: str) -> ApiTokenGrant:
     like ``ada/left``.
     """
     name, _, instance = caller.partition("/")
-    return (
-        OPERATOR_GRANT
-        if caller == "terminal"
-        else ApiTokenGrant(name, agent=True, instance=instance)
-    )
+    return OPERATOR_GRANT if caller == "terminal" else ApiTokenGrant(name, agent=True, instance=instance)
 
 
 class AgentHarness(ReplicaHarness):
     """A replica harness with registered agents, which call the real tools."""
 
-    def __init__(
-        self, policy: Policy = replace(build_test_policy(), agents=AGENTS), **more: Any
-    ) -> None:
+    def __init__(self, policy: Policy = replace(build_test_policy(), agents=AGENTS), **more: Any) -> None:
         self._edits = store.EditStore(None)
         super().__init__(policy=policy, **more)
         self.run_until_idle()

@@ -5,9 +5,7 @@ from bot.record.clients import ApiTokenGrant
 from tests.features.claims.harness import AgentHarness
 
 
-def list_ready_event_causes(
-    harness: AgentHarness, grant: ApiTokenGrant, item: str
-) -> list[str | None]:
+def list_ready_event_causes(harness: AgentHarness, grant: ApiTokenGrant, item: str) -> list[str | None]:
     """Return, for each ``ready`` event of ``item``, the item that had blocked it, or None."""
     while harness.feed.entries_behind:
         harness.feed._process_next_entry()

@@ -14,14 +14,7 @@ from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Permission
-from tests.features.claims.agent_rules_harness import (
-    CHORE,
-    LABEL,
-    OUTSIDER,
-    STRICT,
-    harness_with,
-    wait_for_poll,
-)
+from tests.features.claims.agent_rules_harness import CHORE, LABEL, OUTSIDER, STRICT, harness_with, wait_for_poll
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.features.claims.news_harness import list_ready_event_causes
@@ -43,9 +36,7 @@ def read_text_as_agent(harness: AgentHarness, item: str) -> str | None:
     return words
 
 
-@pytest.mark.parametrize(
-    "wrong", [{"label": True}, {"max_releases": 0}, {"obey_roster": "often"}, {"lable": "x"}]
-)
+@pytest.mark.parametrize("wrong", [{"label": True}, {"max_releases": 0}, {"obey_roster": "often"}, {"lable": "x"}])
 def test_invalid_agent_rule_in_the_policy_is_rejected(wrong: dict[str, Any]) -> None:
     with pytest.raises(Misconfigured, match=next(iter(wrong))):
         build_test_policy(agent_rules=wrong)
@@ -131,19 +122,14 @@ def test_bots_and_outsiders_cannot_approve_issue_text_and_a_transfer_revokes_app
     harness.says("anna", item, "/ecos approve-text")
     assert read_text_as_agent(harness, item) is not None
     harness.does(acts.TransferIssue, "anna", item, parse_issue_name("FLUENCE#1").repo)
-    assert (
-        read_text_as_agent(harness, harness.format_issue_name([*harness.state.moved.values()][-1]))
-        is None
-    )
+    assert read_text_as_agent(harness, harness.format_issue_name([*harness.state.moved.values()][-1])) is None
 
 
 def test_label_set_by_an_issue_template_does_not_approve_the_issue() -> None:
     harness = harness_with(STRICT)
     item, repo = outsiders_issue(harness), parse_issue_name(CHORE).repo
     harness.act(acts.SetRole("anna", repo, OUTSIDER, Permission.TRIAGE))
-    act_without_waiting(
-        harness, acts.AddLabel, OUTSIDER, item, LABEL
-    )  # as GitHub reports it for a template
+    act_without_waiting(harness, acts.AddLabel, OUTSIDER, item, LABEL)  # as GitHub reports it for a template
     harness.act(acts.SetRole("anna", repo, OUTSIDER, Permission.READ))
 
     assert wait_for_poll(harness).call("ada", tools.Next())["skipped"]["unreadable"] == 1
@@ -156,11 +142,7 @@ def test_issue_filed_by_an_agent_cannot_be_claimed_until_a_person_approves_it(po
 
     def asked() -> list[str]:
         audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-        return [
-            render_signal(signal, audience)
-            for signal in list_signals(audience)
-            if signal.rule == "unapproved"
-        ]
+        return [render_signal(signal, audience) for signal in list_signals(audience) if signal.rule == "unapproved"]
 
     refused = wait_for_poll(harness).call("bob", tools.Claim(filed))
     assert (refused["reason"], refused["origin"]) == ("unapproved", "agent")
@@ -178,9 +160,7 @@ def test_approval_advice_suggests_the_command_when_the_label_is_already_set() ->
     filed = harness.call("ada", tools.Discovered("A find", item=CHORE))["item"]
 
     def advice() -> str:
-        audience = Audience(
-            wait_for_poll(harness).state, harness.history.get_text, "", now=harness.now
-        )
+        audience = Audience(wait_for_poll(harness).state, harness.history.get_text, "", now=harness.now)
         (signal,) = (signal for signal in list_signals(audience) if signal.rule == "unapproved")
         return render_signal(signal, audience)
 
@@ -270,22 +250,14 @@ def test_bot_that_readds_a_removed_label_does_not_restore_the_approval() -> None
 
 
 @pytest.mark.parametrize("change", ["edit", "transfer"])
-def test_issue_filed_with_a_user_token_keeps_its_agent_origin_after_edit_or_transfer(
-    change: str,
-) -> None:
+def test_issue_filed_with_a_user_token_keeps_its_agent_origin_after_edit_or_transfer(change: str) -> None:
     harness = harness_with({"approve_filed": True}, polls=True)
     filed = harness.call("ada", tools.Discovered("A find", item=CHORE))["item"]
     if change == "edit":
-        act_without_waiting(
-            wait_for_poll(harness), acts.EditIssue, "anna", filed, None, "Without the marker"
-        )
+        act_without_waiting(wait_for_poll(harness), acts.EditIssue, "anna", filed, None, "Without the marker")
     else:
         act_without_waiting(
-            wait_for_poll(harness),
-            acts.TransferIssue,
-            "anna",
-            filed,
-            parse_issue_name("FLUENCE#1").repo,
+            wait_for_poll(harness), acts.TransferIssue, "anna", filed, parse_issue_name("FLUENCE#1").repo
         )
         filed = harness.format_issue_name([*harness.wait(30 * MINUTE).state.moved.values()][-1])
 

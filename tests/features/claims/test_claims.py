@@ -36,9 +36,7 @@ def read_inbox_events(harness: AgentHarness, who: str) -> list[str]:
 
 
 @pytest.mark.parametrize("rounds", mark_long_except([10, 500], 10))
-def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(
-    harness: AgentHarness, rounds: int
-) -> None:
+def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(harness: AgentHarness, rounds: int) -> None:
     tasks = [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * rounds]
     won, *lost = sorted(map(harness.result, tasks), key=lambda result: not result["ok"])
     harness.settle()
@@ -60,9 +58,7 @@ def test_concurrent_next_calls_get_different_issues(harness: AgentHarness) -> No
     assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given back, 0 blocked."
 
 
-def test_claim_of_an_inactive_agent_expires_and_its_later_calls_are_refused(
-    harness: AgentHarness,
-) -> None:
+def test_claim_of_an_inactive_agent_expires_and_its_later_calls_are_refused(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.call("ada", Note(CHORE, "half done", token))
     harness.wait(59 * MINUTE)
@@ -72,17 +68,9 @@ def test_claim_of_an_inactive_agent_expires_and_its_later_calls_are_refused(
     assert "Notes from earlier work: 1" in harness.call("bob", Next())["message"]
 
     assert harness.call("bob", Context(CHORE))["notes"][0]["text"] == "half done"
-    for late in (
-        Done(CHORE, token),
-        Release(CHORE, token),
-        Claim(CHORE, token=token),
-        Note(CHORE, "a", token),
-    ):
+    for late in (Done(CHORE, token), Release(CHORE, token), Claim(CHORE, token=token), Note(CHORE, "a", token)):
         assert "it is claimed by `bob`" in harness.call("ada", late)["message"]
-    assert (read_inbox_events(harness, "ada"), read_inbox_events(harness, "ada")) == (
-        ["ending", "expired"],
-        [],
-    )
+    assert (read_inbox_events(harness, "ada"), read_inbox_events(harness, "ada")) == (["ending", "expired"], [])
 
 
 def test_issue_waits_for_a_person_after_three_expired_claims(harness: AgentHarness) -> None:
@@ -101,11 +89,7 @@ def push(harness: AgentHarness, by: str) -> None:
     home = harness.state.repositories[harness.id(CHORE).repo].snapshot
     owner = {"id": home.owner, "login": "gerivdb"}
     repository = {"id": home.id, "name": "WAZAA", "owner": owner, "private": False}
-    body = {
-        "ref": "refs/heads/fix/31-chore",
-        "repository": repository,
-        "sender": {"id": 1, "login": by},
-    }
+    body = {"ref": "refs/heads/fix/31-chore", "repository": repository, "sender": {"id": 1, "login": by}}
     pushed = translate("push", DeliveryId("p"), json.dumps(body).encode(), Texts(harness.salt))
     assert isinstance(pushed, TranslatedDelivery)
     harness.propose(Received(pushed.inbound), "push")
@@ -114,9 +98,7 @@ def push(harness: AgentHarness, by: str) -> None:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("by", ["tom", "anna"])
 @pytest.mark.parametrize("sign", ["call", "comment", "push", "pull request"])
-def test_only_activity_of_the_holder_renews_a_claim(
-    harness: AgentHarness, sign: str, by: str
-) -> None:
+def test_only_activity_of_the_holder_renews_a_claim(harness: AgentHarness, sign: str, by: str) -> None:
     harness.call("toms", Claim(CHORE))
     harness.wait(50 * MINUTE)
     if sign == "call":
@@ -156,34 +138,21 @@ def test_claimed_issue_stays_in_review_until_its_pull_request_is_merged_or_close
 
     assert (CHORE in harness.ready(), harness.labels(CHORE)) == (not merged, [])
     assert "in review" not in harness.list_roll_up_texts("WAZAA#29")[0]
-    assert read_inbox_events(harness, "toms") == [
-        "in-review",
-        "claim.reviewed",
-        "merged" if merged else "unmerged",
-    ]
+    assert read_inbox_events(harness, "toms") == ["in-review", "claim.reviewed", "merged" if merged else "unmerged"]
 
 
-def test_the_token_of_an_earlier_claim_is_refused_for_the_same_holder(
-    harness: AgentHarness,
-) -> None:
+def test_the_token_of_an_earlier_claim_is_refused_for_the_same_holder(harness: AgentHarness) -> None:
     old = harness.call("ada", Claim(CHORE))["token"]
     harness.call("ada", Release(CHORE, old))
     new = harness.call("ada", Claim(CHORE))["token"]
 
-    for late in (
-        Done(CHORE, old),
-        Release(CHORE, old),
-        Claim(CHORE, token=old),
-        Note(CHORE, "a", old),
-    ):
+    for late in (Done(CHORE, old), Release(CHORE, old), Claim(CHORE, token=old), Note(CHORE, "a", old)):
         assert harness.call("ada", late).get("reason") == "not-holder", late
     assert harness.status(CHORE) == "claimed ada"
     assert harness.call("ada", Release(CHORE, new))["ok"]
 
 
-def test_done_by_the_holder_closes_the_issue_and_unblocks_its_dependents(
-    harness: AgentHarness,
-) -> None:
+def test_done_by_the_holder_closes_the_issue_and_unblocks_its_dependents(harness: AgentHarness) -> None:
     harness.call("bob", Claim("FLUENCE#20"))
     harness.says("anna", "FLUENCE#20", "Depends on WAZAA#31")
     token = harness.call("ada", Claim(CHORE))["token"]
@@ -192,16 +161,8 @@ def test_done_by_the_holder_closes_the_issue_and_unblocks_its_dependents(
     assert harness.call("ada", Done(CHORE, token))["ok"]
     harness.settle()
 
-    assert (harness.is_open(CHORE), harness.status(CHORE), harness.labels(CHORE)) == (
-        False,
-        "free",
-        [],
-    )
-    assert [event.get("blocks") for event in harness.call("bob", Inbox())["events"]] == [
-        None,
-        True,
-        False,
-    ]
+    assert (harness.is_open(CHORE), harness.status(CHORE), harness.labels(CHORE)) == (False, "free", [])
+    assert [event.get("blocks") for event in harness.call("bob", Inbox())["events"]] == [None, True, False]
 
 
 def test_claim_by_a_person_assigns_them_until_the_claim_expires(harness: AgentHarness) -> None:
@@ -234,10 +195,7 @@ def test_ending_a_claim_keeps_labels_and_assignees_that_people_set(harness: Agen
     harness.wait(DAY // 4)
 
     assert (harness.assignees(CHORE), harness.labels(CHORE)) == (["tom"], ["claimed"])
-    assert (harness.status(CHORE), read_inbox_events(harness, "ada")) == (
-        "assigned @tom",
-        ["assigned"],
-    )
+    assert (harness.status(CHORE), read_inbox_events(harness, "ada")) == ("assigned @tom", ["assigned"])
 
 
 @pytest.mark.long
@@ -267,9 +225,7 @@ def test_only_a_maintainer_can_release_someone_elses_claim(harness: AgentHarness
     assert harness.status(CHORE) == "free"
 
 
-def test_registered_bot_can_give_commands_only_in_its_own_repositories(
-    harness: AgentHarness,
-) -> None:
+def test_registered_bot_can_give_commands_only_in_its_own_repositories(harness: AgentHarness) -> None:
     for where in (CHORE, "FLUENCE#20"):
         harness.says("renobot", where, "/ecos claim")
 
@@ -296,9 +252,7 @@ def test_next_skips_an_issue_the_agent_released_and_master_issues_cannot_be_clai
     first = harness.call("ada", Next())
     harness.call("ada", Release(first["item"], first["token"]))
 
-    assert (
-        harness.call("ada", Next())["item"] != first["item"] == harness.call("bob", Next())["item"]
-    )
+    assert harness.call("ada", Next())["item"] != first["item"] == harness.call("bob", Next())["item"]
     assert harness.call("ada", Claim("WAZAA#29"))["reason"] == "master"
 
 
@@ -336,9 +290,7 @@ def test_ending_a_claim_keeps_an_assignment_whose_webhook_has_not_arrived(
 
 
 @pytest.mark.parametrize("by_hand", [False, True])
-def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens_user(
-    by_hand: bool,
-) -> None:
+def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens_user(by_hand: bool) -> None:
     harness = harness_with({}, polls=True)
     harness.says("tom", CHORE, "/ecos claim")
     assert wait_for_poll(harness).assignees(CHORE) == ["tom"]
@@ -351,9 +303,7 @@ def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens
     assert harness.status(CHORE) == ("assigned @tom" if by_hand else "free")
 
 
-def test_ending_a_claim_removes_the_assignment_if_github_refuses_to_list_the_events(
-    harness: AgentHarness,
-) -> None:
+def test_ending_a_claim_removes_the_assignment_if_github_refuses_to_list_the_events(harness: AgentHarness) -> None:
     harness.says("tom", CHORE, "/ecos claim")
     harness.world.faults = FaultPlan((Rule(Status(404), "GET", "/issues/31/events", times=99),))
     harness.says("tom", CHORE, "/ecos release")
@@ -385,13 +335,9 @@ def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: Ag
     assert harness.assignees(CHORE) == ["tom", "anna"]
 
 
-def test_done_refuses_a_private_pull_request_but_accepts_a_named_public_one(
-    harness: AgentHarness,
-) -> None:
+def test_done_refuses_a_private_pull_request_but_accepts_a_named_public_one(harness: AgentHarness) -> None:
     token = harness.call("toms", Claim(CHORE))["token"]
-    harness.act(
-        acts.OpenPull("anna", parse_issue_name("Vault#7").repo, "Hidden", "Closes WAZAA#31")
-    )
+    harness.act(acts.OpenPull("anna", parse_issue_name("Vault#7").repo, "Hidden", "Closes WAZAA#31"))
     harness.settle()
     with pytest.raises(UserMistake, match="call done after the merge"):
         harness.call("toms", Done(CHORE, token))

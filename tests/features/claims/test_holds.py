@@ -5,17 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import UserMistake
-from bot.features.claims.tools.arguments import (
-    Ask,
-    Block,
-    Claim,
-    Context,
-    Discovered,
-    Done,
-    Inbox,
-    Next,
-    Release,
-)
+from bot.features.claims.tools.arguments import Ask, Block, Claim, Context, Discovered, Done, Inbox, Next, Release
 from bot.lab.sandbox import acts
 from bot.record.policy import Agent, AgentRules
 from bot.state.feature_tables.holds import RELEASES
@@ -53,11 +43,7 @@ def read_questions(harness: AgentHarness, item: str = CHORE) -> list[tuple[str, 
 def list_links_on_github(harness: AgentHarness) -> set[tuple[str, str, str]]:
     links = (link for link, record in harness.state.links.items() if record.native.is_made_by_ecos)
     return {
-        (
-            harness.format_issue_name(link.source),
-            link.relation,
-            harness.format_issue_name(link.target),
-        )
+        (harness.format_issue_name(link.source), link.relation, harness.format_issue_name(link.target))
         for link in links
     }
 
@@ -77,10 +63,7 @@ def test_block_creates_a_github_dependency_and_the_issue_is_ready_once_the_block
 def test_one_of_two_concurrent_block_calls_that_form_a_cycle_is_refused() -> None:
     harness = build_strict_harness()
     first, second = claim(harness), claim(harness, OTHER, "bob")
-    calls = (
-        harness.begin("ada", Block(CHORE, OTHER, first)),
-        harness.begin("bob", Block(OTHER, CHORE, second)),
-    )
+    calls = (harness.begin("ada", Block(CHORE, OTHER, first)), harness.begin("bob", Block(OTHER, CHORE, second)))
 
     assert {harness.result(call).get("reason") for call in calls} == {None, "cycle"}
     assert len(harness.links()) == 1
@@ -113,17 +96,12 @@ def test_discovered_sub_issue_and_blocker_are_linked_on_github_and_join_the_plan
     token = claim(harness)
     part, blocker = (
         harness.call("ada", call)["item"].removeprefix("gerivdb/")
-        for call in (
-            Discovered("Half", relation="part", repository="FLUENCE"),
-            Discovered("First", relation="blocker"),
-        )
+        for call in (Discovered("Half", relation="part", repository="FLUENCE"), Discovered("First", relation="blocker"))
     )
     assert harness.call("ada", Release(CHORE, token))["work_status"] == "blocked"
     harness.settle()
 
-    assert harness.text(part).startswith(
-        f"Filed by the agent `ada`. Found while working on gerivdb/{CHORE}."
-    )
+    assert harness.text(part).startswith(f"Filed by the agent `ada`. Found while working on gerivdb/{CHORE}.")
     assert list_links_on_github(harness) >= {
         (part, "part-of", CHORE),
         (CHORE, "depends-on", blocker),
@@ -133,14 +111,11 @@ def test_discovered_sub_issue_and_blocker_are_linked_on_github_and_join_the_plan
 
 
 def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> None:
-    harness = build_harness_with_question(
-        "@anna @stranger @nobody-at-all: UUID or token?\n/ecos release"
-    )
+    harness = build_harness_with_question("@anna @stranger @nobody-at-all: UUID or token?\n/ecos release")
     (posted,) = harness.list_reply_texts(CHORE)
     assert (posted.count("@anna"), posted.count("@stranger")) == (1, 0)
     assert render_brief_lines(harness)[0].endswith(
-        "UUID or token? /ecos release`. Answer it in a comment there, "
-        f'or with `ecos answer "{CHORE}" TEXT`.'
+        f'UUID or token? /ecos release`. Answer it in a comment there, or with `ecos answer "{CHORE}" TEXT`.'
     )
     for by, words in (("stranger", "Token"), ("rita", "Token"), ("anna", "/ecos status")):
         harness.says(by, CHORE, words)
@@ -149,10 +124,7 @@ def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> 
     harness.says("tom", CHORE, "UUID")
 
     assert render_brief_lines(harness) == []
-    assert [row[:2] for row in read_questions(harness)] == [
-        ("question", "agent"),
-        ("answer", "maintainer"),
-    ]
+    assert [row[:2] for row in read_questions(harness)] == [("question", "agent"), ("answer", "maintainer")]
     assert read_questions(harness)[1][2] == "UUID"
     assert harness.call("ada", Inbox())["events"][-1]["type"].endswith("claim.answered")
     assert harness.call("ada", Next())["item"] == f"gerivdb/{CHORE}"
@@ -209,9 +181,7 @@ def test_polling_finds_that_a_question_was_deleted() -> None:
 
 
 @pytest.mark.parametrize("limited", [True, False])
-def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_limit(
-    limited: bool,
-) -> None:
+def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_limit(limited: bool) -> None:
     harness = build_strict_harness() if limited else AgentHarness()
     harness.call("ada", Block(CHORE, OTHER, claim(harness)))
     harness.does(acts.CloseIssue, "anna", OTHER)
@@ -221,9 +191,7 @@ def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_l
     assert ("now waits for a person" in released["message"]) is limited
     assert ("1 on hold" in harness.call("ada", Next(repository="WAZAA"))["message"]) is limited
     assert (CHORE not in harness.ready()) is limited
-    assert ["given back 3 times" in line for line in render_brief_lines(harness)] == [
-        True
-    ] * limited
+    assert ["given back 3 times" in line for line in render_brief_lines(harness)] == [True] * limited
     harness.says("tom", CHORE, "/ecos release")
     assert CHORE in harness.ready()
     assert harness.call("ada", Next(repository="WAZAA"))["ok"]
@@ -307,9 +275,7 @@ def test_done_without_a_pull_request_closes_the_issue_and_posts_the_agents_note(
     (posted,) = harness.list_reply_texts(CHORE)
 
     assert not harness.is_open(CHORE)
-    assert posted.startswith(
-        "The agent `ada` finished this issue without a pull request:\n\n> Fixed in the settings"
-    )
+    assert posted.startswith("The agent `ada` finished this issue without a pull request:\n\n> Fixed in the settings")
     assert "@anna" not in posted
 
 
@@ -332,18 +298,10 @@ def test_done_as_not_planned_leaves_the_issue_open_for_a_person_to_confirm() -> 
 
 def test_done_refuses_a_pull_request_that_closes_only_other_issues() -> None:
     def finish(harness: AgentHarness, description: str) -> object:
-        opened = harness.act(
-            acts.OpenPull("tom", parse_issue_name(CHORE).repo, "A fix", description)
-        )
+        opened = harness.act(acts.OpenPull("tom", parse_issue_name(CHORE).repo, "A fix", description))
         harness.settle()
-        return harness.call(
-            "ada", Done(CHORE, claim(harness), pull_request=f"WAZAA#{opened.number}")
-        )["status"]
+        return harness.call("ada", Done(CHORE, claim(harness), pull_request=f"WAZAA#{opened.number}"))["status"]
 
     with pytest.raises(UserMistake, match="closes gerivdb/FLUENCE#20, not gerivdb/WAZAA#31"):
         finish(build_strict_harness(), f"Closes gerivdb/{OTHER}")
-    assert (
-        finish(build_strict_harness(), "A fix")
-        == finish(AgentHarness(), f"Closes gerivdb/{OTHER}")
-        == "in-review"
-    )
+    assert finish(build_strict_harness(), "A fix") == finish(AgentHarness(), f"Closes gerivdb/{OTHER}") == "in-review"

@@ -56,14 +56,9 @@ def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Tas
 
 
 @pytest.mark.parametrize(
-    "change",
-    mark_long_except(
-        ["opened", "unassigned", "unblocked", "released", "expired"], "opened", "unblocked"
-    ),
+    "change", mark_long_except(["opened", "unassigned", "unblocked", "released", "expired"], "opened", "unblocked")
 )
-def test_waiting_next_call_returns_as_soon_as_an_issue_is_ready(
-    harness: AgentHarness, change: str
-) -> None:
+def test_waiting_next_call_returns_as_soon_as_an_issue_is_ready(harness: AgentHarness, change: str) -> None:
     chore, token = parse_issue_name(CHORE), None
     if change == "unblocked":
         harness.says("anna", CHORE, "Depends on FLUENCE#20")
@@ -88,9 +83,7 @@ def test_waiting_next_call_returns_as_soon_as_an_issue_is_ready(
     assert call.result()["holder"] == "ada"
 
 
-def test_waiting_next_call_times_out_and_renews_the_agents_claims_meanwhile(
-    harness: AgentHarness,
-) -> None:
+def test_waiting_next_call_times_out_and_renews_the_agents_claims_meanwhile(harness: AgentHarness) -> None:
     harness.call("ada", Claim(CHORE, "2m"))
     start = harness.now
 
@@ -99,13 +92,9 @@ def test_waiting_next_call_times_out_and_renews_the_agents_claims_meanwhile(
     assert harness.status(CHORE) == "claimed ada"
 
 
-def test_new_issue_goes_to_the_longest_waiting_agent_with_a_single_claim_request(
-    harness: AgentHarness,
-) -> None:
+def test_new_issue_goes_to_the_longest_waiting_agent_with_a_single_claim_request(harness: AgentHarness) -> None:
     names = ("ada", "bob", "toms", "reno")
-    first, *rest = start_waiting_calls(
-        harness, *(f"{name}/{nth}" for nth in range(50) for name in names)
-    )
+    first, *rest = start_waiting_calls(harness, *(f"{name}/{nth}" for nth in range(50) for name in names))
     item = harness.open("anna", "WAZAA", "New")
     harness.wait(5_000)
 
@@ -154,9 +143,7 @@ def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_t
     item = harness.open("anna", "WAZAA", "New", "Depends on FLUENCE#20")
     harness.says("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == [
-        "FLUENCE#20"
-    ]
+    assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == ["FLUENCE#20"]
     assert list_ready_event_causes(harness, OPERATOR_GRANT, item) == []
 
     harness.does(acts.CloseIssue, "anna", "Vault#7")
@@ -164,19 +151,13 @@ def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_t
     harness.does(acts.CloseIssue, "anna", part)
     harness.call("bob", Release(item, harness.call("bob", Claim(item))["token"]))
 
-    assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == [
-        "FLUENCE#20",
-        part,
-        None,
-    ]
+    assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == ["FLUENCE#20", part, None]
     assert list_ready_event_causes(harness, OPERATOR_GRANT, item) == ["Vault#7", part, None]
     assert list_ready_event_causes(harness, OPERATOR_GRANT, part) == [None]
     assert list_ready_event_causes(harness, OPERATOR_GRANT, CHORE) == []
 
 
-def test_claim_holder_is_notified_of_edits_and_comments_but_not_of_labels(
-    harness: AgentHarness,
-) -> None:
+def test_claim_holder_is_notified_of_edits_and_comments_but_not_of_labels(harness: AgentHarness) -> None:
     harness.call("ada", Claim(CHORE))
     harness.does(acts.AddLabel, "anna", CHORE, "P0")
     harness.says("anna", CHORE, "Any news?")
@@ -189,9 +170,7 @@ def test_claim_holder_is_notified_of_edits_and_comments_but_not_of_labels(
     assert read_inbox_events(harness, "bob") == []
 
 
-def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(
-    harness: AgentHarness,
-) -> None:
+def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(harness: AgentHarness) -> None:
     blocker = harness.open("anna", "WAZAA", "First")
     harness.says("anna", CHORE, f"Depends on {blocker}")
     token = harness.call("bob", Claim(blocker))["token"]
@@ -209,9 +188,7 @@ def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(
     assert (note["by"], note["origin"], note["text"]) == ("bob", "agent", "The key is a UUID")
 
 
-def test_expired_claim_can_be_resumed_by_its_holder_with_the_old_token(
-    harness: AgentHarness,
-) -> None:
+def test_expired_claim_can_be_resumed_by_its_holder_with_the_old_token(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE, "10m"))["token"]
     harness.wait(11 * MINUTE)
     assert "takes it back" in harness.call("ada", Done(CHORE, token))["message"]
@@ -240,9 +217,7 @@ def test_expired_claim_cannot_be_resumed_after_another_claim_a_blocker_or_three_
     assert not harness.call("ada", Claim(CHORE, token=token))["ok"]
 
 
-def test_both_agents_are_told_of_overlapping_claimed_paths_using_their_own_paths(
-    harness: AgentHarness,
-) -> None:
+def test_both_agents_are_told_of_overlapping_claimed_paths_using_their_own_paths(harness: AgentHarness) -> None:
     other = harness.open("anna", "WAZAA", "Other")
     harness.settle()
     own = harness.call("ada", Claim(CHORE, paths=("src/cache/*.py", "README.md")))["token"]
@@ -265,8 +240,7 @@ def test_both_agents_are_told_of_overlapping_claimed_paths_using_their_own_paths
 
 
 @pytest.mark.parametrize(
-    "paths",
-    [("/etc",), ("C:\\a",), ("a/../b",), ("",), ("a\nb",), ("\ud83d",), (*map(str, range(101)),)],
+    "paths", [("/etc",), ("C:\\a",), ("a/../b",), ("",), ("a\nb",), ("\ud83d",), (*map(str, range(101)),)]
 )
 def test_claim_with_invalid_paths_is_refused(harness: AgentHarness, paths: tuple[str, ...]) -> None:
     with pytest.raises(UserMistake, match="nothing was done"):
@@ -282,10 +256,7 @@ def test_each_agent_instance_has_its_own_claims_and_inbox(harness: AgentHarness)
     assert [list_claimed_issues(harness, who) for who in ("ada/left", "ada")] == [[CHORE], []]
     for _ in range(2):
         harness.wait(40 * MINUTE)
-        assert (read_inbox_events(harness, "ada/right"), read_inbox_events(harness, "ada")) == (
-            [],
-            [],
-        )
+        assert (read_inbox_events(harness, "ada/right"), read_inbox_events(harness, "ada")) == ([], [])
 
     assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("free", "claimed ada")
     assert read_inbox_events(harness, "ada/left") == ["ending", "expired"]
@@ -300,9 +271,7 @@ def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness
     assert [list_claimed_issues(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
 
 
-def test_renewal_by_the_old_agent_instance_does_not_move_a_claim_back(
-    harness: AgentHarness,
-) -> None:
+def test_renewal_by_the_old_agent_instance_does_not_move_a_claim_back(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.wait(2 * MINUTE)
     harness.begin("ada/new", Note(CHORE, "In a worktree now", token))
@@ -311,15 +280,9 @@ def test_renewal_by_the_old_agent_instance_does_not_move_a_claim_back(
     assert [list_claimed_issues(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
 
 
-def test_offers_claim_limit_and_consent_are_shared_by_all_instances_of_an_agent(
-    harness: AgentHarness,
-) -> None:
+def test_offers_claim_limit_and_consent_are_shared_by_all_instances_of_an_agent(harness: AgentHarness) -> None:
     harness.staff(AssignTasks(apply=True))
-    assert (
-        read_inbox_events(harness, "ada/left")
-        == read_inbox_events(harness, "ada/right")
-        == ["offer.changed"]
-    )
+    assert read_inbox_events(harness, "ada/left") == read_inbox_events(harness, "ada/right") == ["offer.changed"]
     items = [harness.open("anna", "WAZAA", f"Step {nth}") for nth in range(MAX_CLAIMS_PER_AGENT)]
     harness.settle()
     assert all(harness.call(f"toms/{nth}", Claim(item))["ok"] for nth, item in enumerate(items))

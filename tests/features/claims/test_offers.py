@@ -10,13 +10,7 @@ from bot.cli.agents.crewai import _render_team
 from bot.config.policy import compute_policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.teams.fit import validate_and_sort_input
-from bot.features.claims.teams.model import (
-    AssignableTask,
-    AssignTasks,
-    FormTeam,
-    ProfileChange,
-    TeamCriteria,
-)
+from bot.features.claims.teams.model import AssignableTask, AssignTasks, FormTeam, ProfileChange, TeamCriteria
 from bot.features.claims.teams.offers import OFFER_ROUNDS, OFFERS
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
@@ -39,36 +33,25 @@ TEAM = build_test_policy(agents={"ada": ADA, "bob": BOB}, people={"Tom": {"skill
 def harness() -> AgentHarness:
     harness = AgentHarness(TEAM)
     for item, label in LABELS.items():
-        harness.act(
-            acts.AddLabel("anna", parse_issue_name(item).repo, parse_issue_name(item).number, label)
-        )
+        harness.act(acts.AddLabel("anna", parse_issue_name(item).repo, parse_issue_name(item).number, label))
     harness.says("anna", CHORE, "Part of #29")
     return harness
 
 
 def list_offers(harness: AgentHarness) -> dict[str, str]:
     harness.run(harness.staffing.update_offers())
-    return {
-        harness.format_issue_name(item): offer.worker
-        for item, offer in OFFERS.of(harness.state).items()
-    }
+    return {harness.format_issue_name(item): offer.worker for item, offer in OFFERS.of(harness.state).items()}
 
 
 def read_offer_events(harness: AgentHarness, agent: str) -> list[str]:
     return [event["offer"] for event in harness.call(agent, tools.Inbox())["events"]]
 
 
-def test_issues_are_assigned_only_to_workers_with_access_skills_and_capacity(
-    harness: AgentHarness,
-) -> None:
+def test_issues_are_assigned_only_to_workers_with_access_skills_and_capacity(harness: AgentHarness) -> None:
     found = harness.staff(AssignTasks())
     left = {row["item"]: (row["reason"], row["skills"]) for row in found["unassigned"]}
 
-    assert {row["worker"]: row["fit"] for row in found["assigned"]} == {
-        "@tom": 1,
-        "bob": 0.8,
-        "ada": 1,
-    }
+    assert {row["worker"]: row["fit"] for row in found["assigned"]} == {"@tom": 1, "bob": 0.8, "ada": 1}
     assert left[f"gerivdb/{CI}"] == ("no-skill", ["rust"])
     assert left[f"gerivdb/{ECO}"] == ("no-capacity", [])
     assert left["gerivdb/Inner#3"] == ("no-access", [])
@@ -86,9 +69,7 @@ def test_confirmed_links_lower_the_communication_cost_of_a_team(harness: AgentHa
     assert (apart["covered"], apart["missing"]) == (["docs", "net", "python"], ["rust"])
 
 
-def test_offered_issues_are_ranked_first_but_other_agents_can_still_claim_them(
-    harness: AgentHarness,
-) -> None:
+def test_offered_issues_are_ranked_first_but_other_agents_can_still_claim_them(harness: AgentHarness) -> None:
     harness.staff(APPLY)
     logged = harness.state.applied
     harness.staff(APPLY)
@@ -103,19 +84,12 @@ def test_offered_issues_are_ranked_first_but_other_agents_can_still_claim_them(
     taken = [harness.call("ada", tools.Next())["item"] for _ in range(4)]
 
     assert taken == [f"gerivdb/{issue}" for issue in (BOARD, CI, CHORE, NET)]
-    assert (
-        list_offers(harness),
-        read_offer_events(harness, "ada"),
-        read_offer_events(harness, "bob"),
-    ) == (
+    assert (list_offers(harness), read_offer_events(harness, "ada"), read_offer_events(harness, "bob")) == (
         {},
         [],
         ["made", "taken"],
     )
-    outcomes = {
-        decision.outcome
-        for decision in replay_decisions(harness.history.read(), harness.history.get_text)
-    }
+    outcomes = {decision.outcome for decision in replay_decisions(harness.history.read(), harness.history.get_text)}
     assert ReplayOutcome.DIFFERS not in outcomes
 
 
@@ -127,9 +101,7 @@ def test_offered_issues_are_ranked_first_but_other_agents_can_still_claim_them(
         ("blocked", (acts.Comment, "anna", NET, f"Depends on {CI}")),
     ],
 )
-def test_offer_ends_when_its_issue_is_taken_closed_or_blocked(
-    harness: AgentHarness, end: str, act: Any
-) -> None:
+def test_offer_ends_when_its_issue_is_taken_closed_or_blocked(harness: AgentHarness, end: str, act: Any) -> None:
     harness.staff(APPLY)
     harness.does(*act)
 
@@ -154,9 +126,7 @@ def test_profile_changes_recompute_offers_but_keep_claims(harness: AgentHarness)
     harness.staff(NameArguments("ada"))
     assert list_offers(harness) == {CHORE: "@tom", BOARD: "ada"}
 
-    harness.policy = build_test_policy(
-        agents={"bob": BOB | {"capacity": "2", "skills": ["python", "docs=1"]}}
-    )
+    harness.policy = build_test_policy(agents={"bob": BOB | {"capacity": "2", "skills": ["python", "docs=1"]}})
     harness.does(acts.CloseIssue, "anna", CHORE)
     harness.die()
     harness.settle()
@@ -164,9 +134,7 @@ def test_profile_changes_recompute_offers_but_keep_claims(harness: AgentHarness)
     assert (list_offers(harness), harness.status(NET)) == ({BOARD: "bob"}, "claimed bob")
 
 
-def test_earlier_offers_for_other_issues_are_kept_and_use_up_capacity(
-    harness: AgentHarness,
-) -> None:
+def test_earlier_offers_for_other_issues_are_kept_and_use_up_capacity(harness: AgentHarness) -> None:
     harness.staff(replace(APPLY, issue=ECO))
     harness.staff(replace(APPLY, issue="WAZAA#29"))
     assert list_offers(harness) == {ECO: "@tom"}
@@ -219,9 +187,7 @@ def test_profile_change_for_an_invalid_worker_name_is_refused(harness: AgentHarn
         ({"capacity": "-1"}, "from 0 to 20"),
     ],
 )
-def test_invalid_skills_or_capacity_in_the_policy_are_rejected(
-    row: dict[str, Any], words: str
-) -> None:
+def test_invalid_skills_or_capacity_in_the_policy_are_rejected(row: dict[str, Any], words: str) -> None:
     with pytest.raises(Misconfigured, match=f"people: tom: .*{words}"):
         build_test_policy(people={"tom": row})
 
@@ -258,9 +224,7 @@ def test_applying_the_same_assignment_again_extends_the_offers(harness: AgentHar
     harness.wait(HOUR)
     assert harness.staff(APPLY)["new_offers"] == 0
     ends = {offer.until for offer in OFFERS.of(harness.state).values()}
-    assert ends == {
-        assignment_round.until for assignment_round in OFFER_ROUNDS.of(harness.state).values()
-    }
+    assert ends == {assignment_round.until for assignment_round in OFFER_ROUNDS.of(harness.state).values()}
     assert min(ends) >= first + HOUR
     assert read_offer_events(harness, "bob") == ["made"]
 

@@ -61,9 +61,7 @@ def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     assert "> Decided: postcards." in render_prompt(AttemptSituation(CHORE), context)
 
 
-def test_context_is_truncated_even_if_the_plan_comments_were_fetched_only_in_part(
-    monkeypatch,
-):
+def test_context_is_truncated_even_if_the_plan_comments_were_fetched_only_in_part(monkeypatch):
     async def fetch_part(*arguments):
         return replace(await fetch_thread(*arguments), missing="all after the first 500")
 
@@ -102,14 +100,7 @@ def test_upgrade_imports_the_assignees_of_existing_issues(monkeypatch: pytest.Mo
 
 @pytest.mark.parametrize(
     ("labels", "priority"),
-    [
-        ("P0", 0),
-        ("🔥 Urgent", 0),
-        ("priority/1,low", 1),
-        ("high-priority", 1),
-        ("P-low", 3),
-        ("1,highlight,p", 2),
-    ],
+    [("P0", 0), ("🔥 Urgent", 0), ("priority/1,low", 1), ("high-priority", 1), ("P-low", 3), ("1,highlight,p", 2)],
 )
 def test_priority_is_parsed_from_common_label_names(labels: str, priority: int) -> None:
     assert read_priority_from_labels(labels.split(",")) == priority
@@ -120,9 +111,7 @@ def test_context_returns_outsider_text_only_on_request_and_in_a_separate_field()
     item = harness.open("stranger", "WAZAA", "EVIL title", "EVIL text")
     harness.says("stranger", item, "EVIL comment")
     harness.says("anna", item, "Part of #29. Use SQLite.")
-    plain, whole = (
-        harness.call("ada", Context(item, untrusted=untrusted)) for untrusted in (False, True)
-    )
+    plain, whole = (harness.call("ada", Context(item, untrusted=untrusted)) for untrusted in (False, True))
 
     assert json.dumps(whole.pop("untrusted")).count("EVIL") == 3
     assert "EVIL" not in json.dumps([plain, whole, harness.call("ada", Ready())])
@@ -138,9 +127,7 @@ def test_notes_are_limited_in_number_and_length_and_context_fits_the_requested_s
     harness.rewrite("anna", CHORE, '"é\n' * 5_000)
     token = harness.call("ada", Claim(CHORE))["token"]
     answers = [harness.call("ada", Note(CHORE, f"note {nth}")) for nth in range(1_000)]
-    assert [answer["ok"] for answer in answers] == [
-        nth < MAX_NOTES_PER_ISSUE for nth in range(1_000)
-    ]
+    assert [answer["ok"] for answer in answers] == [nth < MAX_NOTES_PER_ISSUE for nth in range(1_000)]
     assert "Nothing was done" in harness.call("ada", Release(CHORE, token, "more"))["message"]
     with pytest.raises(UserMistake, match="this one has 10,000,000"):
         harness.call("ada", Note(CHORE, "x" * 10_000_000))
@@ -161,9 +148,7 @@ def test_context_size_limit_counts_both_the_comments_and_the_decisions_field(siz
 
     assert len(json.dumps(told, ensure_ascii=False)) <= size
     assert told["comments"] == told["decisions"] != []
-    assert (
-        told["left_out"]["comments"] == told["left_out"]["decisions"] == 6 - len(told["comments"])
-    )
+    assert told["left_out"]["comments"] == told["left_out"]["decisions"] == 6 - len(told["comments"])
 
 
 def test_notes_are_erased_with_their_issue() -> None:
@@ -188,10 +173,7 @@ def test_discovered_issue_is_attributed_linked_ready_and_counted_against_the_bud
     assert harness.links() == {("WAZAA#32", "relates", CHORE)}
     assert "WAZAA#32" in harness.ready()
     assert harness.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
-    more = [
-        harness.call("ada", Discovered(f"Number {nth}"))["ok"]
-        for nth in range(MAX_FILED_ISSUES_PER_DAY)
-    ]
+    more = [harness.call("ada", Discovered(f"Number {nth}"))["ok"] for nth in range(MAX_FILED_ISSUES_PER_DAY)]
     assert more == [True] * (MAX_FILED_ISSUES_PER_DAY - 1) + [False]
 
 
@@ -230,9 +212,7 @@ def test_late_duplicate_decision_of_a_former_leader_does_not_change_the_claim_to
     assert harness.claims._calls.find_claim_token(decided.cause, harness.id(CHORE)) == token
 
 
-def test_tool_call_with_unknown_outcome_is_retried_and_applied_once(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_tool_call_with_unknown_outcome_is_retried_and_applied_once(monkeypatch: pytest.MonkeyPatch) -> None:
     async def unanswered(batch: Any) -> None:
         monkeypatch.undo()
         await log.append(batch)

@@ -67,11 +67,7 @@ def test_change_found_by_polling_wakes_a_waiting_next_call(polled: Polled, chang
     if change == "opened":
         item = polled.open("anna", "WAZAA", "New")
     elif change == "unblocked":
-        polled.act(
-            acts.CloseIssue(
-                "anna", parse_issue_name(BLOCKER).repo, parse_issue_name(BLOCKER).number
-            )
-        )
+        polled.act(acts.CloseIssue("anna", parse_issue_name(BLOCKER).repo, parse_issue_name(BLOCKER).number))
     else:
         polled.say("anna", CHORE, "The first")
     polled.catch_up()

@@ -36,9 +36,7 @@ def harness() -> ReplicaHarness:
     return harness
 
 
-def test_config_file_applies_from_its_push_until_its_removal(
-    harness: ReplicaHarness,
-) -> None:
+def test_config_file_applies_from_its_push_until_its_removal(harness: ReplicaHarness) -> None:
     write(harness, "WAZAA", "checks: gate\nmaster_issues: ['#31']\nlanguage: fr\n")
     harness.say("tom", "WAZAA#31", "Depends on #29")
     harness.run_until_idle()
@@ -51,9 +49,7 @@ def test_config_file_applies_from_its_push_until_its_removal(
     assert harness.list_roll_up_texts("WAZAA#31") == []
 
 
-def test_invalid_config_file_keeps_the_last_valid_version_in_effect(
-    harness: ReplicaHarness,
-) -> None:
+def test_invalid_config_file_keeps_the_last_valid_version_in_effect(harness: ReplicaHarness) -> None:
     write(harness, "WAZAA", "checks: gate")
     write(harness, "WAZAA", "language: fr\nchecks: maybe\n")
     place = ConfigFileLocation(harness.id("WAZAA#29").repo, FileKind.REPOSITORY)
@@ -62,9 +58,7 @@ def test_invalid_config_file_keeps_the_last_valid_version_in_effect(
     assert level(harness) is CheckLevel.GATE
 
 
-def test_config_file_with_a_lost_push_webhook_is_read_after_a_restart(
-    harness: ReplicaHarness,
-) -> None:
+def test_config_file_with_a_lost_push_webhook_is_read_after_a_restart(harness: ReplicaHarness) -> None:
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
     harness.world.due_webhooks(harness.now)
     harness.die()
@@ -87,9 +81,7 @@ def test_config_file_without_read_permission_is_requested_only_once_a_day() -> N
     held: Permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
     harness = ReplicaHarness(store=replace(store, app=replace(store.app, permissions=held)))
     harness.wait(23 * HOUR)
-    asked = Counter(
-        request.path for request in harness.world.journal if isinstance(request, Requested)
-    )
+    asked = Counter(request.path for request in harness.world.journal if isinstance(request, Requested))
 
     assert asked[f"/repos/gerivdb/Vault/contents/{OWN}"] == 1
     assert any("configuration files of gerivdb" in warning for warning in harness.warnings)
@@ -110,9 +102,7 @@ def configuration_checks(harness: ReplicaHarness) -> list[CheckRun]:
     return [run for run in runs if run.name == "ecos / configuration"]
 
 
-def test_pull_request_changing_the_config_file_gets_a_check_that_annotates_each_error(
-    harness: ReplicaHarness,
-) -> None:
+def test_pull_request_changing_the_config_file_gets_a_check_that_annotates_each_error(harness: ReplicaHarness) -> None:
     repo = RepoName("gerivdb", "WAZAA")
     wrong = "language: de\nrepositories: {DevTools: [flu]}\ntrust: []\n"
     opened = harness.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
@@ -121,10 +111,7 @@ def test_pull_request_changing_the_config_file_gets_a_check_that_annotates_each_
     (first,) = configuration_checks(harness)
 
     assert (first.conclusion, first.output.title) == ("failure", "2 mistakes")
-    assert [
-        (annotation.start_line, annotation.annotation_level)
-        for annotation in first.output.annotations
-    ] == [
+    assert [(annotation.start_line, annotation.annotation_level) for annotation in first.output.annotations] == [
         (1, "failure"),
         (3, "failure"),
         (2, "warning"),

@@ -15,9 +15,7 @@ REFUSED = "Nothing was approved: no comment shows draft"
 
 
 def find_proposal_comment(harness: ReplicaHarness) -> Comment:
-    (found,) = [
-        comment for comment in harness.own_comments(PLAN) if "👍 on this comment" in comment.body
-    ]
+    (found,) = [comment for comment in harness.own_comments(PLAN) if "👍 on this comment" in comment.body]
     return found
 
 
@@ -44,9 +42,7 @@ def approve_by_reaction(harness: ReplicaHarness, by: str = "anna") -> None:
 
 def list_approvals(harness: ReplicaHarness) -> list[DraftApproved]:
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    return [
-        fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)
-    ]
+    return [fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)]
 
 
 LOST = {"dropped": WebhookRates(dropped=1.0), "delayed": WebhookRates(delayed=1.0)}

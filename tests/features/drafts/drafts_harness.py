@@ -20,9 +20,7 @@ PROPOSAL = "<!-- ecos:section draft "
 POLICY = parsed()
 
 
-def start_with_plan(
-    course: SimulationSettings | None = None, policy: Policy = POLICY
-) -> ReplicaHarness:
+def start_with_plan(course: SimulationSettings | None = None, policy: Policy = POLICY) -> ReplicaHarness:
     """Return a harness in which WAZAA#29 holds ``PLAN`` and has two linked parts."""
     harness = ReplicaHarness(course, policy=policy)
     harness.rewrite("anna", "WAZAA#29", PLAN)
@@ -43,9 +41,7 @@ def read_theory_section(harness: ReplicaHarness) -> str | None:
     return found.content if found else None
 
 
-def start_with_proposal(
-    command: str = DOCS, course: SimulationSettings | None = None
-) -> ReplicaHarness:
+def start_with_proposal(command: str = DOCS, course: SimulationSettings | None = None) -> ReplicaHarness:
     """Return a harness in which ``command`` has produced exactly one proposal on the plan."""
     harness = start_with_plan(course)
     harness.say("anna", "WAZAA#29", command)
@@ -57,9 +53,4 @@ def start_with_proposal(
 def list_draft_endings(harness: ReplicaHarness) -> list[DraftEndReason]:
     """Return how each finished draft ended, in the order of the log."""
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    return [
-        fact.ending
-        for decision in decided
-        for fact in decision.facts
-        if isinstance(fact, DraftEnded)
-    ]
+    return [fact.ending for decision in decided for fact in decision.facts if isinstance(fact, DraftEnded)]

@@ -39,15 +39,11 @@ class SectionHarness(ReplicaHarness):
 
     def sweep(self) -> None:
         """Ask ecos to recheck everything that it maintains on the plan."""
-        self.propose(
-            Received(ItemRefreshSweepDue((self.id(PLAN),))), f"sweep {self.history.get_tip().index}"
-        )
+        self.propose(Received(ItemRefreshSweepDue((self.id(PLAN),))), f"sweep {self.history.get_tip().index}")
 
     def forget(self) -> None:
         """Drop the wanted section from the state, and trigger a sweep so that ecos removes it from the plan."""
-        LINK_THEORY_SECTIONS.drop(
-            self.state, self.id(PLAN), self.state.get_version(make_item_key(self.id(PLAN)))
-        )
+        LINK_THEORY_SECTIONS.drop(self.state, self.id(PLAN), self.state.get_version(make_item_key(self.id(PLAN))))
         self.sweep()
 
     @property

@@ -24,9 +24,7 @@ def render_finding_sentences(
 
     rendered: list[tuple[Found, str]] = []
     for finding in compute_findings(brief, pairs):
-        text = render_comparison_section(
-            replace(brief, omitted=0), (finding,), Finished((), engine), render_link
-        )
+        text = render_comparison_section(replace(brief, omitted=0), (finding,), Finished((), engine), render_link)
         (row,) = [line for line in text.splitlines() if line.startswith("- ")]
         rendered.append((finding, strip_markup(row.removeprefix("- "))))
     return rendered

@@ -26,12 +26,7 @@ from tests.features.drafts.approved_text_harness import (
     reword_proposal,
     set_webhook_fault,
 )
-from tests.features.drafts.drafts_harness import (
-    DOCS,
-    read_theory_section,
-    start_with_plan,
-    start_with_proposal,
-)
+from tests.features.drafts.drafts_harness import DOCS, read_theory_section, start_with_plan, start_with_proposal
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
@@ -110,9 +105,7 @@ def test_proposal_edited_by_a_bot_cannot_be_approved() -> None:
 
 @pytest.mark.parametrize("how", ["dropped", "delayed"])
 @pytest.mark.parametrize("judge", ["thumb", "command"])
-def test_edited_proposal_is_not_approved_until_the_edit_webhook_arrives(
-    how: str, judge: str
-) -> None:
+def test_edited_proposal_is_not_approved_until_the_edit_webhook_arrives(how: str, judge: str) -> None:
     harness = start_with_two_writers()
     set_webhook_fault(harness, how)
     reword_proposal(harness, "tom", "Shown")
@@ -172,9 +165,7 @@ def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing
     harness.wait(14_000)
     proposal = find_proposal_comment(harness).id
     receipts = [payload for payload in harness.payloads() if isinstance(payload, Done)]
-    assert proposal not in [receipt.comment for receipt in receipts], (
-        "the new leader has no receipt"
-    )
+    assert proposal not in [receipt.comment for receipt in receipts], "the new leader has no receipt"
     assert not any(event.parked is None for event in harness.state.waiting.values()), "nobody waits"
     harness.run_until_idle()
 
@@ -233,10 +224,7 @@ def test_strangers_copy_does_not_stand_in_for_a_proposal_without_receipt() -> No
 
 @pytest.mark.parametrize(
     "removal",
-    [
-        acts.DeleteIssue("anna", WAZAA, 29),
-        acts.TransferIssue("anna", WAZAA, 29, RepoName("gerivdb", "FLUENCE")),
-    ],
+    [acts.DeleteIssue("anna", WAZAA, 29), acts.TransferIssue("anna", WAZAA, 29, RepoName("gerivdb", "FLUENCE"))],
     ids=["deleted", "transferred"],
 )
 def test_approval_in_an_issue_that_is_gone_meanwhile_holds_up_nothing(removal: acts.Act) -> None:
@@ -371,8 +359,5 @@ def test_approval_of_an_edited_proposal_replays_identically_from_the_log() -> No
     harness.run_until_idle().wait(5_000)
     approve_by_command(harness)
 
-    outcomes = {
-        replayed.outcome
-        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
-    }
+    outcomes = {replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.history.get_text)}
     assert outcomes == {ReplayOutcome.SAME}

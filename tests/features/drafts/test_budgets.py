@@ -66,9 +66,7 @@ def test_budget_reservation_survives_a_crash_and_a_step_settles_only_its_own_res
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("dies", "named"), [(False, "the model `openai/new`"), (True, "a language model")]
-)
+@pytest.mark.parametrize(("dies", "named"), [(False, "the model `openai/new`"), (True, "a language model")])
 def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
     monkeypatch: pytest.MonkeyPatch, dies: bool, named: str
 ) -> None:

@@ -60,17 +60,13 @@ def rest(harness: ReplicaHarness) -> None:
 
 GONE: dict[str, Callable[[ReplicaHarness], object]] = {
     "deleted": lambda harness: harness.act(acts.DeleteRepository("anna", FLUENCE.repo)),
-    "hidden": lambda harness: harness.act(
-        acts.ChangeVisibility("anna", FLUENCE.repo, Visibility.PRIVATE)
-    ),
+    "hidden": lambda harness: harness.act(acts.ChangeVisibility("anna", FLUENCE.repo, Visibility.PRIVATE)),
 }
 
 
 @pytest.mark.parametrize("how", GONE)
 @pytest.mark.parametrize("dies", [False, True], ids=["the same leads", "another leads"])
-def test_running_draft_fails_when_a_cited_repository_is_deleted_or_made_private(
-    how: str, dies: bool
-) -> None:
+def test_running_draft_fails_when_a_cited_repository_is_deleted_or_made_private(how: str, dies: bool) -> None:
     harness = underway()
     GONE[how](harness)
     harness.wait(5_000)
@@ -138,10 +134,7 @@ def test_redraft_is_discarded_when_its_requester_loses_maintain_rights() -> None
     rest(harness)
 
     assert read_theory_section(harness) == before
-    assert (
-        "anna, who asked for it, no longer has maintain rights here"
-        in harness.list_reply_texts("WAZAA#29")[-1]
-    )
+    assert "anna, who asked for it, no longer has maintain rights here" in harness.list_reply_texts("WAZAA#29")[-1]
     assert not OPEN_DRAFTS.of(harness.state)
 
 

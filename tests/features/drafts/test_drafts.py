@@ -39,9 +39,7 @@ from tests.replica.virtual import SimulationSettings
 
 def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
     """Add a reaction to the plan's proposal, and wait until ecos has read it."""
-    (comment,) = [
-        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.act(acts.React(by, comment.id, content))
     harness.wait(2 * ReplicaLimits().thumbs)
     harness.run_until_idle()
@@ -92,9 +90,7 @@ def test_why_command_names_who_requested_and_approved_a_section() -> None:
     harness.run_until_idle()
     told = harness.list_reply_texts("WAZAA#29")[-1]
     assert "Why [WAZAA" in told, "and its links as ever"
-    words = (
-        "asked for by anna (admin), drafted by ecos by comparing words, approved by anna (admin)"
-    )
+    words = "asked for by anna (admin), drafted by ecos by comparing words, approved by anna (admin)"
     assert f"{words}, kept up to date for anna." in told
     assert "Draft `" not in told
 
@@ -125,10 +121,7 @@ def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
     harness.say("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
     harness.run_until_idle()
-    assert (
-        "needs triage rights in the repository of that issue"
-        in harness.list_reply_texts("FLUENCE#20")[-1]
-    )
+    assert "needs triage rights in the repository of that issue" in harness.list_reply_texts("FLUENCE#20")[-1]
     assert harness.jobs == []
 
     harness.say("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
@@ -143,22 +136,16 @@ def test_thumbs_up_approves_a_draft_only_from_a_user_with_write_permission() -> 
     assert read_theory_section(harness) is None, "tom may only triage"
     react_to_proposal(harness, "anna", "+1")
     assert read_theory_section(harness) is not None
-    (comment,) = [
-        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
     assert harness.reactions(comment.id) == ["rocket"]
 
 
 def test_approving_thumbs_up_is_found_among_hundreds_of_reactions() -> None:
     harness = start_with_proposal()
-    (comment,) = [
-        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
     store = harness.world.store
     for nth in range(250):
-        liked = Reaction(
-            10_000_000 + nth, comment.id, UserId(20_000_000 + nth), "heart", harness.now
-        )
+        liked = Reaction(10_000_000 + nth, comment.id, UserId(20_000_000 + nth), "heart", harness.now)
         user = User(liked.author, f"fan-{nth}")
         store = replace(store, users=store.users.set(user.id, user)).with_reaction(liked)
     harness.world.store = store
@@ -177,9 +164,7 @@ def test_thumbs_down_rejects_the_draft() -> None:
 
 def test_thumbs_up_before_the_last_proposal_edit_is_ignored() -> None:
     harness = start_with_proposal()
-    (comment,) = [
-        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(5_000)
     harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
@@ -238,10 +223,7 @@ def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None
     harness.run_until_idle()
 
     assert read_theory_section(harness) == before
-    assert (
-        "anna, who asked for it, no longer has maintain rights here"
-        in harness.list_reply_texts("WAZAA#29")[-1]
-    )
+    assert "anna, who asked for it, no longer has maintain rights here" in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(harness.jobs) == 1
 
 
@@ -265,9 +247,7 @@ def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> N
 
 def test_auto_update_keeps_a_section_whose_proposal_a_person_edited() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    (comment,) = [
-        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
     harness.wait(5_000)
     harness.say("anna", "WAZAA#29", "/ecos approve")
@@ -402,9 +382,7 @@ WHY = {
 
 def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
     why = "matching: InternalServerError: <b>Initech</b> says no, see /srv/ecos and @everyone"
-    return (), Finished(
-        match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, why, CrewFault.UNANSWERED
-    )
+    return (), Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, why, CrewFault.UNANSWERED)
 
 
 def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
@@ -413,30 +391,21 @@ def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
     assert "by comparing words, because the model gave no usable answer" in text
     assert "Initech" not in text
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    (made,) = [
-        fact
-        for decision in decided
-        for fact in decision.facts
-        if isinstance(fact, DraftTextRecorded)
-    ]
+    (made,) = [fact for decision in decided for fact in decision.facts if isinstance(fact, DraftTextRecorded)]
     assert "Initech" in str(made.trouble)
 
 
 @pytest.mark.parametrize("fault", mark_long_except(WHY, CrewFault.ABSENT))
 def test_proposal_explains_each_kind_of_crew_failure(fault: CrewFault) -> None:
     def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (), Finished(
-            match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, "why", fault
-        )
+        return (), Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, "why", fault)
 
     (text,) = list_plan_proposals(start_with_proposal(course=SimulationSettings(crew=kept)))
 
     assert f"by comparing words, because {WHY[fault]}." in text
 
 
-STEPS = tuple(
-    Step(name, f"what {name} says", ModelUsage(calls=1)) for name in ("matching", "review")
-)
+STEPS = tuple(Step(name, f"what {name} says", ModelUsage(calls=1)) for name in ("matching", "review"))
 
 
 def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
@@ -455,29 +424,19 @@ def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash:
     total = len(calm.effects) - before
 
     at = before + crash * total // 12
-    harness = start_with_plan(
-        SimulationSettings(seed=crash, crew=stepping, crashes=frozenset({at, at + 9}))
-    )
+    harness = start_with_plan(SimulationSettings(seed=crash, crew=stepping, crashes=frozenset({at, at + 9})))
     harness.say("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
 
     assert harness.crashes >= 1
     assert list_plan_proposals(harness) == list_plan_proposals(calm)
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    steps = [
-        fact.step
-        for decision in decided
-        for fact in decision.facts
-        if isinstance(fact, CrewAnswered)
-    ]
+    steps = [fact.step for decision in decided for fact in decision.facts if isinstance(fact, CrewAnswered)]
     assert sorted(steps) == ["brief", "matching", "review"]
     kept = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
     told = [inbound.step for inbound in kept if isinstance(inbound, CrewStepped)]
     assert sorted(told) == ["brief", "matching", "review"]
-    assert all(
-        job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage())
-        for job in harness.jobs
-    )
+    assert all(job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage()) for job in harness.jobs)
 
 
 def test_daily_budget_limits_the_model_calls_of_successive_drafts() -> None:
@@ -512,9 +471,7 @@ def test_reject_command_discards_the_draft() -> None:
     assert "was discarded" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
     harness.run_until_idle()
-    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, (
-        "one sentence for both"
-    )
+    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
 
 
 def test_unfinished_draft_cannot_be_approved_or_requested_again() -> None:
@@ -534,9 +491,7 @@ def test_drafts_command_lists_an_unfinished_draft_as_being_written() -> None:
     harness.say("anna", "WAZAA#29", "/ecos drafts")
     harness.run_until_idle()
 
-    (listed,) = [
-        reply for reply in harness.list_reply_texts("WAZAA#29") if reply.startswith("Drafts:")
-    ]
+    (listed,) = [reply for reply in harness.list_reply_texts("WAZAA#29") if reply.startswith("Drafts:")]
     assert "for [WAZAA" in listed
     assert ": being written, steps done: 0" in listed
 
@@ -552,9 +507,7 @@ def test_docs_command_for_an_unknown_issue_drafts_nothing() -> None:
 
 
 def test_draft_in_a_muted_thread_is_not_posted_and_expires() -> None:
-    harness = start_with_plan(
-        SimulationSettings(limits=ReplicaLimits(expiry=HOUR), drafting=60_000)
-    )
+    harness = start_with_plan(SimulationSettings(limits=ReplicaLimits(expiry=HOUR), drafting=60_000))
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(10_000)
     harness.say("anna", "WAZAA#29", "/ecos mute")
@@ -596,9 +549,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     assert len(harness.jobs) == 2, "the operator's word needs no right on GitHub"
-    assert "no longer kept" in operator(
-        "t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop"
-    )
+    assert "no longer kept" in operator("t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop")
 
 
 def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
@@ -622,9 +573,7 @@ def test_thumbs_up_during_a_github_outage_approves_the_draft_afterwards() -> Non
     harness = start_with_proposal()
     harness.world.faults = replace(harness.world.faults, rates=Rates(server_error=1.0))
     thumb_and_wait = 3 * ReplicaLimits().thumbs
-    (comment,) = [
-        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(thumb_and_wait)
     assert read_theory_section(harness) is None

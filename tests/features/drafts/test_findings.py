@@ -154,11 +154,7 @@ def test_session_notes_are_reread_after_an_outage_and_after_an_erasure() -> None
     assert "hunter2\n\nNotes may be missing: 1" in list_plan_proposals(harness)[0]
     (name,) = SESSIONS.of(harness.state)
     call = SessionCalled(
-        harness.id(HERE),
-        SessionVerb.ERASE,
-        name,
-        TERMINAL_HOLDER,
-        erasures=(YjsRangeErasure(7, 0, 1),),
+        harness.id(HERE), SessionVerb.ERASE, name, TERMINAL_HOLDER, erasures=(YjsRangeErasure(7, 0, 1),)
     )
     harness.propose(Received(call), "erase")
     harness.run_until_idle()
@@ -182,9 +178,7 @@ def test_findings_wait_while_the_thread_is_muted_and_expire_once() -> None:
 def test_an_open_proposal_of_findings_does_not_hold_up_updates() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
     say(harness, APPROVE)
-    closed(harness, "cold cache").rewrite(
-        "anna", HERE, harness.text(HERE).replace("everything", "much", 1)
-    )
+    closed(harness, "cold cache").rewrite("anna", HERE, harness.text(HERE).replace("everything", "much", 1))
     harness.wait(2 * ReplicaLimits().redraft).run_until_idle()
     assert "A theory of much" in (read_theory_section(harness) or "")
 
@@ -214,31 +208,14 @@ def test_findings_are_proposed_exactly_once_despite_a_leader_crash(kept: int) ->
     first = len(calm.effects)
     say(calm, CLOSE, APPROVE)
     for moment in range(first, len(calm.effects)):
-        harness = closed(
-            ReplicaHarness(SimulationSettings(crashes=frozenset({moment}), kept=kept)), "cold cache"
-        )
+        harness = closed(ReplicaHarness(SimulationSettings(crashes=frozenset({moment}), kept=kept)), "cold cache")
         say(harness, APPROVE)
-        assert len(list_plan_proposals(harness)) == findings(harness).count("cold cache") == 1, (
-            moment
-        )
+        assert len(list_plan_proposals(harness)) == findings(harness).count("cold cache") == 1, moment
 
 
 @pytest.mark.parametrize("language", Language)
-def test_session_notes_are_escaped_and_notes_over_the_size_limit_are_counted(
-    language: Language,
-) -> None:
-    active = (
-        "@tom",
-        "#31",
-        "GH-31",
-        "https://x.test",
-        "[a](b)",
-        "<!-- ecos:end",
-        "\n# a",
-        "```",
-        "\u202e",
-        " abc1234",
-    )
+def test_session_notes_are_escaped_and_notes_over_the_size_limit_are_counted(language: Language) -> None:
+    active = ("@tom", "#31", "GH-31", "https://x.test", "[a](b)", "<!-- ecos:end", "\n# a", "```", "\u202e", " abc1234")
     notes = (note(" fixes ".join(active)), *(note(f"{n} " + "word " * 100) for n in range(50)))
     contents = SessionContents((*notes, note("the last", NoteKind.DECISION)), unheard=1)
     text, shown = update_session_part("", SESSION, contents, TEXTS[language])

@@ -55,9 +55,7 @@ def test_text_with_invisible_content_cannot_be_a_draft(words: str) -> None:
 
 @pytest.mark.parametrize(
     "words",
-    mark_long_except(
-        HIDING.values(), HIDING["bidi"], HIDING["comment"], HIDING["a roll-up's mark"]
-    ),
+    mark_long_except(HIDING.values(), HIDING["bidi"], HIDING["comment"], HIDING["a roll-up's mark"]),
     ids=HIDING,
 )
 def test_proposal_edited_to_contain_invisible_content_cannot_be_approved(words: str) -> None:
@@ -81,16 +79,7 @@ def test_proposal_edited_to_contain_invisible_content_cannot_be_approved(words: 
 @pytest.mark.parametrize(
     "words",
     mark_long_except(
-        [
-            "✔️ done",
-            "👩‍💻 at work",
-            "👁️‍🗨️",
-            "é, ü, 漢",
-            "\\<?php ?>",
-            "a < b!",
-            "- [ ] a: b",
-            "[a](https://x.example) b",
-        ],
+        ["✔️ done", "👩‍💻 at work", "👁️‍🗨️", "é, ü, 漢", "\\<?php ?>", "a < b!", "- [ ] a: b", "[a](https://x.example) b"],
         "✔️ done",
         "a < b!",
     ),
@@ -129,9 +118,7 @@ def in_code(body: str) -> str:
 
 
 @pytest.mark.parametrize("spoil", [nested, ended_early, behind, behind_a_false_mark, in_code])
-def test_proposal_with_forged_section_markers_cannot_be_approved(
-    spoil: Callable[[str], str],
-) -> None:
+def test_proposal_with_forged_section_markers_cannot_be_approved(spoil: Callable[[str], str]) -> None:
     harness = start_with_proposal()
     comment = find_proposal_comment(harness)
     harness.edit("anna", comment.id, spoil(comment.body))

@@ -24,11 +24,7 @@ PARTS = 8
 
 def shown(harness: ReplicaHarness) -> str:
     """The draft as it is proposed."""
-    (comment,) = [
-        comment
-        for comment in harness.own_comments("WAZAA#29")
-        if "👍 on this comment" in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if "👍 on this comment" in comment.body]
     found = find_section(comment.body, "draft")
     assert found is not None
     assert found.intact
@@ -40,12 +36,8 @@ def acts_of(text: str) -> list[str]:
     words = build_grammar_settings(aliases=("FLUENCE", "WAZAA", "DevTools"))
     document = parse_markdown(text)
     acts = [placed.key for placed in parse_commands(document, words)]
-    acts += [
-        str(claim.mention) for claim in find_links(document, words) if claim.mention.owner is None
-    ]
-    bare = text.replace("\\@", "").replace(
-        "<!-- -->", ""
-    )  # that one keeps a number from being linked
+    acts += [str(claim.mention) for claim in find_links(document, words) if claim.mention.owner is None]
+    bare = text.replace("\\@", "").replace("<!-- -->", "")  # that one keeps a number from being linked
     acts += [sign for sign in ("<!--", "![", "@", "://evil", "www.") if sign in bare]
     return acts
 
@@ -86,6 +78,4 @@ def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: in
 
 def approved(harness: ReplicaHarness) -> list[DraftApproved]:
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    return [
-        fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)
-    ]
+    return [fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)]

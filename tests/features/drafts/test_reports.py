@@ -23,11 +23,7 @@ ENTRY = "Load testing of agents across regions under heavy traffic"
 
 
 def drop(harness: ReplicaHarness, where: str) -> ReplicaHarness:
-    harness.act(
-        acts.CloseIssue(
-            "anna", parse_issue_name(where).repo, parse_issue_name(where).number, completed=False
-        )
-    )
+    harness.act(acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number, completed=False))
     return harness
 
 
@@ -44,10 +40,7 @@ def test_import_reads_the_not_planned_close_reason_and_reopening_clears_the_reas
 
 @pytest.mark.parametrize(
     ("language", "order"),
-    [
-        ("en", "as of(.*closed as not planned){2}"),
-        ("fr", "état au(.*fermée comme non planifiée){2}"),
-    ],
+    [("en", "as of(.*closed as not planned){2}"), ("fr", "état au(.*fermée comme non planifiée){2}")],
 )
 def test_update_section_reports_issues_closed_as_not_planned_and_omits_unchanged_issues(
     language: str, order: str
@@ -67,9 +60,7 @@ def test_update_section_reports_issues_closed_as_not_planned_and_omits_unchanged
     ],
 )
 def test_summary_lists_not_planned_work_and_changelog_omits_it(language: str, order: str) -> None:
-    harness = start_with_linked_plans(
-        f"- [ ] {ENTRY}\n- [ ] Tell the press", language=language, propose_updates=False
-    )
+    harness = start_with_linked_plans(f"- [ ] {ENTRY}\n- [ ] Tell the press", language=language, propose_updates=False)
     for nth in "12":
         close(harness, open_part_issue(harness, f"{ENTRY} {nth}", HERE))
     drop(harness, open_part_issue(harness, "A logo", HERE))

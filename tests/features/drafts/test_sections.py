@@ -39,9 +39,7 @@ def ends(made: SectionHarness) -> list[SectionEnd]:
 
 def patches(made: SectionHarness) -> int:
     found = (entry for entry in made.world.journal if isinstance(entry, Requested))
-    return sum(
-        request.method == "PATCH" and request.path.endswith("/issues/29") for request in found
-    )
+    return sum(request.method == "PATCH" and request.path.endswith("/issues/29") for request in found)
 
 
 def test_section_is_appended_to_the_issue_body_and_written_only_once() -> None:
@@ -86,9 +84,7 @@ def test_refresh_replaces_the_section_and_keeps_peoples_text() -> None:
 
 def test_section_quoted_in_a_code_block_is_not_modified() -> None:
     made = approved("one")
-    quotation = (
-        f"As ecos said there:\n\n```\n{set_section(None, LINK_THEORY_ASPECT, 'of another')}\n```"
-    )
+    quotation = f"As ecos said there:\n\n```\n{set_section(None, LINK_THEORY_ASPECT, 'of another')}\n```"
     made.add(quotation)
     made.approve("two", by_hand=False)
     made.run_until_idle()
@@ -174,9 +170,7 @@ GONE: dict[str, acts.Act] = {
 
 @pytest.mark.parametrize("how", GONE)
 @pytest.mark.parametrize("told", [True, False], ids=["told before", "not told yet"])
-def test_section_write_is_abandoned_when_the_issue_is_archived_deleted_or_transferred(
-    how: str, told: bool
-) -> None:
+def test_section_write_is_abandoned_when_the_issue_is_archived_deleted_or_transferred(how: str, told: bool) -> None:
     made = approved()
     moved = made.id(PLAN)
     made.approve("two", by_hand=False)
@@ -191,9 +185,7 @@ def test_section_write_is_abandoned_when_the_issue_is_archived_deleted_or_transf
     assert left is None or "two" not in (left.body or "")
 
 
-@pytest.mark.parametrize(
-    "fault", [TimeoutAfter(), LateWrite(Duration(15_000))], ids=["lost answer", "late write"]
-)
+@pytest.mark.parametrize("fault", [TimeoutAfter(), LateWrite(Duration(15_000))], ids=["lost answer", "late write"])
 def test_newest_section_text_wins_over_a_delayed_earlier_write(fault: object) -> None:
     made = sectioned(FaultPlan(rules=(Rule(fault, "PATCH", "/issues/29"),)))  # type: ignore[arg-type]
     made.approve("one")
@@ -209,7 +201,5 @@ def test_webhook_for_ecos_own_section_write_is_recorded_and_triggers_no_action()
     made = approved()
     last = [payload for payload in made.payloads() if isinstance(payload, Decided)][-1]
 
-    assert [type(fact) for fact in last.facts] == [ItemBodyTextSeen, ItemBodyTextSeen], (
-        "before and after our write"
-    )
+    assert [type(fact) for fact in last.facts] == [ItemBodyTextSeen, ItemBodyTextSeen], "before and after our write"
     assert last.actions == ()

@@ -54,12 +54,8 @@ def test_an_expired_proposal_does_not_ask_for_approval() -> None:
     assert "was closed without approval" in team.list_reply_texts(PLAN)[0]
 
 
-@pytest.mark.parametrize(
-    ("first", "second"), [("link-theory", "summary"), ("summary", "link-theory")]
-)
-def test_drafts_of_different_kinds_coexist_and_approve_without_a_name_picks_the_newest(
-    first: str, second: str
-) -> None:
+@pytest.mark.parametrize(("first", "second"), [("link-theory", "summary"), ("summary", "link-theory")])
+def test_drafts_of_different_kinds_coexist_and_approve_without_a_name_picks_the_newest(first: str, second: str) -> None:
     team = planned()
     for purpose in (first, second):
         team.ask(f"docs --{purpose}", PLAN)

@@ -20,12 +20,7 @@ from tests.features.drafts.approved_text_harness import (
     reword_proposal,
     set_webhook_fault,
 )
-from tests.features.drafts.drafts_harness import (
-    DOCS,
-    read_theory_section,
-    start_with_plan,
-    start_with_proposal,
-)
+from tests.features.drafts.drafts_harness import DOCS, read_theory_section, start_with_plan, start_with_proposal
 from tests.features.drafts.drafts_harness import PLAN as WORDS
 from tests.replica.harness import ReplicaHarness
 
@@ -46,10 +41,7 @@ def complaints(harness: ReplicaHarness, words: str = UNWRITTEN) -> int:
 
 
 def sweep(harness: ReplicaHarness) -> None:
-    harness.propose(
-        Received(ItemRefreshSweepDue((harness.id(PLAN),))),
-        f"sweep {harness.history.get_tip().index}",
-    )
+    harness.propose(Received(ItemRefreshSweepDue((harness.id(PLAN),))), f"sweep {harness.history.get_tip().index}")
     harness.run_until_idle()
 
 
@@ -77,9 +69,7 @@ def test_approval_is_refused_when_the_section_does_not_fit_into_the_issue(
 
 
 @pytest.mark.parametrize("words", ["X\n\n```\nopen", "X\n\n<!-- open", "X\n\n~~~~\nopen"])
-def test_proposal_with_an_unclosed_code_block_or_html_comment_cannot_be_approved(
-    words: str,
-) -> None:
+def test_proposal_with_an_unclosed_code_block_or_html_comment_cannot_be_approved(words: str) -> None:
     harness = start_with_proposal()
     reword_proposal(harness, "anna", words)
     harness.run_until_idle().wait(5_000)
@@ -155,6 +145,4 @@ def test_failed_section_insert_is_reported_once_despite_crashes(crash: int) -> N
     harness.course = replace(harness.course, seed=crash, crashes=frozenset({at, at + 7}))
     approve_by_reaction(harness)
     assert harness.crashes >= 1
-    assert complaints(harness) == len(list_approvals(harness)), (
-        "by now it may be known that it does not fit"
-    )
+    assert complaints(harness) == len(list_approvals(harness)), "by now it may be known that it does not fit"

@@ -40,33 +40,19 @@ def brief(
         TheoryFact(FactId(f"T{nth}"), PlanLineKind.TASK, words, ticked, named if nth == 1 else ())
         for nth, words in enumerate(words, 1)
     )
-    return Brief(
-        DraftPurpose.LINK_THEORY,
-        TARGET,
-        "WAZAA#29",
-        "",
-        Visibility.PUBLIC,
-        language,
-        items,
-        works,
-        omitted,
-    )
+    return Brief(DraftPurpose.LINK_THEORY, TARGET, "WAZAA#29", "", Visibility.PUBLIC, language, items, works, omitted)
 
 
 def shown(made: Brief, *pairs: PlanWorkPair, engine: DraftAuthorKind = DraftAuthorKind.CREW) -> str:
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
     found = compute_findings(made, pairs, guessed=engine is DraftAuthorKind.TEMPLATE)
-    return render_comparison_section(
-        made, found, finished, lambda item: f"[{refs[item]}](https://x/1)"
-    )
+    return render_comparison_section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)")
 
 
 def rows(text: str) -> list[str]:
     """What a reader sees of the sentences."""
-    return [
-        strip_markup(line.removeprefix("- ")) for line in text.splitlines() if line.startswith("- ")
-    ]
+    return [strip_markup(line.removeprefix("- ")) for line in text.splitlines() if line.startswith("- ")]
 
 
 def test_plan_comparison_is_rendered_in_english() -> None:
@@ -115,9 +101,7 @@ B = make_work_fact(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
         ("Ledger of SECRET#1, SECRET #2 (#1)", "“Ledger of SECRET#1, SECRET …”: "),
     ],
 )
-def test_quoted_plan_line_omits_issue_references_that_the_sentence_already_names(
-    words: str, told: str
-) -> None:
+def test_quoted_plan_line_omits_issue_references_that_the_sentence_already_names(words: str, told: str) -> None:
     works = (A, B)
 
     (row,) = rows(shown(brief(words, works=works, ticked=None)))
@@ -141,18 +125,13 @@ def test_plan_line_with_only_an_issue_reference_is_shown_with_the_issue_title(
 
 
 def test_long_list_of_linked_issues_is_truncated_with_a_count() -> None:
-    works = [
-        make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.OPEN)
-        for nth in range(1, MAX_NAMES_PER_STATE + 4)
-    ]
+    works = [make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.OPEN) for nth in range(1, MAX_NAMES_PER_STATE + 4)]
 
     (row,) = rows(shown(brief("Ledger", works=works)))
     (all_named,) = rows(shown(brief("Ledger", works=works[:-2])))
 
     assert row.endswith(f"a/b#{MAX_NAMES_PER_STATE} and 3 more are still open.")
-    assert all_named.endswith(
-        f"a/b#{MAX_NAMES_PER_STATE} and a/b#{MAX_NAMES_PER_STATE + 1} are still open."
-    )
+    assert all_named.endswith(f"a/b#{MAX_NAMES_PER_STATE} and a/b#{MAX_NAMES_PER_STATE + 1} are still open.")
 
 
 def test_same_issue_number_from_another_repository_stays_in_the_quoted_plan_line() -> None:
@@ -177,13 +156,9 @@ def test_comparison_section_is_truncated_at_its_size_limit() -> None:
 
 def test_comparison_section_names_its_matching_method_and_counts_omitted_items() -> None:
     assert "by the model `ollama/qwen`" in shown(brief("x"))
-    assert "by comparing words, without a model" in shown(
-        brief("x"), engine=DraftAuthorKind.TEMPLATE
-    )
+    assert "by comparing words, without a model" in shown(brief("x"), engine=DraftAuthorKind.TEMPLATE)
     assert "not compared: 12." in shown(brief("x", omitted=12))
-    assert "sans modèle" in shown(
-        brief("x", language=Language.FRENCH), engine=DraftAuthorKind.TEMPLATE
-    )
+    assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=DraftAuthorKind.TEMPLATE)
 
 
 def test_findings_that_need_attention_are_listed_first() -> None:

@@ -31,9 +31,7 @@ def test_update_proposal_is_replaced_only_when_a_quoted_statement_is_edited() ->
 
 
 @pytest.mark.parametrize(("language", "words"), [("en", "one follows"), ("fr", "autre suivra")])
-def test_approving_an_outdated_update_fails_and_leaves_one_proposal(
-    language: str, words: str
-) -> None:
+def test_approving_an_outdated_update_fails_and_leaves_one_proposal(language: str, words: str) -> None:
     harness = close(start_with_linked_plans(language=language))
     wait_for_updates(harness)
     harness.rewrite("anna", HERE, PLAN.replace("ask @anna", "for routing"))

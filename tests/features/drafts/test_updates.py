@@ -25,9 +25,7 @@ from tests.replica.virtual import SimulationSettings
 
 
 def reopen(harness: ReplicaHarness, where: str = THERE) -> ReplicaHarness:
-    harness.act(
-        acts.ReopenIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
-    )
+    harness.act(acts.ReopenIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number))
     return harness
 
 
@@ -53,9 +51,7 @@ def test_no_update_is_proposed_for_private_unrelated_or_reverted_changes() -> No
     open_part_issue(harness, "Still to do")
     say(harness, f"Needed-By: {THERE}", "Vault#7")
     wait_for_updates(close(harness, "Vault#7"))
-    wait_for_updates(
-        close(harness, open_part_issue(harness, "Load testing of agents", repo="Vault"))
-    )
+    wait_for_updates(close(harness, open_part_issue(harness, "Load testing of agents", repo="Vault")))
     wait_for_updates(close(harness, open_part_issue(harness, "A new logo")))
     close(harness).wait(55_000)
     reopen(harness).wait(HOUR)
@@ -67,27 +63,18 @@ def test_update_reports_closing_and_reopening_of_an_issue_that_matches_a_plan_li
     harness = start_with_linked_plans()
     open_part_issue(harness, "Still to do")
     close(harness, load := open_part_issue(harness, "Load testing of agents"))
-    assert "Not ticked here: “Load testing of agents”. [FLUENCE#22]" in approve_and_read_section(
-        harness
-    )
+    assert "Not ticked here: “Load testing of agents”. [FLUENCE#22]" in approve_and_read_section(harness)
     assert "is **open again**" in approve_and_read_section(reopen(harness, load))
 
 
 def test_automatic_update_omits_unchanged_items_but_a_requested_update_lists_all() -> None:
     harness = start_with_linked_plans(f"{PLAN}- [ ] Retries of lost packets\n")
     open_part_issue(harness, "Still to do")
-    load, retries = (
-        open_part_issue(harness, title)
-        for title in ("Load testing of agents", "Retries of lost packets")
-    )
+    load, retries = (open_part_issue(harness, title) for title in ("Load testing of agents", "Retries of lost packets"))
     assert "Load testing" in approve_and_read_section(close(harness, load))
 
     section = approve_and_read_section(close(harness, retries))
-    assert [phrase in section for phrase in ("Retries", "Load testing", "DevTools")] == [
-        True,
-        False,
-        False,
-    ]
+    assert [phrase in section for phrase in ("Retries", "Load testing", "DevTools")] == [True, False, False]
 
     say(harness, "/ecos docs --updates")
     section = approve_and_read_section(harness)
@@ -125,9 +112,7 @@ def test_automatic_update_coexists_with_a_summary_and_is_replaced_by_a_requested
 
 
 @pytest.mark.parametrize("settings", [{"propose_updates": False}, {"adopted": []}])
-def test_no_update_is_proposed_when_disabled_or_the_owner_has_not_adopted_ecos(
-    settings: dict[str, Any],
-) -> None:
+def test_no_update_is_proposed_when_disabled_or_the_owner_has_not_adopted_ecos(settings: dict[str, Any]) -> None:
     harness = close(start_with_linked_plans(**settings))
     assert not wait_for_proposals(harness)
     say(harness, "/ecos adopt")
@@ -137,11 +122,7 @@ def test_no_update_is_proposed_when_disabled_or_the_owner_has_not_adopted_ecos(
 @pytest.mark.long
 def test_repository_config_can_disable_update_proposals() -> None:
     harness = start_with_linked_plans()
-    harness.act(
-        acts.WriteFile(
-            "anna", parse_issue_name(HERE).repo, ".github/ecos.yml", "propose_updates: false"
-        )
-    )
+    harness.act(acts.WriteFile("anna", parse_issue_name(HERE).repo, ".github/ecos.yml", "propose_updates: false"))
     harness.wait(HOUR)
     assert not wait_for_proposals(close(harness))
 
@@ -181,9 +162,7 @@ def test_update_is_proposed_exactly_once_despite_a_crash_at_any_point() -> None:
     first = len(calm.effects)
     wait_for_updates(close(calm))
     for crash in range(first, len(calm.effects)):
-        harness = close(
-            start_with_linked_plans(course=SimulationSettings(crashes=frozenset({crash})))
-        )
+        harness = close(start_with_linked_plans(course=SimulationSettings(crashes=frozenset({crash}))))
         harness.wait(HOUR // 4)
         assert len(wait_for_proposals(harness)) == 1, crash
 

@@ -9,10 +9,7 @@ from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue
 from tests.replica.virtual import SimulationSettings
 
 HERE, THERE = "WAZAA#29", "FLUENCE#20"
-MASTERS = [
-    f"gerivdb/{issue}"
-    for issue in (HERE, THERE, "DevTools#162", "Extension#1", "ECOYSTEM#236", "Vault#7")
-]
+MASTERS = [f"gerivdb/{issue}" for issue in (HERE, THERE, "DevTools#162", "Extension#1", "ECOYSTEM#236", "Vault#7")]
 PLAN = """Uses: FLUENCE#20 (ask @anna)
 
 Depends on DevTools#162
@@ -38,9 +35,7 @@ def start_with_linked_plans(
 
 
 def close(harness: ReplicaHarness, where: str = THERE) -> ReplicaHarness:
-    harness.act(
-        acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
-    )
+    harness.act(acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number))
     return harness
 
 
@@ -49,9 +44,7 @@ def say(harness: ReplicaHarness, text: str, where: str = HERE) -> None:
     wait_for_updates(harness)
 
 
-def open_part_issue(
-    harness: ReplicaHarness, title: str, of: str = THERE, repo: str = "FLUENCE"
-) -> str:
+def open_part_issue(harness: ReplicaHarness, title: str, of: str = THERE, repo: str = "FLUENCE") -> str:
     """Open an issue that is part of the plan ``of``, and return its reference."""
     opened = harness.open("anna", repo, title, f"Part of {of}")
     wait_for_updates(harness)
@@ -61,11 +54,7 @@ def open_part_issue(
 def wait_for_proposals(harness: ReplicaHarness, where: str = HERE) -> list[str]:
     """Wait for pending updates, and return the proposals on ``where`` without Markdown escapes."""
     wait_for_updates(harness)
-    return [
-        reply.replace("\\", "")
-        for reply in harness.list_reply_texts(where)
-        if "ecos:section draft" in reply
-    ]
+    return [reply.replace("\\", "") for reply in harness.list_reply_texts(where) if "ecos:section draft" in reply]
 
 
 def approve_and_read_section(harness: ReplicaHarness, purpose: str = "updates") -> str:

@@ -37,9 +37,7 @@ def folded(harness: ReplicaHarness) -> list[bool]:
 
 
 def kinds(harness: ReplicaHarness) -> list[str]:
-    return [
-        effect.kind for effect in harness.iter_app_writes() if effect.kind.startswith("comment")
-    ]
+    return [effect.kind for effect in harness.iter_app_writes() if effect.kind.startswith("comment")]
 
 
 @pytest.mark.parametrize(
@@ -78,11 +76,7 @@ def test_burst_of_identical_commands_minimizes_all_but_the_last_reply() -> None:
 def test_old_reply_is_minimized_once_after_the_new_reply_despite_a_crash() -> None:
     first, last = (len(asked(*["status"] * count).effects) for count in (1, 2))
     for crash in range(first, last, 1 if LONG else 3):
-        harness = asked(
-            "status",
-            "status",
-            harness=ReplicaHarness(SimulationSettings(crashes=frozenset({crash}))),
-        )
+        harness = asked("status", "status", harness=ReplicaHarness(SimulationSettings(crashes=frozenset({crash}))))
         assert kinds(harness) == ["comment-created"] * 2 + ["comment-minimized"], crash
         assert folded(harness) == [True, False], crash
 
@@ -112,9 +106,7 @@ def test_minimized_reply_is_deleted_when_a_repository_it_names_becomes_private()
     harness = asked("status FLUENCE#20", "status FLUENCE#20")
     assert folded(harness) == [True, False]
 
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     assert folded(asked(harness=harness)) == []
 
 
@@ -122,14 +114,8 @@ def test_minimized_reply_is_deleted_when_a_repository_it_names_becomes_private()
 def test_replaying_a_log_from_an_older_version_marks_no_reply_as_outdated(older: bool) -> None:
     state, marked = State(), False
     for committed in asked("status", "status").history.read():
-        payload = (
-            committed.entry.payload.replace(b',"folds":true', b"")
-            if older
-            else committed.entry.payload
-        )
-        state = fold_entry(
-            state, replace(committed, entry=replace(committed.entry, payload=payload))
-        )
+        payload = committed.entry.payload.replace(b',"folds":true', b"") if older else committed.entry.payload
+        state = fold_entry(state, replace(committed, entry=replace(committed.entry, payload=payload)))
         marked |= bool(OUTDATED_REPLIES.of(state))
 
     assert marked is not older
@@ -145,13 +131,9 @@ def test_deleting_an_issue_removes_its_tracked_replies_from_the_state() -> None:
 
 def test_comment_by_a_person_is_never_minimized() -> None:
     stage = ActionHarness()
-    theirs = CommentId(
-        stage.world.act(acts.Comment("anna", REPOSITORY_NAME, 29, "Mine"), stage.now).id
-    )
+    theirs = CommentId(stage.world.act(acts.Comment("anna", REPOSITORY_NAME, 29, "Mine"), stage.now).id)
 
-    assert stage.do(stage.task(MinimizeComment(stage.item, theirs))).result == WritePerformed(
-        200, already=True
-    )
+    assert stage.do(stage.task(MinimizeComment(stage.item, theirs))).result == WritePerformed(200, already=True)
     assert not stage.world.store.comments[theirs].minimized
 
 
@@ -163,7 +145,5 @@ def test_graphql_error_while_minimizing_a_reply_is_reported_as_failure() -> None
 
     ended = stage.do(stage.task(MinimizeComment(stage.item, reply.id))).result
     assert ended == GivenUp(
-        "GraphQL refused it: FORBIDDEN Resource not accessible by integration",
-        uncertain=False,
-        status=403,
+        "GraphQL refused it: FORBIDDEN Resource not accessible by integration", uncertain=False, status=403
     )

@@ -31,9 +31,7 @@ def blocked(item: str) -> ReplicaHarness:
 
 def unblock(harness: ReplicaHarness) -> None:
     settle_and_pause(harness)
-    harness.act(
-        acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, parse_issue_name(FLUENCE).number)
-    )
+    harness.act(acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, parse_issue_name(FLUENCE).number))
     settle_and_pause(harness)
 
 
@@ -57,9 +55,7 @@ def test_blocked_label_is_still_removed_after_a_person_adds_a_different_label() 
     assert harness.labels(CHORE) == ["area/blocked"]
 
 
-def test_blocked_label_is_still_removed_after_a_late_webhook_about_earlier_manual_labelling() -> (
-    None
-):
+def test_blocked_label_is_still_removed_after_a_late_webhook_about_earlier_manual_labelling() -> None:
     harness = start_idle_harness()
     label(harness, CHORE)
     (late,) = harness.world.due_webhooks(harness.now)
@@ -74,9 +70,7 @@ def test_blocked_label_is_still_removed_after_a_late_webhook_about_earlier_manua
 
 
 @pytest.mark.parametrize("pause", [0, 5_000])
-def test_label_counts_as_removed_when_its_add_and_remove_webhooks_arrive_reversed(
-    pause: int,
-) -> None:
+def test_label_counts_as_removed_when_its_add_and_remove_webhooks_arrive_reversed(pause: int) -> None:
     harness = start_idle_harness()
     label(harness, CHORE, "on hold")
     (late,) = harness.world.due_webhooks(harness.now)

@@ -16,10 +16,7 @@ def state_parts(replica: ReplicaHarness) -> None:
 def test_neither_text_nor_command_can_make_a_pull_request_the_parent_of_an_issue() -> None:
     replica = ReplicaHarness()
     state_parts(replica)
-    assert replica.links() == {
-        ("WAZAA#30", "relates", "WAZAA#31"),
-        ("FLUENCE#20", "relates", "WAZAA#30"),
-    }
+    assert replica.links() == {("WAZAA#30", "relates", "WAZAA#31"), ("FLUENCE#20", "relates", "WAZAA#30")}
     assert "cannot be the parent" in replica.list_reply_texts("DevTools#162")[0]
 
 

@@ -23,12 +23,9 @@ def harness() -> AgentHarness:
 
 
 @pytest.mark.parametrize(
-    ("agent", "login"),
-    [("ada", "agent ada"), ("toms", "agent toms for tom"), ("reno", "agent reno for renobot")],
+    ("agent", "login"), [("ada", "agent ada"), ("toms", "agent toms for tom"), ("reno", "agent reno for renobot")]
 )
-def test_link_created_by_an_agent_is_attributed_to_the_agent(
-    harness: AgentHarness, agent: str, login: str
-) -> None:
+def test_link_created_by_an_agent_is_attributed_to_the_agent(harness: AgentHarness, agent: str, login: str) -> None:
     linked = harness.call(agent, Link(CHORE, Relation.DEPENDS_ON, OTHER))
 
     assert linked["message"] == f"Linked: gerivdb/{CHORE} depends-on gerivdb/{OTHER}."
@@ -50,9 +47,7 @@ def test_a_repeated_link_adds_nothing_to_the_log(harness: AgentHarness) -> None:
     assert len(harness.payloads()) == entries
 
 
-def test_link_tool_does_not_retry_a_link_that_could_not_be_mirrored_to_github(
-    harness: AgentHarness,
-) -> None:
+def test_link_tool_does_not_retry_a_link_that_could_not_be_mirrored_to_github(harness: AgentHarness) -> None:
     harness.says("anna", PLAN, "/ecos adopt")
     for source, target in ((CHORE, OTHER), (OTHER, CHORE)):
         harness.call("ada", Link(source, Relation.PART_OF, target))
@@ -72,9 +67,7 @@ def test_agent_cannot_restore_a_link_that_a_person_removed(harness: AgentHarness
         harness.call("ada", Link(CHORE, Relation.DEPENDS_ON, OTHER))
 
 
-def test_each_agent_has_its_own_daily_link_limit(
-    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_each_agent_has_its_own_daily_link_limit(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(link_limits, "MAX_AGENT_LINKS_PER_DAY", 1)
     harness.call("ada", Link(CHORE, Relation.USES, OTHER))
 
@@ -97,9 +90,7 @@ def test_link_tool_warns_of_a_cycle_only_if_the_agent_can_see_it(
     assert ("This closes a cycle: gerivdb/WAZAA#31 → " in linked["message"]) is warned
 
 
-def test_closes_link_from_an_agent_does_not_make_ecos_close_the_issue(
-    harness: AgentHarness,
-) -> None:
+def test_closes_link_from_an_agent_does_not_make_ecos_close_the_issue(harness: AgentHarness) -> None:
     harness.call("ada", Link(PULL, Relation.CLOSES, CHORE))
 
     link = record.Link(harness.id(PULL), Relation.CLOSES, harness.id(CHORE))
@@ -125,9 +116,7 @@ def test_link_tool_refuses_self_links_invisible_targets_and_missing_permission(
     assert len(harness.state.links) == links
 
 
-def test_status_tool_returns_only_progress_and_links_visible_to_the_caller(
-    harness: AgentHarness,
-) -> None:
+def test_status_tool_returns_only_progress_and_links_visible_to_the_caller(harness: AgentHarness) -> None:
     harness.says("anna", OTHER, f"/ecos part of {CHORE}")
     harness.says("anna", "Vault#7", f"/ecos part of {CHORE}")
 

@@ -15,27 +15,18 @@ from tests.replica.harness import ReplicaHarness, parse_issue_name
     ("author", "comment", "parts"),
     [("tom", "Thanks", 1), ("stranger", "/ecos confirm #31", 1), ("stranger", "Thanks", 0)],
 )
-def test_transferred_plan_keeps_exactly_its_confirmed_entries(
-    way: str, author: str, comment: str, parts: int
-) -> None:
+def test_transferred_plan_keeps_exactly_its_confirmed_entries(way: str, author: str, comment: str, parts: int) -> None:
     replica = PollingHarness() if way == "polling" else ReplicaHarness()
     plan = replica.open(author, "WAZAA", "Release", "## Sub-issues\n- [ ] #31")
     settle(replica)
     replica.say("anna", plan, comment)
     settle(replica)
 
-    replica.act(
-        acts.TransferIssue(
-            "anna", MAIN_REPO, parse_issue_name(plan).number, RepoName("gerivdb", "FLUENCE")
-        )
-    )
+    replica.act(acts.TransferIssue("anna", MAIN_REPO, parse_issue_name(plan).number, RepoName("gerivdb", "FLUENCE")))
     if way == "reversed webhooks":
         for webhook in reversed(replica.world.due_webhooks(replica.now)):
             replica.receive(webhook)
             replica.run_until_idle()
     settle(replica)
 
-    assert (
-        len(build_work_for_readers(replica.state, None).find_parts(replica.id("FLUENCE#21")))
-        == parts
-    )
+    assert len(build_work_for_readers(replica.state, None).find_parts(replica.id("FLUENCE#21"))) == parts

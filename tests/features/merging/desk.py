@@ -47,15 +47,7 @@ class MergeHarness(AgentHarness):
     """
 
     def __init__(
-        self,
-        *,
-        polls=False,
-        token="ghp_anna",
-        draft=False,
-        policy=MERGE_ENABLED_POLICY,
-        store=None,
-        seed=0,
-        **more,
+        self, *, polls=False, token="ghp_anna", draft=False, policy=MERGE_ENABLED_POLICY, store=None, seed=0, **more
     ):
         self.polls = polls
         course = SimulationSettings(seed=seed)

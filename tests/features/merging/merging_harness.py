@@ -31,9 +31,7 @@ def push_to_main(desk, pull, path="other.py"):
 
 def wait_for_merge_call(desk):
     for _ in range(120):
-        if any(
-            isinstance(entry, Requested) and entry.method == "PUT" for entry in desk.world.journal
-        ):
+        if any(isinstance(entry, Requested) and entry.method == "PUT" for entry in desk.world.journal):
             return
         desk.wait(1_000)
     raise AssertionError("ecos sent no merge")

@@ -108,10 +108,7 @@ def test_update_that_fails_once_is_made_exactly_once(fault):
     assert (desk.list_merged(), get_head(desk).parent) == ([PULL], head)
 
 
-@pytest.mark.parametrize(
-    ("code", "times", "stage"),
-    [(403, 1, "forbidden"), (422, 100, "refused")],
-)
+@pytest.mark.parametrize(("code", "times", "stage"), [(403, 1, "forbidden"), (422, 100, "refused")])
 def test_refused_update_stops_the_merge_with_githubs_words(code, times, stage):
     desk = open_pull_behind_base()
     disturb_update(desk, Status(code, message="The branch is locked"), times)
@@ -134,9 +131,7 @@ def test_merge_of_the_base_that_was_not_announced_ends_the_request():
     desk.merge(PULL)
     pull = desk.world.store.issues[desk.id(PULL)]
 
-    desk.world.store = merge_base_into_branch(
-        desk.world.store, By(pull.author), pull, desk.now
-    ).store
+    desk.world.store = merge_base_into_branch(desk.world.store, By(pull.author), pull, desk.now).store
     desk.settle()
 
     assert desk.list_stages(PULL) == ["new-commit"]
@@ -154,10 +149,7 @@ FORGERIES = {
     "line in a shared file": {"merged": MERGED | {"both": b"one\nsteal()\nthree\n"}},
     "removed shared file": {"merged": MERGED | {"both": None}},
     "mode of a shared file": {"merged": MERGED | {"both": Entry(MERGED["both"], Mode.EXECUTABLE)}},
-    "resolved conflict": {
-        "theirs": {"both": b"un\n2\n3\n"},
-        "merged": {"both": b"one\nun\n2\n3\n"},
-    },
+    "resolved conflict": {"theirs": {"both": b"un\n2\n3\n"}, "merged": {"both": b"one\nun\n2\n3\n"}},
     "commit that the base lacks": {"is_on_base": False},
     "commit in between": {"is_on_head": False},
 }
@@ -170,9 +162,7 @@ async def is_accepted(theirs=THEIRS, merged=MERGED, *, is_on_base=True, is_on_he
     def add_commit(parent, files, merges=None):
         draft = Draft(repo.id, parent, "work", str(len(world.store.commits)), files, "Change")
         store, made = commit(world.store, Stamp(repo.owner, START), draft)
-        world.store = replace(
-            store, commits=store.commits.set(made.sha, replace(made, merges=merges))
-        )
+        world.store = replace(store, commits=store.commits.set(made.sha, replace(made, merges=merges)))
         return made.sha
 
     async def send(call):

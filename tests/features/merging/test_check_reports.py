@@ -46,11 +46,7 @@ def make_remote(body):
         pytest.param([RUN], [RED_JOB | {"id": 9}], [], "failed", id="links to another job"),
         pytest.param([RUN], [RED_JOB | {"app": {"slug": "ci"}}], [], "failed", id="of another App"),
         pytest.param(
-            [RUN | {"conclusion": "failure", "event": "schedule"}],
-            [RED_JOB],
-            [],
-            "passed",
-            id="of a scheduled run",
+            [RUN | {"conclusion": "failure", "event": "schedule"}], [RED_JOB], [], "passed", id="of a scheduled run"
         ),
         pytest.param(
             [],
@@ -61,12 +57,8 @@ def make_remote(body):
         ),
     ],
 )
-def test_red_check_run_fails_a_commit_unless_its_workflow_run_excuses_it(
-    runs, checks, jobs, outcome
-):
-    remote = make_remote(
-        {"workflow_runs": runs, "check_runs": checks, "jobs": jobs, "statuses": []}
-    )
+def test_red_check_run_fails_a_commit_unless_its_workflow_run_excuses_it(runs, checks, jobs, outcome):
+    remote = make_remote({"workflow_runs": runs, "check_runs": checks, "jobs": jobs, "statuses": []})
     assert asyncio.run(fetch_branch_commit_report("a", remote)).outcome == outcome
 
 

@@ -15,14 +15,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.repairs import list_repairable_failures
 from bot.vocabulary import HOUR, Language
 from tests.dashboard.visitor import Visitor
-from tests.features.merging.desk import (
-    FIRST,
-    MERGE_ENABLED_POLICY,
-    PULLS,
-    SECOND,
-    THIRD,
-    MergeHarness,
-)
+from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, THIRD, MergeHarness
 from tests.replica.harness import parse_issue_name
 
 REPO = parse_issue_name(FIRST).repo
@@ -71,30 +64,16 @@ class Story:
 
 STORIES = {
     "red check of a step": Story(
-        [LINT, publish_report("failure")],
-        "checks-failed",
-        {"failed": "Report"},
-        needs_repair=True,
-        is_quick=True,
+        [LINT, publish_report("failure")], "checks-failed", {"failed": "Report"}, needs_repair=True, is_quick=True
     ),
-    "check of a step turns neutral": Story(
-        [LINT, publish_report("failure"), publish_report("neutral")]
-    ),
+    "check of a step turns neutral": Story([LINT, publish_report("failure"), publish_report("neutral")]),
     "continue-on-error": Story([end_run("tests", "continued_on_error")], is_quick=True),
     "run without jobs": Story(
-        [LINT, end_run("nightly", "invalid_file")],
-        "workflow-invalid",
-        {"failed": INVALID_FILE},
-        needs_repair=True,
+        [LINT, end_run("nightly", "invalid_file")], "workflow-invalid", {"failed": INVALID_FILE}, needs_repair=True
     ),
-    "workflow file was mended": Story(
-        [OPEN_EARLIER, end_run("nightly", "invalid_file", EARLIER), LINT]
-    ),
+    "workflow file was mended": Story([OPEN_EARLIER, end_run("nightly", "invalid_file", EARLIER), LINT]),
     "skipped on the draft": Story(
-        [*USUAL_TESTS, end_run("tests", "skipped")],
-        "checks-skipped",
-        {"skipped": "tests"},
-        is_draft=True,
+        [*USUAL_TESTS, end_run("tests", "skipped")], "checks-skipped", {"skipped": "tests"}, is_draft=True
     ),
     "job skipped on the draft": Story(
         [
@@ -111,29 +90,18 @@ STORIES = {
         [*USUAL_TESTS, end_run("tests", "skipped")], "checks-skipped", {"skipped": "tests"}
     ),
     "always skipped": Story(
-        [OPEN_EARLIER, end_run("deploy", "skipped", EARLIER), LINT, end_run("deploy", "skipped")],
-        is_draft=True,
+        [OPEN_EARLIER, end_run("deploy", "skipped", EARLIER), LINT, end_run("deploy", "skipped")], is_draft=True
     ),
     "usual check is missing": Story(USUAL_TESTS, "checks-missing", {"missing": "tests"}),
     "only one of two had it": Story(
         [replace(OPEN_EARLIER, number=905, head="older"), end_run("lint", number=905), *USUAL_TESTS]
     ),
     "runs only after closing": Story(
-        [
-            OPEN_EARLIER,
-            acts.CloseIssue("anna", REPO, EARLIER),
-            end_run("cleanup", number=EARLIER),
-            LINT,
-        ]
+        [OPEN_EARLIER, acts.CloseIssue("anna", REPO, EARLIER), end_run("cleanup", number=EARLIER), LINT]
     ),
-    "required check is missing": Story(
-        [REQUIRE_TESTS, LINT], "required-checks-open", {"missing": "tests"}
-    ),
+    "required check is missing": Story([REQUIRE_TESTS, LINT], "required-checks-open", {"missing": "tests"}),
     "required check fails": Story(
-        [REQUIRE_TESTS, end_run("tests", "failure")],
-        "required-checks-failed",
-        {"failed": "tests"},
-        needs_repair=True,
+        [REQUIRE_TESTS, end_run("tests", "failure")], "required-checks-failed", {"failed": "tests"}, needs_repair=True
     ),
     "required check skipped on the draft": Story(
         [REQUIRE_TESTS, LINT, end_run("tests", "skipped")],
@@ -154,21 +122,13 @@ STORIES = {
         is_quick=True,
     ),
     "matrix": Story(
-        [
-            end_run(
-                "CI",
-                "failure",
-                job="test (1)",
-                other_jobs={"test (2)": "cancelled", "test (3)": "success"},
-            )
-        ],
+        [end_run("CI", "failure", job="test (1)", other_jobs={"test (2)": "cancelled", "test (3)": "success"})],
         "checks-failed",
         {"failed": "CI"},
         needs_repair=True,
     ),
     "unreadable required check passes": Story(
-        [REQUIRE_TESTS, LINT, acts.EndCheck("anna", REPO, "tests", number=NUMBER)],
-        hides_check_runs=True,
+        [REQUIRE_TESTS, LINT, acts.EndCheck("anna", REPO, "tests", number=NUMBER)], hides_check_runs=True
     ),
     "unreadable check fails": Story(
         [end_run("tests", "continued_on_error"), publish_report("failure")],
@@ -182,11 +142,7 @@ STORIES = {
 @pytest.mark.parametrize(
     ("name", "polls"),
     [
-        pytest.param(
-            name,
-            polls,
-            marks=() if story.is_quick and polls == story.hides_check_runs else pytest.mark.long,
-        )
+        pytest.param(name, polls, marks=() if story.is_quick and polls == story.hides_check_runs else pytest.mark.long)
         for name, story in STORIES.items()
         for polls in (False, True)
         if polls or not story.hides_check_runs
@@ -196,9 +152,7 @@ def test_merge_repairs_and_reviews_agree_on_the_checks_of_a_commit(name, polls, 
     story = STORIES[name]
     desk = MergeHarness(polls=polls, draft=story.is_draft)
     if story.hides_check_runs:
-        desk.world.faults = FaultPlan(
-            rules=(Rule(Status(404), "GET", "/check-runs$", times=10_000),)
-        )
+        desk.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", "/check-runs$", times=10_000),))
     for act in story.acts:
         desk.act(act)
         desk.wait(2_000)
@@ -315,9 +269,7 @@ def test_hour_of_waiting_for_a_missing_check_takes_a_bounded_number_of_requests(
     began = desk.now
     desk.wait(HOUR)
 
-    requests = [
-        entry for entry in desk.world.journal if isinstance(entry, Requested) and entry.at > began
-    ]
+    requests = [entry for entry in desk.world.journal if isinstance(entry, Requested) and entry.at > began]
     assert desk.list_stages(FIRST) == ["waiting"]
     assert len(requests) < 700
 

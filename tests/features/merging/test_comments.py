@@ -56,9 +56,7 @@ def ask_with_one_right(desk):
         lambda desk: desk.say("anna", desk.plan, "/ecos merge tomorrow"),
         lambda desk: desk.say("renobot", "WAZAA#30", "/ecos merge"),
         lambda desk: desk.say("stranger", desk.plan, "/ecos merge"),
-        lambda desk: desk.act(
-            acts.OpenPull("anna", parse_issue_name(FIRST).repo, "New", "/ecos merge")
-        ),
+        lambda desk: desk.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "New", "/ecos merge")),
     ],
     ids=["edit", "one right", "for an agent", "more words", "bot", "outsider", "description"],
 )
@@ -69,9 +67,7 @@ def test_edited_malformed_or_unauthorized_merge_command_requests_no_merge(write)
     assert not MERGE_REQUESTS.of(desk.state)
 
 
-@pytest.mark.parametrize(
-    "change", [lambda desk: desk.do(acts.Push, SECOND), lambda desk: retarget(desk, SECOND)]
-)
+@pytest.mark.parametrize("change", [lambda desk: desk.do(acts.Push, SECOND), lambda desk: retarget(desk, SECOND)])
 @pytest.mark.parametrize("after", [0, pytest.param(HOUR, marks=pytest.mark.long)])
 def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, after):
     desk = MergeHarness(polls=True)
@@ -91,9 +87,7 @@ def test_pull_request_added_to_the_plan_after_the_merge_comment_is_not_merged():
     desk.say("anna", desk.plan, "/ecos merge")
     desk.now += HOUR
     desk.do(acts.EditIssue, "WAZAA#31", body=f"Part of {desk.plan}")
-    desk.act(
-        acts.OpenPull("anna", parse_issue_name(THIRD).repo, "Late", "Closes #31", 950, {"b": "1"})
-    )
+    desk.act(acts.OpenPull("anna", parse_issue_name(THIRD).repo, "Late", "Closes #31", 950, {"b": "1"}))
     desk.settle()
     desk.settle()
     assert desk.list_merged() == list(PULLS)
@@ -112,10 +106,7 @@ def test_merge_cancellation_written_while_ecos_slept_is_honoured():
 
 
 def test_restoring_a_backup_does_not_repeat_a_merge_request():
-    harness, repo = (
-        PollingHarness("anna", policy=MERGE_ENABLED_POLICY),
-        parse_issue_name(FIRST).repo,
-    )
+    harness, repo = (PollingHarness("anna", policy=MERGE_ENABLED_POLICY), parse_issue_name(FIRST).repo)
     harness.act(acts.OpenPull("anna", repo, "Work", "", 900, {"a.py": "1"}))
     harness.act(acts.SetStatus("anna", repo, "ci", "pending", 900))
     harness.catch_up()

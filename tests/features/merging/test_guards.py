@@ -17,12 +17,7 @@ from bot.state.check_judge import CheckOutcome, classify_conclusion
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import Instant
 from tests.features.merging.desk import FIRST, THIRD, MergeHarness
-from tests.features.merging.merging_harness import (
-    push_to_main,
-    retarget,
-    start_waiting,
-    wait_for_merge_call,
-)
+from tests.features.merging.merging_harness import push_to_main, retarget, start_waiting, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
 
 REPO, NUMBER = parse_issue_name(FIRST).repo, parse_issue_name(FIRST).number
@@ -72,8 +67,7 @@ def test_only_successful_and_neutral_results_have_passed():
 
 
 @pytest.mark.parametrize(
-    ("report", "end"),
-    [(acts.EndWorkflow, "cancelled"), (acts.EndCheck, "timed_out"), (acts.SetStatus, "error")],
+    ("report", "end"), [(acts.EndWorkflow, "cancelled"), (acts.EndCheck, "timed_out"), (acts.SetStatus, "error")]
 )
 def test_one_check_that_did_not_pass_stops_a_merge_although_another_passed(report, end):
     desk = MergeHarness()
@@ -196,18 +190,10 @@ def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
 def test_base_that_moves_during_the_write_is_judged_again(monkeypatch):
     desk = MergeHarness()
     pushed = []
-    change_during_write(
-        desk, lambda _: pushed.append(push_to_main(desk, FIRST)), "/check-runs", monkeypatch
-    )
+    change_during_write(desk, lambda _: pushed.append(push_to_main(desk, FIRST)), "/check-runs", monkeypatch)
     desk.merge(FIRST)
-    assert [
-        pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls
-    ] == pushed
-    calls = [
-        entry
-        for entry in desk.world.journal
-        if isinstance(entry, Requested) and entry.method == "PUT"
-    ]
+    assert [pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls] == pushed
+    calls = [entry for entry in desk.world.journal if isinstance(entry, Requested) and entry.method == "PUT"]
     assert len(calls) == 1
 
 
@@ -244,11 +230,7 @@ def test_many_drafts_without_their_tests_do_not_vouch_for_each_other(is_skipped)
     plan = desk.open("anna", REPO.name, "The next plan")
     for number in range(950, 956):
         files = {f"{number}.py": "1"}
-        desk.act(
-            acts.OpenPull(
-                "anna", REPO, "Work", f"Part of gerivdb/{plan}", number, files, draft=True
-            )
-        )
+        desk.act(acts.OpenPull("anna", REPO, "Work", f"Part of gerivdb/{plan}", number, files, draft=True))
         if is_skipped:
             desk.end_checks(f"{REPO.name}#{number}", conclusion="skipped")
     desk.settle()

@@ -19,9 +19,7 @@ from tests.lab.sandbox.client import START, app_jwt, world_from
 
 @pytest.mark.anyio
 @pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
-async def test_merge_of_two_commits_lands_on_the_last_push_whether_or_not_ecos_saw_it(
-    method, tmp_path, observer
-):
+async def test_merge_of_two_commits_lands_on_the_last_push_whether_or_not_ecos_saw_it(method, tmp_path, observer):
     world = world_from(replace(shop("api"), starts=START), observer)
     serve_git(SimpleNamespace(world=world), tmp_path)
     repo = replace(world.store.repository_named(API), merge_methods=(method,))

@@ -16,15 +16,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.payload import PolicyAdopted
 from bot.vocabulary import DAY, Permission
 from tests.dashboard.visitor import Visitor
-from tests.features.merging.desk import (
-    FIRST,
-    MERGE_ENABLED_POLICY,
-    PULLS,
-    SECOND,
-    THIRD,
-    MergeHarness,
-    build_store,
-)
+from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, THIRD, MergeHarness, build_store
 from tests.features.merging.merging_harness import retarget, start_waiting
 from tests.replica.harness import parse_issue_name
 
@@ -60,9 +52,7 @@ CHANGES = {
     "retargeted": lambda desk: retarget(desk, SECOND),
     "closed": lambda desk: desk.do(acts.CloseIssue, SECOND),
     "checks-failed": lambda desk: desk.end_checks(SECOND, conclusion="failure"),
-    "conflict": lambda desk: desk.act(
-        acts.WriteFile("anna", parse_issue_name(SECOND).repo, "a.py", "2")
-    ),
+    "conflict": lambda desk: desk.act(acts.WriteFile("anna", parse_issue_name(SECOND).repo, "a.py", "2")),
 }
 
 
@@ -101,21 +91,15 @@ def test_merging_with_failed_checks_requires_an_explicit_override():
     assert desk.list_merged() == ALL
 
 
-@pytest.mark.parametrize(
-    ("name", "stage"), [("configuration", "checks-failed"), ("dependencies", "merged")]
-)
-def test_failed_ecos_configuration_check_blocks_a_merge_but_a_stale_dependency_check_does_not(
-    name, stage
-):
+@pytest.mark.parametrize(("name", "stage"), [("configuration", "checks-failed"), ("dependencies", "merged")])
+def test_failed_ecos_configuration_check_blocks_a_merge_but_a_stale_dependency_check_does_not(name, stage):
     desk, ref = MergeHarness(), parse_issue_name(FIRST)
     desk.act(acts.SetStatus("anna", ref.repo, f"ecos / {name}", "failure", ref.number))
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == [stage]
 
 
-@pytest.mark.parametrize(
-    ("job", "stage"), [("ecos / dependencies", "merged"), ("tests", "checks-failed")]
-)
+@pytest.mark.parametrize(("job", "stage"), [("ecos / dependencies", "merged"), ("tests", "checks-failed")])
 def test_failed_workflow_of_another_name_stops_a_merge_unless_its_job_is_the_action(job, stage):
     desk, ref = MergeHarness(), parse_issue_name(FIRST)
     desk.act(acts.EndWorkflow("anna", ref.repo, "gate", "failure", ref.number, job=job))
@@ -156,11 +140,7 @@ def test_merging_as_an_app_requires_contents_write_permission(draft):
 
 @pytest.mark.parametrize(
     "settings",
-    [
-        {"merge_methods": ("squash", "rebase")},
-        {"needs_linear_history": True},
-        {"rule_merge_methods": ("squash",)},
-    ],
+    [{"merge_methods": ("squash", "rebase")}, {"needs_linear_history": True}, {"rule_merge_methods": ("squash",)}],
 )
 def test_merge_squashes_with_title_and_body_when_merge_commits_are_not_allowed(settings):
     desk = MergeHarness(store=build_store(**settings))
@@ -232,11 +212,7 @@ def test_outsiders_pull_request_is_skipped_in_a_plan_merge_but_can_be_merged_ind
     desk = MergeHarness()
     issue = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
     closes = f"Closes #{parse_issue_name(issue).number}"
-    desk.act(
-        acts.OpenPull(
-            "tom", parse_issue_name(issue).repo, "Mine", closes, 950, {"b": "1"}, fork=True
-        )
-    )
+    desk.act(acts.OpenPull("tom", parse_issue_name(issue).repo, "Mine", closes, 950, {"b": "1"}, fork=True))
     desk.settle()
     assert [row.item for row in desk.ask(ListMerge(desk.plan)).left_out] == ["gerivdb/WAZAA#950"]
     desk.merge()
@@ -279,8 +255,7 @@ def test_merge_page_merges_only_the_commits_it_displayed():
 
 
 @pytest.mark.parametrize(
-    ("tests_end", "run_end"),
-    [("success", "success"), ("failure", "failure"), ("skipped", "failure")],
+    ("tests_end", "run_end"), [("success", "success"), ("failure", "failure"), ("skipped", "failure")]
 )
 def test_workflow_whose_action_failed_passes_only_if_its_other_job_passed(tests_end, run_end):
     jobs = [

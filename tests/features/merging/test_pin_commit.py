@@ -34,10 +34,7 @@ def write_manifest(version: str, **fields: object) -> bytes:
 def write_lock(version: str, padding: int = 0) -> bytes:
     packages = {
         "": {"name": "app", "dependencies": {"lib": f"^{version}"}},
-        "node_modules/lib": {
-            "version": version,
-            "resolved": f"https://registry.example/lib/-/lib-{version}.tgz",
-        },
+        "node_modules/lib": {"version": version, "resolved": f"https://registry.example/lib/-/lib-{version}.tgz"},
     }
     lock = {"name": "app", "lockfileVersion": 3, "packages": packages}
     return json.dumps(lock).encode() + b"\n" * padding
@@ -57,10 +54,7 @@ PROJECT: Files = {
     "vendor/other": pin_submodule("1"),
     "src/app.js": b"start()\n",
 }
-PACKAGE_MOVE: Files = {
-    "package.json": write_manifest("1.1.0"),
-    "package-lock.json": write_lock("1.1.0"),
-}
+PACKAGE_MOVE: Files = {"package.json": write_manifest("1.1.0"), "package-lock.json": write_lock("1.1.0")}
 SUBMODULE_MOVE: Files = {"vendor/lib": pin_submodule("2")}
 PACKAGES = {"npm": ["lib"], "submodules": ["vendor/lib"]}
 
@@ -88,10 +82,7 @@ class Hub:
         return RemoteRepository(self.send, installation, API)
 
     async def is_accepted(
-        self,
-        change: Files,
-        project: Files = PROJECT,
-        packages: Mapping[str, Collection[str]] = PACKAGES,
+        self, change: Files, project: Files = PROJECT, packages: Mapping[str, Collection[str]] = PACKAGES
     ) -> bool:
         parent = self.commit(None, project)
         return await moves_only_pins(self.remote, parent, self.commit(parent, change), packages)
@@ -107,9 +98,7 @@ def hub(tmp_path: Path, observer: GitHubObserver | None) -> Hub:
 
 
 @pytest.mark.parametrize(
-    "change",
-    [PACKAGE_MOVE, SUBMODULE_MOVE, PACKAGE_MOVE | SUBMODULE_MOVE],
-    ids=["package", "submodule", "both"],
+    "change", [PACKAGE_MOVE, SUBMODULE_MOVE, PACKAGE_MOVE | SUBMODULE_MOVE], ids=["package", "submodule", "both"]
 )
 async def test_a_commit_that_moves_named_pins_is_accepted(hub: Hub, change: Files) -> None:
     assert await hub.is_accepted(change)
@@ -165,12 +154,9 @@ async def test_an_empty_commit_and_one_with_another_parent_are_refused(hub: Hub)
 
 
 @pytest.mark.parametrize(
-    ("padding", "is_accepted"),
-    [(1_100_000, True), pytest.param(MAX_MANIFEST_BYTES, False, marks=pytest.mark.long)],
+    ("padding", "is_accepted"), [(1_100_000, True), pytest.param(MAX_MANIFEST_BYTES, False, marks=pytest.mark.long)]
 )
-async def test_a_large_lock_file_is_read_up_to_the_limit(
-    hub: Hub, padding: int, is_accepted: bool
-) -> None:
+async def test_a_large_lock_file_is_read_up_to_the_limit(hub: Hub, padding: int, is_accepted: bool) -> None:
     project = PROJECT | {"package-lock.json": write_lock("1.0.0", padding)}
     change = PACKAGE_MOVE | {"package-lock.json": write_lock("1.1.0", padding)}
     assert await hub.is_accepted(change, project) is is_accepted
@@ -205,19 +191,13 @@ async def test_a_lock_file_is_parsed_off_the_event_loop(hub: Hub) -> None:
     ],
     ids=str,
 )
-async def test_an_incomplete_answer_refuses_the_commit(
-    hub: Hub, route: str, fields: dict[str, object]
-) -> None:
-    hub.distort = lambda call, answer: (
-        replace(answer, body=answer.body | fields) if route in call.path else answer
-    )
+async def test_an_incomplete_answer_refuses_the_commit(hub: Hub, route: str, fields: dict[str, object]) -> None:
+    hub.distort = lambda call, answer: replace(answer, body=answer.body | fields) if route in call.path else answer
     assert not await hub.is_accepted(PACKAGE_MOVE)
 
 
 @pytest.mark.parametrize("route", ["/commits", "/git/trees/", "/git/blobs/"])
-async def test_a_refusal_by_github_refuses_the_commit_and_a_failure_is_an_outage(
-    hub: Hub, route: str
-) -> None:
+async def test_a_refusal_by_github_refuses_the_commit_and_a_failure_is_an_outage(hub: Hub, route: str) -> None:
     parent = hub.commit(None, PROJECT)
     move = hub.commit(parent, PACKAGE_MOVE)
 
@@ -236,13 +216,9 @@ async def test_a_refusal_by_github_refuses_the_commit_and_a_failure_is_an_outage
 async def test_a_pushed_move_is_accepted_but_not_as_a_merge_commit(tmp_path: Path) -> None:
     async with run_lab(tmp_path, shop("api")) as lab:
         checkout = await cloned(lab, tmp_path)
-        parent = await checkout.commit_entries(
-            {".gitmodules": Entry(SOURCES), "vendor/lib": pin_submodule("1")}
-        )
+        parent = await checkout.commit_entries({".gitmodules": Entry(SOURCES), "vendor/lib": pin_submodule("1")})
         move = await checkout.commit_entries({"vendor/lib": pin_submodule("2")})
-        merge = await checkout.git(
-            "commit-tree", "-p", parent, "-p", move, "-m", "Merge", "HEAD^{tree}"
-        )
+        merge = await checkout.git("commit-tree", "-p", parent, "-p", move, "-m", "Merge", "HEAD^{tree}")
         await checkout.git("push", "origin", f"{merge.strip()}:refs/heads/work")
 
         async def send(call: Call) -> Outcome:

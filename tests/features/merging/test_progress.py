@@ -103,12 +103,9 @@ def test_failed_or_overridden_checks_are_not_shown_as_passed():
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("options", "typed", "stays_open"),
-    [((), "y\ny\n", False), ((), "y\n", True), (("--yes",), "y\n", True)],
+    ("options", "typed", "stays_open"), [((), "y\ny\n", False), ((), "y\n", True), (("--yes",), "y\n", True)]
 )
-def test_command_sums_up_and_closes_the_plan_only_on_a_yes(
-    options, typed, stays_open, monkeypatch, capfd
-):
+def test_command_sums_up_and_closes_the_plan_only_on_a_yes(options, typed, stays_open, monkeypatch, capfd):
     desk = MergeHarness(polls=True)
 
     def call(environment, operation, asked):

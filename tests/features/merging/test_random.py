@@ -110,9 +110,7 @@ class Story:
             seen = len(desk.effects)
             desk.step()
             sent = [call for call in desk.effects[seen:] if getattr(call, "method", "") == "PUT"]
-            if self.racing and any(
-                parse_issue_name(self.racing).repo.name in call.path for call in sent
-            ):
+            if self.racing and any(parse_issue_name(self.racing).repo.name in call.path for call in sent):
                 pull, self.racing = self.racing, None
                 if desk.is_open(pull):
                     self.push(pull)
@@ -152,9 +150,7 @@ class Story:
         assert merged == list(PULLS[: len(merged)]), "merged before a dependency"
         for dependency in merged[:-1]:
             if self.retargeted.get(dependency, 0) < self.find_look_at(dependency):
-                assert self.read_branch(dependency).into == "main", (
-                    "a dependency is on a side branch"
-                )
+                assert self.read_branch(dependency).into == "main", "a dependency is on a side branch"
         for pull, merge in zip(merged, self.desk.list_merges(), strict=True):
             branch, looked_at = self.read_branch(pull), self.find_last_look(merge)
             assert merge.at - looked_at < 15_000, "merged without a fresh look"

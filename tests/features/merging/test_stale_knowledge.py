@@ -39,9 +39,7 @@ def test_dependency_reopened_since_the_last_poll_blocks_the_merge():
     desk.do(acts.CloseIssue, desk.issues[0])
     desk.settle()
     desk.do(acts.ReopenIssue, desk.issues[0])
-    assert desk.state.items[desk.id(desk.issues[0])].state is ItemState.CLOSED, (
-        "ecos has not polled yet"
-    )
+    assert desk.state.items[desk.id(desk.issues[0])].state is ItemState.CLOSED, "ecos has not polled yet"
     desk.merge(SECOND)
     assert desk.list_merged() == []
 

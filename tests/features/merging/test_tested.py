@@ -21,13 +21,7 @@ from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.policy import Agent
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.claims.harness import build_grant
-from tests.features.merging.desk import (
-    FIRST,
-    MERGE_ENABLED_POLICY,
-    SECOND,
-    MergeHarness,
-    build_store,
-)
+from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness, build_store
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.merging_harness import list_notes
 from tests.features.runs import run_harness
@@ -62,9 +56,7 @@ class RunnerDesk(MergeHarness):
             return ReportedFiles(repo, (tip(self.world.store, repo), *heads))
 
         beside = tuple(map(describe_files, siblings))
-        return ReportMergeTest(
-            profile, job.pull_request, job.order, outcome, describe_files(FIRST), beside, **more
-        )
+        return ReportMergeTest(profile, job.pull_request, job.order, outcome, describe_files(FIRST), beside, **more)
 
     def report(self, outcome, **options):
         assert self.ask(self.build_report(outcome, **options))
@@ -167,11 +159,7 @@ def test_code_of_a_fork_gets_no_job_and_is_no_sibling_before_its_merge():
     desk = RunnerDesk()
     desk.do(acts.CloseIssue, FIRST)
     ref = parse_issue_name(desk.issues[0])
-    desk.act(
-        acts.OpenPull(
-            "anna", ref.repo, "Work", f"Closes #{ref.number}", 901, {"a.py": "1"}, fork=True
-        )
-    )
+    desk.act(acts.OpenPull("anna", ref.repo, "Work", f"Closes #{ref.number}", 901, {"a.py": "1"}, fork=True))
     desk.settle()
     assert "no code of a fork" in desk.read_announcement("DevTools#901")
 
@@ -202,11 +190,7 @@ def test_work_of_an_older_runner_or_that_needs_its_workspace_is_merged_on_a_move
     harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE))
     job = harness.job()
     opening = harness.build_open_pull_act(job)
-    passed = (
-        PassedTests(commit="1" * 40, base="2" * 40, only_in_workspace=True)
-        if reason == "workspace"
-        else None
-    )
+    passed = PassedTests(commit="1" * 40, base="2" * 40, only_in_workspace=True) if reason == "workspace" else None
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=opening.number, passed=passed)
     harness.act(opening)
     harness.act(acts.WriteFile("anna", opening.repo, "other.py", "1"))
@@ -266,10 +250,7 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
     harness.run(harness.request(token, OfferMergeTests(profile, "far", EVERYWHERE)))
     job, passed = open_tested_pull(harness)
     harness.end(
-        job,
-        AgentAttemptEnding.PULL_REQUEST,
-        pull_request=run_harness.NUMBER,
-        passed=passed if has_vouched else None,
+        job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed if has_vouched else None
     )
     harness.act(acts.WriteFile("anna", run_harness.WAZAA, "other.py", "1"))
 
@@ -321,18 +302,14 @@ def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the
     [row] = harness.ask(ListMerge(harness.plan)).pulls
     harness.ask(RequestMerge(harness.plan, (ShownPull(row.item, row.head, row.base),)))
 
-    harness.end(
-        job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed
-    )
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
     harness.wait(180_000)
 
     assert harness.ask(ListChores()).merge_tests
 
 
 @pytest.mark.parametrize("change", ["sibling", "base", "target"])
-def test_change_just_before_the_last_read_of_the_pull_request_prevents_its_merge(
-    change, monkeypatch
-):
+def test_change_just_before_the_last_read_of_the_pull_request_prevents_its_merge(change, monkeypatch):
     desk = RunnerDesk()
     desk.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "Side", "", 901, head="side"))
     desk.merge(FIRST)
@@ -419,17 +396,14 @@ def test_running_check_holds_up_the_next_of_its_base_for_a_while_and_a_missing_o
 
 def test_failed_check_of_a_queued_pull_request_holds_the_related_ones_ahead_of_it():
     desk = request_pulls_of_one_base(
-        has_dependent=True,
-        prepare=lambda desk: desk.end_checks("DevTools#914", conclusion="failure"),
+        has_dependent=True, prepare=lambda desk: desk.end_checks("DevTools#914", conclusion="failure")
     )
     pass_all_tests(desk)
     assert desk.list_merged() == []
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("base-fails", "skipped")]
-)
+@pytest.mark.parametrize(("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("base-fails", "skipped")])
 def test_step_of_the_tests_counts_as_passed_only_after_a_pass(outcome, state):
     desk = RunnerDesk()
     desk.merge(FIRST)

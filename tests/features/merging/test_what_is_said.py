@@ -35,8 +35,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     harness.says("anna", first, "/ecos repair round half to even")
     lines = list(cli._describe_merge_list(harness.ask(ListMerge(harness.plan))))
     assert lines[-1] == (
-        f"Warning: gerivdb/{first} has an open request for changes. "
-        "If you merge now, those changes will be missing."
+        f"Warning: gerivdb/{first} has an open request for changes. If you merge now, those changes will be missing."
     )
     repair = harness.job()
     (warning,) = list_warnings(harness)
@@ -49,8 +48,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
 
 
 @pytest.mark.parametrize(
-    ("language", "words"),
-    [(Language.ENGLISH, "belongs to the plan"), (Language.FRENCH, "fait partie du plan")],
+    ("language", "words"), [(Language.ENGLISH, "belongs to the plan"), (Language.FRENCH, "fait partie du plan")]
 )
 def test_merge_page_and_reply_warn_of_a_plan_issue_without_a_pull_request(language, words):
     desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, language=language))
@@ -84,9 +82,7 @@ def test_merging_a_joint_pull_request_also_closes_issues_missing_from_its_descri
     assert not any(store.issues[harness.id(issue)].open for issue in issues)
     if squashes:
         message = store.commits[store.issues[harness.id(pull)].branch.merged].message
-        assert message.splitlines()[2:] == [
-            f"Closes #{parse_issue_name(issue).number}" for issue in issues
-        ]
+        assert message.splitlines()[2:] == [f"Closes #{parse_issue_name(issue).number}" for issue in issues]
 
 
 @pytest.mark.parametrize("by_comment", [False, True])
@@ -136,9 +132,7 @@ def test_page_reply_and_cli_report_when_everything_is_already_merged(monkeypatch
     desk.say("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert "merged already" in desk.read_last_comment()
-    monkeypatch.setattr(
-        cli, "call_as_operator", lambda environment, operation, asked: desk.ask(asked)
-    )
+    monkeypatch.setattr(cli, "call_as_operator", lambda environment, operation, asked: desk.ask(asked))
     assert main(("merge", desk.plan), {}) == 0
     assert "merged already" in capfd.readouterr().out
 

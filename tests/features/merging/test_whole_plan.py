@@ -6,12 +6,7 @@ from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status, TimeoutBefore
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
-from tests.features.merging.merging_harness import (
-    list_notes,
-    push_to_main,
-    start_waiting,
-    wait_for_merge_call,
-)
+from tests.features.merging.merging_harness import list_notes, push_to_main, start_waiting, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
 
 

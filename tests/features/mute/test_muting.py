@@ -23,14 +23,8 @@ def harness() -> ReplicaHarness:
 def deeds(harness: ReplicaHarness) -> list[str]:
     """What ecos did in the muted thread, since it was muted, besides the 🚀 that ends the command."""
     here = harness.id("WAZAA#29")
-    done = [
-        effect
-        for effect in harness.iter_app_writes()
-        if (effect.repo, effect.number) == (here.repo, here.number)
-    ]
-    muted = [
-        nth for nth, effect in enumerate(done) if "I write nothing in this thread" in effect.content
-    ]
+    done = [effect for effect in harness.iter_app_writes() if (effect.repo, effect.number) == (here.repo, here.number)]
+    muted = [nth for nth, effect in enumerate(done) if "I write nothing in this thread" in effect.content]
     return [effect.kind for effect in done[muted[-1] + 1 :] if effect.content != "rocket"]
 
 
@@ -57,9 +51,7 @@ def test_rollup_and_label_updates_wait_until_the_thread_is_unmuted(harness: Repl
     harness.run_until_idle()
     (unmuted,) = [decision for decision in decisions(harness) if is_found(ThreadUnmuted, decision)]
     kept = (ROLL_UP_ASPECT, BLOCKED_LABEL)
-    assert {RefreshItemAspect(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(
-        unmuted.actions
-    )
+    assert {RefreshItemAspect(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(unmuted.actions)
     assert {"comment-edited", "label-added"} <= set(deeds(harness))
     assert " A chore" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert harness.labels("WAZAA#29") == ["blocked"]
@@ -113,9 +105,7 @@ def test_log_records_that_a_reply_was_withheld_because_of_a_mute(harness: Replic
 
     (silent,) = [decision for decision in decisions(harness) if is_found(ReplyWithheld, decision)]
     assert ReplyWithheld(harness.id("WAZAA#29"), muted=True) in silent.facts
-    assert [action.reaction for action in silent.actions if isinstance(action, React)] == [
-        Reaction.CONFUSED
-    ]
+    assert [action.reaction for action in silent.actions if isinstance(action, React)] == [Reaction.CONFUSED]
     assert len(silent.actions) == 1
 
 

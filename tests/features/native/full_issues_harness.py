@@ -41,8 +41,6 @@ def related(harness: ReplicaHarness, method: str = "POST", status: int | None = 
     return sum(
         isinstance(entry, Requested)
         and (entry.method, entry.status) == (method, status or entry.status)
-        and (
-            "/sub_issue" in entry.path or "/dependencies/" in entry.path or "/parent" in entry.path
-        )
+        and ("/sub_issue" in entry.path or "/dependencies/" in entry.path or "/parent" in entry.path)
         for entry in harness.world.journal
     )

@@ -18,16 +18,12 @@ EITHER = pytest.mark.parametrize("relation", [PART, WAITS])
 WORDS = {PART: "Part of", WAITS: "Depends on"}
 
 
-def start_idle_harness(
-    course: SimulationSettings | None = None, plan: FaultPlan = NO_FAULTS
-) -> ReplicaHarness:
+def start_idle_harness(course: SimulationSettings | None = None, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
     """Return a new harness that has finished its startup work."""
     return ReplicaHarness(course, plan).run_until_idle()
 
 
-def add_native_relation(
-    harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna"
-) -> None:
+def add_native_relation(harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna") -> None:
     """Add a sub-issue or dependency relation by hand on GitHub, and let ecos process it."""
     ref, other = parse_issue_name(first), parse_issue_name(second)
     make = acts.AddSubIssue if relation == PART else acts.Block
@@ -35,9 +31,7 @@ def add_native_relation(
     settle_and_pause(harness)
 
 
-def remove_native_relation(
-    harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna"
-) -> None:
+def remove_native_relation(harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna") -> None:
     """Remove a sub-issue or dependency relation by hand on GitHub, and let ecos process it."""
     ref, other = parse_issue_name(first), parse_issue_name(second)
     take = acts.RemoveSubIssue if relation == PART else acts.Unblock

@@ -24,9 +24,7 @@ from tests.features.native.native_harness import (
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
-def turn(
-    harness: ReplicaHarness, act: type[acts.CloseIssue | acts.ReopenIssue], *items: str
-) -> None:
+def turn(harness: ReplicaHarness, act: type[acts.CloseIssue | acts.ReopenIssue], *items: str) -> None:
     for ref in map(parse_issue_name, items):
         harness.act(act("anna", ref.repo, ref.number))
         settle_and_pause(harness)

@@ -37,10 +37,7 @@ def remove(harness: ReplicaHarness, part: IssueRef) -> None:
 
 
 def test_relation_limits_match_those_of_the_simulated_github() -> None:
-    assert MAX_RELATIONS_PER_ISSUE == {
-        Relation.PART_OF: MOST_CHILDREN,
-        Relation.DEPENDS_ON: MOST_PER_RELATION,
-    }
+    assert MAX_RELATIONS_PER_ISSUE == {Relation.PART_OF: MOST_CHILDREN, Relation.DEPENDS_ON: MOST_PER_RELATION}
 
 
 @pytest.mark.long

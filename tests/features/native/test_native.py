@@ -51,12 +51,7 @@ def list_mirror_results(harness: ReplicaHarness) -> list[MirrorEnd]:
 def list_mirror_actions(harness: ReplicaHarness) -> list[Link]:
     """Return the link of each mirror action that ecos has decided on."""
     decided = (payload for payload in harness.payloads() if isinstance(payload, Decided))
-    return [
-        action.link
-        for decision in decided
-        for action in decision.actions
-        if isinstance(action, MirrorLink)
-    ]
+    return [action.link for decision in decided for action in decision.actions if isinstance(action, MirrorLink)]
 
 
 @EITHER
@@ -123,9 +118,7 @@ def test_link_in_a_comment_is_mirrored_to_github_and_removed_with_the_text(relat
         *("on a pull request", "another owner", "private", "internal"),
     ],
 )
-def test_unsupported_unconfirmed_cross_owner_or_private_links_are_not_mirrored(
-    where: str, words: str, by: str
-) -> None:
+def test_unsupported_unconfirmed_cross_owner_or_private_links_are_not_mirrored(where: str, words: str, by: str) -> None:
     harness = start_idle_harness()
     comment_and_settle(harness, where, words, by)
 
@@ -134,9 +127,7 @@ def test_unsupported_unconfirmed_cross_owner_or_private_links_are_not_mirrored(
     assert not list_mirror_actions(harness)
 
 
-def test_private_link_would_be_mirrored_without_the_visibility_check(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_private_link_would_be_mirrored_without_the_visibility_check(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(mirror_rules, "may_readers_know", lambda *_: True)
     harness = start_idle_harness()
     comment_and_settle(harness, "Vault#7", f"Depends on {FLUENCE}")
@@ -193,9 +184,7 @@ def test_unlink_keeps_a_github_relation_that_existed_before_mirroring(relation: 
 
 
 @EITHER
-def test_manually_removed_github_relation_is_not_recreated_until_the_text_changes(
-    relation: str,
-) -> None:
+def test_manually_removed_github_relation_is_not_recreated_until_the_text_changes(relation: str) -> None:
     harness = start_idle_harness()
     comment = harness.say("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
     settle_and_pause(harness)
@@ -233,9 +222,7 @@ def test_existing_github_parent_is_reported_and_never_replaced() -> None:
     assert list_mirror_results(harness) == [MirrorEnd.OTHER_PARENT], "it is said once"
     assert "has another parent there" in render_why_for_terminal(harness, CHORE)
     comment_and_settle(harness, CHORE, "/ecos why")
-    assert "another parent" not in harness.list_reply_texts(CHORE)[-1], (
-        "which may be hidden from the thread"
-    )
+    assert "another parent" not in harness.list_reply_texts(CHORE)[-1], "which may be hidden from the thread"
     remove_native_relation(harness, PART, CHORE, ECO)
     assert list_native_relations(harness) == {(CHORE, PART, FLUENCE)}, "the place is free"
 
@@ -287,8 +274,7 @@ def test_link_is_not_mirrored_while_either_issue_is_muted(muted: str) -> None:
 
 def test_missing_github_relation_apis_are_warned_about_once_each_and_not_retried() -> None:
     missing = tuple(
-        Rule(Status(404), method, "/(dependencies|sub_issue|parent)", times=1_000)
-        for method in ("GET", "POST")
+        Rule(Status(404), method, "/(dependencies|sub_issue|parent)", times=1_000) for method in ("GET", "POST")
     )
     harness = start_idle_harness(plan=FaultPlan(rules=missing))
     comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
@@ -308,9 +294,7 @@ def there_and_back(relation: str, pause: int, backwards: bool) -> ReplicaHarness
     """Related and unrelated, and told in an order of the test's own."""
     harness = start_idle_harness()
     first, other = parse_issue_name(CHORE), parse_issue_name(FLUENCE)
-    make, take = (
-        (acts.AddSubIssue, acts.RemoveSubIssue) if relation == PART else (acts.Block, acts.Unblock)
-    )
+    make, take = (acts.AddSubIssue, acts.RemoveSubIssue) if relation == PART else (acts.Block, acts.Unblock)
     harness.act(make("anna", first.repo, first.number, other))
     harness.now += pause  # type: ignore[assignment]
     harness.act(take("anna", first.repo, first.number, other))
@@ -405,9 +389,7 @@ def asked(harness: ReplicaHarness) -> list[str]:
 
 
 @EITHER
-def test_rollup_shows_the_title_of_an_issue_first_seen_through_a_github_relation(
-    relation: str,
-) -> None:
+def test_rollup_shows_the_title_of_an_issue_first_seen_through_a_github_relation(relation: str) -> None:
     harness = start_idle_harness()
     add_native_relation(harness, relation, ECO, PLAN)
 
@@ -440,16 +422,12 @@ EVERY = 1 if LONG else 10
 def test_mirrored_relations_end_up_the_same_after_a_crash_at_any_point(kept: float) -> None:
     for nth in range(int(kept), EFFECTS, EVERY):
         harness = talked(SimulationSettings(crashes=frozenset({nth}), kept=kept))
-        assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}, (
-            f"after a crash before effect {nth}"
-        )
+        assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}, f"after a crash before effect {nth}"
 
 
 def withdrawn(relation: str, course: SimulationSettings | None = None) -> ReplicaHarness:
     """Mirrored by a write that GitHub carries out late, when the words behind it are gone."""
-    rule = Rule(
-        LateWrite(Duration(14_000)), method="POST", path="(blocked_by|sub_issues)$", times=1
-    )
+    rule = Rule(LateWrite(Duration(14_000)), method="POST", path="(blocked_by|sub_issues)$", times=1)
     harness = start_idle_harness(course, FaultPlan(rules=(rule,)))
     comment = harness.say("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
     harness.wait(1_000)
@@ -460,9 +438,7 @@ def withdrawn(relation: str, course: SimulationSettings | None = None) -> Replic
 
 
 @EITHER
-def test_relation_written_late_across_a_crash_is_removed_when_its_text_is_gone(
-    relation: str,
-) -> None:
+def test_relation_written_late_across_a_crash_is_removed_when_its_text_is_gone(relation: str) -> None:
     start, end = len(start_idle_harness().effects), len(withdrawn(relation).effects)
     for nth in range(start, end, EVERY):
         harness = withdrawn(relation, SimulationSettings(crashes=frozenset({nth})))
@@ -486,14 +462,10 @@ def flipped(relation: str, stated: bool, pause: int, harness: ReplicaHarness) ->
 @pytest.mark.each_choice(1)
 @EITHER
 @pytest.mark.parametrize("stated", [False, True])
-def test_github_relation_follows_the_final_text_when_edited_during_mirroring(
-    relation: str, stated: bool
-) -> None:
+def test_github_relation_follows_the_final_text_when_edited_during_mirroring(relation: str, stated: bool) -> None:
     for pause in range(500, 1_700, 200):
         harness = flipped(relation, stated, pause, start_idle_harness())
-        assert list_native_relations(harness) == (
-            {(CHORE, relation, FLUENCE)} if stated else set()
-        ), pause
+        assert list_native_relations(harness) == ({(CHORE, relation, FLUENCE)} if stated else set()), pause
 
 
 @pytest.mark.parametrize("stated", [False, True])
@@ -501,25 +473,17 @@ def test_mirroring_ends_correctly_when_githubs_relation_list_is_stale(stated: bo
     for seed in range(3):
         plan = FaultPlan(stale_lists=Duration(9_000), seed=seed)
         harness = flipped(WAITS, stated, 2_000, start_idle_harness(plan=plan))
-        assert list_native_relations(harness) == ({(CHORE, WAITS, FLUENCE)} if stated else set()), (
-            seed
-        )
+        assert list_native_relations(harness) == ({(CHORE, WAITS, FLUENCE)} if stated else set()), seed
 
 
 @EITHER
-def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(
-    relation: str,
-) -> None:
-    rule = Rule(
-        LateWrite(Duration(9_000)), method="DELETE", path="(blocked_by/|sub_issue$)", times=1
-    )
+def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(relation: str) -> None:
+    rule = Rule(LateWrite(Duration(9_000)), method="DELETE", path="(blocked_by/|sub_issue$)", times=1)
     harness = start_idle_harness(plan=FaultPlan(rules=(rule,)))
     words = f"{WORDS[relation]} {FLUENCE}"
     comment = comment_and_settle(harness, CHORE, words)
     harness.edit("anna", CommentId(comment), "Nothing.")
-    while not any(
-        isinstance(effect, Call) and effect.method == "DELETE" for effect in harness.effects
-    ):
+    while not any(isinstance(effect, Call) and effect.method == "DELETE" for effect in harness.effects):
         harness.step()
     harness.edit("anna", CommentId(comment), words)
     harness.wait(500)
@@ -530,9 +494,7 @@ def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(
 
 
 @pytest.mark.parametrize("ahead", [0, 3_600_000], ids=["right clock", "clock set back meanwhile"])
-def test_mirroring_an_existing_github_dependency_takes_few_retries_and_logs_no_warning(
-    ahead: int,
-) -> None:
+def test_mirroring_an_existing_github_dependency_takes_few_retries_and_logs_no_warning(ahead: int) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()  # an import would find the relation
     harness.ahead = ahead

@@ -10,12 +10,7 @@ import pytest
 from bot.cli.agents.performance import _render_report
 from bot.features.claims.tools.arguments import Claim, Done, Release
 from bot.features.performance.progress import StatusTracker
-from bot.features.performance.report import (
-    WORK_METRICS,
-    MetricValues,
-    Report,
-    build_performance_report,
-)
+from bot.features.performance.report import WORK_METRICS, MetricValues, Report, build_performance_report
 from bot.features.performance.samples import SampleCollector
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
@@ -72,9 +67,7 @@ def approximate_metrics(values: MetricValues) -> Any:
 
 
 @pytest.mark.long
-def test_performance_report_matches_hand_computed_metrics_per_worker_team_and_total(
-    story: Story,
-) -> None:
+def test_performance_report_matches_hand_computed_metrics_per_worker_team_and_total(story: Story) -> None:
     harness, _ = story
     found, plan = build_report(harness), harness.id(PLAN)
 
@@ -96,10 +89,7 @@ def test_report_start_time_truncates_time_worked_but_not_waiting_time(story: Sto
     total = build_report(harness, start + 60 * MINUTE).total
 
     assert approximate_metrics(total) == [1, 2, 88, 88, 0, 0, 1, 10 + 20 + 12, 32 / 42]
-    assert approximate_metrics(build_report(harness, start + 200 * MINUTE).total) == [
-        0,
-        *[None] * 8,
-    ]
+    assert approximate_metrics(build_report(harness, start + 200 * MINUTE).total) == [0, *[None] * 8]
 
 
 def test_time_worked_on_an_expired_claim_ends_with_the_last_sign_of_life() -> None:
@@ -124,10 +114,7 @@ def test_repeatedly_refused_claim_is_logged_only_once() -> None:
     harness.call("ada", Release(CHORE, token))
     harness.call("ada", Done(CHORE, token))
 
-    assert (
-        sum(b"claim-refused" in committed.entry.payload for committed in harness.history.read())
-        == 1
-    )
+    assert sum(b"claim-refused" in committed.entry.payload for committed in harness.history.read()) == 1
 
 
 def test_report_counts_a_reopened_issue_once_and_not_as_finished_if_not_planned() -> None:
@@ -159,29 +146,18 @@ def test_lost_claim_race_counts_as_one_avoided_duplicate() -> None:
 
 def test_report_ignores_a_superseded_decision(story: Story) -> None:
     entries = [*story[0].history.read()]
-    nth = next(
-        nth for nth, committed in enumerate(entries) if b'"expired"' in committed.entry.payload
-    )
+    nth = next(nth for nth, committed in enumerate(entries) if b'"expired"' in committed.entry.payload)
     lapse = entries[nth]
     decided: Any = codec.decode(lapse.entry)
-    stale = replace(
-        decided, based_on=tuple(replace(dependency, version=0) for dependency in decided.based_on)
-    )
+    stale = replace(decided, based_on=tuple(replace(dependency, version=0) for dependency in decided.based_on))
     entry = replace(lapse.entry, payload=codec.encode_as_proposal(stale, lapse.entry.key).payload)
 
     for last, lapsed in ((lapse, 1), (replace(lapse, entry=entry), 0)):
-        assert (
-            build_performance_report(SampleCollector([*entries[:nth], last]), WORK_METRICS).total[
-                "lapsed"
-            ]
-            == lapsed
-        )
+        assert build_performance_report(SampleCollector([*entries[:nth], last]), WORK_METRICS).total["lapsed"] == lapsed
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "seed", [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 31))]
-)
+@pytest.mark.parametrize("seed", [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 31))])
 def test_ready_issues_of_the_report_match_the_ranking_after_each_log_entry(seed: int) -> None:
     harness, dice, progress = AgentHarness(), random.Random(seed), StatusTracker()
     items = (PLAN, CHORE, "WAZAA#30", "FLUENCE#20", "Vault#7", "DevTools#162")
@@ -190,20 +166,9 @@ def test_ready_issues_of_the_report_match_the_ranking_after_each_log_entry(seed:
         at = "anna", here.repo, here.number
         texts = (
             f"{prefix} {other}"
-            for prefix in (
-                "Depends on",
-                "Part of",
-                "Closes",
-                "/ecos unlink",
-                "/ecos claim",
-                "/ecos release",
-            )
+            for prefix in ("Depends on", "Part of", "Closes", "/ecos unlink", "/ecos claim", "/ecos release")
         )
-        often = [
-            *(acts.Comment(*at, text) for text in texts),
-            acts.CloseIssue(*at),
-            acts.ReopenIssue(*at),
-        ]
+        often = [*(acts.Comment(*at, text) for text in texts), acts.CloseIssue(*at), acts.ReopenIssue(*at)]
         rare = [
             acts.Assign(*at, "anna"),
             acts.MergePull(*at),
@@ -216,11 +181,7 @@ def test_ready_issues_of_the_report_match_the_ranking_after_each_log_entry(seed:
             harness.act(act)
         harness.settle()
     for committed in harness.history.read():
-        [
-            *progress.fold_entry(
-                committed, codec.decode(committed.entry) if committed.first else None
-            )
-        ]
+        [*progress.fold_entry(committed, codec.decode(committed.entry) if committed.first else None)]
         state, status = progress.state, progress.status
         work = build_work_for_readers(state, None)
         ready = {each.item for each in group_by_status(find_open_items(work), work).ready}

@@ -44,8 +44,5 @@ class Shop:
 async def open_shop(folder, capfd, story=None):
     async with demo_run(story or shop("api", "web"), folder / "data", 0) as stage:
         await stage.rest()
-        environment = {
-            "ECOS_DATA_DIR": str(folder / "data"),
-            "ECOS_GITHUB_API_URL": stage.box.api_url,
-        }
+        environment = {"ECOS_DATA_DIR": str(folder / "data"), "ECOS_GITHUB_API_URL": stage.box.api_url}
         yield Shop(stage, environment, capfd)

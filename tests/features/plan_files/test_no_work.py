@@ -51,9 +51,7 @@ async def test_plan_in_any_language_is_one_issue(tmp_path, capfd):
 
 def split_with_verdict(verdict, file="theme.css"):
     """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
-    left_out = (
-        (LeftOut("dark mode", "See the theme.", verdict, (f"Vault:{file}",)),) if verdict else ()
-    )
+    left_out = (LeftOut("dark mode", "See the theme.", verdict, (f"Vault:{file}",)),) if verdict else ()
     finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), left_out))
 
     def crew(job):
@@ -70,10 +68,7 @@ def split_with_verdict(verdict, file="theme.css"):
     return harness, master
 
 
-@pytest.mark.parametrize(
-    "verdict",
-    mark_long_except([*Verdict, None], Verdict.DONE),
-)
+@pytest.mark.parametrize("verdict", mark_long_except([*Verdict, None], Verdict.DONE))
 def test_master_issue_is_closed_only_if_the_planner_finds_all_done(verdict):
     harness, master = split_with_verdict(verdict)
 

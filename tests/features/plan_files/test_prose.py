@@ -14,12 +14,7 @@ from bot.vocabulary import RepoId
 from tests.choice import mark_long_except
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.provider import Provider
-from tests.crews.split.script import (
-    build_planner_answer,
-    build_proposed_issue,
-    join_message_contents,
-    reply_in_order,
-)
+from tests.crews.split.script import build_planner_answer, build_proposed_issue, join_message_contents, reply_in_order
 
 pytestmark = pytest.mark.anyio
 PROSE = """# Gift cards
@@ -32,10 +27,7 @@ At the checkout, a customer enters the code and sees what is left.
 
 @pytest.mark.parametrize(
     "settings",
-    [
-        {"ECOS_LLM": "openai/any"},
-        pytest.param({"ECOS_LOCAL_QUEUES": "imports"}, marks=pytest.mark.long),
-    ],
+    [{"ECOS_LLM": "openai/any"}, pytest.param({"ECOS_LOCAL_QUEUES": "imports"}, marks=pytest.mark.long)],
     ids=["own model", "model of a worker"],
 )
 async def test_prose_file_is_accepted_if_a_model_may_split_it(tmp_path, capfd, settings):
@@ -51,9 +43,7 @@ async def test_prose_file_is_accepted_if_a_model_may_split_it(tmp_path, capfd, s
     assert 'ecos will open the master issue "Gift cards"' in capfd.readouterr().err
 
 
-@pytest.mark.parametrize(
-    "title", mark_long_except(["Gift cards", "Plan for gift cards", "Roadmap"], "Roadmap")
-)
+@pytest.mark.parametrize("title", mark_long_except(["Gift cards", "Plan for gift cards", "Roadmap"], "Roadmap"))
 async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
     prose = f"# {title}\n\nSell gift cards.\n"
     file = PlanFile(build_plan_text("cards.md", prose), "cards.md", RepoId(1), None, None)

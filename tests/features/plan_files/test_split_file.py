@@ -36,9 +36,7 @@ Asked for by @paul.
 """
 
 
-async def test_plan_file_becomes_one_master_issue_and_a_change_proposes_only_new_tasks(
-    tmp_path, capfd
-):
+async def test_plan_file_becomes_one_master_issue_and_a_change_proposes_only_new_tasks(tmp_path, capfd):
     async with open_shop(tmp_path, capfd) as bench:
         await bench.act(acts.OpenIssue, "Another matter", "")
         await bench.act(acts.WriteFile, "docs/gift cards.md", PLAN)
@@ -73,9 +71,7 @@ async def test_plan_file_becomes_one_master_issue_and_a_change_proposes_only_new
 
 
 @long
-async def test_split_instruction_without_a_model_fails_but_reports_the_written_master_issue(
-    tmp_path, capfd
-):
+async def test_split_instruction_without_a_model_fails_but_reports_the_written_master_issue(tmp_path, capfd):
     async with open_shop(tmp_path, capfd) as bench:
         await bench.act(acts.WriteFile, "plan.md", PLAN)
 
@@ -88,9 +84,7 @@ async def test_split_instruction_without_a_model_fails_but_reports_the_written_m
 
 
 @pytest.mark.long
-async def test_split_output_has_the_proposals_address_and_names_a_local_file_by_its_path(
-    tmp_path, capfd
-):
+async def test_split_output_has_the_proposals_address_and_names_a_local_file_by_its_path(tmp_path, capfd):
     local = tmp_path / "plan.md"
     local.write_text(PLAN + "\n## Later\n- [ ] Buy a certificate\n")
     async with open_shop(tmp_path, capfd) as bench:
@@ -103,9 +97,7 @@ async def test_split_output_has_the_proposals_address_and_names_a_local_file_by_
         assert f"Nothing was written for {local.as_posix()}: " in said
 
 
-async def test_standby_installation_refuses_to_split_a_file_and_suggests_takeover(
-    tmp_path, capfd, monkeypatch
-):
+async def test_standby_installation_refuses_to_split_a_file_and_suggests_takeover(tmp_path, capfd, monkeypatch):
     async with open_shop(tmp_path, capfd) as bench:
         await bench.act(acts.WriteFile, "plan.md", PLAN)
         monkeypatch.setattr(standing_back, "is_standing_back", lambda state: True)
@@ -175,9 +167,7 @@ async def test_invalid_plan_files_are_refused_and_no_issue_is_created(tmp_path, 
         assert not bench.store.issues
 
 
-async def test_outsiders_issue_with_a_copied_marker_is_not_taken_as_the_files_master_issue(
-    tmp_path, capfd
-):
+async def test_outsiders_issue_with_a_copied_marker_is_not_taken_as_the_files_master_issue(tmp_path, capfd):
     async with open_shop(tmp_path, capfd) as bench:
         await bench.act(acts.ChangeVisibility, Visibility.PUBLIC)
         await bench.act(acts.WriteFile, "plan.md", PLAN)
@@ -231,9 +221,7 @@ async def test_issue_from_a_file_is_a_master_issue_at_once_and_a_split_without_n
 
     async def open_and_look(calls, by, file):
         await open_issue(calls, by, file)
-        ordinary_issues.append(
-            {*calls.replica.state.items} - find_master_issues(calls.replica.state)
-        )
+        ordinary_issues.append({*calls.replica.state.items} - find_master_issues(calls.replica.state))
 
     monkeypatch.setattr(writing, "_open_issue", open_and_look)
     async with open_shop(tmp_path, capfd) as bench:

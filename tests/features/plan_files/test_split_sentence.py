@@ -51,9 +51,7 @@ SENTENCE = "add dark mode to web and api"
         ("~/My Plans/cards", False),
     ],
 )
-def test_argument_is_a_sentence_only_if_it_cannot_be_a_path(
-    argument, is_sentence, tmp_path, monkeypatch
-):
+def test_argument_is_a_sentence_only_if_it_cannot_be_a_path(argument, is_sentence, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "plans").mkdir()
     (tmp_path / "README.md").touch()
@@ -135,10 +133,7 @@ async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, cap
 async def test_sentence_never_makes_a_private_name_public(tmp_path, capfd):
     async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as bench:
         await bench.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=WEB)
-        for arguments in (
-            (SENTENCE, "--repository", "web"),
-            ("copy https://github.com/shop/api/issues/3 to web",),
-        ):
+        for arguments in ((SENTENCE, "--repository", "web"), ("copy https://github.com/shop/api/issues/3 to web",)):
             code, said = await bench.split(*arguments, "--yes")
             assert (code, "private name shop/api" in said) == (1, True), said
         assert not bench.store.issues
@@ -213,9 +208,7 @@ async def test_any_sentence_gives_one_ticked_issue(tmp_path, capfd):
 
 
 @long
-async def test_checkout_is_meant_by_default_and_the_person_can_change_it(
-    tmp_path, capfd, monkeypatch
-):
+async def test_checkout_is_meant_by_default_and_the_person_can_change_it(tmp_path, capfd, monkeypatch):
     checkout = tmp_path / "checkout"
     checkout.mkdir()
     monkeypatch.chdir(checkout)
@@ -233,9 +226,7 @@ async def test_checkout_is_meant_by_default_and_the_person_can_change_it(
 
 
 @pytest.mark.parametrize(
-    ("before", "title"),
-    [("", "添加深色模式"), (f"-{' ' * 30_000}!\n", "add dark mode")],
-    ids=["chinese", "spaces"],
+    ("before", "title"), [("", "添加深色模式"), (f"-{' ' * 30_000}!\n", "add dark mode")], ids=["chinese", "spaces"]
 )
 def test_title_is_the_first_line_with_words(before, title):
     assert build_typed_plan_text(clean_typed_text(before + title)).title == title

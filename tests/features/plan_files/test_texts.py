@@ -11,11 +11,7 @@ from bot.features.plan_files.plan_text import build_plan_text
 from bot.text.escape import format_code_block
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
-from bot.text.plan.source_mark import (
-    SourceFileMark,
-    parse_source_file_mark,
-    render_source_file_mark,
-)
+from bot.text.plan.source_mark import SourceFileMark, parse_source_file_mark, render_source_file_mark
 from bot.text.relations import build_grammar_settings
 
 PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the balance"
@@ -66,9 +62,7 @@ def test_secret_token_in_a_plan_file_does_not_reach_its_issue():
     assert key not in repr(build_plan_text("plan.md", f"# Use {key}\n\n- [ ] Revoke {key}"))
 
 
-@pytest.mark.parametrize(
-    "saved", [PLAN.replace("# ", "#\xa0").replace("- [", "-\xa0["), f"\x1b[1m{PLAN}\x1b[0m"]
-)
+@pytest.mark.parametrize("saved", [PLAN.replace("# ", "#\xa0").replace("- [", "-\xa0["), f"\x1b[1m{PLAN}\x1b[0m"])
 def test_non_breaking_spaces_and_ansi_colour_codes_in_a_plan_file_are_normalized(saved):
     assert build_plan_text("plan.md", saved) == build_plan_text("plan.md", PLAN)
 
@@ -92,9 +86,7 @@ def test_source_marker_is_not_recognized_in_a_code_block_or_copied_file_text():
     ],
 )
 def test_merge_keeps_edits_from_both_the_issue_and_the_plan_file(in_issue, in_file, expected):
-    merged = merge_file_into_issue(
-        fingerprint_lines(PLAN), PLAN.replace(*in_issue), PLAN.replace(*in_file)
-    )
+    merged = merge_file_into_issue(fingerprint_lines(PLAN), PLAN.replace(*in_issue), PLAN.replace(*in_file))
     assert all(words in merged for words in expected), merged
     assert merged.count("Store") == 1
 
@@ -120,9 +112,7 @@ def test_long_plan_file_is_reduced_to_its_outline():
 
 def test_hash_numbers_in_a_plan_file_refer_to_its_tasks_and_define_their_order():
     text = "## Tasks\n\n- [ ] #1 Base\n- [ ] #2 Screen (depends on #1)"
-    found = read_outline(
-        parse_markdown(build_plan_text("plan.md", text).text), build_grammar_settings()
-    )
+    found = read_outline(parse_markdown(build_plan_text("plan.md", text).text), build_grammar_settings())
     assert [(ordering.earlier, ordering.later) for ordering in found.order] == [((0,), (1,))]
 
 
@@ -132,10 +122,7 @@ def test_hash_numbers_in_a_plan_file_refer_to_its_tasks_and_define_their_order()
         ("api:docs/a b.md", FileNamed("docs/a b.md", "api")),
         ("acme/api:.kiro\\tasks.md", FileNamed(".kiro/tasks.md", "acme/api")),
         ("c:plan.md", FileNamed("plan.md", "c")),
-        (
-            "https://github.com/acme/api/blob/a/b/%C3%A9.md#L2",
-            FileNamed("a/b/é.md", "acme/api", has_ref=True),
-        ),
+        ("https://github.com/acme/api/blob/a/b/%C3%A9.md#L2", FileNamed("a/b/é.md", "acme/api", has_ref=True)),
     ],
 )
 def test_file_argument_is_parsed_from_repository_path_or_github_url(argument, expected):
@@ -156,6 +143,4 @@ def test_issue_reference_is_not_treated_as_a_file_argument(item):
 
 def test_file_url_on_another_host_is_refused():
     with pytest.raises(Misconfigured, match=r"not on github\.com"):
-        parse_file_argument(
-            "https://github.com.example.test/acme/api/blob/main/a.md", None, "github.com"
-        )
+        parse_file_argument("https://github.com.example.test/acme/api/blob/main/a.md", None, "github.com")

@@ -121,9 +121,7 @@ def test_changed_file_names_the_open_issue_only_if_its_passage_differs():
     world.approve()
 
     assert "has changed" not in world.split(FILE.replace("blue", "red"))
-    assert "its passage has changed, first at `LIMIT" in world.split(
-        FILE.replace("RATE_7 ", "LIMIT ")
-    )
+    assert "its passage has changed, first at `LIMIT" in world.split(FILE.replace("RATE_7 ", "LIMIT "))
 
 
 def test_file_with_all_its_work_in_tags_is_a_plan():
@@ -140,6 +138,4 @@ def test_unchanged_file_is_accepted_whose_closed_issue_an_earlier_release_wrote(
     world.rewrite("anna", PLAN, body)
     world.does(acts.CloseIssue, "anna", PLAN)
 
-    assert not world.call(
-        "terminal", FileNamed("speed.md", local=plan, repository="WAZAA")
-    ).is_changed
+    assert not world.call("terminal", FileNamed("speed.md", local=plan, repository="WAZAA")).is_changed

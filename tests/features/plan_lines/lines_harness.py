@@ -52,9 +52,7 @@ class Plan:
         self.settle()
 
     def edit_proposal(self, old: str, new: str) -> None:
-        comment = [
-            comment for comment in self.harness.own_comments(HERE) if PROPOSAL in comment.body
-        ][-1]
+        comment = [comment for comment in self.harness.own_comments(HERE) if PROPOSAL in comment.body][-1]
         assert old in comment.body
         self.harness.edit("anna", comment.id, comment.body.replace(old, new))
         self.settle()

@@ -23,9 +23,7 @@ def ticked(text: str, *words: str) -> str:
 
 
 @WAYS
-def test_approved_plan_diff_ticks_checkboxes_adds_issue_numbers_and_can_be_undone(
-    polls: bool,
-) -> None:
+def test_approved_plan_diff_ticks_checkboxes_adds_issue_numbers_and_can_be_undone(polls: bool) -> None:
     plan = Plan(PollingHarness("anna") if polls else None)
     plan.close(plan.first, plan.cache)
     proposal = plan.say("docs --lines")

@@ -12,9 +12,7 @@ NO_NETWORK = NoAnswer("ConnectError", sent=False)
 
 
 @contextmanager
-def fail_github_calls(
-    outcome: Outcome = NO_NETWORK, path: str = "", method: str = ""
-) -> Iterator[None]:
+def fail_github_calls(outcome: Outcome = NO_NETWORK, path: str = "", method: str = "") -> Iterator[None]:
     """Make GitHub calls end with ``outcome``: all calls, or only those that match ``path`` and ``method``."""
     send = Port.send
 

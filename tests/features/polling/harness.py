@@ -43,14 +43,10 @@ class PollingHarness(ReplicaHarness):
         store = store or build_seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
-        ReplicaHarness.__init__(
-            self, _build_polling_course(user, polling), plan, policy=policy, store=store
-        )
+        ReplicaHarness.__init__(self, _build_polling_course(user, polling), plan, policy=policy, store=store)
         self.catch_up()
 
-    def restart(
-        self, user: str | None, polling: PollingSettings | None = PollingSettings()
-    ) -> "PollingHarness":
+    def restart(self, user: str | None, polling: PollingSettings | None = PollingSettings()) -> "PollingHarness":
         """Restart the replica on the same data folder, and let it catch up.
 
         It then uses the token of ``user``, or acts as the App if ``user`` is None. If ``polling`` is None, it
@@ -67,10 +63,7 @@ class PollingHarness(ReplicaHarness):
         """
         self._life.end()
         slots = self.history.slots(Index(0), upto) if upto else ()
-        vote, self.history = (
-            self.history.get_vote(),
-            MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts),
-        )
+        vote, self.history = (self.history.get_vote(), MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts))
         self.history.write(Change(vote=vote, slots=slots, commit_to=upto))
         self.own_writes = journal
         self.sleep(RESTART_DELAY_MS)
@@ -86,12 +79,8 @@ class PollingHarness(ReplicaHarness):
         for payload in self.payloads():
             inbound = payload.inbound if isinstance(payload, Received) else None
             if isinstance(inbound, PageListed):
-                event_kinds += [
-                    "text" for t in inbound.texts if t.origin.comment and t.by.login == login
-                ]
-            elif (
-                inbound and (source := get_inbound_source(inbound)) and source.sender.login == login
-            ):
+                event_kinds += ["text" for t in inbound.texts if t.origin.comment and t.by.login == login]
+            elif inbound and (source := get_inbound_source(inbound)) and source.sender.login == login:
                 event_kinds.append(type(inbound).__name__)
         return event_kinds
 
@@ -101,11 +90,7 @@ class PollingHarness(ReplicaHarness):
         These are the comments that were created through the API, which only ecos uses.
         """
         posted = {deed.id for deed in self.iter_app_writes() if deed.kind == "comment-created"}
-        return [
-            comment
-            for comment in self.world.store.comments_on(self.id(where))
-            if comment.id in posted
-        ]
+        return [comment for comment in self.world.store.comments_on(self.id(where)) if comment.id in posted]
 
     def catch_up(self) -> Self:
         """Wait for one round of polling, and then run until the replica is idle."""

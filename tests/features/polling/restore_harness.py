@@ -22,9 +22,7 @@ class Laptop(PollingHarness, AgentHarness):
 
     def __init__(self, way, language="en"):
         self._edits = EditStore(None)
-        rules = replace(
-            build_test_policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS
-        )
+        rules = replace(build_test_policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS)
         PollingHarness.__init__(self, "anna" if way == "token" else None, policy=rules)
         if way == "webhooks":
             self.restart(None, None)

@@ -136,9 +136,7 @@ def test_previously_refused_command_does_not_run_after_a_restore():
     assert (laptop.links(), laptop.list_reply_texts(PLAN)) == before
 
 
-@pytest.mark.parametrize(
-    ("verdict", "language"), [("approve", "en"), pytest.param("reject", "fr", marks=long)]
-)
+@pytest.mark.parametrize(("verdict", "language"), [("approve", "en"), pytest.param("reject", "fr", marks=long)])
 def test_restore_does_not_reopen_a_proposal_approved_or_rejected_on_the_terminal(verdict, language):
     laptop = Laptop("token", language)
     laptop.tell("/ecos split")
@@ -216,9 +214,7 @@ def test_terminal_approve_asks_for_a_draft_name_if_two_drafts_are_open():
     laptop.tell("/ecos split")
     laptop.tell("/ecos split", CHORE)
     laptop.propose(Received(TerminalCommandSubmitted("root", ("approve",))), "terminal:1")
-    decisions = (
-        payload for payload in laptop.catch_up().payloads() if isinstance(payload, Decided)
-    )
+    decisions = (payload for payload in laptop.catch_up().payloads() if isinstance(payload, Decided))
     facts = (fact for decision in decisions for fact in decision.facts)
     (answer,) = (fact for fact in facts if isinstance(fact, TerminalCommandAnswered))
 

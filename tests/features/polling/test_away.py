@@ -95,17 +95,14 @@ def test_failure_of_a_single_endpoint_is_still_logged_as_a_warning(laptop: Lapto
 
 
 @pytest.mark.parametrize("asleep", mark_long_except([True, False], True))
-def test_pending_replies_and_events_survive_a_long_sleep_or_outage(
-    laptop: Laptop, asleep: bool
-) -> None:
+def test_pending_replies_and_events_survive_a_long_sleep_or_outage(laptop: Laptop, asleep: bool) -> None:
     laptop.say("anna", PLAN, "/ecos help")
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
     with fail_github_calls(method="POST"), fail_github_calls(path="/tom/permission"):
         laptop.wait(POLL_ROUND_MS)
         laptop.effects.clear()
         while not any(
-            isinstance(call, Call) and call.path.endswith("/29/comments") and call.is_write
-            for call in laptop.effects
+            isinstance(call, Call) and call.path.endswith("/29/comments") and call.is_write for call in laptop.effects
         ):
             laptop.step()  # the reply is under way when the lid closes
         assert laptop.state.waiting
@@ -116,16 +113,10 @@ def test_pending_replies_and_events_survive_a_long_sleep_or_outage(
         laptop.wait(MINUTE)
     laptop.run_until_idle()
 
-    assert (laptop.given_up(), len(laptop.list_reply_texts(PLAN)), len(laptop.links())) == (
-        [],
-        1,
-        1,
-    )
+    assert (laptop.given_up(), len(laptop.list_reply_texts(PLAN)), len(laptop.links())) == ([], 1, 1)
 
 
-@pytest.mark.parametrize(
-    "away", mark_long_except(["sleep", "stop", "both", "offline"], "both", "offline")
-)
+@pytest.mark.parametrize("away", mark_long_except(["sleep", "stop", "both", "offline"], "both", "offline"))
 def test_agent_claim_is_extended_by_the_downtime_of_ecos(laptop: Laptop, away: str) -> None:
     laptop.call("ada", Claim(CHORE))
     laptop.wait(20 * MINUTE)
@@ -176,9 +167,7 @@ def test_comment_written_while_ecos_slept_keeps_a_persons_claim_alive(laptop: La
     assert (laptop.status(CHORE), laptop.list_reply_texts(CHORE)) == ("claimed @tom", [])
 
 
-def test_claim_holder_gets_a_warning_and_the_full_grace_period_after_a_long_sleep(
-    laptop: Laptop,
-) -> None:
+def test_claim_holder_gets_a_warning_and_the_full_grace_period_after_a_long_sleep(laptop: Laptop) -> None:
     claimed_by_tom(laptop)
     laptop.sleep(10 * DAY)
     laptop.wait(20 * MINUTE)

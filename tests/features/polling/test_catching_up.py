@@ -34,11 +34,7 @@ class Laptop(RunHarness):
         store = build_seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
-        limits = (
-            ReplicaLimits(polling=PollingSettings(), asleep=Duration(3 * MINUTE))
-            if polls
-            else ReplicaLimits()
-        )
+        limits = ReplicaLimits(polling=PollingSettings(), asleep=Duration(3 * MINUTE)) if polls else ReplicaLimits()
         super().__init__(course=SimulationSettings(limits=limits, token=token), store=store)
 
     def settle(self):
@@ -48,9 +44,7 @@ class Laptop(RunHarness):
         self.now = Instant(self.now + duration)
 
     def close(self, item):
-        self.act(
-            acts.CloseIssue("anna", parse_issue_name(item).repo, parse_issue_name(item).number)
-        )
+        self.act(acts.CloseIssue("anna", parse_issue_name(item).repo, parse_issue_name(item).number))
 
     def check_before_push(self, job):
         return self.ask(runs.Beat(PROFILE, job.token, 1, text_digest=job.text_digest))
@@ -219,9 +213,7 @@ class Importing(Laptop):
 
 
 def test_issues_are_still_assigned_when_an_import_listing_returns_404():
-    with fail_github_calls(
-        GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"
-    ):
+    with fail_github_calls(GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"):
         laptop = Importing()
         assert laptop.id(laptop.issue).repo in laptop.state.imports
         assert laptop.next().job

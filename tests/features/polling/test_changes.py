@@ -96,9 +96,7 @@ def _outcome(harness: ReplicaHarness) -> dict[str, object]:
     return {
         "links": harness.links(),
         "mentions": harness.links(confirmed=False),
-        "states": {
-            harness.format_issue_name(i): item.state for i, item in harness.state.items.items()
-        },
+        "states": {harness.format_issue_name(i): item.state for i, item in harness.state.items.items()},
         "heads": dict(harness.state.heads).keys(),
         "claims": {item: claim.holder for item, claim in CLAIMS.of(harness.state).items()},
         "replies": {where: len(harness.list_reply_texts(where)) for where in places},
@@ -110,9 +108,7 @@ def _outcome(harness: ReplicaHarness) -> dict[str, object]:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("user", [None, "anna"])
 @pytest.mark.parametrize("story", STORIES)
-def test_polling_reaches_the_same_state_as_webhooks_after_each_step(
-    story: str, user: str | None
-) -> None:
+def test_polling_reaches_the_same_state_as_webhooks_after_each_step(story: str, user: str | None) -> None:
     polled, hooked = PollingHarness(user), ReplicaHarness().run_until_idle()
     for step in STORIES[story]:
         before = _outcome(polled)
@@ -136,9 +132,7 @@ def test_polled_command_runs_only_once_across_restarts() -> None:
 
 
 @pytest.mark.parametrize("stopped", [False, True])
-def test_commands_older_than_two_weeks_are_skipped_but_text_links_still_count(
-    stopped: bool,
-) -> None:
+def test_commands_older_than_two_weeks_are_skipped_but_text_links_still_count(stopped: bool) -> None:
     harness = PollingHarness()
     harness.sleep(HOUR)
     harness.say("anna", "WAZAA#31", "/ecos link FLUENCE#20")
@@ -152,11 +146,7 @@ def test_commands_older_than_two_weeks_are_skipped_but_text_links_still_count(
     harness.catch_up()
     parts = {(part, "part-of", "WAZAA#29") for part in ("WAZAA#31", "WAZAA#32")}
     assert {link for link in harness.links() if link[1] != "relates"} == {USES, *parts}
-    assert [len(harness.list_reply_texts(f"WAZAA#{number}")) for number in (29, 31, 32)] == [
-        1,
-        1,
-        1,
-    ]
+    assert [len(harness.list_reply_texts(f"WAZAA#{number}")) for number in (29, 31, 32)] == [1, 1, 1]
 
 
 def test_command_added_by_an_edit_does_not_run() -> None:
@@ -250,9 +240,7 @@ def test_comments_and_issues_deleted_while_ecos_was_stopped_are_detected_within_
 
 def _polled(harness: ReplicaHarness) -> list[str]:
     entries = (committed.entry for committed in harness.history.read())
-    return [
-        entry.key for entry in entries if entry.kind == "received" and entry.key.startswith("poll:")
-    ]
+    return [entry.key for entry in entries if entry.kind == "received" and entry.key.startswith("poll:")]
 
 
 def test_polling_alongside_webhooks_logs_no_event_twice() -> None:
@@ -274,9 +262,7 @@ def test_polling_catches_a_command_whose_webhook_was_never_sent_and_runs_it_once
     unsent = harness.world.due_webhooks(harness.now)
     for webhook in unsent:
         harness.world.delivered(webhook, 202, harness.now)
-    harness.world.store = replace(
-        harness.world.store, deliveries=type(harness.world.store.deliveries)()
-    )
+    harness.world.store = replace(harness.world.store, deliveries=type(harness.world.store.deliveries)())
     harness.wait(80 * 60_000)
     assert harness.links() == {USES}
     assert harness.state.items[harness.id("FLUENCE#20")].state is ItemState.CLOSED

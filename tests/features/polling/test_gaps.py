@@ -17,9 +17,7 @@ LIST = "/installation/repositories"
 
 
 @pytest.mark.parametrize("stopped", [False, True])
-def test_command_written_while_github_answered_403_runs_once_access_returns(
-    stopped: bool,
-) -> None:
+def test_command_written_while_github_answered_403_runs_once_access_returns(stopped: bool) -> None:
     """As when an organization takes requests only from its own network."""
     harness, send = PollingHarness(), Port.send
     refused = harness.state.repositories[harness.id(PLAN).repo].installation
@@ -75,12 +73,8 @@ def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
         assert harness.catch_up().links() == {(CHORE, "part-of", PLAN)}
 
 
-@pytest.mark.parametrize(
-    "error", [{"message": "Something went wrong"}, {"type": "RATE_LIMITED", "message": "Later"}]
-)
-def test_bot_edit_is_not_attributed_to_the_comment_author_while_graphql_fails(
-    error: dict[str, str],
-) -> None:
+@pytest.mark.parametrize("error", [{"message": "Something went wrong"}, {"type": "RATE_LIMITED", "message": "Later"}])
+def test_bot_edit_is_not_attributed_to_the_comment_author_while_graphql_fails(error: dict[str, str]) -> None:
     harness = PollingHarness()
     comment = harness.say("anna", CHORE, "Hello")
     harness.catch_up().edit("renobot", comment, "Part of #29")

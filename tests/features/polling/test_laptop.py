@@ -28,13 +28,7 @@ from bot.replica_lifecycle import run_replica
 from bot.state.feature_tables.claims import CLAIMS
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.vocabulary import HOUR, Instant, RepoName
-from tests.cli.living import (
-    LONG_TIMEOUTS,
-    WAZAA,
-    LiveSandbox,
-    open_live_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import LONG_TIMEOUTS, WAZAA, LiveSandbox, open_live_sandbox, wait_until_bot_idle
 from tests.cli.scan.harness import fake_gh
 from tests.end_to_end.process import ecos, get_inherited_environment, run_ecos_serve
 from tests.webhooks.deliveries import sign
@@ -163,17 +157,13 @@ def test_cookie_key_is_random_without_a_github_app() -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("system", ["the steady clock stands still", "it runs on"])
-async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(
-    tmp_path: Path, system: str
-) -> None:
+async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(tmp_path: Path, system: str) -> None:
     slept = [0]
 
     def now() -> Instant:
         return Instant(wall_clock() + slept[0])
 
-    clocks = ReplicaAdapters(
-        now, steady=lambda: monotonic_clock_ms() + slept[0] * (system == "it runs on")
-    )
+    clocks = ReplicaAdapters(now, steady=lambda: monotonic_clock_ms() + slept[0] * (system == "it runs on"))
     async with laptop_in(tmp_path) as laptop:
         laptop.life.box.clock = now
         settings = read_settings(laptop.settings(*APP) | {"ECOS_POLL": "yes"})
@@ -182,9 +172,7 @@ async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(
             await wait_until_bot_idle(laptop.life, run)
             assert "You hold" in await laptop.run("claim", "FLUENCE#20")
             with capture_logs() as logs:
-                page = await run.bot.calls.ports.github.send(
-                    Call(None, "GET", "/user", imports=WAZAA)
-                )
+                page = await run.bot.calls.ports.github.send(Call(None, "GET", "/user", imports=WAZAA))
                 slept[0] = 9 * HOUR
                 await until(lambda: any(c.extra for c in CLAIMS.of(run.bot.state).values()))
                 await wait_until_bot_idle(laptop.life, run)
@@ -196,15 +184,11 @@ async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(
 
 
 @pytest.mark.long
-async def test_user_token_never_appears_in_output_logs_data_files_or_backups(
-    tmp_path: Path,
-) -> None:
+async def test_user_token_never_appears_in_output_logs_data_files_or_backups(tmp_path: Path) -> None:
     async with laptop_in(tmp_path) as laptop, httpx.AsyncClient(trust_env=False) as http:
         life = laptop.life
         for repo, number in ((WAZAA, 29), (RepoName("gerivdb", "FLUENCE"), 20)):
-            life.world.act(
-                acts.Comment("anna", repo, number, "So it is polled often"), wall_clock()
-            )
+            life.world.act(acts.Comment("anna", repo, number, "So it is polled often"), wall_clock())
         async with run_ecos_serve(laptop.settings(*APP), None, "--poll") as served:
             levels = await laptop.doctor(until="has read 2 repositories")
             assert levels["wrong"] + levels["warn"] + levels["skip"] == []
@@ -282,9 +266,7 @@ async def test_doctor_skips_webhook_checks_for_a_polling_app(tmp_path: Path) -> 
 
 
 @pytest.mark.long
-async def test_start_while_github_is_unavailable_logs_one_warning_and_then_the_recovery(
-    tmp_path: Path,
-) -> None:
+async def test_start_while_github_is_unavailable_logs_one_warning_and_then_the_recovery(tmp_path: Path) -> None:
     async with laptop_in(tmp_path) as laptop:
         laptop.echoes = {("GET", "/user"): 503}
         async with run_ecos_serve(laptop.settings(*APP), None, "--poll") as served:

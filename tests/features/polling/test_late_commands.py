@@ -62,9 +62,7 @@ class Laptop(PollingHarness):
         return comment
 
     def do(self, act, where, **fields):
-        self.act(
-            act("anna", parse_issue_name(where).repo, parse_issue_name(where).number, **fields)
-        )
+        self.act(act("anna", parse_issue_name(where).repo, parse_issue_name(where).number, **fields))
         self.sleep(HOUR)
 
     def come_back(self, after=2 * DAY):
@@ -165,10 +163,7 @@ def test_late_waive_command_runs_if_the_last_commit_was_pushed_before_it(laptop,
     assert laptop.id(PULL) in WAIVERS.of(laptop.state)
 
 
-@pytest.mark.parametrize(
-    "since",
-    ["nothing", "rejected", "rejected by a stranger", "edited", "redrafted", "expired"],
-)
+@pytest.mark.parametrize("since", ["nothing", "rejected", "rejected by a stranger", "edited", "redrafted", "expired"])
 def test_late_approve_files_no_issues_if_the_draft_was_rejected_changed_or_expired(laptop, since):
     laptop.rewrite("anna", PLAN, LINES)
     laptop.tell(PLAN, "/ecos split")
@@ -350,10 +345,7 @@ def test_command_interrupted_by_system_sleep_is_refused_if_its_target_was_closed
 def test_reply_in_flight_during_system_sleep_is_not_posted_again_after_a_restart():
     laptop = Laptop()
     laptop.say("anna", CHORE, "/ecos status")
-    while not any(
-        pending.attempting and isinstance(pending.action, Reply)
-        for pending in laptop.state.outbox.values()
-    ):
+    while not any(pending.attempting and isinstance(pending.action, Reply) for pending in laptop.state.outbox.values()):
         laptop.step()
     laptop.sleep(DAY)
     laptop.die()

@@ -20,24 +20,14 @@ from bot.replica_lifecycle import Running, run_replica
 from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId, Duration, RepoName
-from tests.cli.living import (
-    LONG_TIMEOUTS,
-    LiveSandbox,
-    open_live_sandbox,
-    run_bot_in_sandbox,
-    wait_until_bot_idle,
-)
+from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 from tests.lab.sandbox.client import person
 
 pytestmark = pytest.mark.anyio
 API = RepoName("octo", "api")
 SOON = Duration(200)
-QUICK = replace(
-    LONG_TIMEOUTS,
-    polling=PollingSettings(active=SOON, quiet=SOON),
-    loop=ReplicaLimits(roll_up_gap=SOON),
-)
+QUICK = replace(LONG_TIMEOUTS, polling=PollingSettings(active=SOON, quiet=SOON), loop=ReplicaLimits(roll_up_gap=SOON))
 STORY = """
 name: own
 ecosystem:
@@ -66,9 +56,7 @@ async def until(replica: Running, holds: Callable[[], object]) -> None:
 
 
 def written(life: LiveSandbox, marker: str) -> list[str]:
-    return [
-        comment.body for comment in life.world.store.comments.values() if marker in comment.body
-    ]
+    return [comment.body for comment in life.world.store.comments.values() if marker in comment.body]
 
 
 def say(life: LiveSandbox, number: int, text: str) -> CommentId:
@@ -78,9 +66,7 @@ def say(life: LiveSandbox, number: int, text: str) -> CommentId:
 
 
 @pytest.mark.long
-async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_owner(
-    tmp_path: Path,
-) -> None:
+async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_owner(tmp_path: Path) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("{owners: [octo], adopted: [octo], master_issues: [octo/api#1]}")
     async with open_live_sandbox(tmp_path, story=STORY) as life:
@@ -93,18 +79,12 @@ async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_ow
         async with run_replica(settings, QUICK) as replica:
             await settled_without_webhooks(replica)
             command = say(life, 2, "/ecos link #1 as implements\n/ecos link #3 as depends-on")
-            await until(
-                replica, lambda: written(life, "ecos:links") and written(life, "ecos:reply")
-            )
+            await until(replica, lambda: written(life, "ecos:links") and written(life, "ecos:reply"))
             await settled_without_webhooks(replica)
         assert get_own_writes_path(settings.data_dir) in list_private_files(settings.data_dir)
 
         life.world.act(acts.DeleteComment("anna", command), wall_clock())  # `check` would run it
-        say(
-            life,
-            2,
-            append_seal("Depends on #3", "", b"another key", wall_clock(), "issues/2/comments"),
-        )
+        say(life, 2, append_seal("Depends on #3", "", b"another key", wall_clock(), "issues/2/comments"))
         elsewhere = hers | {"ECOS_DATA_DIR": str(tmp_path / "scan")}
         _, scanned, _ = await ecos(elsewhere, "scan", "octo", "--json")
         assert json.loads(scanned)["links"] == []
@@ -112,14 +92,9 @@ async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_ow
         assert json.loads(checked)["passed"], checked
 
         async with run_bot_in_sandbox(life, QUICK) as replica:
-            await until(
-                replica,
-                lambda: not any(map(is_synthetic_installation, replica.bot.state.installations)),
-            )
+            await until(replica, lambda: not any(map(is_synthetic_installation, replica.bot.state.installations)))
             say(life, 4, "Part of #1")
-            await until(
-                replica, lambda: any("api/issues/4" in body for body in written(life, "ecos:links"))
-            )
+            await until(replica, lambda: any("api/issues/4" in body for body in written(life, "ecos:links")))
             await wait_until_bot_idle(life, replica)
         assert len(written(life, "ecos:links")) == 1
 

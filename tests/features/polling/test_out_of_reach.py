@@ -84,9 +84,7 @@ class Laptop(PollingHarness, AgentHarness):
             return await self.token(call, lambda: send(life, call))
 
         monkeypatch.setattr(SimulatedProcess, "send", send_with_token)
-        PollingHarness.__init__(
-            self, user, policy=rules(**settings), store=build_seeded_store(story)
-        )
+        PollingHarness.__init__(self, user, policy=rules(**settings), store=build_seeded_store(story))
         self._user = user
         self.say("tom", PLAN, "/ecos agent ada")
         self.say("tom", CHORE, f"/ecos link {KEYS} as depends-on")
@@ -146,9 +144,7 @@ async def without_sso(call, send):
     return await send()
 
 
-def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_returns(
-    monkeypatch,
-):
+def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
     laptop.call("ada", Claim(LOCKS))
@@ -160,9 +156,7 @@ def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_
     laptop.say("tom", LOCKS, f"/ecos link {OTHER} as uses")
     laptop.say("tom", CHORE, "/ecos status")
     laptop.start_with(narrow, after=12 * HOUR).start_with(narrow, after=2 * HOUR)
-    assert "Vault" not in "".join(
-        (*laptop.list_roll_up_texts(PLAN), *laptop.list_roll_up_texts(CHORE))
-    )
+    assert "Vault" not in "".join((*laptop.list_roll_up_texts(PLAN), *laptop.list_roll_up_texts(CHORE)))
     assert laptop.warnings == []
     assert "**blocked**" in laptop.list_reply_texts(CHORE)[-1]
     with pytest.raises(UserMistake, match="no issue that you can see"):
@@ -236,9 +230,7 @@ def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch)
     laptop.catch_up()
 
     audience = Audience(laptop.state, laptop.history.get_text, "")
-    (need,) = (
-        entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.rule is Wait.OUT_OF_REACH
-    )
+    (need,) = (entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.rule is Wait.OUT_OF_REACH)
     assert "does not reach `gerivdb/Vault`" in describe_entry(need, audience)
     assert "does not reach" not in Visitor(laptop).html("/")
     home = sign_in_with_key(laptop).html("/")
@@ -250,12 +242,8 @@ def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch)
 
 
 @pytest.mark.parametrize("visibility", ["private", "public"])
-def test_rollup_keeps_its_edit_history_only_while_its_readers_may_see_the_lost_repository(
-    monkeypatch, visibility
-):
-    story = STORY.replace(
-        "Vault:\n      visibility: private", f"Vault:\n      visibility: {visibility}"
-    )
+def test_rollup_keeps_its_edit_history_only_while_its_readers_may_see_the_lost_repository(monkeypatch, visibility):
+    story = STORY.replace("Vault:\n      visibility: private", f"Vault:\n      visibility: {visibility}")
     laptop = Laptop(monkeypatch, story)
     laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
     laptop.catch_up()
@@ -288,9 +276,7 @@ def test_inaccessible_repository_is_erased_after_30_days_only_if_still_inaccessi
     assert laptop.status(CHORE) is Status.READY
 
 
-@pytest.mark.parametrize(
-    "token", [empty, without_sso, pytest.param(expired, marks=pytest.mark.long)]
-)
+@pytest.mark.parametrize("token", [empty, without_sso, pytest.param(expired, marks=pytest.mark.long)])
 def test_refused_token_leaves_repositories_and_links_unchanged_and_warns_once(monkeypatch, token):
     laptop = Laptop(monkeypatch).start_with(narrow)
     before = laptop.state
@@ -374,9 +360,7 @@ def test_refused_token_notice_for_an_agent_names_no_private_repository(monkeypat
     assert "Vault" not in listed["stale"]
 
 
-def test_dashboard_user_gets_no_delivery_details_while_a_private_repository_is_inaccessible(
-    monkeypatch,
-):
+def test_dashboard_user_gets_no_delivery_details_while_a_private_repository_is_inaccessible(monkeypatch):
     laptop = Laptop(monkeypatch, trust=[]).start_with(narrow)
 
     assert not Visitor(laptop, "anna").json("/deliveries")["detailed"]
@@ -417,9 +401,7 @@ def test_reference_to_an_inaccessible_repository_becomes_a_link_when_access_retu
 
 
 @pytest.mark.long
-def test_split_recovered_after_a_restore_keeps_its_blocker_in_an_inaccessible_repository(
-    monkeypatch,
-):
+def test_split_recovered_after_a_restore_keeps_its_blocker_in_an_inaccessible_repository(monkeypatch):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("anna", PLAN, f"- [ ] Write the guide (requires {LOCKS})\n- [ ] Film it\n")
     backup = laptop.catch_up().start_with(narrow).state.applied

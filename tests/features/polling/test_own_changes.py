@@ -20,9 +20,7 @@ from tests.features.split.split_harness import HERE
 
 
 def postpone_turns(harness, monkeypatch):
-    monkeypatch.setattr(
-        PollSchedule, "compute_next_items_poll", lambda _, after: Instant(after + HOUR)
-    )
+    monkeypatch.setattr(PollSchedule, "compute_next_items_poll", lambda _, after: Instant(after + HOUR))
     harness.settle()
 
 

@@ -12,15 +12,7 @@ from bot.github.own.journal import SCHEMA
 from bot.github.own.seal import append_seal
 from bot.github.port import Call
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import (
-    Fault,
-    FaultPlan,
-    LateWrite,
-    Rates,
-    Rule,
-    TimeoutAfter,
-    TimeoutBefore,
-)
+from bot.lab.sandbox.faults import Fault, FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
 from bot.messaging.database import LazyDatabase
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.inbound import TerminalCommandSubmitted
@@ -83,9 +75,7 @@ def test_own_issue_events_are_recognized_when_the_local_clock_is_an_hour_off(ahe
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(Duration(14_000))])
-def test_timed_out_write_is_neither_duplicated_nor_attributed_to_the_token_owner(
-    fault: Fault,
-) -> None:
+def test_timed_out_write_is_neither_duplicated_nor_attributed_to_the_token_owner(fault: Fault) -> None:
     paths = ("comments$", "labels$", "sub_issues$", "blocked_by$")
     rules = tuple(Rule(fault, path=path, times=2) for path in paths)
     assert_written_once_and_not_by_anna(start_with_each_kind_of_write(FaultPlan(rules)).catch_up())
@@ -93,22 +83,16 @@ def test_timed_out_write_is_neither_duplicated_nor_attributed_to_the_token_owner
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(4))
-def test_random_faults_neither_duplicate_writes_nor_attribute_them_to_the_token_owner(
-    seed: int,
-) -> None:
+def test_random_faults_neither_duplicate_writes_nor_attribute_them_to_the_token_owner(seed: int) -> None:
     rates = Rates(server_error=0.05, timeout_before=0.05, timeout_after=0.3, late_write=0.3)
-    harness = start_with_each_kind_of_write(
-        FaultPlan(rates=rates, seed=seed, stale_lists=Duration(5_000))
-    )
+    harness = start_with_each_kind_of_write(FaultPlan(rates=rates, seed=seed, stale_lists=Duration(5_000)))
     assert_written_once_and_not_by_anna(harness.catch_up().catch_up())
 
 
 @pytest.mark.long
 def test_crash_around_a_write_neither_duplicates_it_nor_attributes_it_to_the_token_owner() -> None:
     effects = start_with_each_kind_of_write().effects
-    first = next(
-        nth for nth, effect in enumerate(effects) if isinstance(effect, Call) and effect.is_write
-    )
+    first = next(nth for nth, effect in enumerate(effects) if isinstance(effect, Call) and effect.is_write)
     steps = [
         nth
         for nth, effect in enumerate(effects[first:], first)
@@ -159,9 +143,7 @@ def test_token_owners_edit_of_the_rollup_is_attributed_to_her_and_overwritten() 
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("by", ["anna", "tom"])
 @pytest.mark.parametrize("where", [PLAN, "ECOYSTEM#236"])
-def test_pasted_copy_of_an_ecos_comment_belongs_to_its_poster_and_is_not_edited(
-    by: str, where: str
-) -> None:
+def test_pasted_copy_of_an_ecos_comment_belongs_to_its_poster_and_is_not_edited(by: str, where: str) -> None:
     harness = PollingHarness("anna")
     harness.say("tom", CHORE, WORK)
     while not harness.list_roll_up_texts(PLAN):
@@ -181,9 +163,7 @@ def test_pasted_copy_of_an_ecos_comment_belongs_to_its_poster_and_is_not_edited(
     harness.say("anna", "Extension#1", "Part of WAZAA#29")
     harness.catch_up().catch_up()
     assert "Extension" in find_roll_up_comment(harness).body
-    assert {
-        comment_id: harness.world.store.comments[comment_id].body for comment_id in copies
-    } == copies
+    assert {comment_id: harness.world.store.comments[comment_id].body for comment_id in copies} == copies
 
 
 def test_ecos_removes_its_own_reactions_but_not_those_of_the_token_owner() -> None:
@@ -191,17 +171,14 @@ def test_ecos_removes_its_own_reactions_but_not_those_of_the_token_owner() -> No
     hers, its = (harness.say("anna", CHORE, f"/ecos {word}") for word in ("lnik", "hlep"))
     harness.react("anna", hers, "confused")
     harness.catch_up()
-    assert all(
-        ("anna", "confused") in harness.list_reactions_with_logins(comment_id)
-        for comment_id in (hers, its)
-    )
+    assert all(("anna", "confused") in harness.list_reactions_with_logins(comment_id) for comment_id in (hers, its))
     for comment in (hers, its):
         harness.edit("anna", comment, "Never mind")
     harness.catch_up()
-    assert [
-        ("anna", "confused") in harness.list_reactions_with_logins(comment_id)
-        for comment_id in (hers, its)
-    ] == [True, False]
+    assert [("anna", "confused") in harness.list_reactions_with_logins(comment_id) for comment_id in (hers, its)] == [
+        True,
+        False,
+    ]
     assert harness.list_reply_texts(CHORE) == []
 
 
@@ -210,18 +187,14 @@ def test_token_owner_can_edit_a_proposal_and_approve_it_with_a_thumbs_up() -> No
     harness.rewrite("anna", PLAN, PLAN_TEXT)
     harness.say("anna", PLAN, DOCS)
     harness.catch_up().catch_up().wait(4 * ReplicaLimits().thumbs)
-    (proposal,) = [
-        comment for comment in harness.own_comments(PLAN) if "/ecos approve" in comment.body
-    ]
+    (proposal,) = [comment for comment in harness.own_comments(PLAN) if "/ecos approve" in comment.body]
     assert read_theory_section(harness) is None, "ecos does not obey its own `/ecos approve`"
 
     harness.edit("anna", proposal.id, proposal.body.replace("A theory of everything", "Her words"))
     harness.catch_up().react("anna", proposal.id, "+1")
     harness.wait(HOUR).run_until_idle()
     decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    assert (
-        sum(isinstance(fact, DraftApproved) for decision in decided for fact in decision.facts) == 1
-    )
+    assert sum(isinstance(fact, DraftApproved) for decision in decided for fact in decision.facts) == 1
     assert "Her words" in (read_theory_section(harness) or "")
     assert "ecos:by" not in harness.text(PLAN)
     assert harness.heard_from("anna") == ["ItemWritten", "CommentWritten", "CommentWritten"]
@@ -266,12 +239,8 @@ def test_commands_are_ignored_in_repositories_where_the_token_owner_cannot_push(
     assert harness.heard_from("tom") == []
 
 
-@pytest.mark.parametrize(
-    ("language", "note"), [("en", "Written by ecos"), ("fr", "Écrit par ecos")]
-)
-def test_a_reply_says_that_a_tool_wrote_it_and_mentions_no_account(
-    language: str, note: str
-) -> None:
+@pytest.mark.parametrize(("language", "note"), [("en", "Written by ecos"), ("fr", "Écrit par ecos")])
+def test_a_reply_says_that_a_tool_wrote_it_and_mentions_no_account(language: str, note: str) -> None:
     harness = PollingHarness("anna", policy=build_test_policy(language=language))
     harness.say("anna", CHORE, "/ecos help\n/ecos doctor\n/ecos help link\n/ecos status")
     (reply,) = harness.catch_up().own_comments(CHORE)
@@ -299,9 +268,7 @@ def test_ecos_recognizes_its_own_comments_after_an_issue_transfer(new_ids: bool)
         harness.world.store = store.with_comment(replace(moved, id=CommentId(fresh)))
     harness.catch_up().catch_up()
     there = harness.world.store.comments_on(harness.id("FLUENCE#21"))
-    assert [comment.body for comment in there] == [
-        comment.body for comment in harness.own_comments("FLUENCE#21")
-    ]
+    assert [comment.body for comment in there] == [comment.body for comment in harness.own_comments("FLUENCE#21")]
     assert old.body not in [comment.body for comment in there]
     assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
 
@@ -352,6 +319,4 @@ def test_comments_of_another_ecos_instance_are_not_read_as_user_text_or_edited()
     written = {comment.id: comment.body for comment in first.world.store.comments.values()}
     second = PollingHarness(store=first.world.store, policy=build_test_policy(master_issues=[]))
     assert not {"text", "CommentWritten"} & {*second.heard_from("anna")}
-    assert {
-        comment_id: second.world.store.comments[comment_id].body for comment_id in written
-    } == written
+    assert {comment_id: second.world.store.comments[comment_id].body for comment_id in written} == written

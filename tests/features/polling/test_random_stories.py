@@ -28,10 +28,7 @@ class Twins:
 
     def __init__(self, seed: int, user: str | None) -> None:
         self.dice, gate = Random(seed), build_test_policy(checks="gate")
-        self.both = (
-            ReplicaHarness(policy=gate).run_until_idle(),
-            PollingHarness(user, policy=gate),
-        )
+        self.both = (ReplicaHarness(policy=gate).run_until_idle(), PollingHarness(user, policy=gate))
         self.items = [*map(parse_issue_name, PLACES)]
         self.comments: list[tuple[str, list[CommentId]]] = []
         self.told: list[acts.Act] = []
@@ -57,10 +54,7 @@ class Twins:
         if self.comments and dice.random() < 0.25:
             author, ids = dice.choice(self.comments)
             by, deletes = dice.choice((author, "anna")), dice.random() < 0.4
-            return [
-                acts.DeleteComment(by, id_) if deletes else acts.EditComment(by, id_, text)
-                for id_ in ids
-            ]
+            return [acts.DeleteComment(by, id_) if deletes else acts.EditComment(by, id_, text) for id_ in ids]
         choices: tuple[acts.Act, ...] = (
             *(acts.Comment(*at, text),) * 4,
             *(acts.EditIssue(*at, body=text),) * 2,
@@ -98,10 +92,7 @@ class Twins:
 
 def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object]:
     store = harness.world.store
-    outcome: dict[object, object] = {
-        "links": harness.links(),
-        "mentions": harness.links(confirmed=False),
-    }
+    outcome: dict[object, object] = {"links": harness.links(), "mentions": harness.links(confirmed=False)}
     for where in map(str, items):
         issue = store.issues[harness.id(where)]
         texts = (_VARIES.sub("", comment.body) for comment in harness.own_comments(where))
@@ -109,10 +100,7 @@ def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object
         outcome[where, "labels"] = sorted(harness.labels(where))
         if issue.branch is not None and issue.open:
             outcome[where, "verdicts"] = {
-                *(
-                    (run.name, run.conclusion in PASSED)
-                    for run in store.checks_of(issue.branch.head)
-                ),
+                *((run.name, run.conclusion in PASSED) for run in store.checks_of(issue.branch.head)),
                 *((s.context, s.state == "success") for s in store.statuses_of(issue.branch.head)),
             }
     return outcome

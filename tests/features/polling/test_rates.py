@@ -40,15 +40,10 @@ def test_polling_schedule_stays_within_the_per_minute_request_budget(count: int,
 
 def test_active_repository_is_polled_at_the_slow_rate_once_the_budget_is_used_up() -> None:
     pace = PollingSettings()
-    assert (
-        plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items
-        == pace.quiet
-    )
+    assert plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items == pace.quiet
 
 
-def test_polling_slows_down_after_its_hourly_request_budget(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_polling_slows_down_after_its_hourly_request_budget(monkeypatch: pytest.MonkeyPatch) -> None:
     def count_requests(budget: int) -> int:
         monkeypatch.setattr(worker, "MAX_COUNTED_REQUESTS_PER_HOUR", budget)
         harness = PollingHarness()
@@ -64,28 +59,20 @@ def test_polling_slows_down_after_its_hourly_request_budget(
 def _account() -> Store:
     """One person's repositories, each with four issues and a pull request."""
     items = [
-        {"number": number, "by": "gerivdb", "title": f"Item {number}", "pull": number == 5}
-        for number in range(1, 6)
+        {"number": number, "by": "gerivdb", "title": f"Item {number}", "pull": number == 5} for number in range(1, 6)
     ]
     repositories = {
         f"gerivdb/r{number}": {"visibility": "public", "issues": [dict(item) for item in items]}
         for number in range(REPOSITORIES)
     }
     act = {"at": "2026-03-02T09:00:00Z", "by": "gerivdb", "comment": "r0#1", "body": "not played"}
-    ecosystem = {
-        "app": "ecos",
-        "owners": {"gerivdb": {"kind": "user"}},
-        "users": {},
-        "repositories": repositories,
-    }
+    ecosystem = {"app": "ecos", "owners": {"gerivdb": {"kind": "user"}}, "users": {}, "repositories": repositories}
     story = {"name": "many", "ecosystem": ecosystem, "acts": [act], "expect": []}
     return build_seeded_store(yaml.safe_dump(story, sort_keys=False))
 
 
 def _started(user: str | None) -> PollingHarness:
-    chosen = build_test_policy(
-        owners=["gerivdb"], adopted=["gerivdb"], repositories={}, master_issues=["gerivdb/r0#1"]
-    )
+    chosen = build_test_policy(owners=["gerivdb"], adopted=["gerivdb"], repositories={}, master_issues=["gerivdb/r0#1"])
     return PollingHarness(user, policy=chosen, store=_account())
 
 
@@ -104,9 +91,7 @@ def _most(times: list[Instant], window: int) -> int:
 
 @pytest.mark.long
 @WAYS
-def test_commands_are_answered_within_15_s_in_active_and_120_s_in_quiet_repositories(
-    user: str | None,
-) -> None:
+def test_commands_are_answered_within_15_s_in_active_and_120_s_in_quiet_repositories(user: str | None) -> None:
     harness = _started(user)
     quiet, active = [], []
     for number in range(20):
@@ -153,9 +138,7 @@ def test_polling_catches_up_on_500_overnight_changes_within_8_minutes(user: str 
             harness.say("gerivdb", f"{name}#2", "Part of r0#1")
             links.add((f"{name}#2", "part-of", "r0#1"))
         elif number % 2:
-            links.add(
-                (harness.open("gerivdb", name, "New", "Depends on #3"), "depends-on", f"{name}#3")
-            )
+            links.add((harness.open("gerivdb", name, "New", "Depends on #3"), "depends-on", f"{name}#3"))
         else:
             item = 5 if number < 2 * REPOSITORIES else 4
             harness.act(acts.CloseIssue("gerivdb", RepoName("gerivdb", name), item))
@@ -211,12 +194,8 @@ def test_slowed_down_polling_schedule_stays_within_the_affordable_request_rate(a
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("user", "restarts"), [("gerivdb", False), (None, True)], ids=["token-sleep", "App-restart"]
-)
-def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(
-    user, restarts, monkeypatch
-) -> None:
+@pytest.mark.parametrize(("user", "restarts"), [("gerivdb", False), (None, True)], ids=["token-sleep", "App-restart"])
+def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(user, restarts, monkeypatch) -> None:
     """Each request takes 100 ms. The work, and its blocker that was closed overnight, are in the last repositories."""
     _answer_after(monkeypatch, 100)
     store = _account()
@@ -231,9 +210,7 @@ def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(
     harness = AgentHarness(
         chosen,
         store=replace(store, user_tokens=store.user_tokens.update(tokens)),
-        course=SimulationSettings(
-            limits=ReplicaLimits(polling=PollingSettings()), token=user and f"ghp_{user}"
-        ),
+        course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token=user and f"ghp_{user}"),
     )
     harness.run(harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
     harness.say("gerivdb", "r199#3", "Depends on gerivdb/r198#2")

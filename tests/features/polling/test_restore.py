@@ -23,16 +23,7 @@ from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.text.escape import escape_for_github, unescape_github_text
 from bot.vocabulary import DAY, RepoName
 from tests.choice import mark_long_except
-from tests.features.polling.restore_harness import (
-    CHORE,
-    GUIDE,
-    LINES,
-    PLAN,
-    QUESTION,
-    TOUR,
-    WAZAA,
-    Laptop,
-)
+from tests.features.polling.restore_harness import CHORE, GUIDE, LINES, PLAN, QUESTION, TOUR, WAZAA, Laptop
 
 long = pytest.mark.long
 WAYS = pytest.mark.parametrize(
@@ -68,9 +59,7 @@ def test_approved_split_is_neither_filed_nor_answered_again_after_data_loss(way,
     assert laptop.count_issues() == before[0]
 
 
-@pytest.mark.parametrize(
-    "way", ["token", pytest.param("app", marks=long), pytest.param("webhooks", marks=long)]
-)
+@pytest.mark.parametrize("way", ["token", pytest.param("app", marks=long), pytest.param("webhooks", marks=long)])
 def test_restored_split_proposal_files_no_duplicates_and_does_not_approve_edited_issues(way):
     laptop = Laptop(way)
     laptop.tell("/ecos split")
@@ -179,9 +168,7 @@ def test_answered_question_stays_answered_after_data_loss(answer, way, loss, lan
         pytest.param("webhooks", "backup with the question", "en", marks=long),
     ],
 )
-def test_hold_released_from_another_issue_updates_its_comment_and_stays_released_after_data_loss(
-    way, loss, language
-):
+def test_hold_released_from_another_issue_updates_its_comment_and_stays_released_after_data_loss(way, loss, language):
     laptop = Laptop(way, language)
     laptop.ask()
     if loss == "backup with the question":
@@ -209,9 +196,7 @@ def test_hold_released_from_another_issue_updates_its_comment_and_stays_released
         pytest.param("webhooks", "restore", "part", marks=long),
     ],
 )
-def test_agent_filed_issue_regains_its_links_after_data_loss_and_is_not_filed_again(
-    way, loss, relation
-):
+def test_agent_filed_issue_regains_its_links_after_data_loss_and_is_not_filed_again(way, loss, relation):
     laptop = Laptop(way)
     discovery = Discovered("Fix the index", "It is slow.", CHORE, relation=relation)
     filed = laptop.call("ada", discovery)["item"]
@@ -278,10 +263,7 @@ def test_old_issue_footer_is_parsed_for_its_plan_unless_quoted_in_an_agents_text
     footer = "---\nPart of nora/my.app#1. Filed by ecos from draft `0a1b2c3d`, approved by nora."
     origin = parse_split_origin(f"Do it.\n\n{footer}\n\n<!-- ecos:reply 0a -->")
     assert (str(origin.plan), origin.lines, origin.needs) == ("nora/my.app#1", frozenset(), ())
-    assert (
-        parse_split_origin(f"Filed by an agent.\n\n```\n{footer}\n```\n\n<!-- ecos:reply 0a -->")
-        is None
-    )
+    assert parse_split_origin(f"Filed by an agent.\n\n```\n{footer}\n```\n\n<!-- ecos:reply 0a -->") is None
 
 
 def test_escaped_markdown_text_unescapes_to_the_original():
@@ -376,12 +358,8 @@ def test_forged_reply_by_a_stranger_does_not_make_a_restore_replay_a_refused_com
     laptop.sleep(15 * DAY)
     laptop.catch_up().catch_up()
     (refused,) = laptop.state.mistaken[laptop.id(CHORE)]
-    imitation = (
-        f"Done.\n\n{build_reply_marker('aa')}{build_counted_commands_mark(refused.commands)}"
-    )
-    laptop.tell(
-        append_seal(imitation, "", b"any key", laptop.now, "any place"), CHORE, by="stranger"
-    )
+    imitation = f"Done.\n\n{build_reply_marker('aa')}{build_counted_commands_mark(refused.commands)}"
+    laptop.tell(append_seal(imitation, "", b"any key", laptop.now, "any place"), CHORE, by="stranger")
 
     laptop.lose("restore")
 

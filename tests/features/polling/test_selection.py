@@ -25,9 +25,7 @@ Start = Callable[[Policy], ReplicaHarness]
 WAYS: dict[str, Start] = {
     "token": lambda rules: PollingHarness("anna", policy=rules, store=build_seeded_store(STORY)),
     "polling": lambda rules: PollingHarness(policy=rules, store=build_seeded_store(STORY)),
-    "webhooks": lambda rules: ReplicaHarness(
-        policy=rules, store=build_seeded_store(STORY)
-    ).run_until_idle(),
+    "webhooks": lambda rules: ReplicaHarness(policy=rules, store=build_seeded_store(STORY)).run_until_idle(),
 }
 each_way = pytest.mark.parametrize("way", WAYS)
 
@@ -47,9 +45,7 @@ def paths(harness: ReplicaHarness) -> list[str]:
 
 
 @each_way
-def test_default_selection_skips_forks_and_archived_repositories_only_with_a_user_token(
-    way: str,
-) -> None:
+def test_default_selection_skips_forks_and_archived_repositories_only_with_a_user_token(way: str) -> None:
     more = set() if way == "token" else {"DevTools", "Extension"}
 
     assert served(WAYS[way](selecting(None))) == USUAL | more
@@ -68,11 +64,7 @@ def test_unselected_repository_causes_no_requests_and_none_of_its_text_is_stored
     assert not [path for path in paths(harness) if "Vault" in path or "DevTools" in path]
     assert not any("secret" in text.casefold() for text in harness.words.values())
     lists = [path for path in paths(harness)[before:] if path.endswith(("/repos", "/repositories"))]
-    assert len(lists) <= (
-        0
-        if way == "webhooks"
-        else 1 + (HOUR // 6 + POLL_ROUND_MS) // PollingSettings().repositories
-    )
+    assert len(lists) <= (0 if way == "webhooks" else 1 + (HOUR // 6 + POLL_ROUND_MS) // PollingSettings().repositories)
 
 
 @each_way

@@ -28,9 +28,7 @@ from tests.replica.harness import build_test_policy
 
 
 @pytest.mark.parametrize("polling", [PollingSettings(), SLOW_POLLING], ids=["polling", "webhooks"])
-def test_switch_from_token_to_app_keeps_the_state_and_the_rollup_comment(
-    polling: PollingSettings,
-) -> None:
+def test_switch_from_token_to_app_keeps_the_state_and_the_rollup_comment(polling: PollingSettings) -> None:
     harness = PollingAgentHarness()
     harness.say("tom", CHORE, WORK)
     harness.say("anna", "ECOYSTEM#236", "/ecos mute")
@@ -38,11 +36,7 @@ def test_switch_from_token_to_app_keeps_the_state_and_the_rollup_comment(
     harness.call("ada", Note("DevTools#162", "Half done"))
     harness.call("ada", Discovered("A flaky test"))
     harness.catch_up().catch_up()
-    old, links, written = (
-        find_roll_up_comment(harness),
-        harness.links(),
-        len([*harness.iter_app_writes()]),
-    )
+    old, links, written = (find_roll_up_comment(harness), harness.links(), len([*harness.iter_app_writes()]))
 
     harness.restart(None, polling).catch_up()
     assert not any(map(is_synthetic_installation, harness.state.installations))
@@ -73,10 +67,7 @@ def test_switch_to_app_without_the_write_journal_keeps_the_rollup_and_its_signat
     for where in ("ECOYSTEM#236", "DevTools#162"):
         harness.say("anna", where, "Part of WAZAA#29")
         harness.catch_up().catch_up()
-        assert (
-            find_roll_up_comment(harness).id,
-            where[:8] in find_roll_up_comment(harness).body,
-        ) == (old.id, True)
+        assert (find_roll_up_comment(harness).id, where[:8] in find_roll_up_comment(harness).body) == (old.id, True)
     reader = PollingHarness(store=harness.world.store, policy=build_test_policy(master_issues=[]))
     assert old.id not in {origin.comment for origin in reader.state.statements}
 

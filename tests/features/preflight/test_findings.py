@@ -94,10 +94,7 @@ def test_branch_protection_is_read_like_a_ruleset():
 @pytest.mark.parametrize("language", Language)
 def test_each_problem_has_a_plain_text_that_pages_will_escape(language):
     folder = r"C:\a_b\<c>"
-    texts = {
-        problem: describe_finding(PreflightFinding(problem, folder), language)
-        for problem in Problem
-    }
+    texts = {problem: describe_finding(PreflightFinding(problem, folder), language) for problem in Problem}
     assert all(text and type(text) is str for text in texts.values())
     assert folder in texts[Problem.LOW_DISK]
 
@@ -107,8 +104,6 @@ def test_little_room_on_the_disk_is_one_finding(tmp_path, monkeypatch):
     monkeypatch.setattr(shutil, "disk_usage", lambda _: usage)
     elsewhere = PlannedAgent("kilo", runs.ProfileLimits(), is_connected=True)
     machine = LocalMachine({"HOME": str(tmp_path)})
-    checked = asyncio.run(
-        machine.add_checks(Preflight(("acme/api",), (elsewhere,)), test_bases=True)
-    )
+    checked = asyncio.run(machine.add_checks(Preflight(("acme/api",), (elsewhere,)), test_bases=True))
     (finding,) = checked.findings
     assert "only 120 MB free" in describe_finding(finding)

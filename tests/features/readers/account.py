@@ -49,12 +49,7 @@ expect: []
 
 def build_policy(**changes: Any) -> Policy:
     """Build a policy that tracks ``PLAN`` and trusts repositories with the same readers, with ``changes`` applied."""
-    keys = {
-        "owners": ["noor", "sami"],
-        "adopted": ["noor"],
-        "master_issues": [PLAN],
-        "trust_same_readers": True,
-    }
+    keys = {"owners": ["noor", "sami"], "adopted": ["noor"], "master_issues": [PLAN], "trust_same_readers": True}
     return parse_policy(Entry(keys | changes, "private"))
 
 

@@ -70,9 +70,7 @@ def test_rollup_shows_an_issue_of_another_private_repository_until_collaborators
 
 @pytest.mark.parametrize("restarts", [False, True])
 @pytest.mark.parametrize("joins", [False, True])
-def test_collaborator_change_while_offline_is_detected_before_the_next_write(
-    restarts: bool, joins: bool
-) -> None:
+def test_collaborator_change_while_offline_is_detected_before_the_next_write(restarts: bool, joins: bool) -> None:
     harness = start_laptop()
     written = len([*harness.iter_app_writes()])
     harness.sleep(HOUR)
@@ -112,10 +110,7 @@ def test_other_repository_stays_shown_on_a_502_for_collaborators_but_is_hidden_o
     harness.die()
     harness.say("anna", "noor/core#2", "/ecos help")
 
-    assert (
-        shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
-        is stays
-    )
+    assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle()) is stays
     assert harness.list_reply_texts("noor/core#2")
 
 
@@ -130,11 +125,7 @@ def test_other_private_repository_is_hidden_until_the_collaborator_lists_can_be_
 
 
 @pytest.mark.parametrize(
-    "act",
-    [
-        acts.ChangeVisibility("noor", CORE, Visibility.PUBLIC),
-        acts.TransferRepository("noor", APP, "sami"),
-    ],
+    "act", [acts.ChangeVisibility("noor", CORE, Visibility.PUBLIC), acts.TransferRepository("noor", APP, "sami")]
 )
 def test_rollup_hides_the_other_repository_after_a_publication_or_transfer(act: acts.Act) -> None:
     harness = start_app()
@@ -145,9 +136,7 @@ def test_rollup_hides_the_other_repository_after_a_publication_or_transfer(act: 
 
 
 @pytest.mark.parametrize("piece", ["app#1", "app #1", "noor/app#1"])
-def test_collaborators_are_polled_and_trusted_only_while_trust_same_readers_is_set(
-    piece: str,
-) -> None:
+def test_collaborators_are_polled_and_trusted_only_while_trust_same_readers_is_set(piece: str) -> None:
     policy = build_policy(trust_same_readers=None)
     harness = ReplicaHarness(policy=policy, store=build_store(piece=piece)).run_until_idle()
     asked = count_lists(harness)
@@ -180,9 +169,7 @@ def test_reference_with_a_space_is_relinked_to_the_named_repository_once_that_is
 
 
 def test_organization_repositories_are_trusted_by_pattern_and_not_by_equal_collaborators() -> None:
-    harness = ReplicaHarness(
-        policy=build_policy(), store=build_store("organization")
-    ).run_until_idle()
+    harness = ReplicaHarness(policy=build_policy(), store=build_store("organization")).run_until_idle()
     assert not shows_other_repository_title(harness)
     assert "`trust: [[noor/app, noor/core]]`" in list_warnings(harness)[0]
 
@@ -194,12 +181,8 @@ def test_organization_repositories_are_trusted_by_pattern_and_not_by_equal_colla
     assert not shows_other_repository_title(harness.run_until_idle())
 
 
-def test_upgrade_creates_no_new_links_from_trust_set_in_an_earlier_release(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    harness = ReplicaHarness(
-        policy=build_policy(trust_same_readers=None), store=build_store()
-    ).run_until_idle()
+def test_upgrade_creates_no_new_links_from_trust_set_in_an_earlier_release(monkeypatch: pytest.MonkeyPatch) -> None:
+    harness = ReplicaHarness(policy=build_policy(trust_same_readers=None), store=build_store()).run_until_idle()
     with monkeypatch.context() as earlier_release:
         earlier_release.setattr(decision_worker, "RULES_VERSION", 8)
         earlier_release.setattr("bot.features.readers.worker.find_revealed_texts", lambda *_: ())
@@ -213,9 +196,7 @@ def test_upgrade_creates_no_new_links_from_trust_set_in_an_earlier_release(
 
 
 def test_trust_between_a_private_and_a_public_repository_gets_a_warning() -> None:
-    harness = ReplicaHarness(
-        policy=build_policy(trust=[["noor/*", "noor/core"]]), store=build_store()
-    ).run_until_idle()
+    harness = ReplicaHarness(policy=build_policy(trust=[["noor/*", "noor/core"]]), store=build_store()).run_until_idle()
     assert not list_warnings(harness)
 
     harness.act(acts.ChangeVisibility("noor", CORE, Visibility.PUBLIC))
@@ -227,9 +208,7 @@ def test_trust_between_a_private_and_a_public_repository_gets_a_warning() -> Non
 @pytest.mark.long
 @pytest.mark.parametrize("count", [22, 200])
 def test_idle_account_makes_twenty_collaborator_list_requests_a_minute(count: int) -> None:
-    harness = ReplicaHarness(
-        policy=build_policy(), store=build_store(more=count - 2)
-    ).run_until_idle()
+    harness = ReplicaHarness(policy=build_policy(), store=build_store(more=count - 2)).run_until_idle()
     asked = count_lists(harness.wait(COLLABORATOR_REFRESH_MS))
 
     assert count_lists(harness.wait(30 * 60_000)) - asked == 30 * 20
@@ -243,9 +222,7 @@ def test_new_collaborator_on_page_two_is_found_when_page_one_is_unchanged() -> N
     async def send(call: Call) -> GitHubAnswer:
         if ("page", "2") in call.query:
             return GitHubAnswer(200, {}, page[100:])
-        headers = (
-            {NOT_MODIFIED_HEADER: "1"} if call.etag is None else {"link": '</?page=2>; rel="next"'}
-        )
+        headers = {NOT_MODIFIED_HEADER: "1"} if call.etag is None else {"link": '</?page=2>; rel="next"'}
         return GitHubAnswer(200, headers, page[:100])
 
     change = asyncio.run(fetch_reader_change(home, send))

@@ -43,11 +43,7 @@ class RollUpScene:
             facts.apply_fact(self.state, fact, Index(1), Instant(0))
 
     def item(
-        self,
-        number: int,
-        title: str = "A title",
-        state: ItemState = ItemState.OPEN,
-        at: Instant = Instant(DAY),
+        self, number: int, title: str = "A title", state: ItemState = ItemState.OPEN, at: Instant = Instant(DAY)
     ) -> IssueId:
         """Add or update the issue ``number``, and return its id."""
         id_, text = IssueId(REPO.id, number), TextId(f"title {number}")
@@ -62,9 +58,7 @@ class RollUpScene:
 
     def shown(self) -> str:
         """Render the roll-up of ``PLAN``."""
-        text = render_roll_up(
-            PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO)
-        )
+        text = render_roll_up(PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO))
         assert text is not None
         return text
 

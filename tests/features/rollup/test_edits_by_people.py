@@ -56,9 +56,7 @@ def replies(harness: ReplicaHarness) -> list[str]:
     return [comment.body for comment in harness.own_comments(PLAN) if "ecos:reply" in comment.body]
 
 
-def meddled(
-    meddles: Callable[[ReplicaHarness], None], moment: int
-) -> tuple[ReplicaHarness, int, list[str]]:
+def meddled(meddles: Callable[[ReplicaHarness], None], moment: int) -> tuple[ReplicaHarness, int, list[str]]:
     """How many replies there were before the person came, and what they said afterwards."""
     harness = began()
     for _ in range(moment):
@@ -73,9 +71,7 @@ def meddled(
 
 @pytest.mark.long
 @pytest.mark.parametrize("meddles", [edits, wipes], ids=lambda function: function.__name__)
-def test_rollup_is_restored_after_a_person_edits_it_at_any_moment(
-    meddles: Callable[[ReplicaHarness], None],
-) -> None:
+def test_rollup_is_restored_after_a_person_edits_it_at_any_moment(meddles: Callable[[ReplicaHarness], None]) -> None:
     for moment in MOMENTS:
         harness, _, _ = meddled(meddles, moment)
         assert harness.list_roll_up_texts(PLAN) == [ROLL_UP], moment

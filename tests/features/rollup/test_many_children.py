@@ -17,14 +17,7 @@ from bot.record.fact import ItemObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.payload import Decided
-from bot.vocabulary import (
-    IssueId,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
-    TextId,
-)
+from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation, TextId
 from tests.choice import mark_long_except
 from tests.orchestrator.decider import ANNA, PLAN, WAZAA, Decider
 from tests.state.logs import START
@@ -39,12 +32,8 @@ def hub(children: int, relation: Relation) -> Decider:
     by = Provenance(ANNA.id, ANNA.login, Permission.TRIAGE)
     for number in range(100, 100 + children):
         child = IssueId(WAZAA.id, number)
-        seen = ItemSnapshot(
-            child, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, ANNA, START, START
-        )
-        decider.record_decision(
-            ItemObserved(seen), LinkAddedByCommand(Link(child, relation, PLAN), None, by)
-        )
+        seen = ItemSnapshot(child, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, ANNA, START, START)
+        decider.record_decision(ItemObserved(seen), LinkAddedByCommand(Link(child, relation, PLAN), None, by))
     return decider
 
 

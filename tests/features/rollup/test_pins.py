@@ -32,9 +32,7 @@ def pinned(harness: ReplicaHarness, where: str = PLAN) -> CommentId | None:
 
 
 def roll_up(harness: ReplicaHarness, where: str = PLAN) -> CommentId:
-    (comment,) = [
-        comment for comment in harness.own_comments(where) if "ecos:links" in comment.body
-    ]
+    (comment,) = [comment for comment in harness.own_comments(where) if "ecos:links" in comment.body]
     return comment.id
 
 

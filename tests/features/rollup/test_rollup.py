@@ -9,12 +9,7 @@ from hypothesis import strategies as st
 from bot.config.policy import compute_policy_hash
 from bot.features.rollup import layout as rollup
 from bot.features.rollup.texts import TEXTS
-from bot.github.writes.marker import (
-    append_marker,
-    build_kept_comment_marker,
-    find_marker,
-    strip_marker,
-)
+from bot.github.writes.marker import append_marker, build_kept_comment_marker, find_marker, strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
@@ -27,14 +22,7 @@ from bot.record.message import GraphShown, LinkOriginsShown, StatusShown
 from bot.record.payload import PolicyAdopted
 from bot.record.text import Span
 from bot.text.markdown.reader import parse_markdown
-from bot.vocabulary import (
-    Duration,
-    Instant,
-    ItemState,
-    Language,
-    Relation,
-    TextId,
-)
+from bot.vocabulary import Duration, Instant, ItemState, Language, Relation, TextId
 from tests.features.rollup.harness import ANNA, DAY, PLAN, REPO, build_scene_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -53,9 +41,7 @@ def listed(text: str) -> int:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("state", ItemState)
 @pytest.mark.parametrize("title", ["A title", "`@" * 100 + "é" * 500])
-def test_rollup_of_2000_children_fits_in_a_comment_and_counts_the_omitted_rows(
-    state: ItemState, title: str
-) -> None:
+def test_rollup_of_2000_children_fits_in_a_comment_and_counts_the_omitted_rows(state: ItemState, title: str) -> None:
     play = build_scene_with_plan()
     for number in range(2, 2_002):
         child = play.item(number, title, state)
@@ -68,9 +54,7 @@ def test_rollup_of_2000_children_fits_in_a_comment_and_counts_the_omitted_rows(
     assert listed(text) == 2_000
 
 
-def test_rollup_exceeds_the_comment_limit_when_truncation_is_disabled(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_rollup_exceeds_the_comment_limit_when_truncation_is_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rollup, "take_rows_that_fit", lambda rows, share: [*rows])
     play = build_scene_with_plan()
     for number in range(2, 2_002):
@@ -105,9 +89,7 @@ def test_counts_in_the_rollup_header_match_the_lengths_of_its_lists() -> None:
             play.link(child, Relation.DEPENDS_ON, play.item(2))
     text = play.shown()
     head, _, rest = text.partition("\n")
-    done, total, waiting, ready = map(
-        int, re.findall(r"(\d+) of (\d+) done · (\d+) waiting · (\d+) ready", head)[0]
-    )
+    done, total, waiting, ready = map(int, re.findall(r"(\d+) of (\d+) done · (\d+) waiting · (\d+) ready", head)[0])
 
     table, _, lists = rest.partition("**Ready**")
     startable, _, closed = lists.partition("<details><summary>Done")
@@ -130,18 +112,14 @@ def test_rollup_mentions_githubs_limit_of_100_sub_issues_when_it_is_exceeded() -
 def test_checklist_entries_count_toward_progress_unless_they_name_a_linked_item() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    plan = (
-        "- [x] Tell FLUENCE#20\n- [ ] Ask @rita\n- [ ] WAZAA#31\n- [ ] Docs (#32 and DevTools#162)"
-    )
+    plan = "- [x] Tell FLUENCE#20\n- [ ] Ask @rita\n- [ ] WAZAA#31\n- [ ] Docs (#32 and DevTools#162)"
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan))
     harness.run_until_idle()
     (text,) = harness.list_roll_up_texts("WAZAA#29")
     assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
-    harness.act(
-        acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]"))
-    )
+    harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
     harness.run_until_idle()
     assert "1 of 4 done" in harness.list_roll_up_texts("WAZAA#29")[0]
 
@@ -151,9 +129,7 @@ def test_rollup_shows_the_blockers_of_a_child_and_since_when_it_is_blocked() -> 
     child, blocker = play.item(2), play.item(3, at=Instant(5 * DAY))
     play.link(child, Relation.PART_OF, PLAN, 2 * DAY)
     play.link(child, Relation.DEPENDS_ON, blocker, 3 * DAY)
-    assert re.search(
-        r"^\| \[WAZAA\\#2\].* \| \[WAZAA\\#3\]\S+ \| 1970-01-06 \|$", play.shown(), re.MULTILINE
-    )
+    assert re.search(r"^\| \[WAZAA\\#2\].* \| \[WAZAA\\#3\]\S+ \| 1970-01-06 \|$", play.shown(), re.MULTILINE)
 
     for number in range(4, 9):
         play.link(child, Relation.DEPENDS_ON, play.item(number), 4 * DAY)
@@ -179,29 +155,17 @@ def test_blocked_since_date_is_the_day_the_blocker_was_reopened() -> None:
 def test_rollup_shows_its_last_change_date_and_is_not_edited_only_for_a_new_date() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.act(
-        acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [ ] Write it down")
-    )
+    harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [ ] Write it down"))
     harness.run_until_idle()
     harness.wait(2 * DAY)
     harness.say("tom", "WAZAA#29", "Nothing new")
     harness.run_until_idle()
-    assert (
-        harness.list_roll_up_texts("WAZAA#29")[0]
-        .splitlines()[0]
-        .endswith("changed 2026\u201103\u201102")
-    )
+    assert harness.list_roll_up_texts("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
     assert len(writes(harness)) == 1
 
-    harness.act(
-        acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [x] Write it down")
-    )
+    harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [x] Write it down"))
     harness.run_until_idle()
-    assert (
-        harness.list_roll_up_texts("WAZAA#29")[0]
-        .splitlines()[0]
-        .endswith("changed 2026\u201103\u201104")
-    )
+    assert harness.list_roll_up_texts("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201104")
 
 
 @pytest.mark.long
@@ -215,11 +179,7 @@ def test_rollup_change_date_is_kept_after_a_timed_out_edit() -> None:
         harness.run_until_idle()
         harness.wait(DAY)
 
-    assert (
-        harness.list_roll_up_texts("WAZAA#29")[0]
-        .splitlines()[0]
-        .endswith("changed 2026\u201103\u201103")
-    )
+    assert harness.list_roll_up_texts("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201103")
     assert len(writes(harness)) == 2
 
 
@@ -268,18 +228,16 @@ _EDGE = re.compile(r"  n\d+ --> n\d+")
 
 
 @given(st.lists(titles, min_size=1, max_size=6))
-def test_issue_title_cannot_inject_markers_mermaid_mentions_or_commands_into_the_rollup(
-    found: list[str],
-) -> None:
+def test_issue_title_cannot_inject_markers_mermaid_mentions_or_commands_into_the_rollup(found: list[str]) -> None:
     play = build_scene_with_plan(found[0])
     for number, title in enumerate(found, 2):
         play.link(play.item(number, title), Relation.PART_OF, PLAN)
         play.link(play.item(number, title), Relation.DEPENDS_ON, play.item(99, title))
     text = play.shown()
 
-    assert find_marker(
-        append_marker(text, build_kept_comment_marker("links", text))
-    ) == build_kept_comment_marker("links", text)
+    assert find_marker(append_marker(text, build_kept_comment_marker("links", text))) == build_kept_comment_marker(
+        "links", text
+    )
     assert strip_marker(append_marker(text, build_kept_comment_marker("links", text))) == text
     drawing = text.partition("```mermaid\n")[2].partition("\n```")[0].splitlines()
     assert sum(bool(_NODE.fullmatch(line)) for line in drawing) == len(found) + 1
@@ -290,9 +248,7 @@ def test_issue_title_cannot_inject_markers_mermaid_mentions_or_commands_into_the
     assert "/ecos help" not in [line.strip() for line in plain.splitlines()]
 
 
-def test_title_injects_mermaid_code_when_escaping_is_disabled(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_title_injects_mermaid_code_when_escaping_is_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(mermaid, "_escape_label", lambda words: words)
     play = build_scene_with_plan()
     play.link(play.item(2, '"]; click n0 "x"'), Relation.PART_OF, PLAN)
@@ -343,9 +299,7 @@ def test_graph_edge_between_two_children_appears_and_disappears_with_their_link(
 def test_links_stated_by_strangers_are_listed_as_unconfirmed_and_not_counted() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say(
-        "stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)"
-    )
+    harness.say("stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)")
     harness.run_until_idle()
     (text,) = harness.list_roll_up_texts("WAZAA#29")
 
@@ -388,16 +342,9 @@ def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown()
     for nth, chore in enumerate(chores):
         harness.wait(200)
         harness.act(
-            acts.EditIssue(
-                "tom",
-                parse_issue_name(chore).repo,
-                parse_issue_name(chore).number,
-                title=f"No {nth}",
-            )
+            acts.EditIssue("tom", parse_issue_name(chore).repo, parse_issue_name(chore).number, title=f"No {nth}")
         )
-        harness.act(
-            acts.CloseIssue("tom", parse_issue_name(chore).repo, parse_issue_name(chore).number)
-        )
+        harness.act(acts.CloseIssue("tom", parse_issue_name(chore).repo, parse_issue_name(chore).number))
     harness.run_until_idle()
 
     assert "50 of 50 done" in harness.list_roll_up_texts("WAZAA#29")[0]
@@ -417,11 +364,7 @@ def test_each_change_causes_a_rollup_write_when_debouncing_is_disabled() -> None
 
 
 def writes(harness: ReplicaHarness) -> list[Effect]:
-    return [
-        deed
-        for deed in harness.iter_app_writes()
-        if deed.kind in ("comment-created", "comment-edited")
-    ]
+    return [deed for deed in harness.iter_app_writes() if deed.kind in ("comment-created", "comment-edited")]
 
 
 def test_long_status_reply_is_truncated_with_a_count_in_comments_but_not_in_the_terminal() -> None:
@@ -438,9 +381,7 @@ def test_long_status_reply_is_truncated_with_a_count_in_comments_but_not_in_the_
         assert replies.render_reply((message,), terminal).count("\n- includes ") == 400
 
 
-def test_answers_that_do_not_fit_into_a_comment_are_counted(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_answers_that_do_not_fit_into_a_comment_are_counted(monkeypatch: pytest.MonkeyPatch) -> None:
     play = build_scene_with_plan()
     play.link(play.item(2), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)

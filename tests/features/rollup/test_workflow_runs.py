@@ -65,11 +65,7 @@ def test_newest_workflow_run_wins_in_any_webhook_order() -> None:
     for nth, order in enumerate(permutations(range(3))):
         for conclusion in ("success", "failure", "success"):
             harness.act(acts.EndWorkflow("anna", ref.repo, f"No {nth}", conclusion, ref.number))
-        hooks = [
-            position
-            for position in harness.world.due_webhooks(harness.now)
-            if position.event == "workflow_run"
-        ]
+        hooks = [position for position in harness.world.due_webhooks(harness.now) if position.event == "workflow_run"]
         for hook in order:
             harness.receive(hooks[hook])
             harness.run_until_idle()
@@ -153,9 +149,7 @@ def test_readers_who_may_not_know_a_repository_see_nothing_of_its_workflows() ->
 def requests(harness: ReplicaHarness) -> int:
     """Count the requests, except those for the jobs of a failed run."""
     journal = harness.world.journal
-    return sum(
-        isinstance(entry, Requested) and not entry.path.endswith("/jobs") for entry in journal
-    )
+    return sum(isinstance(entry, Requested) and not entry.path.endswith("/jobs") for entry in journal)
 
 
 def test_failing_workflow_of_a_merely_related_pull_request_is_listed_in_a_french_rollup() -> None:
@@ -174,11 +168,7 @@ UPDATE = "npm_and_yarn in /. - Update #1400188885"
 def test_dynamic_workflow_runs_started_by_github_are_not_listed_as_failing() -> None:
     harness, _ = planned()
     for name in (UPDATE, "Automatic Dependency Submission"):
-        harness.act(
-            acts.EndWorkflow(
-                "anna", parse_issue_name("WAZAA#0").repo, name, "failure", dynamic=True
-            )
-        )
+        harness.act(acts.EndWorkflow("anna", parse_issue_name("WAZAA#0").repo, name, "failure", dynamic=True))
     harness.run_until_idle()
 
     assert FAILING not in harness.list_roll_up_texts("WAZAA#29")[0]
@@ -202,10 +192,7 @@ def test_failed_statuses_and_checks_of_other_cis_show_until_they_pass() -> None:
     harness.act(acts.SetStatus("anna", repo, "ci/deploy", "failure"))
     harness.act(acts.SetStatus("anna", repo, "ecos / dependencies", "failure", number))
     harness.run_until_idle()
-    failing, pages = (
-        harness.list_roll_up_texts("WAZAA#29")[0].partition(FAILING)[2],
-        "https://github.com/gerivdb",
-    )
+    failing, pages = (harness.list_roll_up_texts("WAZAA#29")[0].partition(FAILING)[2], "https://github.com/gerivdb")
     assert f"[lint]({pages}/WAZAA/runs/{check})" in failing
     assert f"[ci/build]({pages}/WAZAA/commit/{harness.state.heads[harness.id(change)]})" in failing
     assert ("[ci/deploy]" in failing, "dependencies" in failing) == (True, False)

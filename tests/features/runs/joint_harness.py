@@ -36,9 +36,7 @@ class JointHarness(RunHarness):
             store = build_seeded_store()
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
             more["store"] = replace(store, user_tokens=store.user_tokens.update(tokens))
-            more["course"] = SimulationSettings(
-                limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna"
-            )
+            more["course"] = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")
         super().__init__(**more)
         self.ask(runs.Together(self.plan))
 
@@ -50,9 +48,7 @@ class JointHarness(RunHarness):
 
     def add(self, repo, *blockers):
         """Open a part of the plan in ``repo`` that depends on ``blockers``, and return its name."""
-        return self.part(
-            repo=repo, body="\n".join(f"Depends on gerivdb/{name}" for name in blockers)
-        )
+        return self.part(repo=repo, body="\n".join(f"Depends on gerivdb/{name}" for name in blockers))
 
     def standing(self, issue):
         """Return the work status of ``issue`` as a string."""
@@ -64,10 +60,7 @@ class JointHarness(RunHarness):
 
         With ``reports``, the attempt is then ended. With polling, ecos has not yet read the change.
         """
-        repo, name = (
-            parse_issue_name(get_short_item_name(job)).repo,
-            get_short_item_name(job).partition("#")[0],
-        )
+        repo, name = (parse_issue_name(get_short_item_name(job)).repo, get_short_item_name(job).partition("#")[0])
         self.commits += 1
         files = files or {f"{self.commits}.py": "pass"}
         lines = [f"Closes #{job.number}", *(f"Depends-On: {need}" for need in job.depends_on)]
@@ -84,21 +77,13 @@ class JointHarness(RunHarness):
             number = 200 + self.commits
             pull = self.pulls[name] = f"{name}#{number}"
             self.bodies[pull] = lines
-            self.act(
-                acts.OpenPull("anna", repo, "Plan", "\n\n".join(lines), number, files, head=head)
-            )
+            self.act(acts.OpenPull("anna", repo, "Plan", "\n\n".join(lines), number, files, head=head))
         if reports:
             delivered = runs.PushedWork(
-                branch=job.joint.branch,
-                commit=f"{self.commits:040x}",
-                summary=summary,
-                tests=("make",),
+                branch=job.joint.branch, commit=f"{self.commits:040x}", summary=summary, tests=("make",)
             )
             self.end(
-                job,
-                AgentAttemptEnding.PULL_REQUEST,
-                pull_request=parse_issue_name(pull).number,
-                delivered=delivered,
+                job, AgentAttemptEnding.PULL_REQUEST, pull_request=parse_issue_name(pull).number, delivered=delivered
             )
         return pull
 
@@ -123,8 +108,6 @@ class JointHarness(RunHarness):
         """Run all ``requests`` concurrently as the operator, and return their results."""
 
         async def ask_all():
-            return await asyncio.gather(
-                *(self.request(OPERATOR_GRANT, arguments) for arguments in requests)
-            )
+            return await asyncio.gather(*(self.request(OPERATOR_GRANT, arguments) for arguments in requests))
 
         return self.run(ask_all())

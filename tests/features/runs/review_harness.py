@@ -6,13 +6,7 @@ from tests.features.runs.run_harness import PROFILE
 
 
 def begin_review(harness, job, **fields):
-    defaults = {
-        "name": "first",
-        "reviewer": PROFILE,
-        "limits": ProfileLimits(),
-        "seconds": 60,
-        "dollars": None,
-    }
+    defaults = {"name": "first", "reviewer": PROFILE, "limits": ProfileLimits(), "seconds": 60, "dollars": None}
     return harness.ask(BeginReview(PROFILE, job.token, **defaults | fields))
 
 

@@ -44,11 +44,7 @@ class RunHarness(AgentHarness):
 
     def build_next_request(self, slot: int = 1, **more: Any) -> runs.Next:
         """Build the request with which ``slot`` asks for its next job."""
-        fields: dict[str, Any] = {
-            "runner": "laptop",
-            "plan": self.plan,
-            "limits": self.limits,
-        } | more
+        fields: dict[str, Any] = {"runner": "laptop", "plan": self.plan, "limits": self.limits} | more
         return runs.Next(PROFILE, slot=slot, **fields)
 
     def next(self, slot: int = 1, **more: Any) -> runs.NextResult:
@@ -66,9 +62,7 @@ class RunHarness(AgentHarness):
         assert result.job, result.message
         return result.job
 
-    def beat(
-        self, job: runs.RunnerJob, seconds: float = 1, dollars: float | None = None
-    ) -> runs.BeatResult:
+    def beat(self, job: runs.RunnerJob, seconds: float = 1, dollars: float | None = None) -> runs.BeatResult:
         """Send a heartbeat for ``job``, with the time and the money that its attempt has used."""
         result: runs.BeatResult = self.ask(runs.Beat(PROFILE, job.token, seconds, dollars))
         return result

@@ -31,9 +31,7 @@ class Repairs(RunHarness):
 
     def conflict(self):
         pull = self.id(PULL)
-        self.run(
-            self.log_calls.submit_and_await_decision(ConflictSeen(pull, self.state.heads[pull]))
-        )
+        self.run(self.log_calls.submit_and_await_decision(ConflictSeen(pull, self.state.heads[pull])))
 
     def push(self):
         self.does(acts.Push, "anna", PULL)
@@ -144,9 +142,7 @@ def test_green_checks_reset_the_repair_count_a_limited_number_of_times(run):
     assert run.count_repairs(pass_then_fail, most=20) == MAX_COUNT_RESETS + MAX_REPAIR_TURNS
 
 
-@pytest.mark.parametrize(
-    "place", mark_long_except(["pull request", "issue", "terminal", "review", "answer"], "issue")
-)
+@pytest.mark.parametrize("place", mark_long_except(["pull request", "issue", "terminal", "review", "answer"], "issue"))
 def test_request_by_a_person_with_rights_resets_the_exhausted_repair_limit(run, place):
     run.use_up_repairs()
     if place == "terminal":

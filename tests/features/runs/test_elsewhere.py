@@ -16,9 +16,7 @@ class Group(RunHarness, GroupHarness):
 
 @pytest.mark.long
 @pytest.mark.parametrize("token", ["ghp_anna", None], ids=["token", "App"])
-def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(
-    token: str | None,
-) -> None:
+def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(token: str | None) -> None:
     harness = start_polling(3, token)
     jobs = [harness.job(slot, lasting=3_600) for slot in (1, 2, 3)]
     for nth, job in enumerate(jobs):
@@ -38,14 +36,11 @@ def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(
 
 @pytest.mark.long
 @pytest.mark.parametrize("delay", [0, 15, 130])
-def test_runner_slots_at_several_replicas_keep_the_daily_limit_during_a_leader_change(
-    delay: int,
-) -> None:
+def test_runner_slots_at_several_replicas_keep_the_daily_limit_during_a_leader_change(delay: int) -> None:
     group = Group(4)
     group.limit(daily_attempts=3)
     calls: list[Any] = [
-        group.begin_at(1 + slot % 2, "terminal", group.build_next_request(slot))
-        for slot in (1, 2, 3, 4)
+        group.begin_at(1 + slot % 2, "terminal", group.build_next_request(slot)) for slot in (1, 2, 3, 4)
     ]
     group.wait(delay)
     group.die()

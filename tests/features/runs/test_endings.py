@@ -54,9 +54,7 @@ def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True
     return job
 
 
-@pytest.mark.parametrize(
-    "cause", ["changes-requested", pytest.param("repair-requested", marks=long)]
-)
+@pytest.mark.parametrize("cause", ["changes-requested", pytest.param("repair-requested", marks=long)])
 @pytest.mark.parametrize("seen_first", [True, pytest.param(False, marks=long)])
 @pytest.mark.parametrize("polls", [False, pytest.param(True, marks=long)])
 def test_unfinished_repair_leaves_the_request_open_for_the_next_repair(
@@ -87,9 +85,7 @@ def test_late_seen_push_of_an_unfinished_repair_does_not_resolve_the_change_requ
     request_repair(harness, "changes-requested")
     harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     second = harness.job()
-    harness.wait(
-        5_000
-    )  # GitHub's clock is ahead, or the pull request changed again before the poll
+    harness.wait(5_000)  # GitHub's clock is ahead, or the pull request changed again before the poll
     harness.does(acts.Push, "anna", PULL)
     harness.end(second, AgentAttemptEnding.STOPPED)
     assert harness.job().needs_repair == ("changes-requested",)

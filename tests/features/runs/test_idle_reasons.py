@@ -105,9 +105,7 @@ def test_status_marks_a_cost_that_is_only_assumed():
     harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE, seconds=1, dollars=0.5)
     harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE, seconds=1)
     listing = harness.listing()
-    assert "  today: 2 attempts, 0 min, $2.00 ($1.50 assumed)" in _render_profile(
-        listing.profiles[0]
-    )
+    assert "  today: 2 attempts, 0 min, $2.00 ($1.50 assumed)" in _render_profile(listing.profiles[0])
     assert "$2.00 ($1.50 assumed)" in _format_run_row(listing.runs[0], with_reviews=False)
     harness.wait(DAY)
     assert harness.listing().profiles[0].assumed_dollars == 0

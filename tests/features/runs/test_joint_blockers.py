@@ -41,9 +41,7 @@ def test_joined_blocker_counts_only_while_it_is_wanted_and_needs_nothing_else(cr
     crew.says("anna", issue, "/ecos stop")
     assert not can_begin(crew, issue)
     crew.does(acts.CloseIssue, "anna", crew.issue, False)
-    assert not read_work(crew).is_work_on_joint_run_branches(
-        crew.id(crew.issue), crew.id(crew.plan)
-    )
+    assert not read_work(crew).is_work_on_joint_run_branches(crew.id(crew.issue), crew.id(crew.plan))
 
 
 def test_sub_plan_has_joined_only_if_it_has_no_work_but_its_joined_parts(crew):
@@ -67,11 +65,7 @@ def test_running_issue_has_not_joined_although_its_parts_have(crew):
     crew.settle()
     crew.job()
     assert crew.standing(running) == "in progress"
-    crew.rewrite(
-        "anna",
-        running,
-        f"Part of gerivdb/{crew.plan}\n\n## Sub-issues\n\n- [ ] gerivdb/{crew.issue}",
-    )
+    crew.rewrite("anna", running, f"Part of gerivdb/{crew.plan}\n\n## Sub-issues\n\n- [ ] gerivdb/{crew.issue}")
     assert not can_begin(crew, issue)
 
 

@@ -142,12 +142,8 @@ def test_agent_can_only_lower_limits_and_stored_limits_override_the_profile_file
     ):
         with pytest.raises(UserMistake, match="can only lower"):
             harness.run(harness.request(build_grant(PROFILE), lifting))
-    harness.run(
-        harness.request(build_grant("ada"), runs.Set(PROFILE, runs.ProfileLimits(minutes=1)))
-    )
-    harness.run(
-        harness.request(build_grant(PROFILE), runs.Set(PROFILE, runs.ProfileLimits(minutes=5)))
-    )
+    harness.run(harness.request(build_grant("ada"), runs.Set(PROFILE, runs.ProfileLimits(minutes=1))))
+    harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, runs.ProfileLimits(minutes=5))))
     harness.ask(runs.Set(PROFILE, paused=False))
 
     assert harness.job(limits=runs.ProfileLimits(minutes=500)).seconds_left == 300

@@ -80,15 +80,11 @@ def test_step_at_the_start_is_announced_once_and_stays_a_need_when_it_is_assigne
     harness.part(body=f"Depends on gerivdb/{harness.issue}")
     harness.says("anna", harness.plan, "/ecos track")
     tracker = NeedsTracker()
-    tracker.describe_new_needs(
-        view(harness), harness.collect_live_facts(), harness.state.repositories
-    )
+    tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
 
     step = mark(harness, harness.issue)
 
-    (line,) = tracker.describe_new_needs(
-        view(harness), harness.collect_live_facts(), harness.state.repositories
-    )
+    (line,) = tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
     assert "is a step for a person, and its turn has come" in line
     assert harness.id(step) not in [signal.item for signal in list_signals(view(harness))]
     harness.does(acts.Assign, "anna", step, "anna")

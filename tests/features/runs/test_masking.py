@@ -18,9 +18,7 @@ def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted
     harness = RunHarness()
     job = harness.job()
     assert job.takes_fingerprints
-    harness.ask(
-        runs.Beat(PROFILE, job.token, fingerprints=SecretScanner([VALUE]).compute_fingerprints())
-    )
+    harness.ask(runs.Beat(PROFILE, job.token, fingerprints=SecretScanner([VALUE]).compute_fingerprints()))
     call = {
         "ask": tools.Ask(job.item, TEXT),
         "note": tools.Note(job.item, TEXT),

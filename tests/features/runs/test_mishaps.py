@@ -49,10 +49,7 @@ def test_cost_reported_after_an_attempt_timed_out_is_charged_once(
         assert get_charged_dollars(harness) == (cost, cost)
 
     listing = harness.listing()
-    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (
-        AgentAttemptEnding.VANISHED,
-        1,
-    )
+    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (AgentAttemptEnding.VANISHED, 1)
     again = harness.next().job
     assert (again.dollars_left if again else 0) == max(0, 4 - cost)
 
@@ -93,9 +90,7 @@ def test_run_listing_shows_the_profile_and_a_stopped_issue_before_any_attempt() 
 
     listing = harness.listing()
     assert [row.limits.slots for row in listing.profiles] == [4]
-    assert [(row.item, row.needs) for row in listing.runs] == [
-        (f"gerivdb/{harness.issue}", "stopped")
-    ]
+    assert [(row.item, row.needs) for row in listing.runs] == [(f"gerivdb/{harness.issue}", "stopped")]
 
 
 @pytest.mark.long

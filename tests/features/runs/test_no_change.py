@@ -46,10 +46,7 @@ def run_past_unchanged_issue(repo=WEB, **more):
 def test_dependent_of_an_unchanged_issue_joins_and_can_merge_after_the_confirmation(repo, polls):
     harness, _ = run_past_unchanged_issue(repo, polls=polls)
     audience = view(harness)
-    needs = "\n".join(
-        describe_entry(entry, audience)
-        for entry in list_needs(audience, harness.collect_live_facts())
-    )
+    needs = "\n".join(describe_entry(entry, audience) for entry in list_needs(audience, harness.collect_live_facts()))
     assert f'ecos answer "{harness.issue}" --confirm' in needs
     for language in Language:
         assert "--confirm" in render_turn(find_turn(harness, harness.issue), audience, language)

@@ -42,12 +42,8 @@ def test_pull_request_from_another_branch_does_not_complete_a_push():
     assert harness.listing().runs[0].pull_request is None
 
 
-@pytest.mark.parametrize(
-    ("has_arrived", "broke_off"), [(True, False), (True, True), (False, False)]
-)
-def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the_branch(
-    has_arrived, broke_off
-):
+@pytest.mark.parametrize(("has_arrived", "broke_off"), [(True, False), (True, True), (False, False)])
+def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the_branch(has_arrived, broke_off):
     harness = JointHarness()
     pull = harness.id(harness.join(harness.job()))
     harness.settle()
@@ -73,9 +69,7 @@ def test_merge_before_the_description_names_an_issue_closes_it_only_with_its_com
     harness.settle()
     job = harness.job()
     harness.act(acts.Push("anna", WAZAA, pull.number, {"second.py": "pass"}))
-    announce_and_fail(
-        harness, job, harness.world.store.issues[pull].branch.head if has_arrived else "a" * 40
-    )
+    announce_and_fail(harness, job, harness.world.store.issues[pull].branch.head if has_arrived else "a" * 40)
 
     harness.finish(acts.MergePull, API)
 

@@ -37,11 +37,7 @@ def test_complete_run_is_reviewed_once_also_across_restarts():
     harness.settle()
     assert harness.take() is None
     report = harness.describe()
-    assert (report.status, report.findings, report.is_outdated) == (
-        "worth-a-look",
-        (FINDING,),
-        False,
-    )
+    assert (report.status, report.findings, report.is_outdated) == ("worth-a-look", (FINDING,), False)
     assert "a trouvé 1 point à regarder" in harness.describe(Language.FRENCH).words
     row = get_profile_row(harness)
     assert (row.attempts, row.review_seconds, row.review_dollars) == (2, 240, 0.25)
@@ -127,9 +123,7 @@ def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
 
 
 @pytest.mark.parametrize(
-    ("author", "mark"),
-    [("rita", ""), ("anna", render_agent_mark(hash_text("")))],
-    ids=["outsider", "agent"],
+    ("author", "mark"), [("rita", ""), ("anna", render_agent_mark(hash_text("")))], ids=["outsider", "agent"]
 )
 def test_plan_of_an_outsider_or_an_agent_is_reviewed_only_after_its_text_is_approved(author, mark):
     harness = PlanHarness()
@@ -164,11 +158,7 @@ def test_dropped_issue_and_manual_step_hold_up_no_review_and_are_named():
     harness.does(acts.AddLabel, "anna", harness.issues[2], MANUAL_STEP_LABEL)
     harness.do_issue()
 
-    assert [issue.standing for issue in harness.take().issues] == [
-        "in these changes",
-        "dropped",
-        "elsewhere",
-    ]
+    assert [issue.standing for issue in harness.take().issues] == ["in these changes", "dropped", "elsewhere"]
 
 
 @pytest.mark.long

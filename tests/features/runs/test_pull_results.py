@@ -19,9 +19,7 @@ def test_pin_commit_keeps_its_result_when_a_second_runner_reports_its_own():
 def test_pin_commit_stays_one_when_it_passes_again():
     results = add_result((report_move("pushed"),), CommitResult("pushed", "newer base", "kilo"))
 
-    assert [(row.base, row.moved_from, row.moved_pins) for row in results] == [
-        ("newer base", "head", MOVED)
-    ]
+    assert [(row.base, row.moved_from, row.moved_pins) for row in results] == [("newer base", "head", MOVED)]
 
 
 def test_pushes_that_keep_failing_displace_no_result_of_the_work():

@@ -38,11 +38,7 @@ class Morning(JointHarness):
         super().__init__(**{"policy": MERGE_ENABLED_POLICY, "store": build_store()} | more)
         job = self.job()
         self.body = f"Closes #{job.number}"
-        self.act(
-            acts.OpenPull(
-                "anna", WAZAA, "Plan", self.body, 200, {"db": TABLE}, head=job.joint.branch
-            )
-        )
+        self.act(acts.OpenPull("anna", WAZAA, "Plan", self.body, 200, {"db": TABLE}, head=job.joint.branch))
         self.table_commit = self.amend_head(f"Table\n\nEcos-Issue: {job.number}")
         self.index = self.add(API)
         self.report(job)
@@ -64,9 +60,7 @@ class Morning(JointHarness):
 
     def show_head(self, commit):
         pull = self.world.store.issues[self.id(PULL)]
-        self.world.store = self.world.store.with_issue(
-            replace(pull, branch=replace(pull.branch, head=commit))
-        )
+        self.world.store = self.world.store.with_issue(replace(pull, branch=replace(pull.branch, head=commit)))
 
     def push(self, files, message="By hand", onto=None):
         """Push a commit, by force if it is made ``onto`` an earlier one."""
@@ -75,9 +69,7 @@ class Morning(JointHarness):
         # The simulator derives a commit's id from its parent's, so each push gets a parent of its own.
         self.commits += 1
         store = self.world.store
-        twin = replace(
-            found(store, store.repositories[ref.repo], parent), sha=f"f{self.commits:039x}"
-        )
+        twin = replace(found(store, store.repositories[ref.repo], parent), sha=f"f{self.commits:039x}")
         self.world.store = replace(store, commits=store.commits.set(twin.sha, twin))
         self.show_head(twin.sha)
         self.act(acts.Push("anna", WAZAA, 200, files))
@@ -89,21 +81,15 @@ class Morning(JointHarness):
         base = tip(self.world.store, self.branch.ref.repo)
         self.amend_head("Merge main", merges=base)
         pull = self.world.store.issues[self.id(PULL)]
-        self.world.store = self.world.store.with_issue(
-            replace(pull, branch=replace(pull.branch, base=base))
-        )
+        self.world.store = self.world.store.with_issue(replace(pull, branch=replace(pull.branch, base=base)))
 
     def report(self, job, commit=None, proof=None):
-        work = runs.PushedWork(
-            branch=job.joint.branch, commit=commit or self.branch.head, summary="Done.", proof=proof
-        )
+        work = runs.PushedWork(branch=job.joint.branch, commit=commit or self.branch.head, summary="Done.", proof=proof)
         self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=200, delivered=work)
         self.settle()
 
     def revert(self, text=TABLE):
-        return self.push(
-            {"db": text}, f'Revert "Index"\n\nThis reverts commit {self.index_commit}.'
-        )
+        return self.push({"db": text}, f'Revert "Index"\n\nThis reverts commit {self.index_commit}.')
 
     def list_removed(self):
         self.settle()
@@ -111,11 +97,7 @@ class Morning(JointHarness):
 
     def request_merge(self):
         listed = self.ask(ListMerge(self.plan))
-        self.ask(
-            RequestMerge(
-                self.plan, tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)
-            )
-        )
+        self.ask(RequestMerge(self.plan, tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)))
         self.settle()
         return listed
 
@@ -174,12 +156,8 @@ def test_work_that_the_base_has_got_is_not_lost():
 
 
 @pytest.mark.parametrize("resolver", ["person", "issue", "index"])
-@pytest.mark.parametrize(
-    ("resolution", "is_removed"), [("both ways\n", False), ("their way\n", True)]
-)
-def test_resolved_conflict_loses_work_only_if_it_takes_the_side_of_the_base(
-    resolver, resolution, is_removed
-):
+@pytest.mark.parametrize(("resolution", "is_removed"), [("both ways\n", False), ("their way\n", True)])
+def test_resolved_conflict_loses_work_only_if_it_takes_the_side_of_the_base(resolver, resolution, is_removed):
     morning = Morning()
     morning.act(acts.WriteFile("anna", WAZAA, "db", "their way\n"))
     if resolver != "person":
@@ -238,9 +216,7 @@ def test_reverted_issue_waits_for_a_person_and_what_builds_on_it_is_tested_again
     for issue, pull in ((morning.issue, PULL), (page, dependent_pull)):
         job = morning.job()
         assert (get_short_item_name(job), job.needs_repair) == (issue, ("dependency-changed",))
-        morning.end(
-            job, AgentAttemptEnding.PULL_REQUEST, pull_request=parse_issue_name(pull).number
-        )
+        morning.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=parse_issue_name(pull).number)
         morning.settle()
     assert morning.next().job is None
     assert (morning.standing(morning.index), morning.standing(later)) == ("on hold", "blocked")
@@ -253,8 +229,7 @@ def test_reverted_issue_waits_for_a_person_and_what_builds_on_it_is_tested_again
 
 
 @pytest.mark.parametrize(
-    "method",
-    ["squash", *(pytest.param(name, marks=pytest.mark.long) for name in ("merge", "rebase"))],
+    "method", ["squash", *(pytest.param(name, marks=pytest.mark.long) for name in ("merge", "rebase"))]
 )
 def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_description(method):
     morning = Morning(polls=True)
@@ -265,19 +240,14 @@ def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_descriptio
 
     listed = morning.request_merge()
 
-    assert [row.item for row in listed.warnings if "taken out" in row.note] == [
-        f"gerivdb/{morning.index}"
-    ]
+    assert [row.item for row in listed.warnings if "taken out" in row.note] == [f"gerivdb/{morning.index}"]
     warned = [row.item for row in morning.ask(ListMerge(morning.plan)).warnings]
     assert warned.count(f"gerivdb/{morning.index}") == 1
     assert "Delete the `Closes` line" in morning.read_merge_note()
     morning.rewrite("anna", PULL, morning.body)
     morning.wait(600_000)
     assert (morning.is_open(morning.issue), morning.is_open(morning.index)) == (False, True)
-    assert (
-        f"#{morning.id(morning.index).number}"
-        not in morning.world.store.commits[morning.branch.merged].message
-    )
+    assert f"#{morning.id(morning.index).number}" not in morning.world.store.commits[morning.branch.merged].message
 
 
 def test_library_waits_while_its_dependent_would_close_an_issue_without_work():

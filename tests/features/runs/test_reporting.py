@@ -10,11 +10,7 @@ from bot.cli.admin.footprint import CreatedObjectTracker
 from bot.cli.agents.performance import _render_report
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.why import _explain_item
-from bot.features.performance.report import (
-    RUNNER_METRICS,
-    MetricValues,
-    build_performance_report,
-)
+from bot.features.performance.report import RUNNER_METRICS, MetricValues, build_performance_report
 from bot.features.performance.samples import SampleCollector
 from bot.features.runs import arguments as runs
 from bot.github.writes.marker import strip_marker
@@ -38,9 +34,7 @@ def list_write_kinds(harness: RunHarness, since: int) -> list[str]:
     return [deed.kind for deed in [*harness.iter_app_writes()][since:]]
 
 
-def send_heartbeats(
-    harness: RunHarness, minutes: int, *jobs: runs.RunnerJob, alive: bool = True
-) -> None:
+def send_heartbeats(harness: RunHarness, minutes: int, *jobs: runs.RunnerJob, alive: bool = True) -> None:
     for minute in range(1, minutes + 1):
         harness.wait(MINUTE)
         for job in jobs:
@@ -48,9 +42,7 @@ def send_heartbeats(
 
 
 def compute_runner_metrics(harness: RunHarness, since: int = 0) -> MetricValues:
-    found = build_performance_report(
-        SampleCollector(harness.history.read(), Instant(since)), RUNNER_METRICS
-    )
+    found = build_performance_report(SampleCollector(harness.history.read(), Instant(since)), RUNNER_METRICS)
     assert found.workers[PROFILE] == found.total
     return found.total
 
@@ -129,9 +121,7 @@ def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out(
 
 @long
 def test_run_comment_is_posted_only_after_adoption_and_removed_when_adoption_ends() -> None:
-    harness = RunHarness(
-        policy=replace(build_test_policy(adopted=[], language="fr"), agents=AGENTS)
-    )
+    harness = RunHarness(policy=replace(build_test_policy(adopted=[], language="fr"), agents=AGENTS))
     harness.end(harness.job(), AgentAttemptEnding.NO_CHANGE)
     harness.settle()
     assert read_run_comments(harness) == []
@@ -139,9 +129,7 @@ def test_run_comment_is_posted_only_after_adoption_and_removed_when_adoption_end
     harness.says("gerivdb", "WAZAA#29", "/ecos adopt")
     assert "| aucune modification |" in read_run_comments(harness)[0]
     things = CreatedObjectTracker().list_objects(harness.history, harness.state)
-    assert [thing.kind for thing in things if thing.item == harness.id(harness.issue)].count(
-        "run comment"
-    ) == 1
+    assert [thing.kind for thing in things if thing.item == harness.id(harness.issue)].count("run comment") == 1
 
     harness.does(acts.CloseIssue, "anna", harness.issue)
     harness.says("gerivdb", "WAZAA#29", "/ecos adopt --stop")
@@ -170,9 +158,7 @@ def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
         (AgentAttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
     ],
 )
-def test_brief_reports_a_runner_failure_until_the_next_job_starts(
-    ending: AgentAttemptEnding, said: str
-) -> None:
+def test_brief_reports_a_runner_failure_until_the_next_job_starts(ending: AgentAttemptEnding, said: str) -> None:
     harness = RunHarness()
     harness.end(harness.job(), ending)
     assert said in render_brief_lines(harness)[0]
@@ -184,19 +170,12 @@ def test_brief_reports_a_runner_failure_until_the_next_job_starts(
 
 
 @long
-def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(capsys: pytest.CaptureFixture[str]) -> None:
     harness = RunHarness()
     for minutes in (5, 3):
         send_heartbeats(harness, minutes, job := harness.job())
         harness.end(job, AgentAttemptEnding.CRASHED)
-    _explain_item(
-        harness.id(harness.issue),
-        harness.issue,
-        LedgerView(harness.history, harness.state),
-        turns=[],
-    )
+    _explain_item(harness.id(harness.issue), harness.issue, LedgerView(harness.history, harness.state), turns=[])
 
     assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
 
@@ -272,18 +251,13 @@ def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> Non
     harness.deliver(again)
     harness.beat(second, 1, 4)
     harness.deliver(second, NUMBER + 1)
-    assert (
-        compute_runner_metrics(harness)["merged"],
-        compute_runner_metrics(harness)["cost-per-merge"],
-    ) == (0, None)
+    assert (compute_runner_metrics(harness)["merged"], compute_runner_metrics(harness)["cost-per-merge"]) == (0, None)
     harness.act(acts.MergePull("anna", WAZAA, NUMBER))
     harness.settle()
 
     total = compute_runner_metrics(harness) | {"utilization": None}
     result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": total}
-    assert [line.split() for line in _render_report(result, RUNNER_METRICS, 0, claimed=True)][
-        2:4
-    ] == [
+    assert [line.split() for line in _render_report(result, RUNNER_METRICS, 0, claimed=True)][2:4] == [
         ["Runner", *(figure.name for figure in RUNNER_METRICS)],
         ["in", "all", "3", "2", "50.0%", "-", "$7.00", "3.00", "$7.00"],
     ]

@@ -121,9 +121,7 @@ def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approva
 
 
 def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
-    harness = RunHarness(
-        policy=replace(STRICT, profiles=(WorkerSkillProfile("bob", (("rust", 5),)),))
-    )
+    harness = RunHarness(policy=replace(STRICT, profiles=(WorkerSkillProfile("bob", (("rust", 5),)),)))
     harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
 
     def starts(who="terminal", **more):
@@ -163,7 +161,6 @@ def test_dry_run_names_three_issues_for_each_reason():
     names = ", ".join(f"gerivdb/{issue}" for issue in harness.issues[:3])
     unlabelled = f"4 without the label {LABEL} ({names} and 1 more)"
     assert (
-        preview(harness, plan=harness.plan).message
-        == f"Nothing can start: {unlabelled}, 1 blocked (gerivdb/{later})."
+        preview(harness, plan=harness.plan).message == f"Nothing can start: {unlabelled}, 1 blocked (gerivdb/{later})."
     )
     assert preview(harness, issue=later).message == "Nothing can start: 1 blocked."

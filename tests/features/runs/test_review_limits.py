@@ -52,10 +52,7 @@ def test_parallel_reviews_cannot_exceed_the_reviewers_day():
     harness = RunHarness(3)
     limits = runs.ProfileLimits(daily_minutes=40)
 
-    allowances = [
-        begin_review(harness, harness.job(slot), reviewer="critic", limits=limits)
-        for slot in (1, 2, 3)
-    ]
+    allowances = [begin_review(harness, harness.job(slot), reviewer="critic", limits=limits) for slot in (1, 2, 3)]
 
     assert [allowance.seconds for allowance in allowances] == [1800, 600, 0]
     assert allowances[2].fault is CrewFault.AGENT_LIMIT
@@ -97,9 +94,7 @@ def test_pause_of_the_reviewer_stops_its_review_and_refuses_the_next():
     harness.ask(runs.Set("critic", paused=True))
 
     assert not report_review(harness, job, 5, is_last=False)
-    assert (
-        begin_review(harness, job, name="second", reviewer="critic").fault is CrewFault.AGENT_PAUSED
-    )
+    assert begin_review(harness, job, name="second", reviewer="critic").fault is CrewFault.AGENT_PAUSED
 
 
 def test_agents_token_books_a_review_only_on_its_own_profile():

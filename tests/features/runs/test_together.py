@@ -16,21 +16,11 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    list_needed_pulls,
-    list_pull_members,
-)
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_needed_pulls, list_pull_members
 from bot.work.status import build_work_for_readers
 from tests.features.awareness.needs_harness import find_turn
 from tests.features.claims.harness import MINUTE
-from tests.features.runs.joint_harness import (
-    API,
-    APP,
-    WEB,
-    JointHarness,
-    get_short_item_name,
-)
+from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
@@ -64,20 +54,13 @@ def test_issue_starts_once_its_blocker_is_committed_to_the_joint_pull_request(po
     assert [crew.standing(crew.issue), crew.standing(second)] == ["in review", "blocked"]
 
     job = crew.job()
-    assert (get_short_item_name(job), job.depends_on, crew.standing(second)) == (
-        second,
-        (),
-        "in progress",
-    )
+    assert (get_short_item_name(job), job.depends_on, crew.standing(second)) == (second, (), "in progress")
     assert crew.beat(job).stop is None
     crew.join(job)
     job = crew.job()
     assert job.depends_on == (f"gerivdb/{second}",)
     web = crew.join(job)
-    assert list(list_pull_members(crew.id(api), crew.state)) == [
-        crew.id(crew.issue),
-        crew.id(second),
-    ]
+    assert list(list_pull_members(crew.id(api), crew.state)) == [crew.id(crew.issue), crew.id(second)]
     assert list_needed_pulls(crew.id(web), crew.state) == [crew.id(api)]
 
     crew.settle()
@@ -171,14 +154,8 @@ def test_log_rejects_a_run_start_that_would_create_a_pull_request_cycle():
     crew, _, third = join_chain()
     back = crew.id(crew.add(API, third))
     crew.settle()
-    call = StartCalled(
-        back, ClaimHolder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest"
-    )
-    crew.run(
-        crew.log_calls.submit_and_await_decision(
-            replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),))
-        )
-    )
+    call = StartCalled(back, ClaimHolder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest")
+    crew.run(crew.log_calls.submit_and_await_decision(replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),))))
     assert back not in AGENT_RUNS.of(crew.state)
 
 
@@ -264,16 +241,11 @@ def test_push_to_a_dependency_during_the_dependents_first_attempt_triggers_a_ret
     dependent = crew.add(WEB, crew.issue)
     crew.settle()
     crew.join(crew.job())
-    for job in sorted(
-        (crew.job(1), crew.job(2)), key=lambda job: get_short_item_name(job) == dependent
-    ):
+    for job in sorted((crew.job(1), crew.job(2)), key=lambda job: get_short_item_name(job) == dependent):
         crew.join(job)
     crew.settle()
     retest = crew.job()
-    assert (get_short_item_name(retest), retest.needs_repair) == (
-        dependent,
-        ("dependency-changed",),
-    )
+    assert (get_short_item_name(retest), retest.needs_repair) == (dependent, ("dependency-changed",))
     crew.end(retest, AgentAttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert crew.next().job is None
@@ -331,12 +303,7 @@ def test_closing_a_joint_pull_request_puts_its_issues_on_hold_and_asks_one_quest
     assert crew.next().job is None
     crew.settle()
     issues = (crew.issue, second, third, fourth)
-    assert [bool(find_open_question(crew.id(issue), crew.state)) for issue in issues] == [
-        1,
-        0,
-        0,
-        0,
-    ]
+    assert [bool(find_open_question(crew.id(issue), crew.state)) for issue in issues] == [1, 0, 0, 0]
     assert [*map(crew.standing, issues)] == ["on hold", "on hold", "blocked", "blocked"]
 
     crew.does(acts.ReopenIssue, "anna", closed)
@@ -399,20 +366,13 @@ def test_joint_run_is_refused_for_a_non_plan_and_for_overlapping_plans():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 8))]
-)
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 8))])
 def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(seed):
     dice, crew = random.Random(seed), JointHarness(polls=seed % 2 == 1)
     crew.limit(attempts=50)
     outside = crew.open("anna", WEB, "Outside")
     crew.act(
-        acts.OpenPull(
-            "anna",
-            parse_issue_name(outside).repo,
-            "Fix",
-            f"Closes #{parse_issue_name(outside).number}",
-        )
+        acts.OpenPull("anna", parse_issue_name(outside).repo, "Fix", f"Closes #{parse_issue_name(outside).number}")
     )
     blockers = {crew.issue: []}
     for _ in range(8):
@@ -426,9 +386,7 @@ def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(
         needs = {repo: set() for repo in (API, WEB, APP)}
         for issue in filter(crew.is_open, (*joined, *map(get_short_item_name, running.values()))):
             repo = issue.partition("#")[0]
-            needs[repo] |= {
-                name.partition("#")[0] for name in filter(crew.is_open, blockers[issue])
-            }
+            needs[repo] |= {name.partition("#")[0] for name in filter(crew.is_open, blockers[issue])}
             needs[repo].discard(repo)
         return needs
 

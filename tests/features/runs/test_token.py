@@ -30,9 +30,7 @@ def test_only_six_tools_accept_an_issue_token() -> None:
     assert {name for name, operation in OPERATIONS.items() if operation.for_runs} == ALLOWED
 
 
-async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_lasts(
-    tmp_path: Path,
-) -> None:
+async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_lasts(tmp_path: Path) -> None:
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as replica,
@@ -55,9 +53,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
         token, item = job.issue_token, job.item
 
         assert "wrong or revoked" in str(await call(lost.issue_token, "work.context", item=item))
-        assert (await call(f"{token}.desktop-1", "work.note", item=item, text="So far"))["result"][
-            "ok"
-        ]
+        assert (await call(f"{token}.desktop-1", "work.note", item=item, text="So far"))["result"]["ok"]
         read = await call(token, "tools/call", "/mcp", name="context", arguments={"item": item})
         assert "So far" in str(read["result"])
         kept = (await call(token, "work.claim", item=item, lasting="20d"))["result"]
@@ -77,9 +73,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
         for caller, method in product(
             (agent, token), ("merge.list", "merge.request", "merge.close", "questions.answer")
         ):
-            assert (
-                "needs the terminal" in (await call(caller, method, item=item))["error"]["message"]
-            )
+            assert "needs the terminal" in (await call(caller, method, item=item))["error"]["message"]
             called = await call(caller, "tools/call", "/mcp", name=method, arguments={"item": item})
             assert "there is no tool" in str(called)
         offered = (await call(agent, "tools/list", "/mcp"))["result"]["tools"]
@@ -88,9 +82,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
         assert "there is no tool" in str(refused)
         listed = (await call(token, "tools/list", "/mcp"))["result"]["tools"]
         assert {f"work.{tool['name']}" for tool in listed} == ALLOWED
-        async with web.stream(
-            "GET", "/events", headers={"authorization": f"Bearer {token}"}
-        ) as events:
+        async with web.stream("GET", "/events", headers={"authorization": f"Bearer {token}"}) as events:
             assert events.status_code == 403
 
         assert (await call(token, "work.ask", item=item, question="Which?"))["result"]["ok"]
@@ -103,7 +95,5 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
 def test_agent_cannot_end_the_attempt_of_another_profile() -> None:
     harness = RunHarness()
     job = harness.job()
-    harness.run(
-        harness.request(build_grant("ada"), runs.End(PROFILE, job.token, AgentAttemptEnding.QUOTA))
-    )
+    harness.run(harness.request(build_grant("ada"), runs.End(PROFILE, job.token, AgentAttemptEnding.QUOTA)))
     assert harness.beat(job).stop is None

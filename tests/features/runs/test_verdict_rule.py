@@ -40,9 +40,7 @@ def commit(outcome="not-needed", review=None, **check):
 
 
 def answer(criterion, status):
-    return commit(
-        review=ModelReview("judge", criteria=(CriterionAnswer(criterion, CriterionStatus(status)),))
-    )
+    return commit(review=ModelReview("judge", criteria=(CriterionAnswer(criterion, CriterionStatus(status)),)))
 
 
 BROKEN_OFF = replace(commit(), broke_off=True)
@@ -97,9 +95,7 @@ def test_work_and_its_repairs_get_one_verdict_with_a_reason(result, cause, pushe
 
 def test_each_cause_has_its_own_sentence_in_each_language():
     verdict = IssueVerdict(VerdictCause.BROKE_OFF.verdict, tuple(map(VerdictReason, VerdictCause)))
-    sentences = {
-        reason.words for language in Language for reason in word_verdict(verdict, language).reasons
-    }
+    sentences = {reason.words for language in Language for reason in word_verdict(verdict, language).reasons}
     assert len(sentences - {""}) == 2 * len(VerdictCause)
 
 

@@ -49,14 +49,8 @@ class SessionHarness:
         terminal's.
         """
         run, path = self.up[at], "mcp" if "/" in method else "rpc"
-        token = (
-            self.tokens.get(who)
-            or get_operator_token_path(run.bot.settings.data_dir).read_text().strip()
-        )
-        headers = {
-            "authorization": f"Bearer {token}",
-            "accept": "application/json, text/event-stream",
-        }
+        token = self.tokens.get(who) or get_operator_token_path(run.bot.settings.data_dir).read_text().strip()
+        headers = {"authorization": f"Bearer {token}", "accept": "application/json, text/event-stream"}
         call = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
         return (await self.web.post(f"{run.url}/{path}", json=call, headers=headers)).json()
 
@@ -83,9 +77,7 @@ class SessionHarness:
         """Wait until exactly the named agents are present in the current session. The terminal is ignored."""
         while True:
             everybody = (await self.tool("show", at=at))["participants"]
-            if {participant["name"] for participant in everybody if participant["present"]} - {
-                "terminal"
-            } == {*names}:
+            if {participant["name"] for participant in everybody if participant["present"]} - {"terminal"} == {*names}:
                 return
             await asyncio.sleep(0.02)
 
@@ -115,9 +107,7 @@ class SessionHarness:
 
 
 @asynccontextmanager
-async def open_session_harness(
-    life: living.LiveSandbox, up: dict[str, Running]
-) -> AsyncIterator[SessionHarness]:
+async def open_session_harness(life: living.LiveSandbox, up: dict[str, Running]) -> AsyncIterator[SessionHarness]:
     """Yield a harness for the replicas ``up`` with the agents ada and bob, and disconnect its editors at the end."""
     limits = httpx.Limits(max_keepalive_connections=0)
     async with httpx.AsyncClient(trust_env=False, limits=limits) as web:

@@ -17,13 +17,7 @@ from bot.features.sessions.yjs import authorship
 from bot.features.sessions.yjs.document import SessionDocument
 from bot.features.sessions.yjs.edit import AcceptedEdit, EditContentEraser, unpack_edit
 from bot.features.sessions.yjs.update import YjsInsertion, YjsUpdate, decode_update, encode_update
-from tests.features.sessions.writers import (
-    NOW,
-    Writer,
-    canonicalize_update,
-    merge_into_new_document,
-    snapshot_document,
-)
+from tests.features.sessions.writers import NOW, Writer, canonicalize_update, merge_into_new_document, snapshot_document
 
 
 def converges(seed: int) -> None:
@@ -47,14 +41,8 @@ def converges(seed: int) -> None:
             replica.add_update(update)
         writer.load(replica)
         assert snapshot_document(replica) == snapshot_document(merge_into_new_document(updates))
-        assert snapshot_document(replica)[:2] == (
-            canonicalize_update(alone.doc.get_update()),
-            str(alone.pad),
-        )
-        assert snapshot_document(replica)[:2] == (
-            canonicalize_update(writer.doc.get_update()),
-            str(writer.pad),
-        )
+        assert snapshot_document(replica)[:2] == (canonicalize_update(alone.doc.get_update()), str(alone.pad))
+        assert snapshot_document(replica)[:2] == (canonicalize_update(writer.doc.get_update()), str(writer.pad))
         assert len(replica.notes) == sum(author.count for author in writers)
 
 
@@ -81,9 +69,7 @@ def nobody_forges(seed: int) -> None:
             case _:
                 over = YjsInsertion(eve.client, 0, 1, "x", left=(1, document.clocks[1] - 1))
                 with suppress(UserMistake):
-                    checked = authorship.check_update(
-                        YjsUpdate((over,)), document, "eve", {eve.client}, NOW
-                    )
+                    checked = authorship.check_update(YjsUpdate((over,)), document, "eve", {eve.client}, NOW)
                     document.add_update(encode_update(checked.accepted))
         clock = document.clocks[1]
         with suppress(UserMistake):
@@ -102,14 +88,10 @@ def erasing_keeps_the_rest(seed: int) -> None:
     updates = ada.send(old)
     bob.load(old)
     bob.pad += "B"
-    erase = EditContentEraser(
-        old.build_erasures([note for note in old.notes if note.text == "secret"], pad=True)
-    )
+    erase = EditContentEraser(old.build_erasures([note for note in old.notes if note.text == "secret"], pad=True))
     ada.pad += "A"
     updates += ada.send(SessionDocument())  # to a replica that was cut off
-    updates = [
-        unpack_edit(erase(AcceptedEdit(NOW, "ada", update).to_bytes())).update for update in updates
-    ]
+    updates = [unpack_edit(erase(AcceptedEdit(NOW, "ada", update).to_bytes())).update for update in updates]
     updates += bob.send(new := merge_into_new_document(dice.sample(updates, len(updates))))
     bob.load(new)
     assert b"secret" not in b"".join((*updates, bob.doc.get_update()))
@@ -122,18 +104,11 @@ def damaged_updates_do_no_harm(seed: int) -> None:
     for _ in range(12):
         ada.edit(dice)
     for _ in range(30):
-        data, document = (
-            bytearray(encode_update(decode_update(ada.doc.get_update()))),
-            SessionDocument(),
-        )
+        data, document = (bytearray(encode_update(decode_update(ada.doc.get_update()))), SessionDocument())
         data[dice.randrange(len(data))] = dice.choice((dice.randrange(256), dice.randrange(12)))
         with suppress(UserMistake):
             document.add_update(
-                encode_update(
-                    authorship.check_update(
-                        decode_update(bytes(data)), document, "ada", {1}, NOW
-                    ).accepted
-                )
+                encode_update(authorship.check_update(decode_update(bytes(data)), document, "ada", {1}, NOW).accepted)
             )
         (reader := Writer("reader", 2)).load(document)
         assert sorted(str(reader.pad)) == sorted(document.pad)
@@ -141,12 +116,8 @@ def damaged_updates_do_no_harm(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seeds", [10, pytest.param(1_000, marks=pytest.mark.long)])
-@pytest.mark.parametrize(
-    "holds", [converges, nobody_forges, erasing_keeps_the_rest, damaged_updates_do_no_harm]
-)
-def test_document_merge_property_holds_for_many_random_seeds(
-    holds: Callable[[int], None], seeds: int
-) -> None:
+@pytest.mark.parametrize("holds", [converges, nobody_forges, erasing_keeps_the_rest, damaged_updates_do_no_harm])
+def test_document_merge_property_holds_for_many_random_seeds(holds: Callable[[int], None], seeds: int) -> None:
     for seed in range(seeds):
         print("seed", seed)
         holds(seed)
@@ -162,12 +133,7 @@ def plant(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str) ->
 @pytest.mark.parametrize(
     ("holds", "function", "old", "new"),
     [
-        (
-            converges,
-            SessionDocument.add_update,
-            "ready_updates.append(heappop(waiting)[1])",
-            "heappop(waiting)",
-        ),
+        (converges, SessionDocument.add_update, "ready_updates.append(heappop(waiting)[1])", "heappop(waiting)"),
         (converges, YjsInsertion.slice_by_clock, "(self.client, start - 1)", "self.left"),
         (converges, authorship.check_update, "tuple(pad_deletions)", "()"),
         (nobody_forges, authorship.check_update, " if insertion.client in own_clients", ""),
@@ -225,10 +191,10 @@ def test_a_large_update_is_split_for_gossip() -> None:
         ada.note("😀" * 4_000)
     updates = ada.send(SessionDocument())
     assert max(map(len, updates)) < MAX_GOSSIP_ITEM_BYTES - 100
-    assert (
-        merge_into_new_document(updates[::-1]).pad,
-        len(merge_into_new_document(updates).notes),
-    ) == (str(ada.pad), 20)
+    assert (merge_into_new_document(updates[::-1]).pad, len(merge_into_new_document(updates).notes)) == (
+        str(ada.pad),
+        20,
+    )
 
 
 @pytest.mark.parametrize(
@@ -240,8 +206,6 @@ def test_a_large_update_is_split_for_gossip() -> None:
     ],
 )
 def test_an_edit_inside_of_an_emoji_is_refused(update: YjsUpdate) -> None:
-    document = merge_into_new_document(
-        [encode_update(YjsUpdate((YjsInsertion(1, 0, 6, "a😀😀b"),)))]
-    )
+    document = merge_into_new_document([encode_update(YjsUpdate((YjsInsertion(1, 0, 6, "a😀😀b"),)))])
     with pytest.raises(UserMistake, match="whole characters"):
         authorship.check_update(update, document, "bob", {2}, NOW)

@@ -89,9 +89,7 @@ async def erasing(ecos: SessionHarness, group: BotGroup) -> None:
     await group.until(lambda: not any(keeps_secret(group.folder / name) for name in "abc"))
 
 
-async def without_majority(
-    ecos: SessionHarness, group: BotGroup, patch: pytest.MonkeyPatch
-) -> None:
+async def without_majority(ecos: SessionHarness, group: BotGroup, patch: pytest.MonkeyPatch) -> None:
     await ecos.leave()
     strong, eventual = await ecos.create(sync_strategy="strong"), await ecos.create()
     (ada := await ecos.editor("ada")).send_awareness({})

@@ -28,9 +28,7 @@ def replica(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Replica]:
     async def start() -> SessionHarness:
         box = open_live_sandbox(tmp_path_factory.mktemp("route"), story=build_story_yaml(20))
         life = await stack.enter_async_context(box)
-        await wait_until_bot_idle(
-            life, run := await stack.enter_async_context(run_bot_in_sandbox(life))
-        )
+        await wait_until_bot_idle(life, run := await stack.enter_async_context(run_bot_in_sandbox(life)))
         served = await stack.enter_async_context(open_session_harness(life, {"a": run}))
         await served.add("reader", "FLUENCE")
         return served
@@ -41,12 +39,8 @@ def replica(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Replica]:
         runner.run(stack.aclose())
 
 
-def in_a_session(
-    play: Callable[[SessionHarness], Coroutine[Any, Any, None]],
-) -> Callable[..., None]:
-    def test(
-        replica: Replica, caplog: pytest.LogCaptureFixture, capfd: pytest.CaptureFixture[str]
-    ) -> None:
+def in_a_session(play: Callable[[SessionHarness], Coroutine[Any, Any, None]]) -> Callable[..., None]:
+    def test(replica: Replica, caplog: pytest.LogCaptureFixture, capfd: pytest.CaptureFixture[str]) -> None:
         runner, ecos = replica
         caplog.set_level("INFO")
         runner.run(ecos.create())
@@ -55,9 +49,7 @@ def in_a_session(
         finally:
             runner.run(ecos.leave())
         said = caplog.text + "".join(capfd.readouterr())
-        assert not [
-            forbidden for forbidden in ("ERROR", *ecos.tokens.values()) if forbidden in said
-        ]
+        assert not [forbidden for forbidden in ("ERROR", *ecos.tokens.values()) if forbidden in said]
 
     return test
 
@@ -71,9 +63,7 @@ async def status(url: str, token: str = "") -> int:
 
 
 @in_a_session
-async def test_websocket_accepts_the_token_as_header_subprotocol_or_query_parameter(
-    ecos: SessionHarness,
-) -> None:
+async def test_websocket_accepts_the_token_as_header_subprotocol_or_query_parameter(ecos: SessionHarness) -> None:
     url, token = ecos.url(), ecos.tokens["ada"]
     for way, chosen in (
         (open_websocket(url, token), None),
@@ -100,13 +90,8 @@ async def test_revoked_agent_can_no_longer_read_write_or_connect(ecos: SessionHa
 
 
 @in_a_session
-async def test_private_session_is_refused_exactly_like_an_unknown_session(
-    ecos: SessionHarness,
-) -> None:
-    hidden = (
-        await ecos.create("FLUENCE#20"),
-        await ecos.create("FLUENCE#21", sync_strategy="strong"),
-    )
+async def test_private_session_is_refused_exactly_like_an_unknown_session(ecos: SessionHarness) -> None:
+    hidden = (await ecos.create("FLUENCE#20"), await ecos.create("FLUENCE#21", sync_strategy="strong"))
     answers = set()
     for ecos.session in (*hidden, "00000000"):
         ada = await ecos.editor("ada")
@@ -117,9 +102,7 @@ async def test_private_session_is_refused_exactly_like_an_unknown_session(
 
 
 @in_a_session
-async def test_connected_reader_gets_no_more_notes_once_the_repository_becomes_private(
-    ecos: SessionHarness,
-) -> None:
+async def test_connected_reader_gets_no_more_notes_once_the_repository_becomes_private(ecos: SessionHarness) -> None:
     async def make(to: Visibility) -> None:
         ecos.life.world.act(acts.ChangeVisibility("anna", WAZAA, to), wall_clock())
         ecos.life.box.touched()
@@ -135,9 +118,7 @@ async def test_connected_reader_gets_no_more_notes_once_the_repository_becomes_p
 
 
 @in_a_session
-async def test_agent_without_triage_rights_can_read_but_not_edit_a_session(
-    ecos: SessionHarness,
-) -> None:
+async def test_agent_without_triage_rights_can_read_but_not_edit_a_session(ecos: SessionHarness) -> None:
     ada, adding, deleting = [await ecos.editor(editor) for editor in ("ada", "reader", "reader")]
     ada.type("plan")
     await deleting.until(lambda: str(deleting.pad))
@@ -150,9 +131,7 @@ async def test_agent_without_triage_rights_can_read_but_not_edit_a_session(
 
 
 @in_a_session
-async def test_closed_session_is_read_only_and_strong_consistency_session_refuses_editors(
-    ecos: SessionHarness,
-) -> None:
+async def test_closed_session_is_read_only_and_strong_consistency_session_refuses_editors(ecos: SessionHarness) -> None:
     ada, bob = await ecos.editor("ada"), await ecos.editor("bob")
     ada.note("early")
     await bob.until(lambda: bob.texts)
@@ -181,24 +160,17 @@ async def test_edit_under_another_agents_name_or_client_id_is_refused(ecos: Sess
 
 
 @in_a_session
-async def test_notes_from_tool_calls_and_issue_comments_reach_connected_editors(
-    ecos: SessionHarness,
-) -> None:
+async def test_notes_from_tool_calls_and_issue_comments_reach_connected_editors(ecos: SessionHarness) -> None:
     await ecos.create("WAZAA#29")
     ada = await ecos.editor("ada")
     await ecos.tool("note", "bob", text="by tool")
     ecos.life.say("anna", "/ecos session note by comment")
     await ada.until(lambda: len(ada.notes) == 2)
-    assert {note["by"]: note["text"] for note in ada.notes.values()} == {
-        "bob": "by tool",
-        "@anna": "by comment",
-    }
+    assert {note["by"]: note["text"] for note in ada.notes.values()} == {"bob": "by tool", "@anna": "by comment"}
 
 
 @in_a_session
-async def test_edits_are_stored_when_a_new_client_disconnects_right_after_sending_them(
-    ecos: SessionHarness,
-) -> None:
+async def test_edits_are_stored_when_a_new_client_disconnects_right_after_sending_them(ecos: SessionHarness) -> None:
     ada = Client("ada", ecos.tokens["ada"])
     async with open_websocket(ecos.url(), ada.token, max_queue=None) as socket:
         await socket.recv()
@@ -237,10 +209,7 @@ async def test_a_large_update_is_stored_whole_or_refused(ecos: SessionHarness) -
 @in_a_session
 async def test_a_malformed_message_ends_only_its_connection(ecos: SessionHarness) -> None:
     bob = await ecos.editor("bob")
-    states = [
-        pack_values(1, pack_values(1, 5, 1, state))
-        for state in ("{", "[]", '{"a":NaN}', "[" * 9_000)
-    ]
+    states = [pack_values(1, pack_values(1, 5, 1, state)) for state in ("{", "[]", '{"a":NaN}', "[" * 9_000)]
     syncs = [pack_values(0, step, b"\5") for step in range(4)]
     messages: list[str | bytes] = ["text", b"", b"\x09", b"\xff" * 20, *states, *syncs]
     for message in messages:
@@ -254,9 +223,7 @@ async def test_a_malformed_message_ends_only_its_connection(ecos: SessionHarness
 
 
 @in_a_session
-async def test_websocket_connections_are_limited_per_agent_and_in_total(
-    ecos: SessionHarness,
-) -> None:
+async def test_websocket_connections_are_limited_per_agent_and_in_total(ecos: SessionHarness) -> None:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(route, "MAX_CONNECTIONS", 3)
         patch.setattr(route, "MAX_CONNECTIONS_PER_AGENT", 2)

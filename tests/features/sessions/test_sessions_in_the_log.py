@@ -47,9 +47,7 @@ class Team(AgentHarness):
     """ada has opened session ``ONE``. Deliveries are not listed, so that months pass quickly."""
 
     def __init__(self, strategy: NoteConsistencyStrategy = NoteConsistencyStrategy.STRONG) -> None:
-        super().__init__(
-            course=SimulationSettings(limits=ReplicaLimits(reconcile=Duration(999 * DAY)))
-        )
+        super().__init__(course=SimulationSettings(limits=ReplicaLimits(reconcile=Duration(999 * DAY))))
         self.sends("ada", Verb.OPEN, strategy=strategy)
 
     def sends(self, by: str, verb: Verb, name: SessionId = ONE, **more: Any) -> None:
@@ -79,24 +77,15 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
     assert evaluate_session_call(again, team.state, team.now) == ()
     team.sends("bob", Verb.CLOSE)
 
-    assert [
-        (participant.name, participant.editors) for participant in team.session().participants
-    ] == [
+    assert [(participant.name, participant.editors) for participant in team.session().participants] == [
         ("ada", ()),
         ("bob", (7, 8)),
     ]
     assert team.session().closer == ClaimHolder("bob")
     events = [
-        f"{event.type} {event.data['by']}"
-        for event in parse_events(request_events(team))
-        if "session" in event.type
+        f"{event.type} {event.data['by']}" for event in parse_events(request_events(team)) if "session" in event.type
     ]
-    assert [event.rpartition(".")[2] for event in events] == [
-        "opened ada",
-        "joined ada",
-        "joined bob",
-        "closed bob",
-    ]
+    assert [event.rpartition(".")[2] for event in events] == ["opened ada", "joined ada", "joined bob", "closed bob"]
 
 
 def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures() -> None:
@@ -109,11 +98,7 @@ def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures
     team.sends("ada", Verb.OPEN, TWO, source=RestoreSource(ONE, then))
 
     copy = team.session(TWO)
-    assert (team.notes(copy), copy.erasures, copy.strategy) == (
-        ["early"],
-        (erasure,),
-        NoteConsistencyStrategy.STRONG,
-    )
+    assert (team.notes(copy), copy.erasures, copy.strategy) == (["early"], (erasure,), NoteConsistencyStrategy.STRONG)
     assert copy.participants == team.session().participants
     shown = team.asks(f"restore timestamp {datetime.fromtimestamp(then / 1000, UTC).isoformat()}")
     assert [word in shown for word in (ONE, "early", "`late`", "bob")] == [True, True, False, False]
@@ -122,9 +107,7 @@ def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures
 def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() -> None:
     team, words = Team(), Span(TextId("a"), 0, sessions.MAX_NOTE_CHARACTERS)
     note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, ClaimHolder("bob"), words=words)
-    copy = replace(
-        note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=RestoreSource(ONE, team.now)
-    )
+    copy = replace(note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=RestoreSource(ONE, team.now))
 
     def reason(call: SessionCalled, count: int = 1, **changes: Any) -> SessionRefusalReason | None:
         state = team.state.create_branch()
@@ -136,24 +119,15 @@ def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() ->
     logged = (LoggedNote("ada", team.now, NoteKind.NOTE, words),) * sessions.MAX_LOGGED_NOTES
     crowd = (SessionParticipant("ada", team.now),) * sessions.MAX_SESSION_PARTICIPANTS
     editors = tuple(range(sessions.MAX_EDITORS_PER_PARTICIPANT + 1))
-    assert (
-        reason(replace(note, editors=editors[1:]), logged=logged[1:], participants=crowd[1:])
-        is None
-    )
+    assert reason(replace(note, editors=editors[1:]), logged=logged[1:], participants=crowd[1:]) is None
     assert reason(note, logged=logged) is SessionRefusalReason.NOTES_FULL
     assert reason(note, participants=crowd) is SessionRefusalReason.PARTICIPANTS_FULL
     assert reason(replace(note, editors=editors)) is SessionRefusalReason.EDITORS_FULL
-    assert (
-        reason(replace(note, words=replace(words, end=words.end + 1)))
-        is SessionRefusalReason.TOO_LONG
-    )
+    assert reason(replace(note, words=replace(words, end=words.end + 1))) is SessionRefusalReason.TOO_LONG
     assert reason(note, item=team.id("Vault#7")) is SessionRefusalReason.NO_SESSION
     assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE - 1) is None
     assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE) is SessionRefusalReason.SESSIONS_FULL
-    assert (
-        reason(copy, closed=team.now - sessions.CLOSED_SESSION_RETENTION)
-        is SessionRefusalReason.NO_SESSION
-    )
+    assert reason(copy, closed=team.now - sessions.CLOSED_SESSION_RETENTION) is SessionRefusalReason.NO_SESSION
     assert reason(replace(copy, session=ONE)) is SessionRefusalReason.ID_TAKEN
     assert all(
         render_refusal(SessionRefused(note.item, refusal_reason), to)
@@ -177,11 +151,7 @@ def test_session_show_reply_omits_notes_from_deleted_comments() -> None:
 
 def test_session_show_reply_is_truncated_and_reports_missing_content() -> None:
     team = Team(NoteConsistencyStrategy.EVENTUAL)
-    notes = tuple(
-        Note(team.now, "", "ada", kind, f"{n}" + "`" * 3_000)
-        for n in range(50)
-        for kind in NoteKind
-    )
+    notes = tuple(Note(team.now, "", "ada", kind, f"{n}" + "`" * 3_000) for n in range(50) for kind in NoteKind)
     answers = [SessionContents(notes, "`" * 99_999, filled=0.8, unheard=2)]
 
     async def read(*_: object) -> SessionContents:

@@ -22,20 +22,14 @@ def sessions_of(store: EditStore, applied: int, *, there: bool) -> SessionServic
     state = State()
     state.applied = Index(applied)
     if there:
-        session = SessionRecord(
-            IssueId(RepoId(1), 29), NoteConsistencyStrategy.EVENTUAL, 1, Index(5), NOW
-        )
+        session = SessionRecord(IssueId(RepoId(1), 29), NoteConsistencyStrategy.EVENTUAL, 1, Index(5), NOW)
         SESSIONS.put(state, NAME, session, None)
     return SessionService(store, lambda: state, lambda _: None, lambda: NOW, str(applied))
 
 
-async def test_stored_notes_survive_a_lagging_log_and_are_wiped_when_their_session_is_deleted(
-    tmp_path: Path,
-) -> None:
+async def test_stored_notes_survive_a_lagging_log_and_are_wiped_when_their_session_is_deleted(tmp_path: Path) -> None:
     with closing(EditStore(tmp_path / "db")) as store:
-        note = await sessions_of(store, 5, there=True).add_note(
-            NAME, "ada", NoteKind.NOTE, "secret"
-        )
+        note = await sessions_of(store, 5, there=True).add_note(NAME, "ada", NoteKind.NOTE, "secret")
     with closing(EditStore(tmp_path / "db")) as store:
         await sessions_of(store, 4, there=False).documents.sync_with_log()
         assert (await sessions_of(store, 6, there=True).read_contents(NAME)).notes == (note,)

@@ -36,9 +36,7 @@ def texts(entries: list[Any]) -> list[str]:
     return [entry["text"] for entry in entries]
 
 
-def test_second_agent_sees_and_continues_the_first_agents_session_after_a_restart(
-    harness: AgentHarness,
-) -> None:
+def test_second_agent_sees_and_continues_the_first_agents_session_after_a_restart(harness: AgentHarness) -> None:
     harness.says("anna", "WAZAA#31", "Part of #29")
     harness.call("ada", SessionNote(PLAN, "It is the cache", "finding"))
     harness.call("ada", SessionNote(PLAN, "Fix the cache", "doing"))
@@ -53,24 +51,17 @@ def test_second_agent_sees_and_continues_the_first_agents_session_after_a_restar
     assert done["message"].endswith("The task was doing, by ada.")
     shown = harness.call("bob", SessionJoin(context["sessions"][0]["session"]))
     assert [(task["status"], task["by"]) for task in shown["tasks"]] == [("done", "bob")]
-    assert [(*participant.values(),) for participant in shown["participants"]] == [
-        ("ada", False),
-        ("bob", True),
-    ]
+    assert [(*participant.values(),) for participant in shown["participants"]] == [("ada", False), ("bob", True)]
 
     harness.call("terminal", SessionErase(PLAN, done["id"]))
     assert not harness.call("ada", SessionShow(PLAN))["tasks"]
     assert "will be proposed" in harness.call("bob", SessionClose(PLAN))["message"]
-    assert [session["status"] for session in harness.call("ada", SessionList())["sessions"]] == [
-        "closed"
-    ]
+    assert [session["status"] for session in harness.call("ada", SessionList())["sessions"]] == ["closed"]
     with pytest.raises(UserMistake, match="closed"):
         harness.call("ada", SessionNote(PLAN, "late"))
 
 
-def test_session_is_shown_and_restored_at_a_past_time_without_erased_notes(
-    harness: AgentHarness,
-) -> None:
+def test_session_is_shown_and_restored_at_a_past_time_without_erased_notes(harness: AgentHarness) -> None:
     harness.call("ada", SessionNote(PLAN, "first"))
     secret = harness.call("ada", SessionNote(PLAN, "secret"))
     then = format_timestamp(harness.now)
@@ -128,18 +119,14 @@ def test_erasing_a_session_copy_keeps_the_original_but_erasing_the_original_clea
     harness: AgentHarness,
 ) -> None:
     original = harness.call("ada", SessionNote(PLAN, "first"))["session"]
-    first_copy, second_copy = (
-        harness.call("ada", SessionRestore(original, "2100-01-01"))["session"] for _ in "12"
-    )
+    first_copy, second_copy = (harness.call("ada", SessionRestore(original, "2100-01-01"))["session"] for _ in "12")
     harness.call("terminal", SessionErase(first_copy, "all"))
     assert texts(harness.call("ada", SessionShow(original))["notes"]) == ["first"]
     assert second_copy in harness.call("terminal", SessionErase(original, "all"))["message"]
     assert not harness.call("ada", SessionShow(second_copy))["notes"]
 
 
-def test_erasing_a_note_from_a_comment_is_refused_with_advice_to_delete_the_comment(
-    harness: AgentHarness,
-) -> None:
+def test_erasing_a_note_from_a_comment_is_refused_with_advice_to_delete_the_comment(harness: AgentHarness) -> None:
     harness.says("anna", PLAN, "/ecos session --note secret\n/ecos session --finding keep")
     (note,) = harness.call("ada", SessionShow(PLAN))["notes"]
     with pytest.raises(UserMistake, match="delete its comment"):
@@ -147,10 +134,7 @@ def test_erasing_a_note_from_a_comment_is_refused_with_advice_to_delete_the_comm
 
 
 def test_session_restore_completes_after_its_caller_cancels(harness: AgentHarness) -> None:
-    original, logged = (
-        harness.call("ada", SessionNote(PLAN, "first"))["session"],
-        len(harness.payloads()),
-    )
+    original, logged = (harness.call("ada", SessionNote(PLAN, "first"))["session"], len(harness.payloads()))
     restoring = harness.begin("ada", SessionRestore(PLAN, "2100-01-01"))
     while len(harness.payloads()) == logged:
         harness.step()
@@ -168,9 +152,7 @@ def test_session_show_warns_when_the_document_database_is_lost() -> None:
     assert "FILE.sessions" in harness.call("ada", SessionShow(PLAN))["warnings"][0]
 
 
-def test_finding_shared_by_a_session_and_its_copy_is_added_to_the_plan_once(
-    harness: AgentHarness,
-) -> None:
+def test_finding_shared_by_a_session_and_its_copy_is_added_to_the_plan_once(harness: AgentHarness) -> None:
     harness.call("ada", SessionNote(PLAN, "It is the cache", "finding"))
     harness.call("ada", SessionRestore(PLAN, "2100-01-01"))
     for words in ("In the copy", "In the original"):
@@ -178,7 +160,4 @@ def test_finding_shared_by_a_session_and_its_copy_is_added_to_the_plan_once(
         harness.call("ada", SessionClose(PLAN))
         harness.settle()
         harness.says("anna", PLAN, "/ecos approve")
-    assert [harness.text(PLAN).count(finding) for finding in ("It is the cache", "In the ")] == [
-        1,
-        2,
-    ]
+    assert [harness.text(PLAN).count(finding) for finding in ("It is the cache", "In the ")] == [1, 2]

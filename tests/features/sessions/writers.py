@@ -81,11 +81,7 @@ def canonicalize_update(data: bytes) -> bytes:
 
 def snapshot_document(document: SessionDocument) -> tuple[bytes, str, list[Any]]:
     """Return a document's canonical encoding, pad and sorted notes, for comparison."""
-    return (
-        canonicalize_update(document.encode_missing_update(b"\0")),
-        document.pad,
-        sorted(document.notes),
-    )
+    return (canonicalize_update(document.encode_missing_update(b"\0")), document.pad, sorted(document.notes))
 
 
 def merge_into_new_document(updates: list[bytes]) -> SessionDocument:

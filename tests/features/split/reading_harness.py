@@ -28,9 +28,7 @@ class World(ReplicaHarness):
         permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
         identity = Identity(APP_ID, public_key(), SECRET, permissions | MORE_PERMISSIONS)
         store = seed(parse_story(ECOSYSTEM, "harness"), identity)
-        course = SimulationSettings(
-            crew=self._plan, limits=ReplicaLimits(model_reads_code=reads_code)
-        )
+        course = SimulationSettings(crew=self._plan, limits=ReplicaLimits(model_reads_code=reads_code))
         super().__init__(course, policy=build_test_policy(**keys), store=store)
 
     async def _plan(self, job):

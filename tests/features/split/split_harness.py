@@ -38,9 +38,7 @@ class SplitHarness(ReplicaHarness):
 
     def proposal(self) -> Comment:
         """Return the newest proposal comment on the plan."""
-        return [
-            comment for comment in self.own_comments(HERE) if "ecos:section draft" in comment.body
-        ][-1]
+        return [comment for comment in self.own_comments(HERE) if "ecos:section draft" in comment.body][-1]
 
     def change(self, *pairs: tuple[str, str], by: str = "anna") -> None:
         """Edit the newest proposal, replacing the first occurrence of each old text with the new text."""

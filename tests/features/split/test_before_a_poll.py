@@ -80,9 +80,7 @@ def test_plan_line_is_proposed_again_after_its_issue_is_deleted():
 
     proposal = world.tell("/ecos split")
 
-    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == [
-        "T1 Générer les codes"
-    ]
+    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["T1 Générer les codes"]
 
 
 def test_plan_whose_filed_issues_are_not_polled_yet_is_not_the_persons_turn():

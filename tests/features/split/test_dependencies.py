@@ -22,14 +22,8 @@ ORDERED = f"## Tasks (in order)\n\n{LINES}"
 
 def plan_existing_issues(plan, *dependencies):
     """With ``dependencies``, a model proposes them."""
-    finished = Finished(
-        (), DraftAuthorKind.CREW, proposal=Proposal((), (), dependencies=dependencies)
-    )
-    world = (
-        SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
-        if dependencies
-        else SplitHarness()
-    )
+    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), (), dependencies=dependencies))
+    world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished))) if dependencies else SplitHarness()
     world.open("anna", "WAZAA", "Copy the orders", "")
     world.open("anna", "FLUENCE", "Compare both tables", "")
     world.open("anna", "WAZAA", "Delete the old table", "")
@@ -41,9 +35,7 @@ def plan_existing_issues(plan, *dependencies):
 def list_linked(world):
     waiting = (COPY, COMPARE, DELETE)
     return {
-        (source, target)
-        for source, relation, target in world.links()
-        if relation == "depends-on" and source in waiting
+        (source, target) for source, relation, target in world.links() if relation == "depends-on" and source in waiting
     }
 
 
@@ -150,8 +142,6 @@ def test_proposal_revision_replaces_only_the_dependencies_it_names():
     kept, old = ProposedDependency(COMPARE, (COPY,), ""), ProposedDependency(COPY, (DELETE,), "")
     new = ProposedDependency(COPY, (), "")
 
-    revised = apply_revision(
-        Proposal((), (), dependencies=(kept, old)), Revision((), dependencies=(new,))
-    )
+    revised = apply_revision(Proposal((), (), dependencies=(kept, old)), Revision((), dependencies=(new,)))
 
     assert revised.dependencies == (kept,)

@@ -31,9 +31,7 @@ EDITS = {
 def test_edit_of_the_outline_has_the_effect_of_the_same_edit_of_the_file(file, edited):
     hidden = {index for index, line in enumerate(file.split("\n")) if "hidden" in line}
     stored = encode_file_text(file, hidden | {index - 1 for index in hidden})
-    outline = "\n\n".join(block for block in edited.split("\n\n") if "hidden" not in block).split(
-        "\n"
-    )
+    outline = "\n\n".join(block for block in edited.split("\n\n") if "hidden" not in block).split("\n")
 
     restored = [*restore_file_lines(outline, stored)]
 

@@ -9,10 +9,7 @@ from tests.features.split.split_harness import HERE, start_with_split_proposal
 
 
 def list_unticked(world):
-    return [
-        issue.key
-        for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).unticked_issues
-    ]
+    return [issue.key for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).unticked_issues]
 
 
 def test_line_depending_on_an_unknown_task_id_is_proposed_unticked():
@@ -34,10 +31,7 @@ def test_line_depending_on_an_unknown_task_id_is_proposed_unticked():
     [
         ("# EPIC-03\n**Dépendances** : EPIC-02\n\n- [ ] Lire", "waits for `EPIC-02`"),
         ("---\nstatus: completed\n---\n- [ ] Read", "archived or closed"),
-        (
-            f"- [ ] Read\n\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o archived -->",
-            "archived or closed",
-        ),
+        (f"- [ ] Read\n\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o archived -->", "archived or closed"),
     ],
 )
 def test_issues_of_a_blocked_or_archived_plan_are_proposed_unticked(plan, reason):
@@ -54,10 +48,7 @@ def test_postponed_tasks_and_open_questions_are_proposed_unticked():
     )
 
     assert list_unticked(world) == ["N2", "N3", "N4"]
-    assert (
-        "N4 is not ticked: the plan lists it as an open question"
-        in world.list_reply_texts(HERE)[-1]
-    )
+    assert "N4 is not ticked: the plan lists it as an open question" in world.list_reply_texts(HERE)[-1]
 
 
 @pytest.mark.long

@@ -25,14 +25,9 @@ NESTED = """- [ ] Gift cards
 
 
 @pytest.mark.long
-def test_split_keeps_nested_tasks_together_and_prefixes_duplicate_titles_with_their_parent() -> (
-    None
-):
+def test_split_keeps_nested_tasks_together_and_prefixes_duplicate_titles_with_their_parent() -> None:
     world = start_with_split_proposal(NESTED)
-    issues = {
-        issue.title: issue
-        for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
-    }
+    issues = {issue.title: issue for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues}
 
     assert {title: issue.needs for title, issue in issues.items()} == {
         "Gift cards": ("FLUENCE#20",),
@@ -61,17 +56,12 @@ def test_split_preserves_code_and_symbols_in_issue_titles() -> None:
         r"Escape \<b> in names": "Escape `<b>` in names",
     }
     lines = [*same, *changed]
-    world = start_with_split_proposal(
-        "".join(f"- [ ] {line}\n" for line in (*lines, "Use `@a/b <c>` " * 15))
-    )
+    world = start_with_split_proposal("".join(f"- [ ] {line}\n" for line in (*lines, "Use `@a/b <c>` " * 15)))
     world.tell("/ecos approve")
 
     *titles, cut = (issue.title for issue in world.filed())
     assert titles == [changed.get(line, line) for line in lines]
-    assert (cut.startswith("Use `@a/b <c>` Use"), len(cut) <= MAX_PROPOSED_TITLE_LENGTH) == (
-        True,
-        True,
-    )
+    assert (cut.startswith("Use `@a/b <c>` Use"), len(cut) <= MAX_PROPOSED_TITLE_LENGTH) == (True, True)
 
 
 @pytest.mark.long
@@ -90,9 +80,7 @@ def test_auto_ticked_checkboxes_do_not_make_a_split_proposal_stale(polls: bool) 
 
 @pytest.mark.long
 def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_lines() -> None:
-    world = start_with_split_proposal(
-        "- [ ] Alerts on slow agents\n\n## Out of scope\n- [ ] Mobile app\n"
-    )
+    world = start_with_split_proposal("- [ ] Alerts on slow agents\n\n## Out of scope\n- [ ] Mobile app\n")
     world.change(("N1 `Alerts on slow agents`", "N1 `Page somebody`"))
     world.tell("/ecos approve")
 
@@ -146,9 +134,7 @@ def test_title_loses_its_full_stop_and_body_has_no_doubled_punctuation() -> None
         "Document `pip install .`",
         "Wait for more...",
     ]
-    assert issues[0].body == (
-        "Do this line of the plan, which stands under `Steps`: `Count the seed packets.`"
-    )
+    assert issues[0].body == ("Do this line of the plan, which stands under `Steps`: `Count the seed packets.`")
 
 
 def test_issue_whose_title_has_the_full_stop_is_still_the_work_of_its_line() -> None:

@@ -5,15 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished
-from bot.crews.proposal import (
-    MAX_PROPOSED_ISSUES,
-    LeftOut,
-    Proposal,
-    ProposedIssue,
-    Revision,
-    Verdict,
-    apply_revision,
-)
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue, Revision, Verdict, apply_revision
 from bot.features.split import comment
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
@@ -33,9 +25,7 @@ from tests.replica.virtual import SimulationSettings
 
 PHASES = "## Phase 1\n- [ ] Add half\n## Phase 2\n- [ ] {}\n## Phase 3\n- [ ] Show it"
 PLAN = PHASES.format("Release (manual)")
-PROSE = (
-    "First add a function for halves. Then publish version two. After that, show it on the page."
-)
+PROSE = "First add a function for halves. Then publish version two. After that, show it on the page."
 
 
 def list_manual_titles(world):
@@ -48,9 +38,7 @@ def list_labels(world, issue):
 
 def propose(key, title, *lines, quote=""):
     line_ids = tuple(map(FactId, lines))
-    return ProposedIssue(
-        key, "WAZAA", title, "Do it.\n\n- It works.", (), (), quote or title, line_ids
-    )
+    return ProposedIssue(key, "WAZAA", title, "Do it.\n\n- It works.", (), (), quote or title, line_ids)
 
 
 ADD = propose("N1", "Add half", "T1")
@@ -88,12 +76,7 @@ def test_each_form_of_the_mark_gives_a_ticked_manual_step():
     )
 
     assert len(read_issues(world)) == 8
-    assert [issue.key for issue in read_issues(world) if issue.is_manual] == [
-        "N2",
-        "N3",
-        "N5",
-        "N8",
-    ]
+    assert [issue.key for issue in read_issues(world) if issue.is_manual] == ["N2", "N3", "N5", "N8"]
 
 
 def test_manual_step_parts_the_steps_of_a_task_that_would_be_one_issue():
@@ -153,18 +136,10 @@ def test_french_proposal_marks_and_files_the_step_in_french():
     ("line", "answer"),
     [
         ("Release", answer_with((ADD, SHOW), LeftOut("T2", "A release", Verdict.PERSON))),
-        (
-            "Release",
-            answer_with(
-                (ADD, SHOW, replace(propose("N3", "Release", "T2"), body="", is_manual=True))
-            ),
-        ),
+        ("Release", answer_with((ADD, SHOW, replace(propose("N3", "Release", "T2"), body="", is_manual=True)))),
         ("Release (manual)", answer_with((ADD, SHOW), LeftOut("T2", "No work", Verdict.OTHER))),
         ("Release (manual)", answer_with((ADD, SHOW))),
-        (
-            "Release (manual)",
-            answer_with((ADD, SHOW, propose("N3", "Ship", "T2", quote="Release (manual)"))),
-        ),
+        ("Release (manual)", answer_with((ADD, SHOW, propose("N3", "Ship", "T2", quote="Release (manual)")))),
         ("Release (manual)", answer_with((propose("N1", "Add half", "T1", "T2"), SHOW))),
     ],
     ids=["verdict", "issue", "no-work", "forgotten", "for-an-agent", "merged"],

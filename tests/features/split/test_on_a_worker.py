@@ -21,13 +21,8 @@ pytestmark = pytest.mark.anyio
 
 
 @pytest.mark.long
-async def test_bot_serves_tool_calls_and_proposal_checks_for_a_split_on_a_worker(
-    tmp_path: Path,
-) -> None:
-    calls = [
-        build_tool_call("read_item", item="FLUENCE#20"),
-        build_tool_call("read_item", item="FLUENCE#21"),
-    ]
+async def test_bot_serves_tool_calls_and_proposal_checks_for_a_split_on_a_worker(tmp_path: Path) -> None:
+    calls = [build_tool_call("read_item", item="FLUENCE#20"), build_tool_call("read_item", item="FLUENCE#21")]
     wrong, right = (
         build_planner_answer(build_proposed_issue("N1", "Store cards", repository=repository))
         for repository in ("x", "WAZAA")
@@ -45,9 +40,7 @@ async def test_bot_serves_tool_calls_and_proposal_checks_for_a_split_on_a_worker
                 async with run_worker(life, replica, "w", "crews"):
                     await wait_until_bot_idle(life, replica)
 
-    first, second = (
-        message["content"] for message in provider.asked[1] if message["role"] == "tool"
-    )
+    first, second = (message["content"] for message in provider.asked[1] if message["role"] == "tool")
     assert ("Streams" in first, "Rivers" in second) == (True, True)
     assert "Choose one of: WAZAA, FLUENCE" in join_message_contents(provider.asked[2])
     assert any("Store cards" in comment for comment in life.comments())

@@ -28,23 +28,13 @@ long = pytest.mark.long
 
 def test_blockers_are_inherited_through_omitted_issues_without_creating_a_cycle():
     absent = {"N2": ("N1", "api#7"), "N3": ("N2",)}
-    assert inherit_needs({"N1": (), "N4": ("N3", "N1")}, absent) == {
-        "N1": (),
-        "N4": ("N1", "api#7"),
-    }
-    assert inherit_needs({"N1": ("N4",), "N4": ("N3",)}, absent) == {
-        "N1": ("N4",),
-        "N4": ("api#7",),
-    }
+    assert inherit_needs({"N1": (), "N4": ("N3", "N1")}, absent) == {"N1": (), "N4": ("N1", "api#7")}
+    assert inherit_needs({"N1": ("N4",), "N4": ("N3",)}, absent) == {"N1": ("N4",), "N4": ("api#7",)}
 
 
 def test_proposed_issue_inherits_the_blockers_of_dropped_issues_and_their_plan_lines():
-    mentioning = replace(
-        FIRST, key="N2", title="Ask @rita", needs=("N1", "WAZAA#999"), lines=(FactId("T2"),)
-    )
-    hiding = replace(
-        FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```", needs=("N2",)
-    )
+    mentioning = replace(FIRST, key="N2", title="Ask @rita", needs=("N1", "WAZAA#999"), lines=(FactId("T2"),))
+    hiding = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```", needs=("N2",))
     last = replace(FIRST, key="N4", title="Page somebody", needs=("N3",))
     proposal = Proposal((FIRST, mentioning, hiding, last), ())
 
@@ -58,9 +48,7 @@ def test_proposed_issue_inherits_the_blockers_of_dropped_issues_and_their_plan_l
 def test_dependency_on_a_dropped_duplicate_is_redirected_to_the_existing_issue():
     repeating = replace(FIRST, title="Measure the load of agents")
     last = replace(FIRST, key="N2", title="Page somebody", needs=("N1",))
-    world = start_with_crew_answer(
-        Finished((), DraftAuthorKind.CREW, proposal=Proposal((repeating, last), ()))
-    )
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((repeating, last), ())))
     existing = world.open("anna", "FLUENCE", repeating.title, "")
 
     (issue,) = comment.parse_proposal(world.tell("/ecos split")).issues

@@ -56,9 +56,7 @@ def propose(*issues):
 def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
     world = propose(replace(MEASURE, body=MEASURE.body + ending))
     left_out = world.proposal().body.partition("### Left out\n\n")[2].splitlines()
-    assert [row for row in left_out if row.startswith("- ")] == [
-        "- No issue has the text of lines 17-19: `Colours`"
-    ]
+    assert [row for row in left_out if row.startswith("- ")] == ["- No issue has the text of lines 17-19: `Colours`"]
 
     world.tell("/ecos approve")
 
@@ -134,8 +132,7 @@ def test_passage_that_ends_inside_code_gets_all_of_it():
 def propose_many(count):
     body = "- Ask `the @team and <them>` first.\n" * 50
     issues = (
-        replace(MEASURE, key=f"N{number}", title=f"Port module {number}", body=body)
-        for number in range(1, count + 1)
+        replace(MEASURE, key=f"N{number}", title=f"Port module {number}", body=body) for number in range(1, count + 1)
     )
     return propose(*issues)
 

@@ -29,9 +29,7 @@ async def run_slowly(_, job, stepped):
 
 
 @pytest.mark.long
-def test_comments_dashboard_and_terminal_show_the_stage_and_model_call_of_a_split(
-    monkeypatch, capsys
-):
+def test_comments_dashboard_and_terminal_show_the_stage_and_model_call_of_a_split(monkeypatch, capsys):
     harness = AgentHarness()
     plan = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart")
     harness.settle()
@@ -49,12 +47,8 @@ def test_comments_dashboard_and_terminal_show_the_stage_and_model_call_of_a_spli
         terminal.record_wait(5)
 
         assert any(expected in comment for comment in harness.list_reply_texts(plan))
-        assert expected in Visitor(harness, "anna").html(
-            f"/issues/gerivdb/{plan.replace('#', '/')}"
-        )
+        assert expected in Visitor(harness, "anna").html(f"/issues/gerivdb/{plan.replace('#', '/')}")
         assert capsys.readouterr().err.count(expected) == 1
         assert terminal.seconds_without_change == 5
-        assert "au modèle" in describe_activity(
-            OPEN_DRAFTS.of(harness.state)[name], Language.FRENCH
-        )
+        assert "au modèle" in describe_activity(OPEN_DRAFTS.of(harness.state)[name], Language.FRENCH)
         harness.wait(500_000)

@@ -51,10 +51,7 @@ def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_pri
         lambda: world.write("WAZAA", {"cards/balance.py": "card = 'later'"}),
         ask_files(LookupKind.CODE, "WAZAA", words="voucher|CARD"),
         *(ask_files(LookupKind.FILE, "WAZAA", path) for path in paths),
-        *(
-            ask_files(LookupKind.FILE, name, "fees.py")
-            for name in ("gerivdb/Vault", "gerivdb/None")
-        ),
+        *(ask_files(LookupKind.FILE, name, "fees.py") for name in ("gerivdb/Vault", "gerivdb/None")),
     ]
 
     proposal = world.split(PUBLIC_PLAN, questions)

@@ -7,13 +7,7 @@ import yaml
 
 from tests.crews.provider import Provider
 from tests.crews.split.script import join_message_contents, reply_in_order
-from tests.features.split.wazaa_lab import (
-    FOLDER,
-    PLAN,
-    comment_on_plan,
-    map_filed_issues,
-    open_wazaa_lab,
-)
+from tests.features.split.wazaa_lab import FOLDER, PLAN, comment_on_plan, map_filed_issues, open_wazaa_lab
 
 pytestmark = pytest.mark.anyio
 
@@ -28,9 +22,7 @@ async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> N
         async with open_wazaa_lab(tmp_path, provider) as lab:
             proposal = await comment_on_plan(lab, "/ecos split")
 
-            for turn, request in zip(
-                TURNS, map(join_message_contents, provider.asked), strict=True
-            ):
+            for turn, request in zip(TURNS, map(join_message_contents, provider.asked), strict=True):
                 assert request.startswith(f"You are {turn['agent']}.")
                 assert [phrase for phrase in turn["saw"] if phrase not in request] == []
             assert "openai/recorded" in proposal
@@ -50,10 +42,7 @@ async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> N
 
             pulls = {item: its[0] for item, its in lab.pulls().items()}
             assert lab.faults() == []
-            assert {item for item in pulls if pulls[item].merged_at} == {
-                COORDINATED,
-                *items.values(),
-            }
+            assert {item for item in pulls if pulls[item].merged_at} == {COORDINATED, *items.values()}
             for first, then in ((items["N1"], items["N2"]), (COORDINATED, items["N3"])):
                 assert (pulls[first].merged_at or 0) <= pulls[then].created_at
             assert "le nombre de messages perdus" in lab.scripts.starts(items["N4"])[0].prompt

@@ -66,9 +66,7 @@ def test_table_rows_become_issues_with_details_and_count_once_in_the_progress():
     assert "- Remarque: sans trou, dit anna" in first.body
     assert "- Remarque: voir `#29`" in second.body
     assert first.body.endswith("- Relu par le comptable")
-    assert (
-        "N3 waits for `Phase 2`, which the plan does not have" in world.list_reply_texts(HERE)[-1]
-    )
+    assert "N3 waits for `Phase 2`, which the plan does not have" in world.list_reply_texts(HERE)[-1]
     assert world.counts() == (3, 3)
     world.tell("/ecos approve")
     assert world.counts() == (3, 0)
@@ -179,9 +177,7 @@ def write_table(*cells):
 
 def test_table_dependency_is_either_resolved_or_leaves_its_issue_unticked():
     cells = ["Aucune", "—", "Toutes les précédentes", "T1, gerivdb/FLUENCE#20", "FLUENCE#20"]
-    world = start_with_split_proposal(
-        write_table(*cells, "T1, T99", "T6", "T2, FLUENCE#999", "T1 ou T2", "?")
-    )
+    world = start_with_split_proposal(write_table(*cells, "T1, T99", "T6", "T2, FLUENCE#999", "T1 ou T2", "?"))
     proposal = world.list_reply_texts(HERE)[-1]
 
     assert read_needs(world) == {
@@ -213,18 +209,14 @@ def test_postponed_row_is_proposed_unticked_and_an_abandoned_row_is_only_reporte
     world = start_with_split_proposal(write_table("| À faire", "| Reporté", "| Abandonné"))
 
     assert read_needs(world) == {"T1 Move shelf 1": []}
-    assert (
-        "N2 is not ticked: the plan says that it is postponed" in world.list_reply_texts(HERE)[-1]
-    )
+    assert "N2 is not ticked: the plan says that it is postponed" in world.list_reply_texts(HERE)[-1]
     assert "the plan has dropped: `T3 Move shelf 3`" in world.list_reply_texts(HERE)[-1]
 
 
 @long
 def test_ecos_signature_is_not_copied_as_an_acceptance_criterion():
     plan = "## Tasks\n- [ ] Saw\n## Acceptance criteria\n- [ ] It is straight"
-    world = start_with_split_proposal(
-        append_seal(plan, "Written by ecos.", b"key", Instant(1), "issues")
-    )
+    world = start_with_split_proposal(append_seal(plan, "Written by ecos.", b"key", Instant(1), "issues"))
 
     assert read_issues(world)[0].body.endswith("must meet:\n\n- It is straight")
 
@@ -273,9 +265,7 @@ def test_repository_prefix_is_found_after_an_id_with_any_letters():
 
 
 def test_repository_prefix_is_found_after_a_task_id_of_any_length():
-    world = start_with_split_proposal(
-        "- [ ] T3 FLUENCE: Draw\n- [ ] T-4: [FLUENCE] Sort\n- [ ] T005 FLUENCE: Read"
-    )
+    world = start_with_split_proposal("- [ ] T3 FLUENCE: Draw\n- [ ] T-4: [FLUENCE] Sort\n- [ ] T005 FLUENCE: Read")
 
     assert [(issue.repository.rpartition("/")[2], issue.title) for issue in read_issues(world)] == [
         ("FLUENCE", "T3 Draw"),

@@ -6,12 +6,7 @@ import pytest
 
 from bot.crews.split.step_order import MAX_PROPOSALS
 from tests.crews.provider import Behaviour, Messages, Provider, Reply
-from tests.crews.split.script import (
-    build_planner_answer,
-    build_proposed_issue,
-    join_message_contents,
-    reply_in_order,
-)
+from tests.crews.split.script import build_planner_answer, build_proposed_issue, join_message_contents, reply_in_order
 from tests.features.split.wazaa_lab import comment_on_plan, map_filed_issues, open_wazaa_lab
 
 pytestmark = pytest.mark.anyio
@@ -35,9 +30,7 @@ def small(behaviour: Behaviour) -> Behaviour:
 async def test_plan_exceeding_the_model_context_is_split_in_batches_of_lines_with_their_sections(
     tmp_path: Path,
 ) -> None:
-    text = "".join(
-        f"{section}- [ ] Build {name}\n\n" for section, name in zip(SECTIONS, TOPICS, strict=True)
-    )
+    text = "".join(f"{section}- [ ] Build {name}\n\n" for section, name in zip(SECTIONS, TOPICS, strict=True))
     first, second = (
         build_planner_answer(build_proposed_issue("N1", title, repository="WAZAA", quote=title))
         for title in ("Build topica", "Build topicb")
@@ -61,9 +54,7 @@ async def test_plan_exceeding_the_model_context_is_split_in_batches_of_lines_wit
 
 
 @pytest.mark.long
-async def test_reply_names_the_context_setting_when_a_prose_plan_exceeds_the_model_context(
-    tmp_path: Path,
-) -> None:
+async def test_reply_names_the_context_setting_when_a_prose_plan_exceeds_the_model_context(tmp_path: Path) -> None:
     with Provider(small(reply_in_order([]))) as provider:
         async with open_wazaa_lab(tmp_path, provider, "".join(SECTIONS)) as lab:
             assert "ECOS_LLM_CONTEXT" in await comment_on_plan(lab, "/ecos split")

@@ -35,9 +35,7 @@ from tests.replica.harness import build_test_policy
 from tests.replica.virtual import SimulationSettings
 
 
-def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors_permission() -> (
-    None
-):
+def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors_permission() -> None:
     world = SplitHarness()
     plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
     world.run_until_idle()
@@ -178,9 +176,7 @@ def test_docs_lines_adds_the_numbers_of_filed_issues_to_the_plan() -> None:
         ("- [x] N1", "- [x] One more\n- [x] N1", "A ticked line must begin with a key"),
     ],
 )
-def test_invalid_edit_of_a_split_proposal_files_nothing_until_corrected(
-    old: str, new: str, reply: str
-) -> None:
+def test_invalid_edit_of_a_split_proposal_files_nothing_until_corrected(old: str, new: str, reply: str) -> None:
     world = start_with_split_proposal()
     world.change((old, new))
     assert reply in world.tell("/ecos approve")
@@ -191,9 +187,7 @@ def test_invalid_edit_of_a_split_proposal_files_nothing_until_corrected(
     assert len(world.filed()) == 3
 
 
-def test_split_approver_must_have_seen_the_last_edit_and_needs_write_access_to_each_repository() -> (
-    None
-):
+def test_split_approver_must_have_seen_the_last_edit_and_needs_write_access_to_each_repository() -> None:
     world = start_with_split_proposal()
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
     world.change(("repository: WAZAA", "repository: FLUENCE"))
@@ -270,9 +264,7 @@ def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -
 
     laptop.rewrite("anna", HERE, PLAN)
     say("/ecos split")
-    (proposal,) = (
-        comment for comment in laptop.own_comments(HERE) if "Proposed issues" in comment.body
-    )
+    (proposal,) = (comment for comment in laptop.own_comments(HERE) if "Proposed issues" in comment.body)
     edited = proposal.body.replace("[x] N1", "[ ] N1").replace("needs: FLUENCE#20", "needs: N3")
     laptop.edit("anna", proposal.id, edited)
     laptop.wait(Duration(2_000))
@@ -353,9 +345,7 @@ def test_approving_a_split_while_the_last_one_is_being_filed_does_not_replace_it
     world = start_with_split_proposal("- [ ] Task a\n- [ ] Task b\n")
     world.change(("[x] N2", "[ ] N2"))
 
-    comment_while_github_fails(
-        world, "POST", "/issues$", "/ecos approve", "/ecos split", "/ecos approve"
-    )
+    comment_while_github_fails(world, "POST", "/issues$", "/ecos approve", "/ecos split", "/ecos approve")
     assert not world.filed()
 
     world.wait(Duration(600_000)).run_until_idle()
@@ -395,9 +385,7 @@ def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() 
     wrong = replace(FIRST, key="N2", title="Ask @rita", lines=(FactId("T2"),))
     marker = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```")
     proposal = Proposal((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
-    world = start_with_crew_answer(
-        Finished((), DraftAuthorKind.CREW, proposal=proposal, model="openai/small")
-    )
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal, model="openai/small"))
 
     text = world.list_reply_texts(HERE)[-1]
     assert "Written by the model `openai/small`" in text
@@ -407,9 +395,7 @@ def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() 
     assert "rita" not in text
     world.tell("/ecos approve")
     (new,) = world.filed()
-    assert world.text(world.format_issue_name(new.at)).startswith(
-        f"{BODY}\n\n---\nPart of gerivdb/{HERE}."
-    )
+    assert world.text(world.format_issue_name(new.at)).startswith(f"{BODY}\n\n---\nPart of gerivdb/{HERE}.")
 
 
 @long
@@ -445,15 +431,11 @@ def test_split_of_an_outsiders_prose_plan_asks_for_text_approval() -> None:
 
 
 def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() -> None:
-    world = start_with_crew_answer(
-        Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), ()))
-    )
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), ())))
 
     world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
 
-    assert not any(
-        "Measure load" in reply for reply in world.run_until_idle().list_reply_texts(HERE)
-    )
+    assert not any("Measure load" in reply for reply in world.run_until_idle().list_reply_texts(HERE))
 
 
 @long
@@ -462,16 +444,12 @@ def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() 
     [
         (Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.LATE), "took too long"),
         (
-            Finished(
-                (), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())
-            ),
+            Finished((), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())),
             "no usable answer",
         ),
     ],
 )
-def test_split_falls_back_to_one_issue_per_line_and_says_why_when_the_model_fails(
-    finished: Finished, why: str
-) -> None:
+def test_split_falls_back_to_one_issue_per_line_and_says_why_when_the_model_fails(finished: Finished, why: str) -> None:
     text = start_with_crew_answer(finished).list_reply_texts(HERE)[-1]
 
     assert "No model was used: ecos proposes one issue for each open task" in text
@@ -482,16 +460,12 @@ def test_split_falls_back_to_one_issue_per_line_and_says_why_when_the_model_fail
 @pytest.mark.parametrize("language", Language)
 def test_proposed_issue_round_trips_through_the_proposal_comment(language: Language) -> None:
     body = "Run:\n\n````sh\n### N2\n- [x] N3 no\n````\n\nneeds: nothing"
-    issue = comment.WrittenIssue(
-        "N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body
-    )
+    issue = comment.WrittenIssue("N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body)
     row = comment.render_checklist_row(issue, ticked=True)
     block = comment.render_issue_block(issue, ["For: x"], language)
     text = f"{row}\n\n{block}"
 
-    assert comment.parse_proposal(text.replace("\n", "\r\n")) == comment.Read(
-        (issue,), frozenset(), ()
-    )
+    assert comment.parse_proposal(text.replace("\n", "\r\n")) == comment.Read((issue,), frozenset(), ())
 
 
 def test_plan_lines_are_tracked_when_moved_or_reworded_but_not_when_replaced() -> None:

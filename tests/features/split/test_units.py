@@ -10,13 +10,7 @@ from bot.vocabulary import Visibility
 from bot.work.plan import list_entries_keeping_plan_open
 from bot.work.status import build_work_for_readers
 from tests.features.split.shapes_of_plans_harness import read_issues, read_needs
-from tests.features.split.split_harness import (
-    HERE,
-    WAZAA,
-    SplitHarness,
-    build_test_policy,
-    start_with_split_proposal,
-)
+from tests.features.split.split_harness import HERE, WAZAA, SplitHarness, build_test_policy, start_with_split_proposal
 
 PLAN = """Amounts are whole cents.
 
@@ -44,15 +38,11 @@ def test_filed_units_are_all_the_work_and_a_second_split_proposes_only_a_new_lin
     world.tell("/ecos approve")
 
     assert world.counts() == (2, 0)
-    assert all(
-        "whole cents" in issue.body and "One subject" in issue.body for issue in world.filed()
-    )
+    assert all("whole cents" in issue.body and "One subject" in issue.body for issue in world.filed())
     world.rewrite("anna", HERE, PLAN.replace("its table\n", "its table\n- [ ] Index it\n"))
     world.tell("/ecos split")
     assert read_needs(world) == {"Index it": []}
-    assert not list_entries_keeping_plan_open(
-        world.id(HERE), build_work_for_readers(world.state, None)
-    )
+    assert not list_entries_keeping_plan_open(world.id(HERE), build_work_for_readers(world.state, None))
 
 
 @pytest.mark.long
@@ -87,11 +77,7 @@ def test_phases_whose_tasks_wait_for_each_other_become_one_issue():
 def test_line_that_creates_an_existing_file_is_unticked_and_holds_nothing_up():
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
-    world.rewrite(
-        "anna",
-        HERE,
-        "## Phase 1: Socle\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire",
-    )
+    world.rewrite("anna", HERE, "## Phase 1: Socle\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire")
 
     assert "N1 is not ticked: it creates `a.py`" in world.tell("/ecos split")
     assert [*read_needs(world)] == ["Créer `b.py`", "Lire"]
@@ -110,11 +96,7 @@ def test_row_is_named_by_the_cell_before_its_files():
 @pytest.mark.parametrize(
     ("plan", "title", "rows"),
     [
-        (
-            "- [-] 1. Loans\n  - Add a table\n- [ ] 1.1 Routes",
-            "1. Loans",
-            ["Add a table", "1.1 Routes"],
-        ),
+        ("- [-] 1. Loans\n  - Add a table\n- [ ] 1.1 Routes", "1. Loans", ["Add a table", "1.1 Routes"]),
         ("## Phase 1: Loans\nLend books.\n\nPlans:\n- [ ] TBD", "Phase 1: Loans", ["Lend books."]),
         ("- [ ] Add a form with:\n  - a date", "Add a form", ["a date"]),
         (
@@ -203,13 +185,10 @@ def test_no_issue_of_the_outline_is_dropped(seed):
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("ending", "needs"),
-    [("", [(), ("N1",)]), ("- [ ] Drop the old route (after T02)", [(), ("N1",), ("N2",)])],
+    ("ending", "needs"), [("", [(), ("N1",)]), ("- [ ] Drop the old route (after T02)", [(), ("N1",), ("N2",)])]
 )
 def test_parts_of_a_unit_in_two_repositories_run_in_the_order_of_the_text(ending, needs):
-    world = start_with_split_proposal(
-        f"## Phase 1: Loans\n- [ ] Add a route\n- [ ] T02 FLUENCE: Call it\n{ending}"
-    )
+    world = start_with_split_proposal(f"## Phase 1: Loans\n- [ ] Add a route\n- [ ] T02 FLUENCE: Call it\n{ending}")
 
     assert [issue.needs for issue in read_issues(world)] == needs
 

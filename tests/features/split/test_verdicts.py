@@ -5,15 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import (
-    LeftOut,
-    LookupKind,
-    LookupQuestion,
-    Proposal,
-    Revision,
-    Verdict,
-    apply_revision,
-)
+from bot.crews.proposal import LeftOut, LookupKind, LookupQuestion, Proposal, Revision, Verdict, apply_revision
 from bot.crews.split.step_order import dump_prompt_json
 from bot.features.split import comment
 from bot.features.split.paths import check_paths
@@ -24,15 +16,7 @@ from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.vocabulary import RepoName
 from tests.features.split.reading_harness import World as CodeWorld
 from tests.features.split.reading_harness import propose as propose_issue
-from tests.features.split.split_harness import (
-    FIRST,
-    HERE,
-    PLAN,
-    WAZAA,
-    SplitHarness,
-    long,
-    start_with_split_proposal,
-)
+from tests.features.split.split_harness import FIRST, HERE, PLAN, WAZAA, SplitHarness, long, start_with_split_proposal
 from tests.replica.virtual import SimulationSettings
 
 SECOND = replace(FIRST, key="N2", title="Report latency", needs=("N1",), lines=("T2",))
@@ -48,9 +32,7 @@ def planning(*answers):
         answer = answers[len(briefs) - 1]
         if isinstance(answer, CrewFault):
             return (), Finished((), DraftAuthorKind.TEMPLATE, fault=answer)
-        return (Step("planner", dump_prompt_json(answer)),), Finished(
-            (), DraftAuthorKind.CREW, proposal=answer
-        )
+        return (Step("planner", dump_prompt_json(answer)),), Finished((), DraftAuthorKind.CREW, proposal=answer)
 
     world = SplitHarness(SimulationSettings(crew=crew))
     world.rewrite("anna", HERE, PLAN)
@@ -116,9 +98,7 @@ def test_french_split_marks_a_missing_path_as_new_and_flags_a_url_absent_from_th
         ("`src/cards/a.py` (new)", "`src/cards/a.py`", 1),
     ],
 )
-def test_file_path_in_a_proposed_issue_is_marked_new_only_if_missing_from_the_repository(
-    body, marked, remarks
-):
+def test_file_path_in_a_proposed_issue_is_marked_new_only_if_missing_from_the_repository(body, marked, remarks):
     proposal = Proposal((replace(FIRST, body=body),), ())
 
     checked = check_paths(proposal, {"flu": FileTree({"src/cards/a.py": 1})}, "(new)")
@@ -164,9 +144,7 @@ def test_split_instruction_revises_the_proposal_including_manual_edits():
     assert wish.earlier.left_out == first.left_out
     assert [issue.key for issue in comment.parse_proposal(text).issues] == ["N1", "N3"]
     assert "rita" not in text
-    assert (
-        sum("was closed without approval" in reply for reply in world.list_reply_texts(HERE)) == 1
-    )
+    assert sum("was closed without approval" in reply for reply in world.list_reply_texts(HERE)) == 1
 
 
 @long

@@ -43,15 +43,11 @@ class World:
         where = state.repositories[self.harness.id(place).repo].snapshot
         return Audience(state, self.harness.history.get_text, "https://github.com", where)
 
-    def verify(
-        self, proposal: Proposal, place: str = "WAZAA#29", **options: bool
-    ) -> VerifiedProposal:
+    def verify(self, proposal: Proposal, place: str = "WAZAA#29", **options: bool) -> VerifiedProposal:
         audience = self.audience(place)
         assert audience.where is not None
         lines = ((T1, "Load tests"), (T2, "Latency report"))
-        theory = tuple(
-            TheoryFact(id_, PlanLineKind.TASK, words, ticked=False) for id_, words in lines
-        )
+        theory = tuple(TheoryFact(id_, PlanLineKind.TASK, words, ticked=False) for id_, words in lines)
         about = self.harness.id(place), place, "", audience.where.visibility, Language.ENGLISH
         brief = Brief(DraftPurpose.LINK_THEORY, *about, theory, (), text=PLAN)
         return verify_proposal(proposal, brief, audience, **options)
@@ -72,9 +68,7 @@ def test_open_plan_lines_exclude_ticked_lines_and_issue_references(world: World)
     assert [line.words for line in lines] == ["Measurements", "Load tests", "Latency report"]
 
 
-def test_valid_proposal_is_sorted_by_dependency_and_its_references_are_resolved(
-    world: World,
-) -> None:
+def test_valid_proposal_is_sorted_by_dependency_and_its_references_are_resolved(world: World) -> None:
     found = world.verify(changed(needs=("gerivdb/fluence#20",), skills=("Load Testing",)))
 
     first, second = found.issues
@@ -114,14 +108,10 @@ def test_invalid_proposed_issue_is_dropped_together_with_dependencies_on_it(
     found = world.verify(changed(**changes))
 
     assert [(problem.key, problem.flaw) for problem in found.problems] == [("N1", flaw)]
-    repeated = tuple(
-        problem.item
-        for problem in found.problems
-        if flaw is ProposalFlaw.DUPLICATE and problem.item
-    )
-    assert [
-        (verified.issue.key, verified.waits_for, verified.after) for verified in found.issues
-    ] == [("N2", repeated, ())]
+    repeated = tuple(problem.item for problem in found.problems if flaw is ProposalFlaw.DUPLICATE and problem.item)
+    assert [(verified.issue.key, verified.waits_for, verified.after) for verified in found.issues] == [
+        ("N2", repeated, ())
+    ]
     assert found.left_out == (LeftOut(T1, ""),)
 
 
@@ -160,9 +150,7 @@ def test_proposed_body_is_rejected_for_mentions_commands_hidden_markup_or_unknow
     assert [problem.flaw for problem in found.problems] == ([flaw] if flaw else [])
 
 
-def test_bare_issue_number_is_rejected_in_an_issue_proposed_for_another_repository(
-    world: World,
-) -> None:
+def test_bare_issue_number_is_rejected_in_an_issue_proposed_for_another_repository(world: World) -> None:
     found = world.verify(changed(repository="DevTools", body=f"{BODY} See #31."))
 
     assert found.problems == (ProposalProblem("N1", ProposalFlaw.UNKNOWN_ITEM),)
@@ -172,10 +160,7 @@ def test_all_proposed_issues_in_a_dependency_cycle_are_dropped(world: World) -> 
     found = world.verify(changed(needs=("N2",)))
 
     assert found.issues == ()
-    assert {*found.problems} == {
-        ProposalProblem("N1", ProposalFlaw.CYCLE),
-        ProposalProblem("N2", ProposalFlaw.CYCLE),
-    }
+    assert {*found.problems} == {ProposalProblem("N1", ProposalFlaw.CYCLE), ProposalProblem("N2", ProposalFlaw.CYCLE)}
 
 
 def test_a_private_plan_gets_no_issue_in_a_public_repository(world: World) -> None:
@@ -204,20 +189,15 @@ def test_question_about_prose_is_kept_or_sent_back_but_never_lost(world: World) 
 
 
 def test_validation_error_does_not_echo_a_malformed_key_from_the_model(world: World) -> None:
-    assert world.verify(changed(key="@anna")).problems[-1] == ProposalProblem(
-        "", ProposalFlaw.MALFORMED
-    )
+    assert world.verify(changed(key="@anna")).problems[-1] == ProposalProblem("", ProposalFlaw.MALFORMED)
 
 
 def test_titles_differing_only_by_number_are_accepted_up_to_the_issue_limit(world: World) -> None:
     issues = tuple(
-        replace(FIRST, key=f"N{n}", title=f"Load test {n}", lines=(T1, T2))
-        for n in range(1, MAX_PROPOSED_ISSUES + 2)
+        replace(FIRST, key=f"N{n}", title=f"Load test {n}", lines=(T1, T2)) for n in range(1, MAX_PROPOSED_ISSUES + 2)
     )
 
-    assert world.verify(Proposal(issues, ())).problems == (
-        ProposalProblem(issues[-1].key, ProposalFlaw.TOO_MANY),
-    )
+    assert world.verify(Proposal(issues, ())).problems == (ProposalProblem(issues[-1].key, ProposalFlaw.TOO_MANY),)
 
 
 def test_issue_written_by_a_person_skips_the_quote_and_duplicate_checks(world: World) -> None:

@@ -43,6 +43,4 @@ def map_filed_issues(lab: Lab) -> dict[str, str]:
     """Return the references of the issues that ecos opened, keyed by title, oldest first."""
     store = lab.stage.world.store
     own = (issue for issue in store.issues.values() if issue.author == store.app.user)
-    return {
-        issue.title: name_of(store, issue.at) for issue in sorted(own, key=lambda issue: issue.id)
-    }
+    return {issue.title: name_of(store, issue.at) for issue in sorted(own, key=lambda issue: issue.id)}

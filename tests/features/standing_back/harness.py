@@ -74,6 +74,4 @@ def take_over(installation):
 
 def list_writers(*installations):
     """Return the installations that still write to GitHub, as opposed to standing back for another one."""
-    return [
-        installation for installation in installations if not is_standing_back(installation.state)
-    ]
+    return [installation for installation in installations if not is_standing_back(installation.state)]

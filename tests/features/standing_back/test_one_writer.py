@@ -16,22 +16,13 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.observed import LATE_COMMAND_AGE
 from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.standing_back import (
-    KEPT_ANSWERS,
-    STANDING_BACK_MESSAGE,
-    is_standing_back,
-)
+from bot.state.feature_tables.standing_back import KEPT_ANSWERS, STANDING_BACK_MESSAGE, is_standing_back
 from bot.vocabulary import DAY, HOUR, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.runs.run_harness import RunHarness
-from tests.features.standing_back.harness import (
-    Installation,
-    list_writers,
-    run_together,
-    take_over,
-)
+from tests.features.standing_back.harness import Installation, list_writers, run_together, take_over
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
@@ -87,9 +78,7 @@ def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, c
     take_over(first)
     run_together(first, second)
     assert list_writers(first, second) == [first]
-    assert [
-        text for text in first.list_reply_texts(CHORE) if "has taken over" not in text
-    ] == answers
+    assert [text for text in first.list_reply_texts(CHORE) if "has taken over" not in text] == answers
     assert any("#31" in text for text in first.list_roll_up_texts(PLAN))
     assert (CHORE, "part-of", PLAN) in first.links()
     assert count_answers(first, second) == 1
@@ -112,9 +101,7 @@ def test_waking_installation_does_not_repeat_replies_of_the_other_installation(u
 @pytest.mark.parametrize(("user", "copied"), KINDS)
 @pytest.mark.parametrize("seconds", [2, 12, 60])
 @pytest.mark.parametrize("restarted", [0, 1])
-def test_restart_while_two_installations_write_leaves_exactly_one_writer(
-    user, copied, seconds, restarted
-):
+def test_restart_while_two_installations_write_leaves_exactly_one_writer(user, copied, seconds, restarted):
     first = PollingHarness(user)
     both = first, Installation(first, copied=copied)
     first.say("anna", CHORE, "/ecos status")
@@ -155,9 +142,7 @@ def test_already_answered_command_read_after_a_takeover_gets_no_second_reply():
     take_over(first)
     run_together(first, second)
 
-    assert [
-        text for text in first.list_reply_texts(CHORE) if "has taken over" not in text
-    ] == answers
+    assert [text for text in first.list_reply_texts(CHORE) if "has taken over" not in text] == answers
 
 
 @long
@@ -241,12 +226,8 @@ def test_restart_or_switch_to_an_app_is_not_mistaken_for_a_second_installation()
 
 @long
 def test_installations_with_different_accounts_or_repositories_all_keep_writing():
-    first = PollingHarness(
-        "anna", policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"])
-    )
-    partner = build_test_policy(
-        owners=["partner"], adopted=["partner"], repositories={}, master_issues=[]
-    )
+    first = PollingHarness("anna", policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
+    partner = build_test_policy(owners=["partner"], adopted=["partner"], repositories={}, master_issues=[])
     elsewhere = Installation(first, policy=partner)
     app = Installation(first, as_app=True, policy=first.policy)
     run_together(first, elsewhere, app)
@@ -336,9 +317,7 @@ def test_takeover_answers_only_commands_that_the_other_installation_left_unanswe
     first.die()
     run_together(first, duration=LATE_COMMAND_AGE + POLL_ROUND_MS)
 
-    (answer,) = [
-        text for text in first.list_reply_texts(CHORE)[before:] if "has taken over" not in text
-    ]
+    (answer,) = [text for text in first.list_reply_texts(CHORE)[before:] if "has taken over" not in text]
     assert answer.startswith("Linked")
     assert "`/ecos split` did not run" in first.list_reply_texts(PLAN)[-1]
     assert not KEPT_ANSWERS.of(first.state)
@@ -348,11 +327,7 @@ def take_over_and_list_answers(installation, where=CHORE):
     before = len(installation.list_reply_texts(where))
     take_over(installation)
     run_together(installation, duration=LATE_COMMAND_AGE + POLL_ROUND_MS)
-    return [
-        text
-        for text in installation.list_reply_texts(where)[before:]
-        if "has taken over" not in text
-    ]
+    return [text for text in installation.list_reply_texts(where)[before:] if "has taken over" not in text]
 
 
 @long

@@ -30,10 +30,7 @@ def find_known_pairs(name: str, recorded: Any) -> Iterator[tuple[str, Item, Item
     Each tuple has the kind of the pair, the item to search from, and the partner that the search should find.
     """
     texts = [(issue["number"], issue.get("body")) for issue in recorded["issues"]]
-    texts += (
-        (int(comment["issue_url"].split("/")[-1]), comment.get("body"))
-        for comment in recorded["comments"]
-    )
+    texts += ((int(comment["issue_url"].split("/")[-1]), comment.get("body")) for comment in recorded["comments"])
     pulls = [(pull["number"], pull.get("body")) for pull in recorded["pulls"]]
     for kind, words, sources in (("duplicate", _DUPLICATE, texts), ("fixes", _FIXES, pulls)):
         for number, text in sources:
@@ -45,31 +42,19 @@ def main(path: Path) -> None:
     """Print for each kind of pair how often the partner ranks first, and how often it is among the shown results."""
     recorded = json.loads(gzip.decompress(path.read_bytes()))
     terms = {
-        (name, issue["number"]): extract_text_terms(
-            issue["title"], _REFERENCE.sub("", issue.get("body") or "")
-        )
+        (name, issue["number"]): extract_text_terms(issue["title"], _REFERENCE.sub("", issue.get("body") or ""))
         for name, repository in recorded.items()
         for issue in repository["issues"]
     }
     index, ranks = TfidfIndex(terms.items()), dict[str, list[int]]()
-    for kind, item, partner in sorted(
-        {pair for entry in recorded.items() for pair in find_known_pairs(*entry)}
-    ):
+    for kind, item, partner in sorted({pair for entry in recorded.items() for pair in find_known_pairs(*entry)}):
         if partner in terms and partner != item and item in terms:
-            candidates = [
-                candidate for candidate, _ in index.search(terms[item]) if candidate != item
-            ]
-            ranks.setdefault(kind, []).append(
-                candidates.index(partner) if partner in candidates else MAX_SIMILAR_ITEMS
-            )
+            candidates = [candidate for candidate, _ in index.search(terms[item]) if candidate != item]
+            ranks.setdefault(kind, []).append(candidates.index(partner) if partner in candidates else MAX_SIMILAR_ITEMS)
     print(len(terms), "items")
     for kind, places in ranks.items():
-        first, shown = (
-            sum(rank < most for rank in places) / len(places) for most in (1, MAX_SIMILAR_ITEMS)
-        )
-        print(
-            f"{kind}: {len(places)} pairs, first {first:.2f}, among {MAX_SIMILAR_ITEMS} {shown:.2f}"
-        )
+        first, shown = (sum(rank < most for rank in places) / len(places) for most in (1, MAX_SIMILAR_ITEMS))
+        print(f"{kind}: {len(places)} pairs, first {first:.2f}, among {MAX_SIMILAR_ITEMS} {shown:.2f}")
 
 
 if __name__ == "__main__":

@@ -19,9 +19,7 @@ def related(harness: AgentHarness, where: IssueName) -> str:
     return harness.list_reply_texts(where)[-1]
 
 
-def test_related_command_lists_five_visible_items_across_repositories_best_first(
-    harness: AgentHarness,
-) -> None:
+def test_related_command_lists_five_visible_items_across_repositories_best_first(harness: AgentHarness) -> None:
     harness.open("anna", "Vault", "Login forgets passwords")
     harness.open("anna", "ECOYSTEM", "Login forgets old passwords")
     for word in ("colour", "font", "icon", "sound", "border"):
@@ -38,9 +36,7 @@ def test_related_command_lists_five_visible_items_across_repositories_best_first
     assert harness.links() == links
 
 
-def test_related_command_suggests_a_master_issue_and_gives_the_reason(
-    harness: AgentHarness,
-) -> None:
+def test_related_command_suggests_a_master_issue_and_gives_the_reason(harness: AgentHarness) -> None:
     plan = "Some words.\n" * 40 + "- [ ] Rotate signing keys"
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, "Roadmap", plan))
     by_line = harness.open("tom", "FLUENCE", "Signing keys never rotate")
@@ -58,9 +54,7 @@ def test_related_command_suggests_a_master_issue_and_gives_the_reason(
 
 
 @pytest.mark.parametrize("words", ["related", "related to"])
-def test_related_command_with_an_issue_argument_creates_a_link(
-    harness: AgentHarness, words: str
-) -> None:
+def test_related_command_with_an_issue_argument_creates_a_link(harness: AgentHarness, words: str) -> None:
     harness.says("anna", "WAZAA#31", f"/ecos {words} FLUENCE#20")
 
     assert any({*link} == {"WAZAA#31", "relates", "FLUENCE#20"} for link in harness.links())

@@ -15,9 +15,7 @@ CHORE = "WAZAA#31"
 WAITS = (CHORE, "depends-on", "FLUENCE#20")
 
 
-def stated(
-    course: SimulationSettings | None = None, words: str = "Depends on FLUENCE#20"
-) -> ReplicaHarness:
+def stated(course: SimulationSettings | None = None, words: str = "Depends on FLUENCE#20") -> ReplicaHarness:
     harness = ReplicaHarness(course)
     harness.run_until_idle()
     harness.say("tom", CHORE, words)
@@ -47,11 +45,7 @@ def test_undo_within_a_day_removes_the_link_label_and_github_dependency() -> Non
     harness.wait(DAY - HOUR)
     undo(harness)
 
-    assert (harness.links(), harness.labels(CHORE), list_native_relations(harness)) == (
-        set(),
-        [],
-        set(),
-    )
+    assert (harness.links(), harness.labels(CHORE), list_native_relations(harness)) == (set(), [], set())
 
 
 @pytest.mark.long

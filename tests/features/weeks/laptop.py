@@ -96,11 +96,7 @@ class SharedConnection:
         if call.method == "POST" and call.path.endswith("/comments") and answer.status == 201:
             self.posted.append((now, call.body["body"]))
         if self.is_narrow and isinstance(answer.body, list):
-            rows = [
-                row
-                for row in answer.body
-                if f"/nora/{HIDDEN_REPOSITORY}" not in str(row.get("url"))
-            ]
+            rows = [row for row in answer.body if f"/nora/{HIDDEN_REPOSITORY}" not in str(row.get("url"))]
             return replace(answer, body=rows)
         return answer
 
@@ -124,9 +120,7 @@ class Laptop(AgentHarness):
     def __init__(self, world, line, seed, now, folder=None):
         self._line, self._edits, self._folder = line, EditStore(None), folder
         limits = ReplicaLimits(polling=PollingSettings(), asleep=TOLERANCE_MS)
-        VirtualReplica.__init__(
-            self, world, POLICY, SimulationSettings(seed, limits=limits, token=TOKEN), now
-        )
+        VirtualReplica.__init__(self, world, POLICY, SimulationSettings(seed, limits=limits, token=TOKEN), now)
 
     def _start_replica_process(self):
         if not self.effects:
@@ -138,16 +132,11 @@ class Laptop(AgentHarness):
 
     def copy_folder(self):
         """Return copies of the ledger and of the journal of own writes."""
-        head, history = (
-            self.history.get_head().index,
-            MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts),
-        )
+        head, history = (self.history.get_head().index, MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts))
         slots = self.history.slots(Index(0), head)
         history.write(Change(vote=self.history.get_vote(), slots=slots, commit_to=head))
         journal = LazyDatabase(None, SCHEMA)
-        for (table,) in self.own_writes.execute(
-            "SELECT name FROM sqlite_master WHERE type = 'table'"
-        ):
+        for (table,) in self.own_writes.execute("SELECT name FROM sqlite_master WHERE type = 'table'"):
             for row in self.own_writes.execute(f"SELECT * FROM {table}"):
                 journal.execute(f"INSERT INTO {table} VALUES ({', '.join('?' * len(row))})", *row)
         return history, journal

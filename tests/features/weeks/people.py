@@ -72,9 +72,7 @@ def perform_user_act(world, deed):
         case "remark":
             act = acts.Comment(*where, "Let me think about it.")
         case _:
-            act = acts.Comment(
-                *where, f"/ecos {deed.what} {_format_issue_reference(store, deed.other)}".strip()
-            )
+            act = acts.Comment(*where, f"/ecos {deed.what} {_format_issue_reference(store, deed.other)}".strip())
     return CommentId(world.act(act, deed.at).id)
 
 
@@ -109,9 +107,7 @@ class People:
             self._claim_or_release_chore,
             self._close_or_relabel_task,
         )
-        self.dice.choice((*choices, self._advance_plan, self._advance_plan, self._advance_plan))(
-            now
-        )
+        self.dice.choice((*choices, self._advance_plan, self._advance_plan, self._advance_plan))(now)
 
     def _list_open_tasks(self):
         """Return the titles of the open tasks, both the initial ones and those from splits.
@@ -177,6 +173,4 @@ class People:
             # An older proposal of the twin may have expired.
             self.do(now, "approve" if now - last.at < 10 * DAY else "split", plan)
         else:
-            self.do(
-                now, "add line", plan, "Write " + "".join(self.dice.sample(ascii_lowercase, 12))
-            )
+            self.do(now, "add line", plan, "Write " + "".join(self.dice.sample(ascii_lowercase, 12)))

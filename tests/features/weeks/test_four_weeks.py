@@ -26,12 +26,7 @@ from tests.features.weeks.people import (
     has_ready_label,
     list_outcome_reactions,
 )
-from tests.features.weeks.weeks import (
-    SECOND,
-    FourWeekSimulation,
-    format_time,
-    replay_on_reference_bot,
-)
+from tests.features.weeks.weeks import SECOND, FourWeekSimulation, format_time, replay_on_reference_bot
 
 _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*|<!--.*?-->")
 _REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
@@ -50,9 +45,7 @@ def test_four_simulated_weeks_on_a_laptop_end_like_an_always_on_bot(seed):
         compare_with_twin(weeks, answers)
     except Exception as error:
         error.add_note(weeks.format_timeline())
-        error.add_note(
-            f"Seed {seed} failed. Repeat it: ECOS_LONG=1 pytest {__file__} -k seed-{seed:03}"
-        )
+        error.add_note(f"Seed {seed} failed. Repeat it: ECOS_LONG=1 pytest {__file__} -k seed-{seed:03}")
         raise
 
 
@@ -101,10 +94,7 @@ def check_answers(weeks, answers):
     anew that was posted after the backup and that nobody has judged.
     """
     for deed in list_commands(weeks):
-        faces, replies = (
-            list_outcome_reactions(weeks.world.store, deed.comment),
-            answers[deed.comment],
-        )
+        faces, replies = (list_outcome_reactions(weeks.world.store, deed.comment), answers[deed.comment])
         if not faces and not replies and is_before_installation(weeks, deed):
             continue
         answered = find_answer_time(weeks, deed)
@@ -131,9 +121,7 @@ def is_before_installation(weeks, deed):
 
 def check_lateness(weeks, deed, answered, reply, told):
     """A command runs unless it is too old, or what it refers to has changed while it waited."""
-    changes = dict.fromkeys(LINK_COMMANDS, "close") | dict.fromkeys(
-        ("split", "approve", "unlink"), "add line"
-    )
+    changes = dict.fromkeys(LINK_COMMANDS, "close") | dict.fromkeys(("split", "approve", "unlink"), "add line")
     is_changed = any(
         other.what == changes.get(deed.what) and other.item in (deed.item, deed.other)
         for other in weeks.people.deeds
@@ -247,8 +235,7 @@ def remove_leftover_relations(weeks, twin, answers):
         made = [
             (deed.at, find_answer_time(weeks, deed))
             for deed in list_commands(weeks)
-            if deed.what in LINK_COMMANDS
-            and (deed.item, deed.other) == (source.title, target.title)
+            if deed.what in LINK_COMMANDS and (deed.item, deed.other) == (source.title, target.title)
         ]
         periods = weeks.lost, weeks.copied
         is_unproven = any(period.overlaps(*times) for period in periods for times in made)
@@ -275,21 +262,14 @@ def describe_link(store, link):
 def list_links(bot):
     links = bot.state.links.items()
     store = bot.world.store
-    return {
-        describe_link(store, link)
-        for link, record in links
-        if record.is_in_effect and record.is_confirmed
-    }
+    return {describe_link(store, link) for link, record in links if record.is_in_effect and record.is_confirmed}
 
 
 def read_roll_up(bot, plan):
     """Read it with titles in place of numbers, since a deleted duplicate has used one up."""
     store = bot.world.store
     comment = store.comments[find_maintained_comment(find_issue(store, plan).at, bot.state)]
-    titles = {
-        (store.repositories[at.repo].name, at.number): issue.title
-        for at, issue in store.issues.items()
-    }
+    titles = {(store.repositories[at.repo].name, at.number): issue.title for at, issue in store.issues.items()}
 
     def find_title(reference):
         return titles.get((reference[1], int(reference[2])), reference[0])

@@ -61,12 +61,7 @@ class FourWeekSimulation:
         self.world, self.line = make_world(), SharedConnection()
         self.people = People(self.world, self.dice)
         self.now = self._woke = START
-        self.laptop, self._second, self._backup, self._request = (
-            self._create_installation(),
-            None,
-            None,
-            None,
-        )
+        self.laptop, self._second, self._backup, self._request = (self._create_installation(), None, None, None)
         self.installations = [self.laptop]
         self.narrow, self.lost, self.copied = Period(), Period(), Period()
         self.has_new_folder = False
@@ -90,9 +85,7 @@ class FourWeekSimulation:
         self._simulate_offline_period(START + DAYS * DAY)
         self._wake()
         self.settle()
-        self.causes = [
-            cause for installation in self.installations for cause in installation.list_causes()
-        ]
+        self.causes = [cause for installation in self.installations for cause in installation.list_causes()]
         return self
 
     def settle(self):
@@ -175,9 +168,7 @@ class FourWeekSimulation:
         for _ in range(duration // SECOND):
             run_together(*self._list_running(), duration=SECOND)
             self.now = self.laptop.now
-            if self._second and any(
-                is_standing_back(installation.state) for installation in self._list_running()
-            ):
+            if self._second and any(is_standing_back(installation.state) for installation in self._list_running()):
                 self._end_two_writer_periods()
         self._delete_duplicates()
         for start in self.starts[earlier_starts:]:  # Nora merges the agent's work.
@@ -227,11 +218,7 @@ class FourWeekSimulation:
 
     def _restore(self):
         self.laptop.shut_down()
-        self.laptop, self._request, self.lost.end = (
-            self._create_installation(self._backup),
-            None,
-            self.now,
-        )
+        self.laptop, self._request, self.lost.end = (self._create_installation(self._backup), None, self.now)
         self.installations.append(self.laptop)
         if self._second:
             self.unnoticed.append(Period(self.now))

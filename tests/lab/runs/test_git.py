@@ -75,15 +75,11 @@ async def test_git_needs_a_token_and_a_pull_request_a_branch(tmp_path: Path) -> 
         for token in ("", "wrong"):
             with pytest.raises(subprocess.CalledProcessError):
                 await checkout.git("fetch", token=token)
-        assert (
-            await checkout.api("/pulls", title="x", head="none", base="main")
-        ).status_code == 422
+        assert (await checkout.api("/pulls", title="x", head="none", base="main")).status_code == 422
 
 
 @pytest.mark.long
-async def test_a_squash_into_another_default_branch_leaves_no_commit_of_the_branch(
-    tmp_path: Path,
-) -> None:
+async def test_a_squash_into_another_default_branch_leaves_no_commit_of_the_branch(tmp_path: Path) -> None:
     async with run_lab(tmp_path, shop("api", default_branch="trunk")) as lab:
         checkout = await cloned(lab, tmp_path)
         issue = lab.open("api", "Capitals")
@@ -166,8 +162,7 @@ async def test_a_comparison_has_the_commits_and_patches_that_git_has(tmp_path: P
         comparison = (await checkout.api("/compare/main...first")).json()
         commits = await checkout.git("rev-list", "--reverse", "--parents", "origin/main..first")
         assert [
-            [commit["sha"], *(parent["sha"] for parent in commit["parents"])]
-            for commit in comparison["commits"]
+            [commit["sha"], *(parent["sha"] for parent in commit["parents"])] for commit in comparison["commits"]
         ] == [line.split() for line in commits.splitlines()]
         (file,) = comparison["files"]
         assert (await checkout.git("diff", "origin/main...first")).endswith(f"\n{file['patch']}\n")
@@ -185,9 +180,7 @@ async def test_tags_of_a_person_stay_and_only_those_of_a_runner_are_faults(tmp_p
         await checkout.git("clone", lab.build_person_url("api"), str(tmp_path / "fresh"), token="")
 
         fresh = Checkout(lab, tmp_path / "fresh")
-        assert await fresh.git("show-ref", "--tags", "-d") == await checkout.git(
-            "show-ref", "--tags", "-d"
-        )
+        assert await fresh.git("show-ref", "--tags", "-d") == await checkout.git("show-ref", "--tags", "-d")
         assert lab.faults() == []
         await checkout.git("push", "origin", "HEAD:refs/tags/v2.0")
         assert lab.faults() == ["tags were changed"]
@@ -243,9 +236,7 @@ async def test_a_merge_keeps_submodules_modes_and_binary_files_and_names_its_com
 
         pull = (await checkout.api(f"/pulls/{number}")).json()
         assert pull["merge_commit_sha"] == await checkout.resolve("origin/main")
-        assert (
-            await checkout.git("diff", "--name-only", "origin/work", "origin/main") == "other.txt\n"
-        )
+        assert await checkout.git("diff", "--name-only", "origin/work", "origin/main") == "other.txt\n"
         assert (await checkout.git("ls-tree", "origin/main", "run.sh")).startswith("100755")
 
 
@@ -296,36 +287,24 @@ async def test_the_api_shows_submodules_modes_and_large_files_as_git_has_them(
         sources = f'[submodule "lib"]\n\tpath = vendor/lib\n\turl = {library}.git\n'
         await checkout.commit_entries(SPECIAL_ENTRIES | {".gitmodules": Entry(sources.encode())})
         await lab.push_as_person("api", checkout.path, "main")
-        await checkout.commit_entries(
-            {"vendor/lib": Entry(b"2" * 40, Mode.SUBMODULE), "run.sh": Entry(b"true\n")}
-        )
+        await checkout.commit_entries({"vendor/lib": Entry(b"2" * 40, Mode.SUBMODULE), "run.sh": Entry(b"true\n")})
         await checkout.git("push", "origin", "HEAD:work")
         await checkout.api("/pulls", title="Move lib", head="work", base="main")
 
         tree = (await read("/git/trees/work?recursive=1"))["tree"]
-        rows = [
-            "{mode} {type} {sha}\t{path}".format(**row) for row in tree if row["type"] != "tree"
-        ]
+        rows = ["{mode} {type} {sha}\t{path}".format(**row) for row in tree if row["type"] != "tree"]
         assert rows == (await checkout.git("ls-tree", "-r", "HEAD")).splitlines()
 
         submodule = await read("/contents/vendor/lib")
-        assert (submodule["type"], submodule["submodule_git_url"]) == (
-            "submodule",
-            f"{library}.git",
-        )
+        assert (submodule["type"], submodule["submodule_git_url"]) == ("submodule", f"{library}.git")
         assert submodule["html_url"] == f"{library}/tree/{'1' * 40}"
-        assert [(row["type"], row["sha"]) for row in await read("/contents/vendor")] == [
-            ("file", "1" * 40)
-        ]
+        assert [(row["type"], row["sha"]) for row in await read("/contents/vendor")] == [("file", "1" * 40)]
         assert (await read("/contents/docs/outside"))["target"] == "/nowhere"
         assert b64decode((await read("/contents/docs/inside"))["content"]).startswith(b"a\nb\n")
 
         large = await read("/contents/large.bin")
         blob = await read(f"/git/blobs/{large['sha']}")
-        assert (large["content"], b64decode(blob["content"])) == (
-            "",
-            SPECIAL_ENTRIES["large.bin"].content,
-        )
+        assert (large["content"], b64decode(blob["content"])) == ("", SPECIAL_ENTRIES["large.bin"].content)
 
         script, moved = files = await read("/pulls/1/files")
         assert (await read("/compare/main...work"))["files"] == files
@@ -335,9 +314,7 @@ async def test_the_api_shows_submodules_modes_and_large_files_as_git_has_them(
 
 
 @pytest.mark.long
-async def test_a_history_of_thousands_of_commits_replaces_the_default_branch(
-    tmp_path: Path,
-) -> None:
+async def test_a_history_of_thousands_of_commits_replaces_the_default_branch(tmp_path: Path) -> None:
     count = 5_000
     async with run_lab(tmp_path, shop("api")) as lab:
         checkout = await cloned(lab, tmp_path)
@@ -381,9 +358,7 @@ async def test_token_without_the_scope_pushes_only_workflows_that_a_branch_has(
 
 @pytest.mark.long
 @pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
-async def test_closing_word_in_a_commit_closes_its_issue_at_the_merge(
-    tmp_path: Path, method: str
-) -> None:
+async def test_closing_word_in_a_commit_closes_its_issue_at_the_merge(tmp_path: Path, method: str) -> None:
     async with run_lab(tmp_path) as lab:
         checkout = await cloned(lab, tmp_path)
         lab.open("api", "Capitals")
@@ -407,9 +382,7 @@ async def test_rebase_leaves_out_a_clean_merge_commit_and_refuses_one_with_edits
         lab.act(acts.MarkReady(REVIEWER, API, number))
         lab.act(acts.WriteFile(REVIEWER, API, "other.txt", "1"))
         await checkout.git("fetch")
-        await checkout.git(
-            "merge", "--no-edit", "-s", "ours" if has_edits else "ort", "origin/main"
-        )
+        await checkout.git("merge", "--no-edit", "-s", "ours" if has_edits else "ort", "origin/main")
         await checkout.git("push", "origin", "work")
 
         assert (await checkout.merge(number, "rebase")).status_code == status

@@ -8,13 +8,7 @@ from tests.lab.sandbox.client import Client
 WAZAA = RepoName("gerivdb", "WAZAA")
 REPO = "/repos/gerivdb/WAZAA"
 RUNS = f"{REPO}/check-runs"
-NOTE = {
-    "path": "a.md",
-    "start_line": 1,
-    "end_line": 2,
-    "annotation_level": "warning",
-    "message": "Why?",
-}
+NOTE = {"path": "a.md", "start_line": 1, "end_line": 2, "annotation_level": "warning", "message": "Why?"}
 BUTTON = {"label": "Check again", "description": "Look once more", "identifier": "again"}
 
 

@@ -21,12 +21,7 @@ from bot.vocabulary import Instant, RepoName
 
 APP_ID, SECRET = 4242, "a secret for webhooks"
 MORE_EVENTS = ("label", "member", "push", "merge_group", "workflow_run")
-MORE_PERMISSIONS: Permissions = {
-    "checks": "write",
-    "contents": "read",
-    "actions": "read",
-    "merge_queues": "read",
-}
+MORE_PERMISSIONS: Permissions = {"checks": "write", "contents": "read", "actions": "read", "merge_queues": "read"}
 START = Instant(1_772_442_000_000)
 
 

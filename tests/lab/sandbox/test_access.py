@@ -47,12 +47,7 @@ def test_without_a_token_one_reads_what_is_public(client: Client) -> None:
     for path in (public, f"{public}/issues", "/users/anna"):
         assert client.status("GET", path) == 200
     assert client.status("GET", "/repos/gerivdb/Vault") == 404
-    for path in (
-        "/app",
-        "/user",
-        f"{public}/installation",
-        f"{public}/collaborators/tom/permission",
-    ):
+    for path in ("/app", "/user", f"{public}/installation", f"{public}/collaborators/tom/permission"):
         assert client.status("GET", path) == 401
     assert client.status("POST", f"{public}/issues/29/comments", {"body": "hello"}) == 401
 
@@ -92,8 +87,7 @@ def test_the_public_elsewhere_is_asked_again_until_it_is_private(client: Client)
 
     def asked_again() -> set[int]:
         return {
-            Client(world, START, me.token, {"if-none-match": tag}).status("GET", path)
-            for path, tag in tags.items()
+            Client(world, START, me.token, {"if-none-match": tag}).status("GET", path) for path, tag in tags.items()
         }
 
     assert asked_again() == {304}
@@ -107,10 +101,7 @@ def test_the_public_elsewhere_is_asked_again_until_it_is_private(client: Client)
 
 
 def test_a_token_with_less_may_do_less(client: Client) -> None:
-    reader, path = (
-        client.signed_in(permissions={"issues": "read"}),
-        "/repos/gerivdb/WAZAA/issues/29",
-    )
+    reader, path = (client.signed_in(permissions={"issues": "read"}), "/repos/gerivdb/WAZAA/issues/29")
     assert reader.status("GET", path) == 200
     assert reader.status("POST", f"{path}/comments", {"body": "hello"}) == 403
     app = client.as_app()
@@ -169,11 +160,7 @@ def test_what_becomes_private_vanishes_for_strangers_and_is_told(world: World) -
     world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PUBLIC), START)
     world.act(acts.ArchiveRepository("anna", WAZAA), START)
     hooks = [(one.event, one.action) for one in world.due_webhooks(START)]
-    assert hooks == [
-        ("repository", "privatized"),
-        ("repository", "publicized"),
-        ("repository", "archived"),
-    ]
+    assert hooks == [("repository", "privatized"), ("repository", "publicized"), ("repository", "archived")]
 
 
 def test_installations_come_change_and_go(world: World, client: Client) -> None:

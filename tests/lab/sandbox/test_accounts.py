@@ -23,18 +23,13 @@ def test_a_role_given_changed_and_taken_is_told_as_a_member(world: World) -> Non
     assert (added["action"], added["member"]["login"]) == ("added", "stranger")
     assert added["changes"] == {"permission": {"to": "read"}, "role_name": {"to": "triage"}}
     (edited,) = give(world, "stranger", Permission.MAINTAIN)
-    assert (edited["action"], edited["changes"]["permission"]) == (
-        "edited",
-        {"from": "read", "to": "write"},
-    )
+    assert (edited["action"], edited["changes"]["permission"]) == ("edited", {"from": "read", "to": "write"})
     assert give(world, "stranger", Permission.MAINTAIN) == []
     (removed,) = give(world, "stranger", Permission.NONE)
     assert (removed["action"], "changes" in removed) == ("removed", False)
 
 
-def test_a_repository_that_is_given_away_is_a_loss_here_and_news_there(
-    world: World, client: Client
-) -> None:
+def test_a_repository_that_is_given_away_is_a_loss_here_and_news_there(world: World, client: Client) -> None:
     world.act(acts.TransferRepository("anna", WAZAA, "elsewhere"), START)
     (lost,) = payloads(world, START)
     assert (lost["action"], lost["repositories_removed"][0]["name"]) == ("removed", "WAZAA")
@@ -89,9 +84,7 @@ def test_a_deleted_repository_takes_its_comments_along(world: World) -> None:
     assert refused.value.status == 404
 
 
-def test_while_it_is_suspended_the_app_neither_hears_nor_speaks(
-    world: World, client: Client
-) -> None:
+def test_while_it_is_suspended_the_app_neither_hears_nor_speaks(world: World, client: Client) -> None:
     me = client.signed_in()
     world.act(acts.Suspend("anna", "gerivdb"), START)
     world.act(acts.Suspend("anna", "gerivdb"), START)
@@ -100,10 +93,7 @@ def test_while_it_is_suspended_the_app_neither_hears_nor_speaks(
     refused = me.call("GET", "/repos/gerivdb/WAZAA/issues/29")
     assert (refused.status, b"has been suspended" in refused.body) == (403, True)
     (shown,) = client.as_app().json("GET", "/app/installations")
-    assert (shown["suspended_by"]["login"], shown["suspended_at"]) == (
-        "anna",
-        "2026-03-02T09:00:00Z",
-    )
+    assert (shown["suspended_by"]["login"], shown["suspended_at"]) == ("anna", "2026-03-02T09:00:00Z")
     path = f"/app/installations/{shown['id']}/access_tokens"
     assert client.as_app().status("POST", path) == 403
     world.act(acts.Unsuspend("anna", "gerivdb"), START)

@@ -59,10 +59,7 @@ def test_a_bot_changes_the_base_of_its_pull_request(world: World) -> None:
 
 
 def test_a_story_names_branches_and_lists_find_them() -> None:
-    seeded = (
-        "head: lower}\n"
-        "        - {number: 31, by: rita, title: B, pull: true, base: lower, head: main, fork: true}"
-    )
+    seeded = "head: lower}\n        - {number: 31, by: rita, title: B, pull: true, base: lower, head: main, fork: true}"
     text = SMALL.replace("pull: true}", f"pull: true, {seeded}").replace(
         'comment: "WAZAA#29", body: hello}',
         "open-pull: WAZAA, title: C, head: upper, base: lower}\n"

@@ -35,9 +35,7 @@ def test_only_githubs_own_keywords_count(world: World) -> None:
 
 
 @pytest.mark.parametrize("act", [acts.MergePull, acts.QueuePull])
-def test_a_merge_closes_after_the_pull_request(
-    world: World, act: type[acts.MergePull | acts.QueuePull]
-) -> None:
+def test_a_merge_closes_after_the_pull_request(world: World, act: type[acts.MergePull | acts.QueuePull]) -> None:
     world.act(acts.OpenPull("rita", WAZAA, "Mend", "Fixes #29, fixes #29, fixes #99"), START)
     world.act(act("anna", WAZAA, 31), START)
     pull, issue = (one for one in payloads(world, START) if one.get("action") == "closed")

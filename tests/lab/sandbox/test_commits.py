@@ -19,10 +19,7 @@ def test_a_push_changes_the_newest_commit(world: World, client: Client) -> None:
     after = me.json("GET", f"{REPO}/pulls/30")["head"]["sha"]
     assert (told["action"], told["before"], told["after"]) == ("synchronize", before["sha"], after)
     assert told["pull_request"]["head"]["sha"] == after
-    assert (pushed["ref"], pushed["commits"][0]["added"]) == (
-        "refs/heads/change-30",
-        ["docs/a b.md"],
-    )
+    assert (pushed["ref"], pushed["commits"][0]["added"]) == ("refs/heads/change-30", ["docs/a b.md"])
     (file,) = me.json("GET", f"{REPO}/pulls/30/files")
     assert (file["filename"], file["status"], file["additions"]) == ("docs/a b.md", "added", 2)
     for sha in (before["sha"], after):

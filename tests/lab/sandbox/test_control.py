@@ -43,15 +43,9 @@ def test_a_plan_of_faults_is_set_as_json(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("told", "words"),
-    [
-        ({"ruels": []}, "ruels"),
-        ({"rules": [{"fault": "flood"}]}, "flood"),
-        ({"rates": {"often": 1}}, "often"),
-    ],
+    [({"ruels": []}, "ruels"), ({"rules": [{"fault": "flood"}]}, "flood"), ({"rates": {"often": 1}}, "often")],
 )
-def test_a_plan_that_is_not_understood_changes_nothing(
-    world: World, told: dict[str, Any], words: str
-) -> None:
+def test_a_plan_that_is_not_understood_changes_nothing(world: World, told: dict[str, Any], words: str) -> None:
     status, answer = ask(world, "PUT", "/faults", told)
     assert (status, words in answer["message"]) == (400, True)
     assert world.faults == faults.NO_FAULTS
@@ -114,9 +108,5 @@ def test_the_documentation_has_the_fields_of_acts() -> None:
             all_ = fields(acts.ACT_TYPES[name])
             needed = {one.name for one in all_ if one.default is one.default_factory is MISSING}
             needs, may = ({*re.findall(r"`([a-z_]+)`", cell)} for cell in told)
-            assert (name, needs | {"by"}, may) == (
-                name,
-                needed,
-                {one.name for one in all_} - needed,
-            )
+            assert (name, needs | {"by"}, may) == (name, needed, {one.name for one in all_} - needed)
     assert rows

@@ -41,9 +41,7 @@ def test_an_edit_tells_what_was_there_before(world: World, client: Client) -> No
     assert told["changes"] == {"body": {"from": "first"}}
 
 
-def test_the_apps_edit_of_a_body_tells_what_people_had_written(
-    world: World, client: Client
-) -> None:
+def test_the_apps_edit_of_a_body_tells_what_people_had_written(world: World, client: Client) -> None:
     world.act(acts.EditIssue("anna", WAZAA, 29, body="By hand.\r\n"), START)
     shown = client.signed_in().json("PATCH", ISSUE, {"body": "By hand.\r\n\n\nOurs."})
     assert shown["body"] == "By hand.\r\n\n\nOurs."
@@ -85,8 +83,7 @@ def test_an_assignment_is_told_once_with_its_assignee(world: World) -> None:
     for kind in (acts.Assign, acts.Assign, acts.Unassign, acts.Unassign):
         world.act(kind("anna", WAZAA, 29, "tom"), START)
     assert [
-        (one["action"], one["assignee"]["login"], len(one["issue"]["assignees"]))
-        for one in payloads(world, START)
+        (one["action"], one["assignee"]["login"], len(one["issue"]["assignees"])) for one in payloads(world, START)
     ] == [("assigned", "tom", 1), ("unassigned", "tom", 0)]
 
 

@@ -143,10 +143,7 @@ def test_a_lost_delivery_is_in_the_log_and_can_be_asked_for(world: World, client
     world.faults = FaultPlan()
     app = client.as_app()
     (lost,) = app.json("GET", "/app/hook/deliveries")
-    assert (lost["status_code"], app.json("GET", "/app/hook/deliveries", status="failure")) == (
-        0,
-        [],
-    )
+    assert (lost["status_code"], app.json("GET", "/app/hook/deliveries", status="failure")) == (0, [])
     path = f"/app/hook/deliveries/{lost['id']}"
     assert app.json("GET", path)["request"]["payload"]["comment"]["body"] == "lost"
     assert app.status("POST", f"{path}/attempts") == 202
@@ -154,10 +151,7 @@ def test_a_lost_delivery_is_in_the_log_and_can_be_asked_for(world: World, client
     world.delivered(again, 202, START)
     assert again.guid == lost["guid"]
     listed = app.json("GET", "/app/hook/deliveries")
-    assert [(one["status"], one["redelivery"]) for one in listed] == [
-        ("OK", True),
-        ("timed out", False),
-    ]
+    assert [(one["status"], one["redelivery"]) for one in listed] == [("OK", True), ("timed out", False)]
 
 
 def test_the_same_seed_brings_the_same_faults() -> None:

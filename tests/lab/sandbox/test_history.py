@@ -10,9 +10,7 @@ from tests.lab.sandbox.client import START, person
 SECRET = IssueRef(RepoName("gerivdb", "Vault"), 1)
 
 
-def test_issue_events_are_listed_newest_first_and_hide_what_the_caller_cannot_see(
-    world: World,
-) -> None:
+def test_issue_events_are_listed_newest_first_and_hide_what_the_caller_cannot_see(world: World) -> None:
     for act in (
         acts.AddLabel("tom", WAZAA, 29, "bug"),
         acts.Assign("anna", WAZAA, 29, "tom"),
@@ -21,9 +19,7 @@ def test_issue_events_are_listed_newest_first_and_hide_what_the_caller_cannot_se
         acts.CloseIssue("tom", WAZAA, 29),
     ):
         world.act(act, START)
-    closed, child, blocked, assigned, labelled = person(world, "anna").json(
-        "GET", f"{REPO}/issues/events"
-    )
+    closed, child, blocked, assigned, labelled = person(world, "anna").json("GET", f"{REPO}/issues/events")
     assert (closed["event"], closed["actor"]["login"]) == ("closed", "tom")
     assert (child["event"], child["sub_issue"]["number"]) == ("sub_issue_added", 1)
     assert blocked["blocked_by"]["repository"]["name"] == "Vault"
@@ -44,15 +40,9 @@ def test_graphql_names_the_last_editor_of_the_texts_that_the_caller_sees(world: 
     anna = person(world, "anna")
     comment = CommentId(world.act(acts.Comment("tom", WAZAA, 29, "first"), START).id)
     world.act(acts.EditComment("anna", comment, "second"), START)
-    paths = (
-        f"{REPO}/issues/comments/{comment}",
-        f"{REPO}/issues/29",
-        f"/repos/{SECRET.repo}/issues/1",
-    )
+    paths = (f"{REPO}/issues/comments/{comment}", f"{REPO}/issues/29", f"/repos/{SECRET.repo}/issues/1")
     asked = {"ids": [anna.json("GET", path)["node_id"] for path in paths]}
-    answer = person(world, "tom").json(
-        "POST", "/graphql", {"query": EDITORS_QUERY, "variables": asked}
-    )
+    answer = person(world, "tom").json("POST", "/graphql", {"query": EDITORS_QUERY, "variables": asked})
     edited, untouched, hidden = answer["data"]["nodes"]
     assert (edited["body"], edited["editor"]["login"]) == ("second", "anna")
     assert (untouched["lastEditedAt"], untouched["editor"], hidden) == (None, None, None)

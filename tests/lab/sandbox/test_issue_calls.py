@@ -46,18 +46,14 @@ def test_a_list_of_issues_obeys_its_filters(
     world: World, client: Client, query: dict[str, str], found: list[int]
 ) -> None:
     me = client.signed_in()
-    me.json(
-        "POST", f"{REPO}/issues", {"title": "One", "labels": ["bug"], "body": "@Rita, @annabel"}
-    )
+    me.json("POST", f"{REPO}/issues", {"title": "One", "labels": ["bug"], "body": "@Rita, @annabel"})
     two = {"title": "Two", "labels": ["bug", {"name": "ui"}], "assignees": ["tom"]}
     me.json("POST", f"{REPO}/issues", two)
     world.act(acts.Comment("tom", WAZAA, 29, "What do you say, @rita?"), START)
     assert numbers(me, **query) == found
 
 
-@pytest.mark.parametrize(
-    "query", [{"assignee": "nobody"}, {"creator": "nobody"}, {"milestone": "1"}, {"type": "bug"}]
-)
+@pytest.mark.parametrize("query", [{"assignee": "nobody"}, {"creator": "nobody"}, {"milestone": "1"}, {"type": "bug"}])
 def test_a_filter_that_cannot_be_obeyed_is_refused(client: Client, query: dict[str, str]) -> None:
     refused = client.signed_in().call("GET", f"{REPO}/issues", **query)
     assert refused.status == 422
@@ -66,9 +62,7 @@ def test_a_filter_that_cannot_be_obeyed_is_refused(client: Client, query: dict[s
 
 def test_an_issue_is_opened_and_edited_with_labels_and_assignees(world: World) -> None:
     me = person(world, "anna")
-    made = me.json(
-        "POST", f"{REPO}/issues", {"title": "New", "labels": ["a", "b"], "assignee": "tom"}
-    )
+    made = me.json("POST", f"{REPO}/issues", {"title": "New", "labels": ["a", "b"], "assignee": "tom"})
     assert [one["name"] for one in made["labels"]] == ["a", "b"]
     assert made["assignee"]["login"] == "tom"
     told = [("label", "created"), ("issues", "labeled")] * 2
@@ -176,9 +170,7 @@ def test_what_the_sandbox_lacks_says_so(client: Client) -> None:
     assert "The sandbox does not have GET" in json.loads(lacking.body)["message"]
 
 
-def test_pull_requests_and_what_was_said_about_them_come_as_lists(
-    world: World, client: Client
-) -> None:
+def test_pull_requests_and_what_was_said_about_them_come_as_lists(world: World, client: Client) -> None:
     world.act(acts.OpenPull("anna", WAZAA, "Another"), START)
     world.act(acts.Review("anna", WAZAA, 30, "Fine", False), START)
     world.act(acts.Review("anna", WAZAA, 30, "Why?", True), START)
@@ -199,9 +191,7 @@ def test_pull_requests_and_what_was_said_about_them_come_as_lists(
     assert me.status("GET", f"{pulls}/29/reviews") == 404
 
 
-def test_people_see_their_repositories_and_who_else_works_there(
-    world: World, client: Client
-) -> None:
+def test_people_see_their_repositories_and_who_else_works_there(world: World, client: Client) -> None:
     anna, rita = person(world, "anna"), person(world, "rita")
 
     own = [one["full_name"] for one in anna.json("GET", "/user/repos")]

@@ -41,9 +41,7 @@ def test_since_leaves_out_what_is_older(world: World, client: Client) -> None:
     assert me.status("GET", f"{REPO}/issues", since="soon") == 422
 
 
-def test_an_import_reads_everything_in_the_order_of_its_last_change(
-    world: World, client: Client
-) -> None:
+def test_an_import_reads_everything_in_the_order_of_its_last_change(world: World, client: Client) -> None:
     for number in range(1, 6):
         world.act(acts.OpenIssue("anna", WAZAA, f"number {number}"), Instant(START + number))
     world.act(acts.Comment("tom", WAZAA, 32, "touched"), Instant(START + 60_000))
@@ -64,10 +62,7 @@ def test_an_import_reads_everything_in_the_order_of_its_last_change(
 
 
 def test_an_import_reads_all_comments_of_a_repository(world: World, client: Client) -> None:
-    made = [
-        world.act(acts.Comment("tom", WAZAA, at, f"{at}"), Instant(START + at * 1_000 + 500))
-        for at in (30, 29)
-    ]
+    made = [world.act(acts.Comment("tom", WAZAA, at, f"{at}"), Instant(START + at * 1_000 + 500)) for at in (30, 29)]
     world.act(acts.EditComment("tom", CommentId(made[1].id), "29 again"), Instant(START + 60_000))
     me, path = client.signed_in(), f"{REPO}/issues/comments"
 
@@ -109,10 +104,7 @@ def test_a_reaction_is_there_once_and_goes_once(client: Client) -> None:
     me = client.signed_in()
     for path in (ISSUE, _comment(me)):
         made = me.call("POST", f"{path}/reactions", {"content": "eyes"})
-        assert (made.status, me.status("POST", f"{path}/reactions", {"content": "eyes"})) == (
-            201,
-            200,
-        )
+        assert (made.status, me.status("POST", f"{path}/reactions", {"content": "eyes"})) == (201, 200)
         (one,) = me.json("GET", f"{path}/reactions", content="eyes")
         assert me.json("GET", path)["reactions"]["eyes"] == 1
         assert me.status("DELETE", f"{path}/reactions/{one['id']}") == 204
@@ -162,8 +154,7 @@ def test_users_are_shown_and_unknown_doors_are_closed(client: Client) -> None:
 
 
 @pytest.mark.parametrize(
-    ("allowance", "status"),
-    [(Limits(per_hour=2), 403), (Limits(content_per_minute=1), 403), (Limits(), 201)],
+    ("allowance", "status"), [(Limits(per_hour=2), 403), (Limits(content_per_minute=1), 403), (Limits(), 201)]
 )
 def test_limits_are_enforced_and_tell_when_to_come_back(
     observer: GitHubObserver | None, allowance: Limits, status: int

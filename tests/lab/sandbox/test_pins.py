@@ -36,11 +36,7 @@ def test_a_pinned_comment_says_who_pinned_it_and_when(world: World, client: Clie
     assert me.json("GET", ISSUE)["pinned_comment"]["id"] == comment
     assert me.json("GET", f"{ISSUE}/comments")[0]["pin"] == shown["pin"]
     (told,) = payloads(world, LATER)
-    assert (told["action"], told["comment"]["pin"], told["issue"]["number"]) == (
-        "pinned",
-        shown["pin"],
-        29,
-    )
+    assert (told["action"], told["comment"]["pin"], told["issue"]["number"]) == ("pinned", shown["pin"], 29)
     assert me.status("DELETE", pin(comment)) == 204
     assert me.json("GET", ISSUE)["pinned_comment"] is None
     assert events(world, LATER) == [("issue_comment", "unpinned")]

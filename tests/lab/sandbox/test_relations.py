@@ -15,8 +15,7 @@ from tests.lab.sandbox.client import START, Client, events, payloads
 
 Relate = Callable[[World, IssueRef, IssueRef, str], None]
 WAZAA, VAULT, INNER, OPEN = (
-    RepoName(*name.split("/"))
-    for name in ("gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner", "elsewhere/Open")
+    RepoName(*name.split("/")) for name in ("gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner", "elsewhere/Open")
 )
 PLAN, SECRET = IssueRef(WAZAA, 29), IssueRef(VAULT, 1)
 ISSUE = "/repos/gerivdb/WAZAA/issues/29"
@@ -76,10 +75,7 @@ def test_both_repositories_hear_of_a_sub_issue(world: World) -> None:
     assert childs["parent_issue_id"] == parents["parent_issue"]["id"]
     assert childs["parent_issue"]["sub_issues_summary"]["total"] == 1
     world.act(acts.RemoveSubIssue("anna", VAULT, 1, PLAN), START)
-    assert events(world, START) == [
-        ("sub_issues", "sub_issue_removed"),
-        ("sub_issues", "parent_issue_removed"),
-    ]
+    assert events(world, START) == [("sub_issues", "sub_issue_removed"), ("sub_issues", "parent_issue_removed")]
 
 
 def test_an_end_out_of_the_apps_sight_is_left_out(world: World, client: Client) -> None:
@@ -207,10 +203,7 @@ def test_both_repositories_hear_of_a_dependency(world: World) -> None:
     assert blocked["blocking_issue_repo"]["name"] == "Vault"
     assert blocking["blocked_issue"]["number"] == 29
     world.act(acts.Unblock("anna", WAZAA, 29, SECRET), START)
-    assert [action for _, action in events(world, START)] == [
-        "blocked_by_removed",
-        "blocking_removed",
-    ]
+    assert [action for _, action in events(world, START)] == ["blocked_by_removed", "blocking_removed"]
 
 
 def test_fifty_of_a_relation_and_no_circles(world: World) -> None:

@@ -94,10 +94,7 @@ async def test_what_a_person_does_by_control_reaches_the_hook(world: World) -> N
 
 @pytest.mark.parametrize("url", [None, "http://127.0.0.1:no-port/"])
 async def test_a_hook_that_is_away_is_a_failed_delivery(world: World, url: str | None) -> None:
-    async with (
-        shell.running(world, url, None, Clock()) as sandbox,
-        httpx.AsyncClient(base_url=sandbox.url) as client,
-    ):
+    async with shell.running(world, url, None, Clock()) as sandbox, httpx.AsyncClient(base_url=sandbox.url) as client:
         world.act(acts.Comment("tom", WAZAA, 29, "hi"), START)
         sandbox.touched()
         while not (await client.get("/_sandbox/idle")).json()["idle"]:
@@ -145,10 +142,7 @@ async def test_an_unexpected_error_is_a_failed_delivery_and_a_shutdown_is_none(
 
 async def test_a_write_may_be_done_without_an_answer(world: World) -> None:
     world.faults = FaultPlan((Rule(TimeoutAfter(), path="comments$"),))
-    async with (
-        shell.running(world, None, None, Clock()) as sandbox,
-        signed_in(sandbox) as client,
-    ):
+    async with shell.running(world, None, None, Clock()) as sandbox, signed_in(sandbox) as client:
         sandbox.silence = 0.0
         with pytest.raises(httpx.RemoteProtocolError):
             await client.post(COMMENTS, json={"body": "lost"})
@@ -158,10 +152,7 @@ async def test_a_write_may_be_done_without_an_answer(world: World) -> None:
 async def test_a_broken_connections_write_lands_late(world: World) -> None:
     world.faults = FaultPlan((Rule(LateWrite(Duration(5_000)), path="comments$"),))
     clock = Clock()
-    async with (
-        shell.running(world, None, None, clock) as sandbox,
-        signed_in(sandbox) as client,
-    ):
+    async with shell.running(world, None, None, clock) as sandbox, signed_in(sandbox) as client:
         with pytest.raises(httpx.RemoteProtocolError):
             await client.post(COMMENTS, json={"body": "late"})
         assert (await client.get(COMMENTS)).json() == []
@@ -170,10 +161,7 @@ async def test_a_broken_connections_write_lands_late(world: World) -> None:
 
 
 async def test_a_form_of_another_site_is_refused(world: World) -> None:
-    async with (
-        shell.running(world, None, None, Clock()) as sandbox,
-        httpx.AsyncClient(base_url=sandbox.url) as client,
-    ):
+    async with shell.running(world, None, None, Clock()) as sandbox, httpx.AsyncClient(base_url=sandbox.url) as client:
         headers = {"origin": "https://evil.example"}
         answer = await client.put("/_sandbox/hook", json={"url": "x"}, headers=headers)
     assert answer.status_code == 403

@@ -30,18 +30,14 @@ def test_the_newest_status_of_each_context_counts(world: World) -> None:
         assert write(anna, context=context, state=state) == 201
         states.append(anna.json("GET", combined)["state"])
     assert states == ["pending", "failure", "success", "pending"]
-    assert [status["context"] for status in anna.json("GET", combined)["statuses"]] == [
-        "GATE",
-        "lint",
-    ]
+    assert [status["context"] for status in anna.json("GET", combined)["statuses"]] == ["GATE", "lint"]
     listed = anna.json("GET", f"{combined}es")
     assert [status["context"] for status in listed] == ["lint", "GATE", "gate"]
     assert listed[0]["creator"]["login"] == "anna"
 
 
 @pytest.mark.parametrize(
-    "wrong",
-    [{"state": "neutral"}, {"description": "x" * 141}, {"description": "🚀"}, {"context": 1}],
+    "wrong", [{"state": "neutral"}, {"description": "x" * 141}, {"description": "🚀"}, {"context": 1}]
 )
 def test_what_github_refuses_is_refused(world: World, wrong: dict[str, object]) -> None:
     assert write(person(world, "anna"), **wrong) == 422
@@ -62,9 +58,7 @@ def test_a_commit_takes_a_thousand_statuses_of_a_context(world: World) -> None:
     assert [write(anna), write(anna), write(anna, context="lint")] == [201, 422, 201]
 
 
-def test_a_status_counts_for_a_required_check_unless_that_names_an_app(
-    world: World, client: Client
-) -> None:
+def test_a_status_counts_for_a_required_check_unless_that_names_an_app(world: World, client: Client) -> None:
     anna = person(world, "anna")
     sha, repo = head(anna), world.store.names[WAZAA.casefold()]
     world.act(acts.RequireCheck("anna", WAZAA, "gate"), START)

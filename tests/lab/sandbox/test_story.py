@@ -26,13 +26,7 @@ def test_the_first_story_plays_to_its_end(observer: GitHubObserver | None) -> No
     names: Names = {}
     for act in story.acts:
         if act.verb == "press":
-            written(
-                Client(world, act.at).signed_in(),
-                32,
-                name="gate",
-                conclusion="success",
-                actions=[BUTTON],
-            )
+            written(Client(world, act.at).signed_in(), 32, name="gate", conclusion="success", actions=[BUTTON])
         names, _ = play(world, act, names, act.at)
         world.due_webhooks(act.at)
     wazaa = next(one for one in world.store.repositories.values() if one.name == "WAZAA")
@@ -52,9 +46,7 @@ def test_the_ecosystem_is_twenty_two_repositories_with_hundreds_of_items() -> No
     opened = [act for act in story.acts if act.verb in ("open", "open-pull")]
     assert len(repositories) == 22
     assert {one.visibility for one in repositories} == set(Visibility)
-    assert {right for one in repositories for right in one.roles.values()} == {
-        *PERMISSIONS_BY_ROLE_NAME.values()
-    }
+    assert {right for one in repositories for right in one.roles.values()} == {*PERMISSIONS_BY_ROLE_NAME.values()}
     assert sum(len(one.items) for one in repositories) + len(opened) > 400
 
 
@@ -71,10 +63,7 @@ def test_the_ecosystem_says_every_relation_word_and_expects_what_it_means() -> N
     assert len(said) == 2
     for relation, inverse, words in RELATION_WORDS:
         for word in words.split(", "):
-            assert any(
-                re.search(rf"^\W*{normalize_words(word)}\b", normalize_words(line))
-                for line in lines
-            ), word
+            assert any(re.search(rf"^\W*{normalize_words(word)}\b", normalize_words(line)) for line in lines), word
             meant = {(normalize_words(said), means, turned) for said, means, turned in expected}
             assert (normalize_words(word), relation, inverse) in meant
 
@@ -89,11 +78,7 @@ def test_the_ecosystem_says_every_relation_word_and_expects_what_it_means() -> N
         ("2026-03-02T09:00:00Z", "yesterday", "line 37: acts: at: must be a date such as"),
         ("expect: []", "expect: [{kind: wish}]", "line 38: expect: kind: must be one of link"),
         ("expect: []", "expect: [{kind: reply, to: nobody}]", "no act is called nobody"),
-        (
-            'comment: "WAZAA#29", body: hello',
-            "role: WAZAA, user: tom, is: king",
-            "is: must be one of",
-        ),
+        ('comment: "WAZAA#29", body: hello', "role: WAZAA, user: tom, is: king", "is: must be one of"),
         (
             'comment: "WAZAA#29", body: hello',
             'react: "WAZAA#29", content: party',
@@ -112,26 +97,14 @@ def test_the_ecosystem_says_every_relation_word_and_expects_what_it_means() -> N
         ("{number: 29,", "{numbers: 29,", "numbers: must be a range"),
         ("{number: 29,", "{numbers: 29-28,", "numbers: must go up, by less than 1000: 29-28"),
         ("{number: 29,", "{numbers: 1-1001,", "numbers: must go up, by less than 1000: 1-1001"),
-        (
-            "by: anna, comment:",
-            "by: anna, repeat: some, comment:",
-            "line 37: acts: repeat: must be a range",
-        ),
+        ("by: anna, comment:", "by: anna, repeat: some, comment:", "line 37: acts: repeat: must be a range"),
         (
             "by: anna, comment:",
             "by: anna, repeat: 1-2, within: -1, comment:",
             "line 37: acts: within: must be a number of seconds",
         ),
-        (
-            "by: anna, comment:",
-            "by: anna, within: 1, comment:",
-            "line 37: acts: within: is not known",
-        ),
-        (
-            "by: anna, comment:",
-            "by: anna, repeat: 1-2, as: same, comment:",
-            "line 37: two acts are called same",
-        ),
+        ("by: anna, comment:", "by: anna, within: 1, comment:", "line 37: acts: within: is not known"),
+        ("by: anna, comment:", "by: anna, repeat: 1-2, as: same, comment:", "line 37: two acts are called same"),
         (
             'comment: "WAZAA#29", body: hello',
             'push: "WAZAA#30", files: {a.yml: {language: fr}}',
@@ -252,13 +225,7 @@ def test_every_keyword_of_a_story_can_be_played(observer: GitHubObserver | None)
     told = []
     for act in story.acts:
         if act.verb == "press":
-            written(
-                Client(world, act.at).signed_in(),
-                32,
-                name="gate",
-                conclusion="success",
-                actions=[BUTTON],
-            )
+            written(Client(world, act.at).signed_in(), 32, name="gate", conclusion="success", actions=[BUTTON])
         names, _ = play(world, act, names, act.at)
         told += [f"{one.event}.{one.action}" for one in world.due_webhooks(act.at)]
     assert {act.verb for act in story.acts} | {"comment"} >= stories.VERBS.keys()
@@ -267,9 +234,7 @@ def test_every_keyword_of_a_story_can_be_played(observer: GitHubObserver | None)
     assert told[-1] == "installation.created"
     assert {"issues.transferred", "issues.deleted", "repository.renamed"} <= set(told)
     assert {"sub_issues.sub_issue_removed", "issue_dependencies.blocking_removed"} <= set(told)
-    assert {"check_run.requested_action", "check_run.rerequested", "check_suite.rerequested"} <= {
-        *told
-    }
+    assert {"check_run.requested_action", "check_run.rerequested", "check_suite.rerequested"} <= {*told}
     assert {"merge_group.checks_requested", "merge_group.destroyed", "push.None"} <= {*told}
     assert {"status.None", "pull_request_review.dismissed"} <= {*told}
     assert {"pull_request.synchronize", "workflow_run.completed"} <= {*told}

@@ -57,6 +57,4 @@ def test_a_conflict_lasts_until_a_rebase(world: World) -> None:
         world.act(act, START)
         seen.append(anna.json("GET", f"{REPO}/pulls/{number}")["mergeable"])
     assert seen == [True, False, False, True]
-    assert [file["filename"] for file in anna.json("GET", f"{REPO}/pulls/{number}/files")] == [
-        "a.py"
-    ]
+    assert [file["filename"] for file in anna.json("GET", f"{REPO}/pulls/{number}/files")] == ["a.py"]

@@ -49,9 +49,7 @@ def test_a_job_tells_why_it_failed_only_in_its_log_and_annotations(world):
     anna = person(world, "anna")
     (job,) = anna.json("GET", end_build(world, "failure", "first\nlast") + "/jobs")["jobs"]
     assert anna.json("GET", f"{REPO}/actions/jobs/{job['id']}") == job
-    assert [step["name"] for step in job["steps"] if step["conclusion"] == "failure"] == [
-        "Run build"
-    ]
+    assert [step["name"] for step in job["steps"] if step["conclusion"] == "failure"] == ["Run build"]
     output = anna.json("GET", f"{REPO}/check-runs/{job['id']}")["output"]
     assert (output["title"], output["summary"], output["annotations_count"]) == (None, None, 2)
     assert anna.json("GET", f"{REPO}/check-runs/{job['id']}/annotations")[0]["message"] == "last"
@@ -69,10 +67,7 @@ def test_a_job_tells_why_it_failed_only_in_its_log_and_annotations(world):
 
 @pytest.mark.parametrize(
     ("ending", "conclusion", "steps", "note"),
-    [
-        ("never_started", "failure", 0, "spending limit"),
-        ("out_of_time", "cancelled", 3, "maximum execution time"),
-    ],
+    [("never_started", "failure", 0, "spending limit"), ("out_of_time", "cancelled", 3, "maximum execution time")],
 )
 def test_a_job_may_never_start_or_run_out_of_time(world, ending, conclusion, steps, note):
     anna, run = person(world, "anna"), end_build(world, ending)

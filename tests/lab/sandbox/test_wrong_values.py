@@ -9,23 +9,7 @@ from tests.lab.sandbox.checks_harness import WAZAA
 from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
 
-VALUES: tuple[object, ...] = (
-    None,
-    7,
-    10**30,
-    1.5,
-    True,
-    "x",
-    "",
-    [],
-    {},
-    [None],
-    [{}],
-    [[]],
-    [7],
-    ["x"],
-    {"a": 1},
-)
+VALUES: tuple[object, ...] = (None, 7, 10**30, 1.5, True, "x", "", [], {}, [None], [{}], [[]], [7], ["x"], {"a": 1})
 TEXTS = ("", "x", "-1", "1.5", "²", "*", "9" * 30, "2026-13-01", "9999-12-31T23:59:59-23:59")
 RIGHT = {"title": "T", "body": "B", "name": "bug", "content": "+1", "state": "closed"}
 

@@ -38,9 +38,7 @@ def acked(number: int, invoked: int, returned: int, index: int) -> Append:
 def linearizable(draw: st.DrawFn, most: int = 5) -> History:
     """Each operation takes effect at a moment between its invocation and its return; indexes follow those moments."""
     moments = st.lists(st.integers(0, 12), min_size=3, max_size=3).map(sorted)
-    operations = draw(
-        st.lists(st.tuples(moments, st.sampled_from(KINDS)), min_size=1, max_size=most)
-    )
+    operations = draw(st.lists(st.tuples(moments, st.sampled_from(KINDS)), min_size=1, max_size=most))
     appends: list[Append] = []
     barriers: list[Barrier] = []
     log: list[int | None] = []
@@ -166,11 +164,7 @@ def _some_order(history: History) -> bool:
     for command in {append.command for append in history.appends}:
         tries = [one for one in history.appends if one.command == command]
         for place in _places(history, command):
-            told = [
-                one.returned
-                for one in tries
-                if one.returned is not None and not isinstance(one.index, Unplaced)
-            ]
+            told = [one.returned for one in tries if one.returned is not None and not isinstance(one.index, Unplaced)]
             began = min(one.invoked for one in tries)
             operations.append((began, min(told, default=float("inf")), place, True))
     return any(_legal(order) for order in permutations(operations))
@@ -182,6 +176,4 @@ def _legal(order: tuple[tuple[int, float, Index, bool], ...]) -> bool:
         if place < last + takes:
             return False
         last = place
-    return all(
-        not later[1] < earlier[0] for nth, earlier in enumerate(order) for later in order[nth + 1 :]
-    )
+    return all(not later[1] < earlier[0] for nth, earlier in enumerate(order) for later in order[nth + 1 :])

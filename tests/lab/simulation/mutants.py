@@ -93,9 +93,7 @@ def planting(table: Table) -> Callable[..., Callable[[Plant], None]]:
     return mutant
 
 
-def must_be_found(
-    plant: Plant, seeds: Iterable[int], run: Callable[[int], RunResult], by: Collection[str]
-) -> None:
+def must_be_found(plant: Plant, seeds: Iterable[int], run: Callable[[int], RunResult], by: Collection[str]) -> None:
     """One of the checks ``by`` fails for one of ``seeds``, and without the planted bug that seed holds."""
     with pytest.MonkeyPatch.context() as patch:
         plant(patch)

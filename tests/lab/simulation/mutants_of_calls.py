@@ -7,9 +7,7 @@ from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import leading, reading
 from bot.consensus.raft.member import RaftMember
-from bot.consensus.raft.messages import (
-    ReadIndex,
-)
+from bot.consensus.raft.messages import ReadIndex
 from bot.consensus.raft.sessions import SessionTable
 from bot.log.port import Receipt
 from bot.vocabulary import Instant, Term
@@ -30,12 +28,7 @@ def _(patch: Patch) -> None:
     patch.setattr(leading, "check_quorum", lambda member: None)
 
 
-@mutant(
-    "a new leader answers reads before it knows what is committed",
-    range(24, 25),
-    "linear log",
-    tune=cut_off,
-)
+@mutant("a new leader answers reads before it knows what is committed", range(24, 25), "linear log", tune=cut_off)
 def _(patch: Patch) -> None:
     patch.setattr(reading, "_has_committed_in_current_term", lambda member: True)
 

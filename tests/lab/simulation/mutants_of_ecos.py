@@ -109,11 +109,7 @@ def _(patch: Patch) -> None:
     seen: list[str] = []
     before = graph.bump_version
     patch.setattr(graph, "bump_version", bump)
-    patch.setattr(
-        graph,
-        "bump_item_version",
-        lambda branch, item, index: bump(branch, make_item_key(item), index),
-    )
+    patch.setattr(graph, "bump_item_version", lambda branch, item, index: bump(branch, make_item_key(item), index))
 
 
 @mutant("what did not come is not asked for", range(1, 6), "progress")

@@ -9,11 +9,7 @@ from bot.consensus.raft import election, step
 from bot.consensus.raft.entry import HardState, Position
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration
-from bot.consensus.raft.messages import (
-    RaftMessage,
-    RequestVote,
-    RequestVoteResponse,
-)
+from bot.consensus.raft.messages import RaftMessage, RequestVote, RequestVoteResponse
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.ready import RaftReady
 from bot.vocabulary import Term
@@ -41,13 +37,7 @@ def _(patch: Patch) -> None:
     patch.setattr(RaftJournal, "read_hard_state", lambda self: replace(before(self), vote=None))
 
 
-@mutant(
-    "the term is forgotten at a restart",
-    range(7, 10),
-    "terms",
-    "one vote a term",
-    "invariant of a member",
-)
+@mutant("the term is forgotten at a restart", range(7, 10), "terms", "one vote a term", "invariant of a member")
 def _(patch: Patch) -> None:
     def hard(self: RaftJournal) -> HardState:
         kept = before(self)
@@ -127,17 +117,12 @@ def _(patch: Patch) -> None:
     patch.setattr(election, "handle_vote_response", count)
 
 
-@mutant(
-    "a candidate is elected by the new half alone", range(15, 16), "election safety", tune=changing
-)
+@mutant("a candidate is elected by the new half alone", range(15, 16), "election safety", tune=changing)
 def _(patch: Patch) -> None:
     def count(member: RaftMember, message: RequestVoteResponse) -> None:
         whole = member.configuration
         member.configuration = replace(
-            whole,
-            voters=JointMajority(whole.voters.incoming),
-            learners_next=frozenset(),
-            auto_leave=False,
+            whole, voters=JointMajority(whole.voters.incoming), learners_next=frozenset(), auto_leave=False
         )
         before(member, message)
         member.configuration = whole
@@ -150,9 +135,7 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def voters(self: Configuration) -> JointMajority:
         both = (half.voters for half in (self.voters.incoming, self.voters.outgoing))
-        return JointMajority(
-            *(MajorityQuorum(half | self.learners if half else half) for half in both)
-        )
+        return JointMajority(*(MajorityQuorum(half | self.learners if half else half) for half in both))
 
     def count(member: RaftMember, message: RequestVoteResponse) -> None:
         member.votes.setdefault(message.source, message.granted)
@@ -164,9 +147,7 @@ def _(patch: Patch) -> None:
     def ask(member: RaftMember, term: Term, *, pre: bool = False, transfer: bool = False) -> None:
         asked(member, term, pre=pre, transfer=transfer)
         for learner in sorted(member.configuration.learners):
-            member.send(
-                RequestVote(member.me, learner, term, member.log.last_position, pre, transfer)
-            )
+            member.send(RequestVote(member.me, learner, term, member.log.last_position, pre, transfer))
 
     before, asked = election.handle_vote_response, election._request_votes
     patch.setattr(election, "handle_vote_response", count)

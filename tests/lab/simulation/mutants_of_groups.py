@@ -32,9 +32,7 @@ FEW, SOME, MANY = range(1, 6), range(1, 21), range(1, 61)
 
 
 def _operated(options: Options, *, changes: float = 0, upgrades: float = 0) -> Options:
-    return replace(
-        options, replicas=3, load=replace(options.load, changes=changes, upgrades=upgrades)
-    )
+    return replace(options, replicas=3, load=replace(options.load, changes=changes, upgrades=upgrades))
 
 
 def small(options: Options) -> Options:
@@ -92,9 +90,7 @@ async def _true(*_: object) -> bool:
     return True
 
 
-@mutant(
-    "a lost disk keeps its id", SOME, "invariant of a member", "state machine safety", tune=losing
-)
+@mutant("a lost disk keeps its id", SOME, "invariant of a member", "state machine safety", tune=losing)
 def _(patch: Patch) -> None:
     def assign(history: History, group: str, name: str, _: ReplicaId) -> None:
         before(history, group, name, ReplicaId(f"replica-{name}001"))
@@ -125,9 +121,7 @@ def _(patch: Patch) -> None:
 @mutant("the members of an earlier group count", SOME, "liveness", tune=small)
 def _(patch: Patch) -> None:
     before = MemberRoster.apply
-    patch.setattr(
-        MemberRoster, "apply", lambda self, one: before(self, changed(one, group=self.group))
-    )
+    patch.setattr(MemberRoster, "apply", lambda self, one: before(self, changed(one, group=self.group)))
 
 
 @mutant("a checkpoint has the voters of the founding", SOME, "membership", tune=upgrading)
@@ -141,9 +135,7 @@ def _(patch: Patch) -> None:
 
 @mutant("a learner is promoted before it has caught up", FEW, "promotion", tune=changing)
 def _(patch: Patch) -> None:
-    patch.setattr(
-        membership_planner, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me}
-    )
+    patch.setattr(membership_planner, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me})
 
 
 @mutant("a new leader steers by an old roster", MANY, "steering", tune=lagging)
@@ -162,9 +154,7 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def connect(self: GroupMember) -> None:
         seats = (*self.roster.revoked.values(), *self.roster.seats.values())
-        self.peers.update_connections_and_revocations(
-            {one.name: one.address for one in seats}, self.roster.revoked
-        )
+        self.peers.update_connections_and_revocations({one.name: one.address for one in seats}, self.roster.revoked)
 
     patch.setattr(GroupMember, "_update_expected_peers", connect)
 
@@ -172,9 +162,7 @@ def _(patch: Patch) -> None:
 @mutant("a removed learner is cut off while it is promoted", MANY, "removal", tune=changing)
 def _(patch: Patch) -> None:
     def needs(self: Any, serial: str) -> bool:
-        return (
-            before(self, serial) and self.roster.replicas[serial] in self.engine.electorate.voters
-        )
+        return before(self, serial) and self.roster.replicas[serial] in self.engine.electorate.voters
 
     before = GroupMember.needs_removed_member
     patch.setattr(GroupMember, "needs_removed_member", needs)
@@ -224,9 +212,7 @@ def _(patch: Patch) -> None:
 @mutant("the version is raised while a member is down", SOME, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
     def next_version(self: GroupMember) -> SupportedLogVersions | None:
-        common = versions.find_common_version(
-            [one.version for one in self.reports.current.values()]
-        )
+        common = versions.find_common_version([one.version for one in self.reports.current.values()])
         agreed = self.roster.version
         return common if common and common != agreed and common.can_read(agreed) else None
 
@@ -238,9 +224,7 @@ def _(patch: Patch) -> None:
     patch.setattr(member, "find_common_version", lambda some: max(some, key=lambda one: one.fold))
 
 
-@mutant(
-    "the version is raised in the entry that admits an old member", SOME, "upgrade", tune=restless
-)
+@mutant("the version is raised in the entry that admits an old member", SOME, "upgrade", tune=restless)
 def _(patch: Patch) -> None:
     async def change(self: GroupMember, one: ReplicaGroupChanged) -> None:
         await before(self, changed(one, agreed=self._find_upgrade_version()) if one.joined else one)
@@ -274,9 +258,7 @@ def _(patch: Patch) -> None:
     patch.setattr(StateCheckpoints, "on_entry_folded", lambda *_: None)
 
 
-@mutant(
-    "the leader does not look for the repositories of a new owner", SOME, "liveness", tune=quiet
-)
+@mutant("the leader does not look for the repositories of a new owner", SOME, "liveness", tune=quiet)
 def _(patch: Patch) -> None:
     patch.setattr(SurveyWorker, "on_policy_adopted", lambda _: None)
 

@@ -24,10 +24,7 @@ def _(patch: Patch) -> None:
 
 
 @mutant(
-    "a change of members enters before the last one is in force",
-    range(1, 3),
-    "one change at a time",
-    tune=changing,
+    "a change of members enters before the last one is in force", range(1, 3), "one change at a time", tune=changing
 )
 def _(patch: Patch) -> None:
     def refusal(member: RaftMember, change: MembershipChange) -> str | None:
@@ -51,11 +48,6 @@ def _(patch: Patch) -> None:
     patch.setattr(reconfiguring, "change_membership", change_membership)
 
 
-@mutant(
-    "members that are left do not learn that the leader was removed",
-    range(226, 227),
-    "liveness",
-    tune=shrinking,
-)
+@mutant("members that are left do not learn that the leader was removed", range(226, 227), "liveness", tune=shrinking)
 def _(patch: Patch) -> None:
     patch.setattr(election, "adopt_sender_commit_index", lambda member, message: None)

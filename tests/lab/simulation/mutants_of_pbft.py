@@ -50,21 +50,13 @@ class Bug(NamedTuple):
 
 BUGS = {
     "the signature of a vote is not checked": Bug(
-        "executed after votes",
-        Lie.FORGE,
-        ordering.handle_vote,
-        "not member.committee.is_authentic(vote)",
-        "False",
+        "executed after votes", Lie.FORGE, ordering.handle_vote, "not member.committee.is_authentic(vote)", "False"
     ),
     "a signer may repeat in a certificate": Bug(
         "executed after votes", Lie.FORGE, Committee.is_valid_certificate, "len(signers) == ", ""
     ),
     "the signatures of a certificate are not checked": Bug(
-        "executed after votes",
-        Lie.FORGE,
-        Committee.is_valid_certificate,
-        "self.is_authentic",
-        "bool",
+        "executed after votes", Lie.FORGE, Committee.is_valid_certificate, "self.is_authentic", "bool"
     ),
     "a proof is not checked": Bug(
         "no false accusation",
@@ -74,28 +66,16 @@ BUGS = {
         "",
     ),
     "f + 1 votes are a quorum": Bug(
-        "same batches",
-        Lie.EQUIVOCATE,
-        Committee.__init__,
-        "compute_quorum_size(size)",
-        "compute_max_faulty(size) + 1",
+        "same batches", Lie.EQUIVOCATE, Committee.__init__, "compute_quorum_size(size)", "compute_max_faulty(size) + 1"
     ),
     "a vote is not synced": Bug(
-        "disk before vote",
-        Lie.OMIT,
-        PbftMember.store_promise,
-        "slot.prepared))",
-        "slot.prepared), sync=False)",
+        "disk before vote", Lie.OMIT, PbftMember.store_promise, "slot.prepared))", "slot.prepared), sync=False)"
     ),
     "a view change is not synced": Bug(
         "disk before vote", Lie.OMIT, views.record_view_request, "sync=True", "sync=False"
     ),
     "a restart forgets the votes": Bug(
-        "one vote",
-        Lie.OMIT,
-        PbftMember._restore_from_storage,
-        "self._read_records(RecordKind.PROMISE)",
-        "()",
+        "one vote", Lie.OMIT, PbftMember._restore_from_storage, "self._read_records(RecordKind.PROMISE)", "()"
     ),
     "a view change leaves out what is prepared": Bug(
         "committed is kept", Lie.OMIT, views.send_view_change, " or slot.prepared", ""
@@ -111,52 +91,28 @@ BUGS = {
         "",
     ),
     "a backup prepares what it has not approved": Bug(
-        "refused is not executed",
-        Lie.UNAPPROVED,
-        ordering._is_batch_approved,
-        "return all(",
-        "return bool(",
+        "refused is not executed", Lie.UNAPPROVED, ordering._is_batch_approved, "return all(", "return bool("
     ),
     "f prepare votes stand for an approval": Bug(
-        "refused is not executed",
-        Lie.UNAPPROVED,
-        ordering._try_to_prepare,
-        ")) > member",
-        ")) >= member",
+        "refused is not executed", Lie.UNAPPROVED, ordering._try_to_prepare, ")) > member", ")) >= member"
     ),
     "f approvals overrule a check": Bug(
-        "refused is not executed",
-        Lie.UNAPPROVED,
-        approving._count_approvals,
-        "approvals <= ",
-        "approvals < ",
+        "refused is not executed", Lie.UNAPPROVED, approving._count_approvals, "approvals <= ", "approvals < "
     ),
     "f refusals dispute a request": Bug(
         "answers", Lie.COMPLAIN, approving._record_refusal, "max_faulty + 1", "max_faulty"
     ),
     "a stamp is not checked": Bug(
-        "stamps in bounds",
-        Lie.TIME,
-        ordering._has_plausible_stamp,
-        "<= member.options.clocks",
-        ">= 0",
+        "stamps in bounds", Lie.TIME, ordering._has_plausible_stamp, "<= member.options.clocks", ">= 0"
     ),
     "a request counts twice": Bug(
-        "executed once",
-        Lie.REPEAT,
-        executing._execute_batch,
-        "digest not in member.recently_executed and ",
-        "",
+        "executed once", Lie.REPEAT, executing._execute_batch, "digest not in member.recently_executed and ", ""
     ),
     "a restart forgets the executed requests": Bug(
         "same batches", Lie.REPEAT, PbftMember._restore_from_storage, "done.requests", "()"
     ),
     "one copy of a batch without texts is taken": Bug(
-        "texts are kept",
-        Lie.TRANSFER,
-        repair._adopt_transferred_batch,
-        "len(copies) > ",
-        "len(copies) >= ",
+        "texts are kept", Lie.TRANSFER, repair._adopt_transferred_batch, "len(copies) > ", "len(copies) >= "
     ),
     "a proposal without texts is taken": Bug(
         "texts are kept", Lie.TRANSFER, ordering.handle_batch, "request.is_complete", "True"
@@ -169,11 +125,7 @@ BUGS = {
         "",
     ),
     "bytes that are no message raise an error": Bug(
-        "no member stops",
-        Lie.FORGE,
-        PbftNode.receive_messages,
-        "except Malformed",
-        "except KeyError",
+        "no member stops", Lie.FORGE, PbftNode.receive_messages, "except Malformed", "except KeyError"
     ),
     "a request has no timer": Bug(
         "progress",
@@ -183,11 +135,7 @@ BUGS = {
         "silent or lied",
     ),
     "nothing is transferred": Bug(
-        "progress",
-        Lie.CENSOR,
-        repair.send_missing_messages,
-        "0 <= status.executed < member.last_executed",
-        "False",
+        "progress", Lie.CENSOR, repair.send_missing_messages, "0 <= status.executed < member.last_executed", "False"
     ),
     "a former executor may append": Bug(
         "answers", Lie.CENSOR, PbftJournal._add_batch_entries, "request.origin == EXECUTOR", "False"

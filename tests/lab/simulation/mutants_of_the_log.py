@@ -9,12 +9,7 @@ from bot.consensus.raft import election, following, leading, reconfiguring, step
 from bot.consensus.raft.entry import Entry
 from bot.consensus.raft.log import RaftLog
 from bot.consensus.raft.member import RaftMember
-from bot.consensus.raft.messages import (
-    AppendEntries,
-    AppendEntriesResponse,
-    Heartbeat,
-    RaftMessage,
-)
+from bot.consensus.raft.messages import AppendEntries, AppendEntriesResponse, Heartbeat, RaftMessage
 from bot.log.history import Change as Write
 from bot.vocabulary import Index
 from tests.lab.simulation.mutants import Patch, Table, cut_off, planting
@@ -42,13 +37,7 @@ def _(patch: Patch) -> None:
     patch.setattr(RaftLog, "drop_known_prefix", conflict)
 
 
-@mutant(
-    "an acknowledgement of an older term counts",
-    range(60, 61),
-    "commit rule",
-    "liveness",
-    "invariant of a member",
-)
+@mutant("an acknowledgement of an older term counts", range(60, 61), "commit rule", "liveness", "invariant of a member")
 def _(patch: Patch) -> None:
     def of_this_term(member: RaftMember, message: RaftMessage) -> bool:
         return isinstance(message, AppendEntriesResponse) or before(member, message)
@@ -96,11 +85,7 @@ def _(patch: Patch) -> None:
 
 @mutant("a leader commits by the new half alone", range(1, 4), "commit rule")
 def _(patch: Patch) -> None:
-    patch.setattr(
-        JointMajority,
-        "compute_commit_index",
-        lambda self, acked: self.incoming.compute_commit_index(acked),
-    )
+    patch.setattr(JointMajority, "compute_commit_index", lambda self, acked: self.incoming.compute_commit_index(acked))
 
 
 @mutant("a learner counts", range(4, 5), "commit rule")
@@ -108,9 +93,7 @@ def _(patch: Patch) -> None:
     def commit(member: RaftMember) -> bool:
         whole, learners = member.configuration, member.configuration.learners
         both = (half.voters for half in (whole.voters.incoming, whole.voters.outgoing))
-        voters = JointMajority(
-            *(MajorityQuorum(half | learners if half else half) for half in both)
-        )
+        voters = JointMajority(*(MajorityQuorum(half | learners if half else half) for half in both))
         member.configuration = replace(whole, voters=voters, learners=frozenset())
         news = before(member)
         member.configuration = whole
@@ -154,13 +137,7 @@ def _(patch: Patch) -> None:
     patch.setattr(following, "handle_heartbeat", heard)
 
 
-@mutant(
-    "what is not committed is applied",
-    range(1, 3),
-    "state machine safety",
-    "invariant of a member",
-    "commit rule",
-)
+@mutant("what is not committed is applied", range(1, 3), "state machine safety", "invariant of a member", "commit rule")
 def _(patch: Patch) -> None:
     def to_write(self: RaftJournal, wanted: Any) -> Write:
         made = before(self, wanted)

@@ -21,13 +21,7 @@ BUSY = 15.0
 """Changes of the members, and of the lead, a minute: at least, for there lies what is seldom reached."""
 LEASES = 10
 """One seed in so many reads by lease: what is read is not judged then."""
-UNCOUNTED = [
-    r"raise BrokenInvariant",
-    r"assert_never\(",
-    r"case _:$",
-    r"\.\.\.$",
-    r"else:  # only a transcript$",
-]
+UNCOUNTED = [r"raise BrokenInvariant", r"assert_never\(", r"case _:$", r"\.\.\.$", r"else:  # only a transcript$"]
 """Only a broken invariant leads there; or a setting of another implementation's transcripts, which nobody else has."""
 HALF_COUNTED = [
     r"if .*options\.(pre_vote|check_quorum|check_changes)\b",

@@ -19,15 +19,7 @@ SHORT = 30 if not LONG else 60
 SEEDS = 60
 PART = 10
 MUTANTS = ABOVE_THE_LOG | GROUPS
-WORK = (
-    "elections",
-    "commits",
-    "crashes",
-    "membership changes",
-    "webhooks accepted",
-    "writes",
-    "runs of crews",
-)
+WORK = ("elections", "commits", "crashes", "membership changes", "webhooks accepted", "writes", "runs of crews")
 RARE = (
     "sections",
     "lost disks",

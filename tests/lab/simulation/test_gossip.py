@@ -39,40 +39,18 @@ class Bug(NamedTuple):
 BUGS = {
     "a gap is ignored": Bug("updates as written", PieceStore.add, "overlap < 0 or ", ""),
     "an overlap is stored": Bug("updates as written", PieceStore.add, "[overlap:]", ""),
-    "any topic is taken": Bug(
-        "only wanted topics", PieceStore.is_missing_updates, "in self.lengths()", ""
-    ),
+    "any topic is taken": Bug("only wanted topics", PieceStore.is_missing_updates, "in self.lengths()", ""),
     "pieces have no limit": Bug("bounded messages", PieceStore.read, "MAX_CONTENT_BYTES", "2**30"),
-    "a lost pull stays open": Bug(
-        "convergence", PullTracker.expire_pulls, " and now < open_pull.until", ""
-    ),
-    "silence means death": Bug(
-        "suspicion before death", PeerState.update_health, "SUSPECT, now", "DEAD, now"
-    ),
-    "suspicion never ends": Bug(
-        "health", PeerState.update_health, ">= SUSPICION_TIMEOUT_MS", "< 0"
-    ),
-    "a restart is not refuted": Bug(
-        "health", GossipNode._refute_higher_stamp, "if stamp >", "if m.NO_STAMP >"
-    ),
-    "presence is not repaired": Bug(
-        "presence", GossipNode._send_presence_if_newer, "presence.stamp >", "m.NO_STAMP >"
-    ),
-    "presence is always sent": Bug(
-        "quiet when level", GossipNode._send_presence_if_newer, "stamp >", "stamp >="
-    ),
-    "duplicates notify": Bug(
-        "notified at most once", GossipNode._handle_news, "number <=", "number <"
-    ),
-    "nothing is passed on": Bug(
-        "notified without faults", GossipNode._spread_rumor, "*near", "*self._peers"
-    ),
-    "lengths outlive a restart": Bug(
-        "standings", PeerLengths.apply_report, "= {}, (", "= self.topics, ("
-    ),
-    "nothing is relayed": Bug(
-        "standings", GossipNode._send_or_relay, "next_hop not in path", "False"
-    ),
+    "a lost pull stays open": Bug("convergence", PullTracker.expire_pulls, " and now < open_pull.until", ""),
+    "silence means death": Bug("suspicion before death", PeerState.update_health, "SUSPECT, now", "DEAD, now"),
+    "suspicion never ends": Bug("health", PeerState.update_health, ">= SUSPICION_TIMEOUT_MS", "< 0"),
+    "a restart is not refuted": Bug("health", GossipNode._refute_higher_stamp, "if stamp >", "if m.NO_STAMP >"),
+    "presence is not repaired": Bug("presence", GossipNode._send_presence_if_newer, "presence.stamp >", "m.NO_STAMP >"),
+    "presence is always sent": Bug("quiet when level", GossipNode._send_presence_if_newer, "stamp >", "stamp >="),
+    "duplicates notify": Bug("notified at most once", GossipNode._handle_news, "number <=", "number <"),
+    "nothing is passed on": Bug("notified without faults", GossipNode._spread_rumor, "*near", "*self._peers"),
+    "lengths outlive a restart": Bug("standings", PeerLengths.apply_report, "= {}, (", "= self.topics, ("),
+    "nothing is relayed": Bug("standings", GossipNode._send_or_relay, "next_hop not in path", "False"),
 }
 
 

@@ -19,15 +19,7 @@ from bot.lab.simulation.linear import (
     violations,
 )
 from bot.vocabulary import Index, Term
-from tests.lab.simulation.histories import (
-    acked,
-    linearizable,
-    linearizable_by_trying,
-    proposal,
-    run,
-    slots,
-    spoilt,
-)
+from tests.lab.simulation.histories import acked, linearizable, linearizable_by_trying, proposal, run, slots, spoilt
 
 UNKNOWN, REFUSED = Unplaced.UNKNOWN, Unplaced.REFUSED
 
@@ -107,13 +99,7 @@ BAD: dict[str, tuple[History, type[Violation], str]] = {
         "at 3 replica 4 applied proposal 1.1.3 of term 1, replica 1 proposal 1.1.2 of term 1",
     ),
     "two replicas have one proposal of different terms": (
-        replace(
-            GOOD,
-            applied=(
-                *GOOD.applied,
-                Applied(NodeId(4), Index(1), (Slot(Index(2), Term(2), proposal(1)),)),
-            ),
-        ),
+        replace(GOOD, applied=(*GOOD.applied, Applied(NodeId(4), Index(1), (Slot(Index(2), Term(2), proposal(1)),)))),
         Diverged,
         "at 2 replica 4 applied proposal 1.1.1 of term 2, replica 1 proposal 1.1.1 of term 1",
     ),

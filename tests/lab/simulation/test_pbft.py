@@ -59,12 +59,7 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_planted_bug_is_found(name: str) -> None:
     bug = BUGS[name]
 
-    must_be_found(
-        bug.plant,
-        mutants_of_pbft.SEEDS,
-        lambda seed: PbftRun(lying(bug.lie, seed)).verdict(),
-        {bug.check},
-    )
+    must_be_found(bug.plant, mutants_of_pbft.SEEDS, lambda seed: PbftRun(lying(bug.lie, seed)).verdict(), {bug.check})
 
 
 @pytest.mark.long
@@ -84,9 +79,7 @@ def test_the_terminal_names_the_sizes(size: int, capsys: pytest.CaptureFixture[s
     assert f"PBFT needs 4 to 7 replicas, not {size}" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(
-    ("kept", "left"), [(0, [(1, b"old")]), (1, [(1, b"new"), (2, b"new")]), (2, [(2, b"new")])]
-)
+@pytest.mark.parametrize(("kept", "left"), [(0, [(1, b"old")]), (1, [(1, b"new"), (2, b"new")]), (2, [(2, b"new")])])
 def test_a_crash_undoes_records(kept: int, left: list[tuple[int, bytes]]) -> None:
     disk = Disk()
     disk.write(Change(records=[("kind", 1, b"old")]))

@@ -81,9 +81,7 @@ def test_f_twins_break_nothing_while_splits_change(replicas: int, seeds: int) ->
     assert views > seeds
 
 
-@pytest.mark.parametrize(
-    ("replicas", "twins", "side"), [(4, [1, 2], [1, 2, 3]), (7, [1, 2, 3], [1, 2, 3, 4, 5])]
-)
+@pytest.mark.parametrize(("replicas", "twins", "side"), [(4, [1, 2], [1, 2, 3]), (7, [1, 2, 3], [1, 2, 3, 4, 5])])
 def test_one_more_twin_breaks_safety(replicas: int, twins: list[int], side: list[int]) -> None:
     assert checks(split(replicas, twins, side)) == ["same batches"]
 
@@ -92,8 +90,6 @@ def test_one_more_twin_breaks_safety(replicas: int, twins: list[int], side: list
 def test_a_quorum_of_2f_plus_1_is_too_small(replicas: int, monkeypatch: pytest.MonkeyPatch) -> None:
     must_hold(split(replicas, [1], [1, 2, 3]))
 
-    monkeypatch.setattr(
-        committee, "compute_quorum_size", lambda size: 2 * committee.compute_max_faulty(size) + 1
-    )
+    monkeypatch.setattr(committee, "compute_quorum_size", lambda size: 2 * committee.compute_max_faulty(size) + 1)
 
     assert checks(split(replicas, [1], [1, 2, 3])) == ["same batches"]

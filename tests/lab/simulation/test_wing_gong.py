@@ -79,10 +79,7 @@ BAD: dict[str, tuple[Told, ...]] = {
         read(2, 5, 6),
         read(1, 7, 8),
     ),
-    "two swaps of one value both succeed": (
-        swapped(Swap(0, 1), True, 0, 9),
-        swapped(Swap(0, 2), True, 0, 9),
-    ),
+    "two swaps of one value both succeed": (swapped(Swap(0, 1), True, 0, 9), swapped(Swap(0, 2), True, 0, 9)),
 }
 
 GOOD: dict[str, tuple[Told, ...]] = {
@@ -92,15 +89,8 @@ GOOD: dict[str, tuple[Told, ...]] = {
     "what ends as another begins overlaps it": (wrote(1, 0, 1), read(0, 1, 2)),
     "a write that nobody heard of again never happens": (wrote(1, 0, None), read(0, 1, 2)),
     "or happens much later": (wrote(1, 0, None), read(0, 1, 2), read(1, 3, 4)),
-    "whoever reads tells in which order two writes came": (
-        wrote(1, 0, 9),
-        wrote(2, 0, 9),
-        read(1, 10, 11),
-    ),
-    "one of two swaps succeeds": (
-        swapped(Swap(0, 1), True, 0, 9),
-        swapped(Swap(0, 2), False, 0, 9),
-    ),
+    "whoever reads tells in which order two writes came": (wrote(1, 0, 9), wrote(2, 0, 9), read(1, 10, 11)),
+    "one of two swaps succeeds": (swapped(Swap(0, 1), True, 0, 9), swapped(Swap(0, 2), False, 0, 9)),
 }
 
 
@@ -128,9 +118,7 @@ def test_keys_are_judged_each_by_itself() -> None:
 def test_a_sentence_tells_how_far_one_came() -> None:
     (found,) = unexplained(REGISTER, BAD["a lost write"])
 
-    assert str(found) == (
-        "x: no order of 3 calls explains them; at most: Write(value=1) → None, Write(value=2) → None"
-    )
+    assert str(found) == ("x: no order of 3 calls explains them; at most: Write(value=1) → None, Write(value=2) → None")
 
 
 def test_many_calls_at_once_do_not_explode() -> None:
@@ -194,9 +182,7 @@ def test_what_is_linearizable_passes(calls: tuple[Told, ...]) -> None:
 
 @settings(max_examples=MORE)
 @given(executions(), st.data())
-def test_what_is_spoilt_fails_exactly_if_no_order_explains_it(
-    calls: tuple[Told, ...], data: st.DataObject
-) -> None:
+def test_what_is_spoilt_fails_exactly_if_no_order_explains_it(calls: tuple[Told, ...], data: st.DataObject) -> None:
     nth = data.draw(st.integers(0, len(calls) - 1))
     call, moved = calls[nth], data.draw(st.integers(-6, 6))
     returned = None if call.returned is None else call.returned + moved

@@ -12,9 +12,7 @@ def write(number: int, invoked: int, returned: int | None = None) -> Call[Operat
 
 
 def committed(number: int, kind: str = KIND) -> CommittedEntry:
-    return CommittedEntry(
-        Entry(Index(number), Term(1), kind, key_of(0, number), b"", Instant(0)), first=True
-    )
+    return CommittedEntry(Entry(Index(number), Term(1), kind, key_of(0, number), b"", Instant(0)), first=True)
 
 
 def slot(number: int) -> LogSlot:

@@ -8,9 +8,7 @@ from bot.lab.simulation.zones import Operation, RegisterCall, unexplained
 from tests.lab.simulation.wing_gong import Model
 from tests.lab.simulation.wing_gong import unexplained as searched
 
-MODEL = Model[Operation, Operation, Operation](
-    None, lambda state, op: (state, state) if op is None else (op, None)
-)
+MODEL = Model[Operation, Operation, Operation](None, lambda state, op: (state, state) if op is None else (op, None))
 MANY = 60
 
 

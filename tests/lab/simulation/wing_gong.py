@@ -62,22 +62,16 @@ class _Moment(Generic[Op, Result]):
                     one.after.before = one
 
 
-def unexplained(
-    model: Model[State, Op, Result], calls: Iterable[Call[Op, Result]]
-) -> list[Unexplained[Op, Result]]:
+def unexplained(model: Model[State, Op, Result], calls: Iterable[Call[Op, Result]]) -> list[Unexplained[Op, Result]]:
     """One for each key that is not linearizable."""
     by_key: defaultdict[Hashable, list[Call[Op, Result]]] = defaultdict(list)
     for call in calls:
         by_key[call.key].append(call)
     found = ((key, mine, _search(model, mine)) for key, mine in by_key.items())
-    return [
-        Unexplained(key, longest, len(mine)) for key, mine, longest in found if longest is not None
-    ]
+    return [Unexplained(key, longest, len(mine)) for key, mine, longest in found if longest is not None]
 
 
-def _search(
-    model: Model[State, Op, Result], calls: list[Call[Op, Result]]
-) -> tuple[Call[Op, Result], ...] | None:
+def _search(model: Model[State, Op, Result], calls: list[Call[Op, Result]]) -> tuple[Call[Op, Result], ...] | None:
     """None when an order exists; else the longest that fits. Whoever returned must be in it; others may be."""
     head = _listed(calls)
     state, done = model.initial, 0

@@ -33,9 +33,7 @@ async def publish_up_to(bus: Bus, end: int) -> None:
     assert await bus.publish(TOPIC, last, make_messages(*range(int(last or 0) + 1, end + 1)))
 
 
-async def receive_and_confirm(
-    bus: Bus, group: str = "g", confirmed: int | None = None
-) -> list[int]:
+async def receive_and_confirm(bus: Bus, group: str = "g", confirmed: int | None = None) -> list[int]:
     """Receive one batch of messages for the consumer group ``group``, confirm them, and return their numbers.
 
     If ``confirmed`` is given, only that many messages at the start of the batch are confirmed.

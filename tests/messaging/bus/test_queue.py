@@ -57,9 +57,7 @@ async def claim_all_job_ids(queue: JobQueue) -> list[str]:
 
 
 @pytest.mark.long
-async def test_high_priority_jobs_are_claimed_first_and_jobs_with_the_same_key_run_in_order(
-    queue: JobQueue,
-) -> None:
+async def test_high_priority_jobs_are_claimed_first_and_jobs_with_the_same_key_run_in_order(queue: JobQueue) -> None:
     await queue.put(
         QueuedJob("a1", "a"),
         QueuedJob("a2", "a", JobPriority.HIGH),
@@ -72,9 +70,7 @@ async def test_high_priority_jobs_are_claimed_first_and_jobs_with_the_same_key_r
     assert await claim_all_job_ids(queue) == ["a2"]
 
 
-async def test_job_lease_stays_valid_while_renewed_and_expires_otherwise(
-    queue: JobQueue, clock: Clock
-) -> None:
+async def test_job_lease_stays_valid_while_renewed_and_expires_otherwise(queue: JobQueue, clock: Clock) -> None:
     await queue.put(*make_jobs(1))
     (first,) = await claim_all_jobs(queue)
     for _ in range(3):
@@ -102,9 +98,7 @@ async def test_releasing_a_job_costs_no_attempt_and_keeps_the_last_failure_reaso
     assert [(job.attempts, job.reason) for job in await claim_all_jobs(queue)] == [(2, "broken")]
 
 
-async def test_failed_jobs_are_retried_with_jittered_exponential_backoff(
-    queue: JobQueue, clock: Clock
-) -> None:
+async def test_failed_jobs_are_retried_with_jittered_exponential_backoff(queue: JobQueue, clock: Clock) -> None:
     await queue.put(*make_jobs(30))
     for longest in (TERMS.pause, 2 * TERMS.pause):
         for job in await claim_all_jobs(queue):
@@ -125,10 +119,7 @@ async def test_dead_letter_job_does_not_block_jobs_with_the_same_key_and_can_be_
         await queue.fail_attempt(job.lease, "no\n  file \udcff" + "x" * 1_000)
         clock.now += DAY
     dead = (await queue.list_jobs())[0]
-    assert (dead.state, dead.reason) == (
-        JobState.DEAD,
-        "no file ?".ljust(MAX_REASON_CHARACTERS, "x"),
-    )
+    assert (dead.state, dead.reason) == (JobState.DEAD, "no file ?".ljust(MAX_REASON_CHARACTERS, "x"))
     assert await claim_all_job_ids(queue) == ["good"]
     for name in ("bad", "good", "unknown"):
         await queue.retry(name)
@@ -137,9 +128,7 @@ async def test_dead_letter_job_does_not_block_jobs_with_the_same_key_and_can_be_
     assert [(job.id, job.attempts) for job in await claim_all_jobs(queue)] == [("bad", 1)]
 
 
-async def test_job_lease_still_expires_after_the_clock_is_set_back(
-    queue: JobQueue, clock: Clock
-) -> None:
+async def test_job_lease_still_expires_after_the_clock_is_set_back(queue: JobQueue, clock: Clock) -> None:
     await queue.put(*make_jobs(1))
     await claim_all_jobs(queue)
     clock.now -= DAY
@@ -148,9 +137,7 @@ async def test_job_lease_still_expires_after_the_clock_is_set_back(
     assert await claim_all_job_ids(queue) == ["0"]
 
 
-async def test_concurrent_workers_claim_each_job_exactly_once(
-    buses: list[Bus], clock: Clock
-) -> None:
+async def test_concurrent_workers_claim_each_job_exactly_once(buses: list[Bus], clock: Clock) -> None:
     queues = [JobQueue(connection, "q", clock) for connection in buses * 2]
     await queues[0].put(*make_jobs(20))
     shares = await asyncio.gather(*map(claim_all_job_ids, queues))
@@ -164,9 +151,7 @@ async def test_queue_compare_and_swap_fails_with_a_stale_expected_value(buses: l
     assert (await buses[1].load_queue("q"), await buses[1].load_queue("other")) == (b"first", b"")
 
 
-async def test_overfilling_a_queue_stores_jobs_up_to_the_limit_and_raises_outage(
-    queue: JobQueue,
-) -> None:
+async def test_overfilling_a_queue_stores_jobs_up_to_the_limit_and_raises_outage(queue: JobQueue) -> None:
     jobs = make_jobs(MAX_JOBS + 1)
     with pytest.raises(Outage, match="is full"):
         await queue.put(*jobs)

@@ -31,10 +31,7 @@ ACL = (
 
 
 async def assert_refused_with_advice(bus: RedisBus, advice: str) -> None:
-    for kind, call in (
-        (Misconfigured, bus.check_connection),
-        (Outage, lambda: bus.load_queue("q")),
-    ):
+    for kind, call in ((Misconfigured, bus.check_connection), (Outage, lambda: bus.load_queue("q"))):
         with pytest.raises(kind, match=f"ECOS_REDIS_URL.*{advice}") as raised:
             await call()
         assert "s3cret" not in "".join(format_exception(raised.value))
@@ -47,11 +44,7 @@ async def test_redis_bus_uses_the_key_and_field_names_expected_by_external_reade
     await publish_up_to(bus, 1)
     await bus.compare_and_swap_queue("q", b"", b"[]")
 
-    assert set(redis_server.call("KEYS", "*")) == {
-        b"ecosystem_events",
-        b"{ecosystem_events}:last",
-        b"ecos:queue:q",
-    }
+    assert set(redis_server.call("KEYS", "*")) == {b"ecosystem_events", b"{ecosystem_events}:last", b"ecos:queue:q"}
     assert redis_server.call("XRANGE", TOPIC, "-", "+")[0][1] == [b"event", b"1"]
 
 
@@ -103,9 +96,7 @@ async def test_trimming_keeps_messages_unacknowledged_by_external_consumer_group
     assert await receive_and_confirm(bus) == [2, 3, 4]
 
 
-async def test_trimming_removes_nothing_early_when_the_redis_clock_is_ahead(
-    redis_server: RedisServer,
-) -> None:
+async def test_trimming_removes_nothing_early_when_the_redis_clock_is_ahead(redis_server: RedisServer) -> None:
     """For ecos it is 1970, so by its clock no message is old."""
     bus = RedisBus(f"{redis_server.url}?socket_timeout=3600", lambda: Instant(0))
     await publish_up_to(bus, 2)
@@ -167,15 +158,11 @@ async def test_missing_redis_acl_permission_is_explained_and_the_full_acl_suffic
 async def test_correct_redis_password_connects_and_wrong_password_is_refused_without_leaking(
     redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:
-    await assert_refused_with_advice(
-        connect(redis_server.url.replace("//", "//:s3cret@")), "the password"
-    )
+    await assert_refused_with_advice(connect(redis_server.url.replace("//", "//:s3cret@")), "the password")
     with RedisServer(password="s3cret/@#é") as server:
         assert (await connect(server.url).check_connection()).startswith("Redis ")
         for login in ("", ":s3cret@", "nobody:s3cret@"):
-            await assert_refused_with_advice(
-                connect(f"redis://{login}127.0.0.1:{server.port}"), "the password"
-            )
+            await assert_refused_with_advice(connect(f"redis://{login}127.0.0.1:{server.port}"), "the password")
 
 
 @pytest.mark.parametrize(
@@ -243,10 +230,7 @@ def certificate(tmp_path: Path) -> str:
 async def test_redis_tls_connection_requires_a_trusted_server_certificate(
     connect: RedisBusFactory, certificate: str
 ) -> None:
-    port, files = (
-        str(find_free_port()),
-        ("--tls-cert-file", certificate, "--tls-key-file", certificate),
-    )
+    port, files = (str(find_free_port()), ("--tls-cert-file", certificate, "--tls-key-file", certificate))
     with RedisServer("--tls-port", port, "--tls-auth-clients", "no", *files):
         await assert_refused_with_advice(connect(f"rediss://127.0.0.1:{port}"), "ssl_ca_certs")
         with pytest.raises(Outage, match="needs TLS"):

@@ -99,9 +99,7 @@ async def test_message_delivered_to_a_broken_connection_is_redelivered_before_ne
     assert parse_numbers(await reader) == [1, 2]
 
 
-async def test_unresponsive_redis_times_out_with_an_outage(
-    redis_server: RedisServer, connect: RedisBusFactory
-) -> None:
+async def test_unresponsive_redis_times_out_with_an_outage(redis_server: RedisServer, connect: RedisBusFactory) -> None:
     bus = connect(f"{redis_server.url}?socket_timeout=0.05")
     with suppress(Outage):
         await bus.check_connection()
@@ -166,9 +164,7 @@ async def test_redis_failover_with_lost_writes_leaves_no_gap_in_messages(
 
 
 @pytest.mark.long
-async def test_bus_recovers_when_the_redis_cluster_node_in_the_url_fails_over(
-    connect: RedisBusFactory,
-) -> None:
+async def test_bus_recovers_when_the_redis_cluster_node_in_the_url_fails_over(connect: RedisBusFactory) -> None:
     with run_redis_cluster(spare=1) as (*primaries, replica):
         primary = primaries.pop(replica.call("CLUSTER", "KEYSLOT", TOPIC) * 3 // 16_384)
         replica.call("CLUSTER", "REPLICATE", primary.call("CLUSTER", "MYID"))
@@ -180,17 +176,14 @@ async def test_bus_recovers_when_the_redis_cluster_node_in_the_url_fails_over(
         replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
         replica.until(
             lambda: all(
-                primary.port not in [shard[2][1] for shard in node.call("CLUSTER", "SLOTS")]
-                for node in primaries
+                primary.port not in [shard[2][1] for shard in node.call("CLUSTER", "SLOTS")] for node in primaries
             )
         )
         await assert_recovers_without_gap(bus)
 
 
 @pytest.mark.long
-async def test_bus_follows_a_topic_migrated_to_another_redis_cluster_node(
-    connect: RedisBusFactory,
-) -> None:
+async def test_bus_follows_a_topic_migrated_to_another_redis_cluster_node(connect: RedisBusFactory) -> None:
     with run_redis_cluster(primaries=2) as nodes:
         slot = nodes[0].call("CLUSTER", "KEYSLOT", TOPIC)
         old, new = nodes if slot < 8_192 else nodes[::-1]

@@ -7,11 +7,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.messaging.bus.sqlite import SqliteBus
-from tests.messaging.bus.numbered import (
-    TOPIC,
-    publish_up_to,
-    receive_and_confirm,
-)
+from tests.messaging.bus.numbered import TOPIC, publish_up_to, receive_and_confirm
 
 pytestmark = pytest.mark.anyio
 
@@ -26,11 +22,7 @@ async def test_damaged_sqlite_bus_file_raises_outage_with_advice_to_delete_the_f
     await bus.close()
     file.write_bytes(file.read_bytes()[:intact].ljust(file.stat().st_size, b"x"))
 
-    for call in (
-        publish_up_to(bus, 3),
-        receive_and_confirm(bus),
-        bus.compare_and_swap_queue("q", b"", b"x"),
-    ):
+    for call in (publish_up_to(bus, 3), receive_and_confirm(bus), bus.compare_and_swap_queue("q", b"", b"x")):
         with pytest.raises(Outage, match=r"is damaged .* delete it"):
             await call
     await bus.close()
@@ -40,9 +32,7 @@ async def test_damaged_sqlite_bus_file_raises_outage_with_advice_to_delete_the_f
     await bus.close()
 
 
-async def test_locked_sqlite_bus_file_raises_outage_until_the_lock_is_released(
-    tmp_path: Path,
-) -> None:
+async def test_locked_sqlite_bus_file_raises_outage_until_the_lock_is_released(tmp_path: Path) -> None:
     bus = SqliteBus(tmp_path / "bus")
     await publish_up_to(bus, 1)
     other = apsw.Connection(str(tmp_path / "bus"))
@@ -55,9 +45,7 @@ async def test_locked_sqlite_bus_file_raises_outage_until_the_lock_is_released(
     await bus.close()
 
 
-async def test_trimming_leaves_no_gap_when_message_timestamps_are_out_of_order(
-    tmp_path: Path,
-) -> None:
+async def test_trimming_leaves_no_gap_when_message_timestamps_are_out_of_order(tmp_path: Path) -> None:
     bus = SqliteBus(tmp_path / "bus")
     await publish_up_to(bus, 4)
     other = apsw.Connection(str(tmp_path / "bus"))

@@ -31,9 +31,7 @@ async def test_publish_succeeds_only_with_the_current_last_message_id(bus: Bus) 
 
 
 async def test_exactly_one_of_two_concurrent_publishers_succeeds(buses: list[Bus]) -> None:
-    won = await asyncio.gather(
-        *(connection.publish(TOPIC, None, make_messages(1, 2)) for connection in buses)
-    )
+    won = await asyncio.gather(*(connection.publish(TOPIC, None, make_messages(1, 2)) for connection in buses))
 
     assert sorted(won) == [False, True]
     assert await receive_and_confirm(buses[0]) == [1, 2]
@@ -69,9 +67,7 @@ async def test_arbitrary_message_bytes_arrive_unchanged_in_the_right_topic(bus: 
 
 
 @pytest.mark.parametrize("writer", [0, 1])
-async def test_blocked_readers_wake_up_when_a_message_is_published(
-    buses: list[Bus], writer: int
-) -> None:
+async def test_blocked_readers_wake_up_when_a_message_is_published(buses: list[Bus], writer: int) -> None:
     gone, *readers = [asyncio.create_task(buses[0].receive(TOPIC, g, ENDLESS_WAIT)) for g in "abc"]
     assert not await buses[0].receive(TOPIC, "impatient", 0.02)
     gone.cancel()
@@ -102,9 +98,7 @@ async def test_trimming_all_messages_keeps_the_last_message_id(bus: Bus) -> None
     assert (await receive_and_confirm(bus), await bus.get_last_id(TOPIC)) == ([], "2")
 
 
-async def test_deleted_topic_restarts_from_the_first_message_even_for_a_blocked_reader(
-    bus: Bus,
-) -> None:
+async def test_deleted_topic_restarts_from_the_first_message_even_for_a_blocked_reader(bus: Bus) -> None:
     await publish_up_to(bus, 2)
     await receive_and_confirm(bus)
     reader = asyncio.create_task(bus.receive(TOPIC, "g", ENDLESS_WAIT))

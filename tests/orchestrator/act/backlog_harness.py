@@ -37,16 +37,10 @@ def assert_rate_limits_respected(harness: ReplicaHarness) -> None:
     requests = list_installation_requests(harness)
     assert not [request for request in requests if request.status in (403, 429)]
     assert most(HOUR, ((request.at, 1) for request in requests)) <= 5_000
-    assert (
-        most(MINUTE, ((request.at, 1 if request.method == "GET" else 5) for request in requests))
-        <= 900
-    )
+    assert most(MINUTE, ((request.at, 1 if request.method == "GET" else 5) for request in requests)) <= 900
     assert most(MINUTE, ((request.at, 1) for request in requests if is_content(request))) <= 80
     assert most(HOUR, ((request.at, 1) for request in requests if is_content(request))) <= 500
-    assert (
-        most(10 * SECOND, ((request.at, 1) for request in requests if request.method != "GET"))
-        <= 20
-    )
+    assert most(10 * SECOND, ((request.at, 1) for request in requests if request.method != "GET")) <= 20
 
 
 def measure_help_latency_ms(harness: ReplicaHarness, where: str) -> int:

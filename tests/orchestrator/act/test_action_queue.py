@@ -50,17 +50,9 @@ def actions(log: LogBuilder, agenda: ActionQueue, now: Instant = START) -> list[
 def test_replies_run_before_earlier_reactions_and_rollup_refreshes() -> None:
     eyes = React(THIRD, None, Reaction.EYES)
     reply = Reply(SECOND, (HelpShown(),))
-    log = build_log_with_outbox(
-        LINKS, RefreshItemAspect(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY
-    )
+    log = build_log_with_outbox(LINKS, RefreshItemAspect(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY)
 
-    assert actions(log, agenda_of(log)) == [
-        reply,
-        REPLY,
-        eyes,
-        LINKS,
-        RefreshItemAspect(SECOND, ROLL_UP_ASPECT),
-    ]
+    assert actions(log, agenda_of(log)) == [reply, REPLY, eyes, LINKS, RefreshItemAspect(SECOND, ROLL_UP_ASPECT)]
 
 
 def test_queue_runs_sections_and_replies_then_withdrawals_then_rollups() -> None:
@@ -97,9 +89,7 @@ def test_failed_action_blocks_its_target_until_retry_time() -> None:
 
 
 def test_concurrency_limit_applies_per_action_kind() -> None:
-    log = build_log_with_outbox(
-        *(RefreshItemAspect(item, ROLL_UP_ASPECT) for item in make_issue_ids(5)), REPLY
-    )
+    log = build_log_with_outbox(*(RefreshItemAspect(item, ROLL_UP_ASPECT) for item in make_issue_ids(5)), REPLY)
 
     assert [type(action) for action in actions(log, agenda_of(log, most=2))] == [
         Reply,
@@ -163,9 +153,7 @@ def test_newer_refresh_starts_after_superseded_running_refresh_is_dropped() -> N
 
 
 def test_second_action_for_a_target_starts_when_first_is_superseded() -> None:
-    first_refresh, other, *_ = (
-        RefreshItemAspect(FIRST, aspect) for aspect in SECTION_ASPECTS.values()
-    )
+    first_refresh, other, *_ = (RefreshItemAspect(FIRST, aspect) for aspect in SECTION_ASPECTS.values())
     log = build_log_with_outbox(first_refresh, other)
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"

@@ -65,9 +65,7 @@ def test_backlog_does_not_delay_replies_and_every_write_is_done_or_logged_as_ref
     assert len([payload for payload in ended if payload.refused is not None]) == pairs // 5
     shown = harness.world.store.relations.blockers
     assert len(shown) == pairs - pairs // 10
-    assert sum(
-        "blocked" in harness.labels(f"WAZAA#{item.number}") for item in _every(harness)
-    ) == len(shown)
+    assert sum("blocked" in harness.labels(f"WAZAA#{item.number}") for item in _every(harness)) == len(shown)
 
 
 def _every(harness: ReplicaHarness) -> list[IssueId]:
@@ -75,14 +73,10 @@ def _every(harness: ReplicaHarness) -> list[IssueId]:
 
 
 @pytest.mark.parametrize(
-    "crash",
-    mark_long_except([False, True], True),
-    ids=["one leader", "another one from the middle"],
+    "crash", mark_long_except([False, True], True), ids=["one leader", "another one from the middle"]
 )
 def test_hourly_write_limit_holds_across_restart(crash: bool) -> None:
-    harness = ReplicaHarness(
-        SimulationSettings(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40)
-    )
+    harness = ReplicaHarness(SimulationSettings(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40))
     harness.wait(10 * MINUTE)
     if crash:
         harness.die()

@@ -35,13 +35,9 @@ def talked(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHa
     return harness
 
 
-def wanted(
-    harness: ReplicaHarness,
-) -> tuple[int, list[str], int, list[bool], list[str], set[tuple[str, str, str]]]:
+def wanted(harness: ReplicaHarness) -> tuple[int, list[str], int, list[bool], list[str], set[tuple[str, str, str]]]:
     (comment,) = [
-        posted_comment.id
-        for posted_comment in harness.world.store.comments.values()
-        if TALK in posted_comment.body
+        posted_comment.id for posted_comment in harness.world.store.comments.values() if TALK in posted_comment.body
     ]
     return (
         len(harness.list_reply_texts("WAZAA#29")),
@@ -72,9 +68,7 @@ def test_without_crashes_reply_reactions_rollup_and_label_appear_once() -> None:
     )
 
 
-@pytest.mark.parametrize(
-    "kept", mark_long_except([0.0, 1.0], 1.0), ids=["lost", "committed all the same"]
-)
+@pytest.mark.parametrize("kept", mark_long_except([0.0, 1.0], 1.0), ids=["lost", "committed all the same"])
 def test_crash_at_any_step_gives_same_visible_result(kept: float) -> None:
     """``kept``: what had been proposed and was not yet committed is lost, or is not."""
     for nth in range(int(kept), EFFECTS, EVERY):
@@ -88,12 +82,8 @@ def test_crash_at_any_step_gives_same_visible_result(kept: float) -> None:
     [TimeoutAfter(), LateWrite(Duration(14_000)), Status(502)],
     ids=["no answer", "late write", "bad gateway"],
 )
-def test_two_crashes_during_github_faults_give_same_visible_result(
-    trouble: TimeoutAfter | LateWrite | Status,
-) -> None:
-    plan = FaultPlan(
-        rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE
-    )
+def test_two_crashes_during_github_faults_give_same_visible_result(trouble: TimeoutAfter | LateWrite | Status) -> None:
+    plan = FaultPlan(rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE)
     for nth in range(0, EFFECTS, 2 * EVERY):
         harness = talked(SimulationSettings(crashes=frozenset({nth, nth + 7})), plan)
         assert wanted(harness) == CALM, f"after crashes before effects {nth} and {nth + 7}"
@@ -106,9 +96,7 @@ def _forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.long
-def test_crash_duplicates_reply_when_attempts_are_not_logged(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_crash_duplicates_reply_when_attempts_are_not_logged(monkeypatch: pytest.MonkeyPatch) -> None:
     _forgetful(monkeypatch)
 
     assert any(_doubled(nth) for nth in reversed(range(EFFECTS)))

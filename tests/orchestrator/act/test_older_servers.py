@@ -13,10 +13,7 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueId, RepoName
 from tests.lab.sandbox.client import START
 from tests.orchestrator.act.older_servers_harness import FOR_EVER, MINUTE, run_with_missing_endpoint
-from tests.orchestrator.sync.import_harness import (
-    build_store_with_history,
-    drop_webhooks_from_store,
-)
+from tests.orchestrator.sync.import_harness import build_store_with_history, drop_webhooks_from_store
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
 HOUR = 3_600_000
@@ -33,10 +30,7 @@ def test_repositories_are_learned_from_webhooks_when_list_endpoint_is_missing() 
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert harness.links() >= {("WAZAA#29", "depends-on", "WAZAA#31")}
-    assert (
-        len(about(harness, "not available: list of repositories for gerivdb (GitHub answered 404"))
-        == 1
-    )
+    assert len(about(harness, "not available: list of repositories for gerivdb (GitHub answered 404")) == 1
 
 
 def test_transient_404_on_repository_list_is_retried_quickly_without_warning() -> None:
@@ -90,9 +84,7 @@ def allowing_little(store: Store) -> Store:
     for name in ("Vault", "Inner"):
         world.act(acts.OpenPull("anna", RepoName("gerivdb", name), "A change"), START)
     store = drop_webhooks_from_store(world)
-    return replace(
-        store, app=replace(store.app, permissions={"metadata": "read", "issues": "write"})
-    )
+    return replace(store, app=replace(store.app, permissions={"metadata": "read", "issues": "write"}))
 
 
 def test_installation_without_pull_request_permission_still_gets_replies_and_rollups() -> None:
@@ -120,10 +112,7 @@ def test_missing_issue_comments_endpoint_disables_only_rollups() -> None:
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert not harness.state.imports
     assert harness.list_roll_up_texts("WAZAA#29") == []
-    assert (
-        len(about(harness, "not available: roll-ups, which need the list of an issue's comments ("))
-        == 1
-    )
+    assert len(about(harness, "not available: roll-ups, which need the list of an issue's comments (")) == 1
 
 
 @pytest.mark.long
@@ -165,9 +154,7 @@ def test_import_finishes_within_a_minute_despite_transient_404(times: int) -> No
 
 
 @pytest.mark.parametrize("hidden_first", [True, False])
-def test_endpoint_missing_for_some_repositories_warns_once_and_stays_in_report(
-    hidden_first: bool,
-) -> None:
+def test_endpoint_missing_for_some_repositories_warns_once_and_stays_in_report(hidden_first: bool) -> None:
     story = ECOSYSTEM
     if hidden_first:
         start = story.index("    gerivdb/Vault:")
@@ -177,9 +164,7 @@ def test_endpoint_missing_for_some_repositories_warns_once_and_stays_in_report(
     harness.wait(10 * MINUTE)
 
     assert len(about(harness, "seems not available: import of review comments for gerivdb (")) == 1
-    assert (
-        "import of review comments for gerivdb" in harness.replica.build_status_report()["missing"]
-    )
+    assert "import of review comments for gerivdb" in harness.replica.build_status_report()["missing"]
 
 
 def test_import_completes_when_missing_endpoint_becomes_available() -> None:
@@ -203,9 +188,7 @@ def test_import_completes_when_missing_endpoint_becomes_available() -> None:
         ("/hook/deliveries$", "list of deliveries"),
     ],
 )
-def test_missing_github_feature_warns_once_and_everything_else_works(
-    path: str, feature: str
-) -> None:
+def test_missing_github_feature_warns_once_and_everything_else_works(path: str, feature: str) -> None:
     harness = run_with_missing_endpoint(path)
     for text in ("Depends on #31", "Part of ECOYSTEM#236", "/ecos help"):
         harness.say("anna", "WAZAA#29", text)
@@ -213,10 +196,6 @@ def test_missing_github_feature_warns_once_and_everything_else_works(
         harness.wait(10 * MINUTE)
 
     assert len(about(harness, f"not available: {feature} (GitHub answered 404")) == 1
-    assert (
-        len(harness.list_reply_texts("WAZAA#29"))
-        == len(harness.list_reply_texts("FLUENCE#20"))
-        == 1
-    )
+    assert len(harness.list_reply_texts("WAZAA#29")) == len(harness.list_reply_texts("FLUENCE#20")) == 1
     assert harness.list_roll_up_texts("WAZAA#29")
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()

@@ -59,9 +59,7 @@ def test_refresh_with_failing_reads_backs_off_and_gives_up_after_a_day() -> None
     assert attempts(harness) == 0, "nothing was written, so only the failures let the pauses grow"
     assert early < 3 * 15
     assert len(failures(harness)) < 3 * 120
-    assert [failure.reason[:7] for failure in failures(harness) if failure.retry_at is None] == [
-        "outage:"
-    ] * 3
+    assert [failure.reason[:7] for failure in failures(harness) if failure.retry_at is None] == ["outage:"] * 3
     assert not harness.state.outbox
 
 
@@ -80,8 +78,7 @@ def test_abandoned_rollup_is_written_on_next_event_after_github_recovers() -> No
 def test_refresh_in_repository_without_the_app_fails_once_without_requests() -> None:
     story = ECOSYSTEM.replace("gerivdb/Extension:", "gerivdb/Extension:\n      installed: false")
     harness = ReplicaHarness(
-        policy=build_test_policy(master_issues=["gerivdb/Extension#1"]),
-        store=build_seeded_store(story),
+        policy=build_test_policy(master_issues=["gerivdb/Extension#1"]), store=build_seeded_store(story)
     )
     harness.run_until_idle()
     harness.say("tom", "WAZAA#30", "Part-Of: gerivdb/Extension#1")
@@ -142,9 +139,7 @@ def source(harness: ReplicaHarness, where: str = PARENT) -> Source:
     return Source(DeliveryId("edited"), known.installation, known.snapshot, sender)
 
 
-def test_refused_sub_issue_is_not_retried_on_unrelated_events(
-    unmirrored: ReplicaHarness,
-) -> None:
+def test_refused_sub_issue_is_not_retried_on_unrelated_events(unmirrored: ReplicaHarness) -> None:
     harness = unmirrored
     for nth, where in enumerate((PARENT, *CHILDREN)):
         edited = RepositoryChanged(source(harness, where), RepositoryChange.CHANGED)
@@ -207,9 +202,7 @@ def test_refused_sub_issue_is_retried_after_relevant_change(
 
 
 @pytest.mark.parametrize("change", [accept, close_plan])
-def test_refused_rollup_is_retried_only_after_relevant_change(
-    change: Callable[[ReplicaHarness], None],
-) -> None:
+def test_refused_rollup_is_retried_only_after_relevant_change(change: Callable[[ReplicaHarness], None]) -> None:
     harness = later(ReplicaHarness())
     harness.world.faults = refuses(422, "/issues/29/comments$")
     harness.say("tom", "WAZAA#29", "Uses FLUENCE#20")

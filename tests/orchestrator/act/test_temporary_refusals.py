@@ -30,9 +30,7 @@ def test_sub_issues_of_one_parent_are_added_one_at_a_time() -> None:
 
 
 def test_adding_sub_issue_is_retried_after_422_from_concurrent_write() -> None:
-    harness = start_idle_harness(
-        plan=FaultPlan(rules=(Rule(Collision(), path="/sub_issues$", times=2),))
-    )
+    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(Collision(), path="/sub_issues$", times=2),)))
     comment_and_settle(harness, CHORE, "Part of #29")
 
     assert list_native_relations(harness) == {(CHORE, PART, PLAN)}
@@ -55,11 +53,7 @@ def test_reply_rejected_as_submitted_too_quickly_is_retried_after_a_minute() -> 
 
     assert len(harness.list_reply_texts(CHORE)) == 1
     calls = (entry for entry in harness.world.journal if isinstance(entry, Requested))
-    first, second = (
-        request.at
-        for request in calls
-        if request.method == "POST" and "/31/comments" in request.path
-    )
+    first, second = (request.at for request in calls if request.method == "POST" and "/31/comments" in request.path)
     assert second - first >= 60_000
     (failed,) = (payload for payload in harness.payloads() if isinstance(payload, Failed))
     assert failed.reason == "422 Validation Failed: was submitted too quickly"
@@ -80,9 +74,7 @@ def test_sunset_headers_dependabot_runs_and_random_422s_have_no_visible_effect()
     for child in (CHORE, ECO):
         comment_and_settle(harness, child, f"/ecos link {PLAN} as part-of")
     journal = harness.world.journal
-    refused = {
-        entry.path for entry in journal if isinstance(entry, Requested) and entry.status == 422
-    }
+    refused = {entry.path for entry in journal if isinstance(entry, Requested) and entry.status == 422}
 
     assert {path.rpartition("/")[2] for path in refused} == {"sub_issues", "comments"}
     assert any(isinstance(entry, Happened) and entry.event == "workflow_run" for entry in journal)

@@ -19,17 +19,7 @@ from bot.record.action import (
     WithdrawOwnComment,
 )
 from bot.record.link import Link
-from bot.vocabulary import (
-    CommentId,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    Relation,
-    RepoId,
-    TextId,
-    UserId,
-)
+from bot.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, Relation, RepoId, TextId, UserId
 from tests.github.virtual import REPOSITORY_NAME
 
 ITEM, OTHER = IssueId(RepoId(7), 29), IssueId(RepoId(7), 30)
@@ -60,27 +50,18 @@ def test_actions_that_edit_the_same_issue_body_share_a_queue_target() -> None:
     [
         (Reply(ITEM, ()), Reply(OTHER, ())),
         (RefreshItemAspect(ITEM, ROLL_UP_ASPECT), RefreshItemAspect(OTHER, ROLL_UP_ASPECT)),
-        (
-            MirrorLink(Link(ITEM, Relation.PART_OF, OTHER)),
-            MirrorLink(Link(OTHER, Relation.PART_OF, ITEM)),
-        ),
+        (MirrorLink(Link(ITEM, Relation.PART_OF, OTHER)), MirrorLink(Link(OTHER, Relation.PART_OF, ITEM))),
     ],
 )
-def test_actions_on_different_issues_have_different_queue_targets(
-    first: Action, second: Action
-) -> None:
+def test_actions_on_different_issues_have_different_queue_targets(first: Action, second: Action) -> None:
     assert get_write_kind(first).target(first) != get_write_kind(second).target(second)
     assert get_write_kind(first).target(first) == get_write_kind(first).target(first)
 
 
 @pytest.mark.parametrize("action", ACTIONS)
-def test_retry_after_uncertain_attempt_is_delayed_only_if_it_could_create_a_duplicate(
-    action: Action,
-) -> None:
+def test_retry_after_uncertain_attempt_is_delayed_only_if_it_could_create_a_duplicate(action: Action) -> None:
     tries = EarlierAttempts(1, Instant(1_000), Instant(5_000), uncertain=True)
-    task = WriteTask(
-        ActionId("a"), action, REPOSITORY_NAME, InstallationId(1), UserId(1), Index(1), tries=tries
-    )
+    task = WriteTask(ActionId("a"), action, REPOSITORY_NAME, InstallationId(1), UserId(1), Index(1), tries=tries)
 
     waits = get_write_kind(action).late_duplicate is LateWriteHarm.TWIN
     assert compute_earliest_repeat_time(task) == (25_000 if waits else 0)

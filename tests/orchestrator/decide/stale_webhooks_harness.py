@@ -9,9 +9,7 @@ from bot.lab.sandbox.wire import Webhook
 from tests.replica.harness import ReplicaHarness
 
 Order = Callable[[list[Webhook]], list[Webhook]]
-in_order = pytest.mark.parametrize(
-    "order", [list, lambda hooks: hooks[::-1]], ids=["in order", "the other way round"]
-)
+in_order = pytest.mark.parametrize("order", [list, lambda hooks: hooks[::-1]], ids=["in order", "the other way round"])
 
 
 def start_idle_harness() -> ReplicaHarness:
@@ -31,6 +29,5 @@ def deliver_webhooks_in_order(harness: ReplicaHarness, order: Order) -> None:
 def count_get_requests(harness: ReplicaHarness, path: str) -> int:
     """Return the number of GET requests whose path contains ``path``."""
     return sum(
-        isinstance(entry, Requested) and entry.method == "GET" and path in entry.path
-        for entry in harness.world.journal
+        isinstance(entry, Requested) and entry.method == "GET" and path in entry.path for entry in harness.world.journal
     )

@@ -22,10 +22,7 @@ def most_in_flight(harness: ReplicaHarness) -> int:
 
 def void(harness: ReplicaHarness) -> int:
     """Decisions that were made in vain."""
-    outcomes = [
-        replayed.outcome
-        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
-    ]
+    outcomes = [replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.history.get_text)]
     return outcomes.count(ReplayOutcome.VOID)
 
 
@@ -57,9 +54,7 @@ def test_decision_waits_for_uncommitted_decision_that_changes_its_input() -> Non
     assert void(harness) == 0
 
 
-def test_conflicting_decision_is_discarded_when_locks_are_disabled(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_conflicting_decision_is_discarded_when_locks_are_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
     async def free(self: StateKeyLocks, keys: frozenset[str]) -> None:
         """Nobody waits."""
 

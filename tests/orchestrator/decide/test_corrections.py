@@ -24,9 +24,7 @@ def deleted(harness: ReplicaHarness) -> int:
 
 
 @pytest.mark.parametrize("wait", [100, 300, 600, 2_000])
-def test_fixing_mistyped_command_leaves_no_error_reply_regardless_of_timing(
-    harness: ReplicaHarness, wait: int
-) -> None:
+def test_fixing_mistyped_command_leaves_no_error_reply_regardless_of_timing(harness: ReplicaHarness, wait: int) -> None:
     typo = harness.say("tom", "WAZAA#31", "/ecos stauts")
     harness.wait(wait)
     harness.edit("tom", typo, "/ecos status")
@@ -37,9 +35,7 @@ def test_fixing_mistyped_command_leaves_no_error_reply_regardless_of_timing(
     assert harness.reactions(typo) == ["eyes", "rocket"]
 
 
-def test_deleting_mistyped_commands_removes_each_error_reply_with_one_request(
-    harness: ReplicaHarness,
-) -> None:
+def test_deleting_mistyped_commands_removes_each_error_reply_with_one_request(harness: ReplicaHarness) -> None:
     typos = [harness.say("tom", "WAZAA#31", f"/ecos stauts {nth}") for nth in range(10)]
     harness.run_until_idle()
     for typo in typos:
@@ -62,9 +58,7 @@ def test_error_reply_is_kept_when_its_command_drops_out_of_the_tracked_mistakes(
     assert len(harness.list_reply_texts("WAZAA#31")) == MAX_MISTAKEN_COMMENTS + 2
 
 
-def test_typo_fix_delivered_before_original_comment_leaves_no_error_reply(
-    harness: ReplicaHarness,
-) -> None:
+def test_typo_fix_delivered_before_original_comment_leaves_no_error_reply(harness: ReplicaHarness) -> None:
     typo = harness.say("tom", "WAZAA#31", "/ecos stauts")
     harness.edit("tom", typo, "/ecos status")
     made, edited = harness.world.due_webhooks(harness.now)

@@ -43,10 +43,7 @@ def seen(harness: ReplicaHarness) -> object:
     """What became of it, without ids and times. A reply tells of the moment it was written, so they are counted."""
     return (
         harness.links(confirmed=False),
-        [
-            len(harness.list_reply_texts(where))
-            for where in ("WAZAA#29", "FLUENCE#20", "ECOYSTEM#236")
-        ],
+        [len(harness.list_reply_texts(where)) for where in ("WAZAA#29", "FLUENCE#20", "ECOYSTEM#236")],
         harness.list_roll_up_texts("WAZAA#29"),
         harness.labels("WAZAA#29"),
     )
@@ -56,9 +53,7 @@ def seen(harness: ReplicaHarness) -> object:
 def test_duplicated_delayed_and_reordered_webhooks_give_same_result(seed: int) -> None:
     rates = WebhookRates(duplicated=0.5, delayed=0.4, reordered=0.4, longest_delay=Duration(600))
 
-    troubled = story(
-        ReplicaHarness(SimulationSettings(seed=seed), FaultPlan(webhooks=rates, seed=seed))
-    )
+    troubled = story(ReplicaHarness(SimulationSettings(seed=seed), FaultPlan(webhooks=rates, seed=seed)))
 
     assert seen(troubled) == seen(story(ReplicaHarness()))
 
@@ -70,11 +65,7 @@ def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
-    causes = [
-        committed.entry.key
-        for committed in harness.history.read()
-        if committed.entry.kind == "received"
-    ]
+    causes = [committed.entry.key for committed in harness.history.read() if committed.entry.kind == "received"]
     decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
 
     assert len(causes) > len(set(causes))
@@ -84,9 +75,7 @@ def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
 
 def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
     away = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
-    harness = ReplicaHarness(
-        SimulationSettings(limits=ReplicaLimits(longest_retry=Duration(60_000))), away
-    )
+    harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(longest_retry=Duration(60_000))), away)
     harness.wait(60_000)
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(5 * HOUR)
@@ -101,9 +90,7 @@ def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
 
 def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> None:
     harness = ReplicaHarness(
-        SimulationSettings(
-            limits=ReplicaLimits(outage=Duration(HOUR), longest_retry=Duration(60_000))
-        )
+        SimulationSettings(limits=ReplicaLimits(outage=Duration(HOUR), longest_retry=Duration(60_000)))
     )
     harness.run_until_idle()
     harness.world.faults = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
@@ -132,9 +119,7 @@ def broken_rule(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     return lambda: monkeypatch.setattr(ruleset.RULES, "rows", whole)
 
 
-def test_exception_in_rule_parks_the_event_without_blocking_later_events(
-    broken_rule: Callable[[], None],
-) -> None:
+def test_exception_in_rule_parks_the_event_without_blocking_later_events(broken_rule: Callable[[], None]) -> None:
     harness = ReplicaHarness()
     harness.wait(60_000)
     harness.say("tom", "WAZAA#29", "/ecos help")
@@ -149,9 +134,7 @@ def test_exception_in_rule_parks_the_event_without_blocking_later_events(
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
     for parked_entry in parked[:-1]:
-        harness.propose(
-            Unparked(parked_entry.cause, UnparkChoice.DROP, "operator"), parked_entry.cause
-        )
+        harness.propose(Unparked(parked_entry.cause, UnparkChoice.DROP, "operator"), parked_entry.cause)
     harness.propose(Unparked(parked[-1].cause, UnparkChoice.RETRY, "operator"), parked[-1].cause)
     harness.run_until_idle()
     assert len(harness.list_reply_texts("WAZAA#29")) == 2
@@ -169,10 +152,7 @@ def test_decision_is_redone_when_policy_changes_before_its_commit() -> None:
     harness.propose(PolicyAdopted(compute_policy_hash(other), other), "policy")
     harness.run_until_idle()
 
-    outcomes = [
-        replayed.outcome
-        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
-    ]
+    outcomes = [replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.history.get_text)]
     assert ReplayOutcome.VOID in outcomes
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
     assert harness.labels("WAZAA#29") == ["waits"]
@@ -181,11 +161,7 @@ def test_decision_is_redone_when_policy_changes_before_its_commit() -> None:
 def test_every_received_event_is_eventually_decided() -> None:
     harness = story(ReplicaHarness())
 
-    received = {
-        committed.entry.key
-        for committed in harness.history.read()
-        if committed.entry.kind == "received"
-    }
+    received = {committed.entry.key for committed in harness.history.read() if committed.entry.kind == "received"}
     decided = {payload.cause for payload in harness.payloads() if isinstance(payload, Decided)}
 
     assert any(isinstance(payload, Received) for payload in harness.payloads())
@@ -193,9 +169,7 @@ def test_every_received_event_is_eventually_decided() -> None:
 
 
 @pytest.mark.parametrize("crashes", [frozenset[int](), frozenset((60,)), frozenset((61, 62))])
-def test_policy_change_updates_all_labels_and_rollups_even_after_crashes(
-    crashes: frozenset[int],
-) -> None:
+def test_policy_change_updates_all_labels_and_rollups_even_after_crashes(crashes: frozenset[int]) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on #31")
@@ -203,9 +177,7 @@ def test_policy_change_updates_all_labels_and_rollups_even_after_crashes(
     harness.run_until_idle()
     assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == ["blocked"]
 
-    harness.course = SimulationSettings(
-        crashes=frozenset(len(harness.effects) + nth - 60 for nth in crashes)
-    )
+    harness.course = SimulationSettings(crashes=frozenset(len(harness.effects) + nth - 60 for nth in crashes))
     harness.policy = build_test_policy(blocked_label="waits", master_issues=["gerivdb/WAZAA#30"])
     harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
     harness.run_until_idle()

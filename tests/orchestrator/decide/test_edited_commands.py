@@ -31,12 +31,7 @@ def hear(harness: ReplicaHarness, *hooks: Webhook) -> None:
 
 def declared(harness: ReplicaHarness) -> list[tuple[str, str]]:
     """Who declared a link to what, in order."""
-    facts = (
-        fact
-        for payload in harness.payloads()
-        if isinstance(payload, Decided)
-        for fact in payload.facts
-    )
+    facts = (fact for payload in harness.payloads() if isinstance(payload, Decided) for fact in payload.facts)
     return [
         (fact.provenance.login, harness.format_issue_name(fact.link.target))
         for fact in facts
@@ -64,12 +59,7 @@ def test_maintainer_fixing_a_typo_does_not_authorize_existing_command_in_comment
 
 @pytest.mark.parametrize(
     "before",
-    [
-        f"```\n{USES}\n```",
-        f"<!--\n{USES}\n-->",
-        f"<details>\n{USES}\n</details>",
-        f"- {USES}x\n\n{USES}\u200b",
-    ],
+    [f"```\n{USES}\n```", f"<!--\n{USES}\n-->", f"<details>\n{USES}\n</details>", f"- {USES}x\n\n{USES}\u200b"],
     ids=["fence", "hidden", "folded", "invisible character"],
 )
 def test_command_uncovered_by_removing_surrounding_markup_is_not_run(before: str) -> None:
@@ -79,9 +69,7 @@ def test_command_uncovered_by_removing_surrounding_markup_is_not_run(before: str
     harness.run_until_idle()
 
     assert declared(harness) == []
-    assert [
-        "already here before the edit" in reply for reply in harness.list_reply_texts("WAZAA#29")
-    ] == [True]
+    assert ["already here before the edit" in reply for reply in harness.list_reply_texts("WAZAA#29")] == [True]
 
 
 def test_command_added_by_edit_runs_with_editors_permission() -> None:
@@ -106,9 +94,7 @@ def test_command_removed_and_retyped_by_maintainer_runs_as_that_maintainer() -> 
 
 
 @pytest.mark.parametrize("turned", [False, True], ids=["in order", "the other way round"])
-def test_each_command_of_edited_comment_runs_once_as_its_author_in_any_webhook_order(
-    turned: bool,
-) -> None:
+def test_each_command_of_edited_comment_runs_once_as_its_author_in_any_webhook_order(turned: bool) -> None:
     harness = settled()
     comment = harness.say("tom", "WAZAA#29", USES)
     harness.now += 2_000  # type: ignore[assignment]
@@ -133,9 +119,7 @@ def test_issue_transfer_reruns_no_commands_and_keeps_targets_of_short_references
     body = "Depends on #31\n\n/ecos link #30 as uses"
     moving = parse_issue_name(harness.open("anna", "WAZAA", "Moving", body))
     harness.run_until_idle()
-    harness.act(
-        acts.TransferIssue("anna", moving.repo, moving.number, RepoName("gerivdb", "FLUENCE"))
-    )
+    harness.act(acts.TransferIssue("anna", moving.repo, moving.number, RepoName("gerivdb", "FLUENCE")))
     harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#30")]

@@ -38,9 +38,7 @@ def known(harness: ReplicaHarness) -> tuple[object, ...]:
 
 
 @pytest.mark.parametrize(("act", "where"), LEAVES.values(), ids=LEAVES)
-def test_late_webhook_does_not_restore_removed_repository_or_installation(
-    act: acts.Act, where: str
-) -> None:
+def test_late_webhook_does_not_restore_removed_repository_or_installation(act: acts.Act, where: str) -> None:
     harness = start_idle_harness()
     harness.say("anna", where, "Late words. Depends on gerivdb/WAZAA#31\n\n/ecos help")
     late = held(harness)
@@ -52,9 +50,7 @@ def test_late_webhook_does_not_restore_removed_repository_or_installation(
 
     assert known(harness) == before
     assert not harness.state.waiting
-    (text,) = (
-        text_id for text_id, words in harness.words.items() if words.startswith("Late words")
-    )
+    (text,) = (text_id for text_id, words in harness.words.items() if words.startswith("Late words"))
     assert harness.history.get_text(text) is None
 
 
@@ -73,9 +69,7 @@ def test_late_install_webhook_does_not_restore_removed_installation() -> None:
 
 
 @pytest.mark.parametrize("last", [(WAZAA,), (WAZAA, FLUENCE)], ids=["removed", "added"])
-def test_latest_repository_selection_wins_when_webhooks_are_out_of_order(
-    last: tuple[RepoName, ...],
-) -> None:
+def test_latest_repository_selection_wins_when_webhooks_are_out_of_order(last: tuple[RepoName, ...]) -> None:
     harness = start_idle_harness()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", last))
     harness.run_until_idle()
@@ -132,14 +126,10 @@ def test_late_webhook_does_not_block_other_events_while_listing_installations_fa
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("order", [(3, 0, 1, 2), (3, 2, 1, 0), (2, 3, 1, 0)])
 @pytest.mark.parametrize("closed", [False, True])
-def test_time_of_last_issue_state_change_is_independent_of_webhook_order(
-    closed: bool, order: tuple[int, ...]
-) -> None:
+def test_time_of_last_issue_state_change_is_independent_of_webhook_order(closed: bool, order: tuple[int, ...]) -> None:
     """Three changes of its state, an hour apart, then a comment."""
     harness, ref, hooks = start_idle_harness(), parse_issue_name("FLUENCE#20"), []
-    close, reopen = (
-        act_type("anna", ref.repo, 20) for act_type in (acts.CloseIssue, acts.ReopenIssue)
-    )
+    close, reopen = (act_type("anna", ref.repo, 20) for act_type in (acts.CloseIssue, acts.ReopenIssue))
     if not closed:
         harness.act(close)
     for act in (close, reopen, close) if closed else (reopen, close, reopen):
@@ -165,10 +155,7 @@ def test_command_is_not_answered_again_after_backup_restore(backed_up: str) -> N
     harness.say("anna", "WAZAA#31", "/ecos status")
 
     def kinds() -> set[str]:
-        return {
-            "nothing",
-            *(committed.entry.kind for committed in harness.history.read(Index(before))),
-        }
+        return {"nothing", *(committed.entry.kind for committed in harness.history.read(Index(before)))}
 
     while backed_up not in kinds():
         harness.step()

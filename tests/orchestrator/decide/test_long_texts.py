@@ -12,9 +12,7 @@ FIRST = 1_000
 
 def crowded(count: int) -> ReplicaHarness:
     """FLUENCE has ``count`` more issues, of which ecos has not heard yet."""
-    more = "".join(
-        f", {{number: {FIRST + nth}, by: anna, title: One of many}}" for nth in range(count)
-    )
+    more = "".join(f", {{number: {FIRST + nth}, by: anna, title: One of many}}" for nth in range(count))
     story = ECOSYSTEM.replace("title: Network protocols}", f"title: Network protocols}}{more}")
     return ReplicaHarness(store=build_seeded_store(story))
 
@@ -31,12 +29,7 @@ def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported(
 
     assert [payload.reason for payload in harness.payloads() if isinstance(payload, Parked)] == []
     decided = (payload for payload in harness.payloads() if isinstance(payload, Decided))
-    stated = [
-        fact
-        for decision in decided
-        for fact in decision.facts
-        if isinstance(fact, LinkEvidenceStated)
-    ]
+    stated = [fact for decision in decided for fact in decision.facts if isinstance(fact, LinkEvidenceStated)]
     assert 200 < len(stated[0].evidence) < 400
     assert len(harness.links()) == 400, "the rest, once the items are imported"
 
@@ -74,9 +67,7 @@ def test_editing_overlong_comment_without_adding_a_command_gets_no_second_reply(
 
 def test_command_in_code_block_or_quote_of_overlong_comment_is_ignored() -> None:
     harness = ReplicaHarness()
-    harness.say(
-        "tom", "WAZAA#29", f"```\n{CODE}\n/ecos help\n```\n\n    /ecos help\n\n> /ecos help"
-    )
+    harness.say("tom", "WAZAA#29", f"```\n{CODE}\n/ecos help\n```\n\n    /ecos help\n\n> /ecos help")
     harness.run_until_idle()
 
     assert harness.list_reply_texts("WAZAA#29") == []

@@ -29,9 +29,7 @@ def asked(harness: ReplicaHarness, path: str) -> list[int | None]:
 
 
 def failing(times: int) -> FaultPlan:
-    return FaultPlan(
-        rules=(Rule(Status(502), method="GET", path="/FLUENCE/issues/200", times=times),)
-    )
+    return FaultPlan(rules=(Rule(Status(502), method="GET", path="/FLUENCE/issues/200", times=times),))
 
 
 def said_while(plan: FaultPlan) -> ReplicaHarness:
@@ -85,7 +83,4 @@ async def test_scan_treats_owner_as_admin_when_missing_from_collaborator_list():
         return GitHubAnswer(200, body=[])
 
     rights = await fetch_permissions(home, owner, list_nobody)
-    assert (rights.get_permission(owner.id), rights.get_permission(UserId(8))) == (
-        Permission.ADMIN,
-        Permission.NONE,
-    )
+    assert (rights.get_permission(owner.id), rights.get_permission(UserId(8))) == (Permission.ADMIN, Permission.NONE)

@@ -11,16 +11,7 @@ import pytest
 from bot.lab.demo.chaos import TIMEOUTS, Chaos
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
-from tests.features.native.native_harness import (
-    CHORE,
-    ECO,
-    FLUENCE,
-    PART,
-    PLAN,
-    WAITS,
-    WORDS,
-    list_native_relations,
-)
+from tests.features.native.native_harness import CHORE, ECO, FLUENCE, PART, PLAN, WAITS, WORDS, list_native_relations
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
@@ -46,9 +37,7 @@ def test_links_and_github_relations_match_last_text_after_rapid_edits(seed: int)
     comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
     for _ in range(dice.randrange(1, 6)):
         harness.wait(dice.randrange(dice.choice([1, 50, 1_500])))
-        target = dice.choice(
-            [candidate for candidate in (FLUENCE, ECO, PLAN) if candidate != target]
-        )
+        target = dice.choice([candidate for candidate in (FLUENCE, ECO, PLAN) if candidate != target])
         if dice.random() < 0.3:
             harness.act(acts.DeleteComment("anna", comment))
             comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")

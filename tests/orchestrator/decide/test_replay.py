@@ -21,17 +21,7 @@ from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Decided, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.vocabulary import ItemState, TextId, Visibility
 from tests.orchestrator.decide.replay_harness import digest
-from tests.orchestrator.decider import (
-    ANNA,
-    BOB,
-    FLUENCE,
-    ITEMS,
-    PLAN,
-    POLICY,
-    WAZAA,
-    Decider,
-    a_decider,
-)
+from tests.orchestrator.decider import ANNA, BOB, FLUENCE, ITEMS, PLAN, POLICY, WAZAA, Decider, a_decider
 
 BODIES = (
     "",
@@ -56,13 +46,9 @@ def rivers(draw: st.DrawFn) -> Decider:
     steps: dict[str, Callable[[], None]] = {
         "open": lambda: decider.open(draw(item), draw(body), draw(some(ItemState)), draw(by)),
         "comment": lambda: decider.comment(draw(item), draw(number), draw(body), draw(by)),
-        "remark": lambda: decider.add_fresh_comment(
-            draw(item), draw(body), draw(st.none() | some(ItemState))
-        ),
+        "remark": lambda: decider.add_fresh_comment(draw(item), draw(body), draw(st.none() | some(ItemState))),
         "remove": lambda: decider.remove(draw(item), draw(st.none() | number)),
-        "hide": lambda: decider.set_repository_visibility(
-            draw(some((WAZAA, FLUENCE))), draw(some(Visibility))
-        ),
+        "hide": lambda: decider.set_repository_visibility(draw(some((WAZAA, FLUENCE))), draw(some(Visibility))),
         "type": lambda: decider.type_on_terminal(*draw(body).removeprefix("/ecos ").split()),
     }
     for step in draw(st.lists(some(("open", "comment", *steps)), max_size=8)):
@@ -108,22 +94,14 @@ print(digest(decider, list(replay_decisions(decider.entries, decider.words))))
 def test_decisions_do_not_depend_on_hash_seed_time_zone_or_locale(alien: Mapping[str, str]) -> None:
     decider = a_decider()
     said = subprocess.run(
-        [sys.executable, "-c", SAY_DIGEST],
-        env={**os.environ, **alien},
-        capture_output=True,
-        text=True,
-        check=True,
+        [sys.executable, "-c", SAY_DIGEST], env={**os.environ, **alien}, capture_output=True, text=True, check=True
     )
 
-    assert said.stdout.strip() == digest(
-        decider, list(replay_decisions(decider.entries, decider.words))
-    )
+    assert said.stdout.strip() == digest(decider, list(replay_decisions(decider.entries, decider.words)))
     assert f"[('same', {decisions(decider)})]" in said.stdout
 
 
-def test_replay_reports_differing_decisions_after_rule_change(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_replay_reports_differing_decisions_after_rule_change(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
     of_features = ruleset.RULES.rows[len(ruleset.RULES.core) :]
     monkeypatch.setattr(ruleset.RULES, "rows", (track_snapshots, handle_commands, *of_features))
@@ -160,9 +138,7 @@ def test_replay_reports_no_difference_when_irrelevant_title_is_erased() -> None:
     def words(text: TextId) -> str | None:
         return None if text == titles[0] else decider.texts[text]
 
-    assert [replayed.outcome for replayed in replay_decisions(decider.entries, words)].count(
-        ReplayOutcome.DIFFERS
-    ) == 0
+    assert [replayed.outcome for replayed in replay_decisions(decider.entries, words)].count(ReplayOutcome.DIFFERS) == 0
 
 
 def test_replay_skips_decisions_of_another_rules_version(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -205,9 +181,7 @@ def without_shortcuts(decider: Decider) -> set[ReplayOutcome]:
         patch.setattr(
             situation,
             "list_incoming_texts",
-            lambda *given: tuple(
-                replace(text, unrecorded=False) for text in list_incoming_texts(*given)
-            ),
+            lambda *given: tuple(replace(text, unrecorded=False) for text in list_incoming_texts(*given)),
         )
         return set(outcomes(decider))
 

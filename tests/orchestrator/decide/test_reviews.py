@@ -70,9 +70,7 @@ def twice(at_line: bool, order: Order) -> ReplicaHarness:
 
 @in_order
 @at_line
-def test_review_edited_within_a_second_is_refetched_and_last_text_wins(
-    at_line: bool, order: Order
-) -> None:
+def test_review_edited_within_a_second_is_refetched_and_last_text_wins(at_line: bool, order: Order) -> None:
     harness = twice(at_line, order)
 
     assert harness.links() == {("WAZAA#30", "depends-on", "WAZAA#29")}
@@ -80,14 +78,10 @@ def test_review_edited_within_a_second_is_refetched_and_last_text_wins(
 
 
 @at_line
-def test_stale_review_text_wins_when_refetch_is_disabled(
-    at_line: bool, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_stale_review_text_wins_when_refetch_is_disabled(at_line: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(GitHubLookups, "build_comment_calls", lambda _: ())
 
-    assert twice(at_line, lambda hooks: hooks[::-1]).links() == {
-        ("WAZAA#30", "depends-on", "WAZAA#31")
-    }
+    assert twice(at_line, lambda hooks: hooks[::-1]).links() == {("WAZAA#30", "depends-on", "WAZAA#31")}
 
 
 def test_import_reads_review_comments_but_not_reviews() -> None:
@@ -100,8 +94,5 @@ def test_import_reads_review_comments_but_not_reviews() -> None:
     harness = ReplicaHarness(store=replace(before.world.store, deliveries=Map()))
     harness.run_until_idle()
 
-    assert harness.links() == {
-        ("WAZAA#30", "uses", "FLUENCE#20"),
-        ("WAZAA#30", "uses", "ECOYSTEM#236"),
-    }
+    assert harness.links() == {("WAZAA#30", "uses", "FLUENCE#20"), ("WAZAA#30", "uses", "ECOYSTEM#236")}
     assert harness.list_reply_texts("WAZAA#30") == []

@@ -54,9 +54,7 @@ def test_last_comment_edit_wins_in_any_webhook_order(order: Order, pause: int) -
 
 @in_order
 @pytest.mark.parametrize("pause", [0, 2_000], ids=["within a second", "two seconds apart"])
-def test_reverted_comment_edit_leaves_original_link_in_any_webhook_order(
-    order: Order, pause: int
-) -> None:
+def test_reverted_comment_edit_leaves_original_link_in_any_webhook_order(order: Order, pause: int) -> None:
     harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.run_until_idle().wait(2_000)
@@ -99,8 +97,7 @@ def test_last_issue_state_and_body_win_in_any_webhook_order(order: Order, pause:
 
 @in_order
 @pytest.mark.parametrize(
-    ("author", "editor", "counts"),
-    [("tom", "renobot", False), ("stranger", "anna", True), ("renobot", "anna", True)],
+    ("author", "editor", "counts"), [("tom", "renobot", False), ("stranger", "anna", True), ("renobot", "anna", True)]
 )
 def test_issue_body_is_attributed_to_its_editor_even_if_comment_webhook_arrives_first(
     author: str, editor: str, counts: bool, order: Order
@@ -144,26 +141,18 @@ def test_unknown_installation_is_fetched_before_its_comment_is_processed() -> No
     assert ("Shop#5", "depends-on", "WAZAA#31") in harness.links()
     news = harness.payloads()[before:]
     inbounds = [payload.inbound for payload in news if isinstance(payload, Received)]
-    facts = [
-        type(payload.facts[0]) for payload in news if isinstance(payload, Decided) and payload.facts
-    ]
+    facts = [type(payload.facts[0]) for payload in news if isinstance(payload, Decided) and payload.facts]
     assert isinstance(inbounds[0], CommentWritten)
     assert isinstance(inbounds[1], InstallationChanged)
     assert facts[0] is InstallationObserved
 
 
 @in_order
-def test_transferred_issue_keeps_its_link_in_new_repository_in_any_webhook_order(
-    order: Order,
-) -> None:
+def test_transferred_issue_keeps_its_link_in_new_repository_in_any_webhook_order(order: Order) -> None:
     harness = start_idle_harness()
     moving = parse_issue_name(harness.open("tom", "WAZAA", "Moving", "Depends on FLUENCE#20"))
     harness.run_until_idle()
-    harness.act(
-        acts.TransferIssue(
-            "anna", moving.repo, moving.number, parse_issue_name("ECOYSTEM#236").repo
-        )
-    )
+    harness.act(acts.TransferIssue("anna", moving.repo, moving.number, parse_issue_name("ECOYSTEM#236").repo))
     deliver_webhooks_in_order(harness, order)
 
     assert harness.links() == {("ECOYSTEM#237", "depends-on", "FLUENCE#20")}
@@ -194,9 +183,7 @@ GONE = [
 
 
 @pytest.mark.parametrize("act", GONE, ids=["hidden", "deleted"])
-def test_delayed_reply_omits_repository_made_private_or_deleted_after_decision(
-    act: acts.Act,
-) -> None:
+def test_delayed_reply_omits_repository_made_private_or_deleted_after_decision(act: acts.Act) -> None:
     away = FaultPlan(rules=(Rule(Status(502), "POST", "/issues/29/comments", times=3),))
     harness = ReplicaHarness(plan=away)
     harness.run_until_idle()
@@ -208,16 +195,12 @@ def test_delayed_reply_omits_repository_made_private_or_deleted_after_decision(
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 2
-    assert not [
-        said for said in harness.list_reply_texts("WAZAA#29") if "Shop" in said or "till" in said
-    ]
+    assert not [said for said in harness.list_reply_texts("WAZAA#29") if "Shop" in said or "till" in said]
     assert all("There is no such issue" in said for said in harness.list_reply_texts("WAZAA#29"))
 
 
 @pytest.mark.parametrize("installation", [True, False], ids=["", "a hook of no App"])
-def test_comment_edited_and_reverted_within_a_second_is_refetched_at_most_once(
-    installation: bool,
-) -> None:
+def test_comment_edited_and_reverted_within_a_second_is_refetched_at_most_once(installation: bool) -> None:
     harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.edit("tom", comment, "Depends on #30")
@@ -240,9 +223,7 @@ def _of_no_app(hook: Webhook) -> Webhook:
 
 
 def test_unannounced_repository_is_learned_from_its_comment_webhook() -> None:
-    missing = ECOSYSTEM.replace(
-        "gerivdb/Extension:\n", "gerivdb/Extension:\n      installed: false\n"
-    )
+    missing = ECOSYSTEM.replace("gerivdb/Extension:\n", "gerivdb/Extension:\n      installed: false\n")
     harness = ReplicaHarness(store=build_seeded_store(missing))
     harness.run_until_idle()
     every = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "Extension"))

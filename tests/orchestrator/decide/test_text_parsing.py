@@ -28,9 +28,7 @@ def test_fast_path_agrees_with_full_parser_on_text_without_links_or_commands(see
     said, found = read_links(document, words), text_parsing.parse_content(text, words, plan=False)
 
     assert found.whole
-    assert (
-        (found.claims, found.placed) == (said.claims, parse_commands(document, words)) == ((), ())
-    )
+    assert (found.claims, found.placed) == (said.claims, parse_commands(document, words)) == ((), ())
     assert found.unread == any(not unread.inverse for unread in said.unread)
 
 

@@ -55,9 +55,7 @@ async def test_waiters_acquire_a_lock_one_at_a_time_in_arrival_order(crowd: Crow
     assert crowd.free == names
 
 
-async def test_next_waiter_is_woken_when_previous_waiter_does_not_take_the_lock(
-    crowd: Crowd,
-) -> None:
+async def test_next_waiter_is_woken_when_previous_waiter_does_not_take_the_lock(crowd: Crowd) -> None:
     with crowd.locks.hold_keys({"hub"}):
         crowd.wait("b", "hub")
         crowd.wait("c", "hub")
@@ -77,9 +75,7 @@ async def test_waiter_on_two_locks_resumes_only_when_both_are_free(crowd: Crowd)
 
 
 @pytest.mark.parametrize("first_out", ["the earlier", "the later"])
-async def test_lock_with_two_holders_is_free_when_the_later_holder_releases(
-    crowd: Crowd, first_out: str
-) -> None:
+async def test_lock_with_two_holders_is_free_when_the_later_holder_releases(crowd: Crowd, first_out: str) -> None:
     """Proposals that got lost are made again, so the log may take the later one first."""
     earlier, later = crowd.locks.hold_keys({"hub"}), crowd.locks.hold_keys({"hub"})
     earlier.__enter__()

@@ -8,12 +8,7 @@ import pytest
 from bot.errors import BrokenInvariant
 from bot.log.history import Change, LogSlot, StoredSnapshot
 from bot.log.memory import MemoryHistory
-from bot.orchestrator.runtime.recovery import (
-    build_snapshot,
-    load_inbound,
-    load_latest_snapshot,
-    recover_state,
-)
+from bot.orchestrator.runtime.recovery import build_snapshot, load_inbound, load_latest_snapshot, recover_state
 from bot.record import codec
 from bot.record.payload import Received
 from bot.state.model import State
@@ -33,9 +28,7 @@ def history(decider: Decider) -> MemoryHistory:
     """The decider's log, all of it committed."""
     memory = MemoryHistory(ONCE)
     for entry in (committed.entry for committed in decider.entries):
-        slot = LogSlot(
-            entry.index, entry.term, entry.kind, entry.key, entry.payload, entry.recorded_at
-        )
+        slot = LogSlot(entry.index, entry.term, entry.kind, entry.key, entry.payload, entry.recorded_at)
         memory.write(Change(slots=(slot,), commit_to=entry.index))
     return memory
 

@@ -39,12 +39,9 @@ async def test_scheduler_is_busy_as_soon_as_a_task_is_started_or_woken() -> None
 
 
 @pytest.mark.parametrize(
-    ("leap", "wanted", "wakes", "delay"),
-    [(0, 9_300, 9_000, 9.0), (8_990, 9_300, 9_000, 0.01), (0, 500, 500, 0.5)],
+    ("leap", "wanted", "wakes", "delay"), [(0, 9_300, 9_000, 9.0), (8_990, 9_300, 9_000, 0.01), (0, 500, 500, 0.5)]
 )
-async def test_timer_fires_on_time_after_clock_jump(
-    leap: int, wanted: int, wakes: int, delay: float
-) -> None:
+async def test_timer_fires_on_time_after_clock_jump(leap: int, wanted: int, wakes: int, delay: float) -> None:
     """A timer that was set for nine seconds may have ten milliseconds left."""
     clock = Clock()
     clock.scheduler.start(clock.scheduler.sleep_until(Instant(9_000)))
@@ -55,10 +52,7 @@ async def test_timer_fires_on_time_after_clock_jump(
 
     assert clock.scheduler.next_wake_time == wakes
     assert clock.scheduler._timer is not None
-    assert (
-        clock.scheduler._timer.when() - asyncio.get_running_loop().time()
-        <= delay + TIMER_SLACK_SECONDS
-    )
+    assert clock.scheduler._timer.when() - asyncio.get_running_loop().time() <= delay + TIMER_SLACK_SECONDS
     clock.scheduler.cancel(persistent=True)
 
 
@@ -123,9 +117,7 @@ async def test_abandoned_wakeup_times_do_not_accumulate() -> None:
 def test_two_waits_with_expired_deadline_finish_without_error_on_uvloop() -> None:
     async def waits() -> list[BaseException]:
         clock = Clock()
-        await asyncio.wait(
-            [clock.scheduler.start(WakeSignal(clock.scheduler).wait(clock.now)) for _ in range(2)]
-        )
+        await asyncio.wait([clock.scheduler.start(WakeSignal(clock.scheduler).wait(clock.now)) for _ in range(2)])
         return clock.errors
 
     assert uvloop.run(waits()) == []

@@ -7,23 +7,10 @@ from bot.config.policy import compute_policy_hash, parse_policy
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
-from bot.record.inbound import (
-    Actor,
-    RepositoryChange,
-    RepositoryChanged,
-    RepositorySnapshot,
-    Source,
-)
+from bot.record.inbound import Actor, RepositoryChange, RepositoryChanged, RepositorySnapshot, Source
 from bot.record.message import SetupReportShown
 from bot.record.observed import MissingAppPermissions
-from bot.record.payload import (
-    ConfigFilesRead,
-    Parked,
-    PolicyAdopted,
-    Received,
-    UnparkChoice,
-    Unparked,
-)
+from bot.record.payload import ConfigFilesRead, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
 from bot.vocabulary import DeliveryId, InstallationId, IssueId, RepoId, RepoName, UserId, Visibility
 from tests.state.logs import LogBuilder
@@ -75,22 +62,11 @@ def test_doctor_reports_that_app_is_not_installed(log: LogBuilder) -> None:
     assert "not installed: install the App here" in said(log)
 
 
-def test_doctor_reports_invalid_config_file_unless_it_is_in_another_private_repository(
-    log: LogBuilder,
-) -> None:
-    home = RepositorySnapshot(
-        RepoId(3), RepoName("gerivdb", ".github"), UserId(7), Visibility.PRIVATE
-    )
-    log.record_decision(
-        *(RepositoryObserved(repository, InstallationId(5)) for repository in (HERE, home))
-    )
-    places = (
-        ConfigFileLocation(HERE.id, FileKind.REPOSITORY),
-        ConfigFileLocation(home.id, FileKind.OWNER),
-    )
-    log.write(
-        ConfigFilesRead(tuple((place, ConfigFile(wrong=(3, 5))) for place in places)), "files"
-    )
+def test_doctor_reports_invalid_config_file_unless_it_is_in_another_private_repository(log: LogBuilder) -> None:
+    home = RepositorySnapshot(RepoId(3), RepoName("gerivdb", ".github"), UserId(7), Visibility.PRIVATE)
+    log.record_decision(*(RepositoryObserved(repository, InstallationId(5)) for repository in (HERE, home)))
+    places = (ConfigFileLocation(HERE.id, FileKind.REPOSITORY), ConfigFileLocation(home.id, FileKind.OWNER))
+    log.write(ConfigFilesRead(tuple((place, ConfigFile(wrong=(3, 5))) for place in places)), "files")
 
     assert "`.github/ecos.yml` in gerivdb/WAZAA has mistakes in line 3, 5, so its last" in said(log)
     assert "ecosystem.yml` in" not in said(log)

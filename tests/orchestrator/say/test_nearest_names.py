@@ -35,15 +35,7 @@ def test_misspelled_repository_gets_closest_name_as_suggestion(written: str, mea
 
 
 @pytest.mark.parametrize(
-    "written",
-    [
-        "FLUENCE#999",
-        "gerivdb/FLUENCE#999",
-        "eco#999",
-        "partner/Shop#99",
-        "zzzzzz#1",
-        "fluense#x`@tom",
-    ],
+    "written", ["FLUENCE#999", "gerivdb/FLUENCE#999", "eco#999", "partner/Shop#99", "zzzzzz#1", "fluense#x`@tom"]
 )
 def test_no_suggestion_when_repository_name_is_correct_or_has_no_close_match(written: str) -> None:
     assert "Did you mean" not in answer(written)

@@ -27,9 +27,7 @@ def said(mistake: MistakeNoted, words: str | None = "lnik") -> str:
 
 @pytest.mark.parametrize("kind", MistakeKind)
 @pytest.mark.parametrize("words", ["lnik", "`@anna` <b>", None], ids=["", "hostile", "erased"])
-def test_every_command_error_renders_as_a_sentence_without_raw_mentions(
-    kind: MistakeKind, words: str | None
-) -> None:
+def test_every_command_error_renders_as_a_sentence_without_raw_mentions(kind: MistakeKind, words: str | None) -> None:
     span = Span(TEXT, 0, len(words or ""))
     text = said(MistakeNoted(kind, span, "link", "depends-on"), words)
 
@@ -45,17 +43,12 @@ def test_every_command_error_kind_has_a_distinct_message() -> None:
     assert len(set(texts)) == len(texts)
 
 
-@pytest.mark.parametrize(
-    "message", ABOUT_ITEMS, ids=lambda message: codec.get_kind_name(type(message))
-)
+@pytest.mark.parametrize("message", ABOUT_ITEMS, ids=lambda message: codec.get_kind_name(type(message)))
 def test_reply_about_issue_hidden_after_decision_says_no_such_issue(message: Message) -> None:
     text = render_reply((message,), Audience(State(), {TEXT: "words"}.get, "https://github.com"))
 
     if message.omits_hidden_items:
-        assert text in (
-            "The request to merge has ended.",
-            "Cancelled. What is merged already stays merged.",
-        )
+        assert text in ("The request to merge has ended.", "Cancelled. What is merged already stays merged.")
     else:
         assert text.startswith("There is no such issue or pull request")
 

@@ -52,9 +52,7 @@ def test_reply_limit_notice_uses_configured_language() -> None:
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
-    assert (
-        "a atteint sa limite de 20 réponses par heure" in harness.list_reply_texts("WAZAA#29")[-1]
-    )
+    assert "a atteint sa limite de 20 réponses par heure" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
 def test_draft_over_reply_limit_is_announced_and_posted_when_limit_resets() -> None:
@@ -156,7 +154,4 @@ def test_status_command_lists_unconfirmed_links() -> None:
     harness.say("anna", "WAZAA#31", "/ecos status")
     harness.run_until_idle()
 
-    assert (
-        "Linked only by people without triage rights: [FLUENCE"
-        in harness.list_reply_texts("WAZAA#31")[-1]
-    )
+    assert "Linked only by people without triage rights: [FLUENCE" in harness.list_reply_texts("WAZAA#31")[-1]

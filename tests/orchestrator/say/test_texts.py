@@ -124,10 +124,7 @@ STRINGS = {
 def macros(file: Path) -> dict[str, tuple[str, ...]]:
     """Each text of ``file`` with what it takes."""
     parsed = Environment(autoescape=True).parse(file.read_text("utf-8"))
-    return {
-        macro.name: tuple(argument.name for argument in macro.args)
-        for macro in parsed.find_all(nodes.Macro)
-    }
+    return {macro.name: tuple(argument.name for argument in macro.args) for macro in parsed.find_all(nodes.Macro)}
 
 
 def texts() -> Iterator[Any]:
@@ -165,14 +162,11 @@ def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
     lists = {"commands", "common", "others"} if text.startswith("help_") else ()
     commands = [dict.fromkeys(("usage", "form", "natural", "help"), HOSTILE)]
     fixed: dict[str, object] = {
-        name: [HOSTILE] if name in many else commands if name in lists else HOSTILE
-        for name in takes
+        name: [HOSTILE] if name in many else commands if name in lists else HOSTILE for name in takes
     }
     if takes == ("note",) and (text.startswith("note_") or text in MERGE_NOTE_PARTS):
         fixed["note"] = MERGE_NOTE
-    chosen = {
-        name: some for name in takes if (some := CHOSEN.get(f"{text}.{name}", CHOSEN.get(name)))
-    }
+    chosen = {name: some for name in takes if (some := CHOSEN.get(f"{text}.{name}", CHOSEN.get(name)))}
     for nth in range(max(map(len, chosen.values()), default=1)):
         yield fixed | {name: some[nth % len(some)] for name, some in chosen.items()}
 

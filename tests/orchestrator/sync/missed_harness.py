@@ -17,9 +17,7 @@ def start_idle_harness() -> ReplicaHarness:
     return harness
 
 
-def comment_and_lose_webhook(
-    harness: ReplicaHarness, text: str = TALK, where: str = "WAZAA#29"
-) -> str:
+def comment_and_lose_webhook(harness: ReplicaHarness, text: str = TALK, where: str = "WAZAA#29") -> str:
     """Post a comment whose webhook never arrives, and return the log key that the webhook would have had."""
     before = set(harness.world.store.deliveries)
     harness.world.faults = LOST
@@ -31,11 +29,7 @@ def comment_and_lose_webhook(
 
 def list_missed_delivery_keys(harness: ReplicaHarness) -> list[str]:
     """Return the keys of the log's ``delivery-missed`` entries, in order."""
-    return [
-        committed.entry.key
-        for committed in harness.history.read()
-        if committed.entry.kind == "delivery-missed"
-    ]
+    return [committed.entry.key for committed in harness.history.read() if committed.entry.kind == "delivery-missed"]
 
 
 def count_redelivery_requests(harness: ReplicaHarness) -> int:

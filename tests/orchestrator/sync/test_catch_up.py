@@ -72,9 +72,7 @@ def test_missed_webhooks_are_fetched_within_five_minutes_commands_first(webhooks
     assert took < 5 * MINUTE
     assert arrivals(harness) == ["issue_comment"] * commands + ["issues"] * (webhooks - commands)
     assert replies(harness) == commands
-    assert harness.words[harness.state.items[harness.id("Extension#1")].title] == (
-        f"Title {webhooks - 2}"
-    )
+    assert harness.words[harness.state.items[harness.id("Extension#1")].title] == (f"Title {webhooks - 2}")
     statuses = {entry.status for entry in harness.world.journal if isinstance(entry, Requested)}
     assert not statuses & {403, 429}, "no limit of GitHub was hit"
 
@@ -83,9 +81,7 @@ def test_missed_visibility_change_is_processed_before_missed_commands() -> None:
     harness = start_idle_harness()
     for _ in range(6):
         harness.say("anna", "WAZAA#31", "/ecos status")
-    harness.act(
-        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
-    )
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     make_offline_wait(harness)(MINUTE)
     harness.die()
     read_back(harness)
@@ -94,9 +90,7 @@ def test_missed_visibility_change_is_processed_before_missed_commands() -> None:
 
 
 @pytest.mark.parametrize("status", [404, 502])
-def test_unavailable_webhook_payload_is_refetched_on_502_and_redelivered_on_404(
-    status: int,
-) -> None:
+def test_unavailable_webhook_payload_is_refetched_on_502_and_redelivered_on_404(status: int) -> None:
     harness = start_idle_harness()
     harness.world.faults = FaultPlan(rules=(Rule(Status(status), "GET", r"/deliveries/\d+$", 12),))
     outage(harness, 12, 4)
@@ -150,11 +144,7 @@ def test_missed_unwaive_command_is_processed_after_earlier_waive_button_press() 
     ("act", "command", "event"),
     [
         (acts.Assign("anna", WAZAA, 31, "tom"), "claim", "issues"),
-        (
-            acts.Block("anna", WAZAA, 31, parse_issue_name("FLUENCE#20")),
-            "unlink FLUENCE#20",
-            "issue_dependencies",
-        ),
+        (acts.Block("anna", WAZAA, 31, parse_issue_name("FLUENCE#20")), "unlink FLUENCE#20", "issue_dependencies"),
     ],
     ids=["assignment", "relation"],
 )

@@ -25,25 +25,13 @@ from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import START
-from tests.orchestrator.sync.import_harness import (
-    MANY,
-    WAZAA,
-    build_store_with_history,
-    drop_webhooks_from_store,
-)
+from tests.orchestrator.sync.import_harness import MANY, WAZAA, build_store_with_history, drop_webhooks_from_store
 from tests.replica.bugs_harness import list_parked_reasons, plant_exception, retry_parked_events
-from tests.replica.harness import (
-    ReplicaHarness,
-    build_seeded_store,
-    build_test_policy,
-    parse_issue_name,
-)
+from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 
-def came(
-    items: int = MANY, course: SimulationSettings | None = None, plan: FaultPlan | None = None
-) -> ReplicaHarness:
+def came(items: int = MANY, course: SimulationSettings | None = None, plan: FaultPlan | None = None) -> ReplicaHarness:
     harness = ReplicaHarness(course, plan or FaultPlan(), store=build_store_with_history(items))
     harness.run_until_idle()
     return harness
@@ -57,17 +45,13 @@ def arrived() -> ReplicaHarness:
 
 def asked(harness: ReplicaHarness, end: str) -> int:
     """How often a path with this end was read."""
-    return sum(
-        isinstance(entry, Requested) and entry.path.endswith(end) for entry in harness.world.journal
-    )
+    return sum(isinstance(entry, Requested) and entry.path.endswith(end) for entry in harness.world.journal)
 
 
 def imported(harness: ReplicaHarness) -> list[str]:
     """The causes, each once."""
     entries = [committed.entry for committed in harness.history.read() if committed.first]
-    return [
-        entry.key for entry in entries if entry.kind == "received" and entry.key[:7] == "import:"
-    ]
+    return [entry.key for entry in entries if entry.kind == "received" and entry.key[:7] == "import:"]
 
 
 def test_import_records_all_existing_issues_and_links(arrived: ReplicaHarness) -> None:
@@ -84,14 +68,8 @@ def test_import_records_all_existing_issues_and_links(arrived: ReplicaHarness) -
 def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarness) -> None:
     harness = arrived
 
-    assert [
-        effect for effect in harness.iter_app_writes() if effect.kind.startswith("reaction")
-    ] == []
-    shown = [
-        deed
-        for deed in harness.iter_app_writes()
-        if deed.kind.startswith("comment") and deed.by == "ecos[bot]"
-    ]
+    assert [effect for effect in harness.iter_app_writes() if effect.kind.startswith("reaction")] == []
+    shown = [deed for deed in harness.iter_app_writes() if deed.kind.startswith("comment") and deed.by == "ecos[bot]"]
     kinds = ["comment-created", "comment-pinned"]
     assert [(deed.kind, deed.number) for deed in shown] == [(kind, 29) for kind in kinds]
     assert f"of {MANY} done" in shown[0].content
@@ -99,35 +77,24 @@ def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarn
 
 
 @pytest.mark.long
-def test_rollup_is_rewritten_when_writes_are_not_deferred_during_import(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(
-        "bot.orchestrator.sync.import_worker.ImportWorker.should_delay_refresh", lambda *_: False
-    )
+def test_rollup_is_rewritten_when_writes_are_not_deferred_during_import(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("bot.orchestrator.sync.import_worker.ImportWorker.should_delay_refresh", lambda *_: False)
     harness = came(40)
 
     edits = [deed for deed in harness.iter_app_writes() if deed.kind == "comment-edited"]
     assert edits
 
 
-def test_import_gets_each_authors_permission_from_one_collaborator_request(
-    arrived: ReplicaHarness,
-) -> None:
+def test_import_gets_each_authors_permission_from_one_collaborator_request(arrived: ReplicaHarness) -> None:
     harness = arrived
 
     assert asked(harness, "WAZAA/issues") + asked(harness, "WAZAA/issues/comments") == 4 + 3
     assert asked(harness, "WAZAA/collaborators") == 1
     assert asked(harness, "/permission") == 0
     rights = {
-        (statement.provenance.login, statement.provenance.right)
-        for statement in harness.state.statements.values()
+        (statement.provenance.login, statement.provenance.right) for statement in harness.state.statements.values()
     }
-    assert rights == {
-        ("anna", Permission.ADMIN),
-        ("tom", Permission.TRIAGE),
-        ("rita", Permission.READ),
-    }
+    assert rights == {("anna", Permission.ADMIN), ("tom", Permission.TRIAGE), ("rita", Permission.READ)}
 
 
 @pytest.mark.long
@@ -152,19 +119,11 @@ def test_finished_import_is_not_repeated_after_restart() -> None:
 @pytest.mark.long
 def test_import_gives_same_result_after_crash_at_any_step() -> None:
     calm = came(6)
-    everything = (
-        calm.links(confirmed=False),
-        set(calm.state.items),
-        calm.list_roll_up_texts("WAZAA#29"),
-    )
+    everything = (calm.links(confirmed=False), set(calm.state.items), calm.list_roll_up_texts("WAZAA#29"))
     for nth in range(0, len(calm.effects), 1 if LONG else 29):
         harness = came(6, SimulationSettings(crashes=frozenset({nth, nth + 40})))
         assert not harness.state.imports
-        known = (
-            harness.links(confirmed=False),
-            set(harness.state.items),
-            harness.list_roll_up_texts("WAZAA#29"),
-        )
+        known = (harness.links(confirmed=False), set(harness.state.items), harness.list_roll_up_texts("WAZAA#29"))
         assert known == everything, f"after a crash before effect {nth}"
 
 
@@ -183,9 +142,7 @@ def test_edit_during_import_wins_over_listed_text() -> None:
         harness.step()
     harness.act(acts.EditIssue("tom", WAZAA, 33, title="Newer", body="Part of #31"))
     comment = next(
-        stored_comment
-        for stored_comment in harness.world.store.comments.values()
-        if stored_comment.on.number == 32
+        stored_comment for stored_comment in harness.world.store.comments.values() if stored_comment.on.number == 32
     )
     while not asked(harness, "WAZAA/issues/comments"):
         harness.step()
@@ -210,12 +167,8 @@ def test_issue_deleted_during_import_stays_deleted() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "few", [MAX_UNDECIDED_CAUSES, 10_000], ids=["as shipped", "without the pause"]
-)
-def test_import_pauses_while_live_events_are_waiting(
-    few: int, monkeypatch: pytest.MonkeyPatch
-) -> None:
+@pytest.mark.parametrize("few", [MAX_UNDECIDED_CAUSES, 10_000], ids=["as shipped", "without the pause"])
+def test_import_pauses_while_live_events_are_waiting(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.import_worker.MAX_UNDECIDED_CAUSES", few)
     slow = Rule(Status(502), method="GET", path="tom/permission$", times=80)
     harness = ReplicaHarness(plan=FaultPlan(rules=(slow,)), store=build_store_with_history(60))
@@ -226,14 +179,10 @@ def test_import_pauses_while_live_events_are_waiting(
     harness.run_until_idle()
 
     crowded = sum(crowd > MAX_UNDECIDED_CAUSES + 2 for crowd in _others_before_each_piece(harness))
-    assert (crowded <= 2) is (few == MAX_UNDECIDED_CAUSES), (
-        "one of each installation was on its way"
-    )
+    assert (crowded <= 2) is (few == MAX_UNDECIDED_CAUSES), "one of each installation was on its way"
 
 
-def test_import_skips_parsing_lookups_and_logging_for_texts_without_references(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_import_skips_parsing_lookups_and_logging_for_texts_without_references(monkeypatch: pytest.MonkeyPatch) -> None:
     world = World(build_seeded_store())
     for nth in range(50):
         world.act(acts.OpenIssue("tom", WAZAA, "Work", f"See a/b, @anna & *{nth}*."), START)
@@ -243,20 +192,9 @@ def test_import_skips_parsing_lookups_and_logging_for_texts_without_references(
     harness.run_until_idle()
 
     assert len(harness.state.items) == len(harness.world.store.issues)
-    assert (
-        list_parked_reasons(harness),
-        asked(harness, "/collaborators"),
-        asked(harness, "/permission"),
-    ) == (
-        [],
-        0,
-        0,
-    )
+    assert (list_parked_reasons(harness), asked(harness, "/collaborators"), asked(harness, "/permission")) == ([], 0, 0)
     assert not [text for text in harness.words.values() if text.startswith("/ecos")]
-    assert (
-        len([cause for cause in imported(harness) if f":{harness.id('WAZAA#29').repo}/" in cause])
-        < 8
-    )
+    assert len([cause for cause in imported(harness) if f":{harness.id('WAZAA#29').repo}/" in cause]) < 8
 
 
 def test_import_never_fetches_referenced_issues_individually() -> None:
@@ -301,26 +239,20 @@ def test_existing_github_sub_issues_and_dependencies_are_imported() -> None:
     assert [effect.kind for effect in harness.iter_app_writes() if "label" not in effect.kind] == []
 
 
-def test_ledger_of_older_version_backfills_github_relations_once(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_ledger_of_older_version_backfills_github_relations_once(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
         older.setattr(reader, "RelationSummary", lambda number, *_: RelationSummary(number))
         older.setattr(decision_worker, "RULES_VERSION", 7)
         harness = ReplicaHarness(store=related())
         harness.run_until_idle()
     assert harness.links() == set()
-    assert asked(harness, "/blocked_by") + asked(harness, "/parent") == 0, (
-        "the lists lack the fields"
-    )
+    assert asked(harness, "/blocked_by") + asked(harness, "/parent") == 0, "the lists lack the fields"
 
     for _ in range(2):
         harness.die()
         harness.run_until_idle()
         assert harness.links() == RELATED
-        assert asked(harness, "/blocked_by") == 2 * 2, (
-            "listed, and checked: ecos may have made them"
-        )
+        assert asked(harness, "/blocked_by") == 2 * 2, "listed, and checked: ecos may have made them"
 
 
 def test_check_of_blocked_pull_request_never_passes_during_import() -> None:
@@ -328,9 +260,7 @@ def test_check_of_blocked_pull_request_never_passes_during_import() -> None:
     world.act(acts.OpenPull("tom", WAZAA, "A change", "Blocked by #31", 50), START)
     pause = Rule(Status(502), method="GET", path="Extension/issues$", times=3)
     harness = ReplicaHarness(
-        plan=FaultPlan(rules=(pause,)),
-        policy=build_test_policy(checks="gate"),
-        store=drop_webhooks_from_store(world),
+        plan=FaultPlan(rules=(pause,)), policy=build_test_policy(checks="gate"), store=drop_webhooks_from_store(world)
     )
     branch, seen = harness.world.store.issues[harness.id("WAZAA#50")].branch, set()
     assert branch is not None
@@ -395,9 +325,7 @@ def test_import_page_parked_before_crash_is_split_into_single_texts_after_restar
     assert {type(inbound) for inbound in harness.replica.inbounds.values()} == {TextRereadDue}
 
 
-def test_import_parks_text_that_crashes_parser_and_reads_rest_of_page(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_import_parks_text_that_crashes_parser_and_reads_rest_of_page(monkeypatch: pytest.MonkeyPatch) -> None:
     plant_exception(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
     harness = came(8)
 
@@ -449,9 +377,7 @@ def test_import_resumes_from_next_page_after_crash() -> None:
 def test_stalled_import_does_not_block_rollup_update() -> None:
     unlisted = Rule(Status(404), method="GET", path="/collaborators$", times=9)
     rule = Rule(Status(502), method="GET", path="rita/permission$", times=30)
-    harness = ReplicaHarness(
-        plan=FaultPlan(rules=(unlisted, rule)), store=build_store_with_history(12)
-    )
+    harness = ReplicaHarness(plan=FaultPlan(rules=(unlisted, rule)), store=build_store_with_history(12))
     harness.wait(5_000)
     harness.say("anna", "WAZAA#29", "Uses #31")
     harness.wait(120_000)
@@ -465,9 +391,7 @@ def test_stalled_private_import_does_not_delay_public_rollup() -> None:
     world = World(build_seeded_store())
     world.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Secret", "See #99"), START)
     stalled = Rule(Status(502), method="GET", path="Vault/issues/99$", times=30)
-    harness = ReplicaHarness(
-        plan=FaultPlan(rules=(stalled,)), store=drop_webhooks_from_store(world)
-    )
+    harness = ReplicaHarness(plan=FaultPlan(rules=(stalled,)), store=drop_webhooks_from_store(world))
     harness.wait(10_000)
     harness.say("anna", "WAZAA#29", "Uses #31")
     harness.wait(10_000)
@@ -492,9 +416,7 @@ def test_import_stops_when_repository_is_removed_and_restarts_when_readded() -> 
 
 
 @pytest.mark.parametrize("kind", [ItemWritten, PageListed])
-def test_late_import_event_of_removed_repository_is_ignored(
-    kind: type[ItemWritten | PageListed],
-) -> None:
+def test_late_import_event_of_removed_repository_is_ignored(kind: type[ItemWritten | PageListed]) -> None:
     harness = came(4)
     pieces = [harness.inbound(cause) for cause in imported(harness)]
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"),)))
@@ -503,9 +425,7 @@ def test_late_import_event_of_removed_repository_is_ignored(
     piece = next(
         inbound
         for inbound in pieces
-        if isinstance(inbound, kind)
-        and inbound.source.repository
-        and inbound.source.repository.id == wazaa
+        if isinstance(inbound, kind) and inbound.source.repository and inbound.source.repository.id == wazaa
     )
     harness.propose(Received(piece), "import:late")
     harness.run_until_idle()
@@ -516,9 +436,7 @@ def test_late_import_event_of_removed_repository_is_ignored(
 
 
 def test_import_posts_only_one_preview_comment_until_adopt_command() -> None:
-    harness = ReplicaHarness(
-        policy=build_test_policy(adopted=[]), store=build_store_with_history(40)
-    )
+    harness = ReplicaHarness(policy=build_test_policy(adopted=[]), store=build_store_with_history(40))
     harness.run_until_idle()
     own = [deed for deed in harness.iter_app_writes() if deed.by == "ecos[bot]"]
     assert [(deed.kind, deed.number) for deed in own] == [("comment-created", 29)]
@@ -530,9 +448,7 @@ def test_import_posts_only_one_preview_comment_until_adopt_command() -> None:
     assert harness.labels("WAZAA#32") == ["blocked"]
 
 
-def test_imported_commands_are_answered_when_their_suppression_is_disabled(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_imported_commands_are_answered_when_their_suppression_is_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
     real = incoming_text._extract_reread_text
 
     def credulous(*given: Any) -> object:
@@ -553,9 +469,7 @@ def test_end_of_import_is_logged_for_each_repository() -> None:
     assert sorted(ended) == sorted(harness.state.repositories)
 
 
-def test_parked_import_ended_event_is_not_logged_again(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_parked_import_ended_event_is_not_logged_again(monkeypatch: pytest.MonkeyPatch) -> None:
     def raises(inbound: Inbound, _: object) -> Decision:
         if isinstance(inbound, ImportEnded):
             raise ZeroDivisionError
@@ -565,11 +479,7 @@ def test_parked_import_ended_event_is_not_logged_again(
     harness = ReplicaHarness(store=build_store_with_history(3))
     harness.wait(3_600_000)
 
-    ends = [
-        payload.inbound.repo
-        for payload in received(harness)
-        if isinstance(payload.inbound, ImportEnded)
-    ]
+    ends = [payload.inbound.repo for payload in received(harness) if isinstance(payload.inbound, ImportEnded)]
     assert len(ends) == len({*ends}) == len(harness.state.imports)
     assert {waiting.parked is not None for waiting in harness.state.waiting.values()} == {True}
 

@@ -26,12 +26,7 @@ from tests.orchestrator.sync.missed_harness import (
     start_idle_harness,
 )
 from tests.replica import virtual
-from tests.replica.harness import (
-    ReplicaHarness,
-    build_seeded_store,
-    build_test_policy,
-    parse_issue_name,
-)
+from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy, parse_issue_name
 
 DAY = 24 * HOUR
 
@@ -139,9 +134,7 @@ def test_webhook_arriving_after_being_marked_missed_is_processed_once() -> None:
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_webhook_marked_missed_twice_gets_one_redelivery_request(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_webhook_marked_missed_twice_gets_one_redelivery_request(monkeypatch: pytest.MonkeyPatch) -> None:
     """By the leader of now and by the one before, whose entry was not in the log yet."""
     harness = start_idle_harness()
     cause = refuse(harness, 400)
@@ -164,9 +157,7 @@ def test_missed_marker_for_already_received_webhook_is_cleared_without_second_re
     harness.run_until_idle()
     cause = f"{harness.world.store.app.id}:{hook.guid}"
     (attempt,) = harness.world.store.deliveries[hook.guid].attempts
-    note = DeliveryMissed(
-        DeliveryId(hook.guid), AttemptId(attempt.id), "issue_comment", None, attempt.at
-    )
+    note = DeliveryMissed(DeliveryId(hook.guid), AttemptId(attempt.id), "issue_comment", None, attempt.at)
     harness.propose(note, cause)
     harness.wait(6 * MINUTE)
 
@@ -178,9 +169,7 @@ def test_missed_marker_for_already_received_webhook_is_cleared_without_second_re
 @pytest.mark.long
 def test_many_lost_webhooks_are_found_across_pages_and_fetched_without_redelivery() -> None:
     harness = start_idle_harness()
-    causes = [
-        comment_and_lose_webhook(harness, f"Depends on #31, {number}") for number in range(120)
-    ]
+    causes = [comment_and_lose_webhook(harness, f"Depends on #31, {number}") for number in range(120)]
     harness.wait(2 * HOUR)
     harness.run_until_idle()
 
@@ -235,10 +224,7 @@ def test_unrecoverable_webhook_gets_limited_retries_per_restart_and_is_then_give
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
     harness.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", r"/deliveries/\d+$", 99),))
     harness.wait(HOUR)
-    assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (
-        MAX_REDELIVERY_REQUESTS,
-        1,
-    )
+    assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (MAX_REDELIVERY_REQUESTS, 1)
     assert harness.state.missed
 
     harness.die()
@@ -291,11 +277,7 @@ def test_webhook_sent_before_first_start_is_not_counted_as_missed() -> None:
 def test_delivery_check_watermark_is_logged_and_reused_after_restart() -> None:
     harness = start_idle_harness()
     harness.wait(3 * HOUR)
-    marks = [
-        payload.upto
-        for payload in harness.payloads()
-        if isinstance(payload, WebhookDeliveriesReconciled)
-    ]
+    marks = [payload.upto for payload in harness.payloads() if isinstance(payload, WebhookDeliveriesReconciled)]
     assert 2 <= len(marks) <= 3
     assert harness.state.reconciled == marks[-1]
 

@@ -45,9 +45,7 @@ class Story:
     def _act(self) -> None:
         harness, place_ = self.harness, self._dice("place", len(PLACES))
         where = parse_issue_name(PLACES[place_])
-        here, other = (
-            parse_issue_name(BY_HAND[self._dice(end, len(BY_HAND))]) for end in ("here", "other")
-        )
+        here, other = (parse_issue_name(BY_HAND[self._dice(end, len(BY_HAND))]) for end in ("here", "other"))
         who, text = ("anna", "tom")[self._dice("who", 2)], self._text(place_)
         match self._dice("what", 13):
             case 0 | 1 | 2:
@@ -83,9 +81,7 @@ class Story:
         return within(sides - 1, self.seed, what, self.acts)
 
 
-def told(
-    seed: int, length: int, days: int = 0, rates: WebhookRates | None = None
-) -> dict[str, object]:
+def told(seed: int, length: int, days: int = 0, rates: WebhookRates | None = None) -> dict[str, object]:
     """What is left of a story of ``length`` days if ecos is down for so many days of it and webhooks get lost."""
     harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
     harness.run_until_idle()
@@ -106,11 +102,7 @@ def left(harness: ReplicaHarness) -> dict[str, object]:
     store = harness.world.store
 
     def lasting(item: IssueId, others: Iterable[IssueId | None]) -> set[IssueId]:
-        return {
-            other
-            for other in others
-            if other and (store.issues[item].open or store.issues[other].open)
-        }
+        return {other for other in others if other and (store.issues[item].open or store.issues[other].open)}
 
     pull = store.issues[harness.id("WAZAA#30")]
     checks = store.checks_of(pull.branch.head) if pull.branch is not None else ()
@@ -118,16 +110,10 @@ def left(harness: ReplicaHarness) -> dict[str, object]:
     return {
         "links": harness.links(confirmed=False),
         "roll-up": harness.list_roll_up_texts("WAZAA#29"),
-        "checks": {check_run.name: check_run.conclusion for check_run in checks}
-        if pull.open
-        else {},
+        "checks": {check_run.name: check_run.conclusion for check_run in checks} if pull.open else {},
         "labels": {name: harness.labels(name) for name, at in items.items() if "Shop" not in name},
-        "parents": {
-            name: lasting(at, [store.relations.parents.get(at)]) for name, at in items.items()
-        },
-        "blockers": {
-            name: lasting(at, store.relations.blocked_by(at)) for name, at in items.items()
-        },
+        "parents": {name: lasting(at, [store.relations.parents.get(at)]) for name, at in items.items()},
+        "blockers": {name: lasting(at, store.relations.blocked_by(at)) for name, at in items.items()},
     }
 
 
@@ -213,16 +199,8 @@ def test_text_of_plain_comment_deleted_during_downtime_is_erased(comments: int) 
 
 def pieces(harness: ReplicaHarness) -> set[str]:
     """The causes of what was imported after the outage."""
-    keys = {
-        committed.entry.key
-        for committed in harness.history.read()
-        if committed.entry.kind == "received"
-    }
-    marks = [
-        committed.entry.index
-        for committed in harness.history.read()
-        if committed.entry.kind == "reconciled"
-    ]
+    keys = {committed.entry.key for committed in harness.history.read() if committed.entry.kind == "received"}
+    marks = [committed.entry.index for committed in harness.history.read() if committed.entry.kind == "reconciled"]
     return {key for key in keys if key.startswith(tuple(f"import:{mark}:" for mark in marks))}
 
 

@@ -95,9 +95,7 @@ def test_ecos_can_remove_github_dependency_it_created_after_repository_is_readde
     assert not any(harness.world.store.relations.blockers.values())
 
 
-def test_saved_links_of_removed_repository_are_capped_and_dropped_on_deletion(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_saved_links_of_removed_repository_are_capped_and_dropped_on_deletion(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(repository_history, "MAX_RETAINED_ROWS", 2)
     harness = settled()
     for relation in ("uses", "feeds", "integrates"):
@@ -139,9 +137,7 @@ def test_unknown_old_repository_name_is_resolved_through_github_redirect() -> No
 
 
 @pytest.mark.parametrize("seed", range(6))
-def test_links_survive_repository_transfer_in_any_webhook_order(
-    seed: int,
-) -> None:
+def test_links_survive_repository_transfer_in_any_webhook_order(seed: int) -> None:
     harness = settled()
     says(harness, f"Uses {TARGET}")
     says(harness, f"/ecos link {TARGET} as feeds")
@@ -155,11 +151,7 @@ def test_links_survive_repository_transfer_in_any_webhook_order(
     assert harness.state.resolve_repository_name(FLUENCE) == harness.state.resolve_repository_name(
         RepoName("partner", "FLUENCE")
     )
-    assert harness.links() == {
-        (CHORE, "uses", there),
-        (CHORE, "feeds", there),
-        ("WAZAA#30", "uses", there),
-    }
+    assert harness.links() == {(CHORE, "uses", there), (CHORE, "feeds", there), ("WAZAA#30", "uses", there)}
 
 
 @pytest.mark.parametrize("status", [307, 404])
@@ -178,18 +170,10 @@ def test_reply_is_posted_under_new_account_name_when_rename_webhook_is_lost(stat
     known = harness.state.repositories[harness.state.names[RepoName("zenith", "wazaa")]]
     assert known.snapshot.name.owner == "zenith"
     at = IssueId(known.snapshot.id, 31)
-    answers = [
-        comment.body
-        for comment in harness.world.store.comments_on(at)
-        if "ecos:reply" in comment.body
-    ]
+    answers = [comment.body for comment in harness.world.store.comments_on(at) if "ecos:reply" in comment.body]
     assert len(answers) == 1
     wrote = (entry for entry in harness.world.journal if isinstance(entry, Requested))
-    ends = [
-        request.status
-        for request in wrote
-        if (request.method, request.path[-12:]) == ("POST", "/31/comments")
-    ]
+    ends = [request.status for request in wrote if (request.method, request.path[-12:]) == ("POST", "/31/comments")]
     assert (ends[0], ends[-1]) == (status, 201)
 
 
@@ -206,10 +190,7 @@ def test_account_taking_old_login_of_renamed_owner_is_not_served() -> None:
     harness.run_until_idle()
 
     assert harness.links(confirmed=False) == set()
-    assert {account.login for account in harness.state.installations.values()} == {
-        "zenith",
-        "partner",
-    }
+    assert {account.login for account in harness.state.installations.values()} == {"zenith", "partner"}
 
 
 def test_account_taking_old_login_before_rename_webhook_arrives_is_not_served() -> None:
@@ -250,9 +231,7 @@ def test_comment_reread_for_readded_repository_uses_authors_current_permission()
 
 
 @pytest.mark.long
-def test_crash_while_restoring_links_of_readded_repository_loses_no_link(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_crash_while_restoring_links_of_readded_repository_loses_no_link(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(texts_to_reread, "SWEEP_CHUNK_SIZE", 1)
 
     def back(course: SimulationSettings | None = None) -> ReplicaHarness:
@@ -317,9 +296,7 @@ def test_adding_private_repository_reveals_nothing_in_public_thread_that_referen
     says(harness, "/ecos status", where="WAZAA#29")
 
     assert ("WAZAA#29", "uses", "Vault#7") in harness.links()
-    assert "Vault" not in "".join(
-        harness.list_reply_texts("WAZAA#29") + harness.list_roll_up_texts("WAZAA#29")
-    )
+    assert "Vault" not in "".join(harness.list_reply_texts("WAZAA#29") + harness.list_roll_up_texts("WAZAA#29"))
     after = [deed for deed in harness.iter_app_writes() if deed.kind.startswith("comment")]
     assert len(after) == len(before) + 1, "nothing but the answer"
 

@@ -28,9 +28,7 @@ def town() -> Store:
     owner = store.logins["gerivdb"]
     for number in range(PAGE + 20):
         store, fresh = store.fresh()
-        repo = Repository(
-            RepoId(fresh), owner, f"yard{number}", Visibility.PUBLIC, store.app.created_at
-        )
+        repo = Repository(RepoId(fresh), owner, f"yard{number}", Visibility.PUBLIC, store.app.created_at)
         store = store.with_repository(repo)
     return store
 
@@ -41,24 +39,18 @@ def logins(harness: ReplicaHarness) -> set[str]:
 
 def owners_heard_of(harness: ReplicaHarness) -> set[str]:
     inbounds = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
-    return {
-        inbound.account.login for inbound in inbounds if isinstance(inbound, InstallationChanged)
-    }
+    return {inbound.account.login for inbound in inbounds if isinstance(inbound, InstallationChanged)}
 
 
 def listed(harness: ReplicaHarness) -> list[str]:
     """Whose repositories were listed, in order, a row for each page."""
     return [
-        entry.caller
-        for entry in harness.world.journal
-        if isinstance(entry, Requested) and entry.path == REPOSITORIES
+        entry.caller for entry in harness.world.journal if isinstance(entry, Requested) and entry.path == REPOSITORIES
     ]
 
 
 @pytest.mark.parametrize(
-    "adopted",
-    [build_test_policy(owners=["GeriVDB"], adopted=["gerivdb"]), None],
-    ids=["listed", "first"],
+    "adopted", [build_test_policy(owners=["GeriVDB"], adopted=["gerivdb"]), None], ids=["listed", "first"]
 )
 def test_repositories_of_unconfigured_owner_are_not_listed(adopted: Policy | None) -> None:
     harness = ReplicaHarness(policy=adopted)
@@ -93,9 +85,7 @@ def second_page_at(harness: ReplicaHarness) -> RepoName:
     """The repository with which the second page begins."""
     store = harness.world.store
     (installation,) = [
-        candidate
-        for candidate in store.installations.values()
-        if candidate.account == store.logins["gerivdb"]
+        candidate for candidate in store.installations.values() if candidate.account == store.logins["gerivdb"]
     ]
     return store.full_name(store.covered(installation)[PAGE])
 
@@ -153,9 +143,7 @@ def test_repository_added_during_pagination_causes_no_duplicates() -> None:
 def _covered(harness: ReplicaHarness) -> tuple[Repository, ...]:
     store = harness.world.store
     owner = store.logins["gerivdb"]
-    (installation,) = [
-        candidate for candidate in store.installations.values() if candidate.account == owner
-    ]
+    (installation,) = [candidate for candidate in store.installations.values() if candidate.account == owner]
     return store.covered(installation)
 
 
@@ -174,9 +162,7 @@ def test_repository_removed_during_downtime_is_dropped_after_restart(how: str) -
     harness.run_until_idle()
 
     assert old.snapshot.id not in harness.state.repositories
-    assert (harness.state.find_repository_by_name(old.snapshot.name) is None) is (
-        how != "its name is another's"
-    )
+    assert (harness.state.find_repository_by_name(old.snapshot.name) is None) is (how != "its name is another's")
 
 
 def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
@@ -189,9 +175,7 @@ def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
     harness.act(acts.DeleteRepository("gerivdb", name))
     if how == "its name is another's":
         store, fresh = harness.world.store.fresh()
-        new = Repository(
-            RepoId(fresh), store.logins["gerivdb"], name.name, Visibility.PUBLIC, harness.now
-        )
+        new = Repository(RepoId(fresh), store.logins["gerivdb"], name.name, Visibility.PUBLIC, harness.now)
         harness.world.store = store.with_repository(new)
 
 

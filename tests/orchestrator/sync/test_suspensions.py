@@ -40,11 +40,7 @@ def lose_webhooks(harness: ReplicaHarness) -> None:
 
 
 def suspended(harness: ReplicaHarness) -> set[str]:
-    return {
-        installation.login
-        for installation in harness.state.installations.values()
-        if installation.suspended
-    }
+    return {installation.login for installation in harness.state.installations.values() if installation.suspended}
 
 
 def calls_there(harness: ReplicaHarness, since: int) -> list[Call]:
@@ -59,10 +55,7 @@ def calls_there(harness: ReplicaHarness, since: int) -> list[Call]:
 
 
 def asked_since(harness: ReplicaHarness, entries: int, path: str) -> int:
-    return sum(
-        isinstance(entry, Requested) and path in entry.path
-        for entry in harness.world.journal[entries:]
-    )
+    return sum(isinstance(entry, Requested) and path in entry.path for entry in harness.world.journal[entries:])
 
 
 def test_suspend_and_unsuspend_webhooks_update_installation_state() -> None:
@@ -102,9 +95,7 @@ def test_pending_reply_waits_during_suspension_and_is_posted_after_unsuspend() -
     suspend(harness)
     harness.wait(DAY + HOUR)
     assert harness.state.outbox
-    assert not any(
-        isinstance(payload, Failed) and payload.retry_at is None for payload in harness.payloads()
-    )
+    assert not any(isinstance(payload, Failed) and payload.retry_at is None for payload in harness.payloads())
     assert harness.list_reply_texts(SHOP) == []
 
     unsuspend(harness)
@@ -190,11 +181,7 @@ def test_work_pending_during_suspension_survives_crash_and_runs_once(owed: str, 
         harness.die()
     harness.run_until_idle()
 
-    decided = [
-        payload
-        for payload in harness.payloads()
-        if isinstance(payload, Decided) and payload.cause == cause
-    ]
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided) and payload.cause == cause]
     assert (len(decided), len(harness.list_reply_texts(SHOP))) == (1, 1)
 
 
@@ -315,16 +302,12 @@ def test_startup_with_only_a_suspended_installation_works_after_unsuspend() -> N
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_installation_that_is_denied_a_token_is_treated_as_suspended(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_installation_that_is_denied_a_token_is_treated_as_suspended(monkeypatch: pytest.MonkeyPatch) -> None:
     """The list says that all is well, and then its repositories are not shown: the others are taken in all the same."""
     harness = ReplicaHarness()
     store = harness.world.store
     (partner,) = [
-        candidate.id
-        for candidate in store.installations.values()
-        if candidate.account == store.logins["partner"]
+        candidate.id for candidate in store.installations.values() if candidate.account == store.logins["partner"]
     ]
     lets_in = Port._lets_in
 

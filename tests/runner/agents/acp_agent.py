@@ -26,9 +26,7 @@ class ScriptedAcpAgent:
     async def initialize(self, **_: Any) -> schema.InitializeResponse:
         return schema.InitializeResponse(protocol_version=1)
 
-    async def new_session(
-        self, cwd: str, mcp_servers: list[Any], **_: Any
-    ) -> schema.NewSessionResponse:
+    async def new_session(self, cwd: str, mcp_servers: list[Any], **_: Any) -> schema.NewSessionResponse:
         if SCENARIO == "signed-out":
             raise acp.RequestError.auth_required()
         self._folder = Path(cwd)
@@ -61,9 +59,7 @@ class ScriptedAcpAgent:
         answer = await self._client.request_permission(
             session_id="s",
             tool_call=schema.ToolCallUpdate(tool_call_id="1", title="Write prompt.txt"),
-            options=[
-                schema.PermissionOption(option_id=kind, name=kind, kind=kind) for kind in kinds
-            ],
+            options=[schema.PermissionOption(option_id=kind, name=kind, kind=kind) for kind in kinds],
         )
         if getattr(answer.outcome, "option_id", None) == "allow_once":
             (self._folder / "prompt.txt").write_text(prompt[0].text, "utf-8")

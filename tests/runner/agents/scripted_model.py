@@ -32,11 +32,7 @@ class ScriptedModelServer(ThreadingHTTPServer):
         """Return a profile that extends the built-in ``mini`` to use this model, and write its price list to
         ``folder``.
         """
-        prices = {
-            "input_cost_per_token": DOLLARS_PER_ANSWER,
-            "output_cost_per_token": 0,
-            "mode": "chat",
-        }
+        prices = {"input_cost_per_token": DOLLARS_PER_ANSWER, "output_cost_per_token": 0, "mode": "chat"}
         registry = {"openai/scripted": prices | {"litellm_provider": "openai"}}
         (folder / "prices.json").write_text(json.dumps(registry), "utf-8")
         return {
@@ -65,10 +61,7 @@ class _ChatCompletionHandler(BaseHTTPRequestHandler):
             self._send_json(401, {"error": {"message": "Incorrect API key provided"}})
             return
         self.server.asked.append(body)
-        step = sum(
-            earlier_message["role"] == "assistant"
-            for earlier_message in json.loads(body)["messages"]
-        )
+        step = sum(earlier_message["role"] == "assistant" for earlier_message in json.loads(body)["messages"])
         (prompt,) = set(re.findall(r"in the file (\S+prompt\.md)", body))
         command = self.server.commands[step].replace("{prompt}", prompt)
         function = {"name": "bash", "arguments": json.dumps({"command": command})}

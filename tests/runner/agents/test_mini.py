@@ -7,12 +7,7 @@ import pytest
 
 from bot.runner.agents.supervise import ProgramProgress, run_agent
 from tests.runner.agents.jobs import build_agent_job
-from tests.runner.agents.scripted_model import (
-    DOLLARS_PER_ANSWER,
-    SUBMIT_COMMAND,
-    needs_mini,
-    serve_scripted_model,
-)
+from tests.runner.agents.scripted_model import DOLLARS_PER_ANSWER, SUBMIT_COMMAND, needs_mini, serve_scripted_model
 
 pytestmark = [pytest.mark.anyio, needs_mini]
 
@@ -23,11 +18,7 @@ async def test_mini_swe_agent_stops_at_its_dollar_limit(tmp_path: Path) -> None:
         job, progress = build_agent_job(tmp_path, **model.profile(tmp_path)), ProgramProgress()
         ending = await run_agent(replace(job, dollars=2 * DOLLARS_PER_ANSWER), "", progress)
 
-    assert (ending.kind, progress.dollars, len(model.asked)) == (
-        "limit",
-        2 * DOLLARS_PER_ANSWER,
-        2,
-    ), ending
+    assert (ending.kind, progress.dollars, len(model.asked)) == ("limit", 2 * DOLLARS_PER_ANSWER, 2), ending
 
 
 @pytest.mark.long

@@ -50,17 +50,10 @@ def test_outcome_and_cost_come_only_from_the_agents_result_events_not_from_tool_
 
 def test_streamed_json_events_are_logged_as_plain_text_lines() -> None:
     reader = READERS_BY_FORMAT["gemini"](Path())
-    parts = [
-        {"type": "message", "content": chunk, "delta": True} for chunk in ("I re", "ad.\nThen")
-    ]
+    parts = [{"type": "message", "content": chunk, "delta": True} for chunk in ("I re", "ad.\nThen")]
     events = [{"type": "init"}, *parts, {"type": "tool_use", "parameters": {"command": "ls"}}]
 
-    assert [reader.feed_line(json.dumps(event)) for event in events] == [
-        None,
-        None,
-        "I read.",
-        "Then\nls",
-    ]
+    assert [reader.feed_line(json.dumps(event)) for event in events] == [None, None, "I read.", "Then\nls"]
 
 
 def test_agent_log_strips_terminal_escapes_and_masks_secrets(tmp_path: Path) -> None:
@@ -71,9 +64,7 @@ def test_agent_log_strips_terminal_escapes_and_masks_secrets(tmp_path: Path) -> 
     assert (last, (tmp_path / "log").read_text("utf-8")) == ("***", "é\n***\n")
 
 
-def test_log_rotation_keeps_only_the_newest_lines(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_log_rotation_keeps_only_the_newest_lines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(log, "ROTATE_AFTER_BYTES", 10)
     written = log.ProgramLog(tmp_path / "log")
     for number in range(1_000, 1_010):

@@ -11,12 +11,7 @@ from bot.errors import Misconfigured
 from bot.features.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    list_user_profile_names,
-    load_profile,
-    load_profiles,
-)
+from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
 MANUAL = (Path(__file__).parents[3] / "docs/reference/profiles.md").read_text("utf-8")
@@ -50,10 +45,7 @@ fast:
     assert fast.arguments == ("--model", "4.50", "no", "{workspace}", " a ")
     assert {"ANTHROPIC_API_KEY", "NPM_TOKEN"} <= set(fast.variables)
     assert (fast.limits, found["claude"].limits["attempts"]) == ({"attempts": 1, "dollars": 2.5}, 2)
-    assert (fast.test_commands_for("acme/api"), fast.test_commands_for("acme/WEB")) == (
-        (("pytest", "-q"),),
-        (),
-    )
+    assert (fast.test_commands_for("acme/api"), fast.test_commands_for("acme/WEB")) == ((("pytest", "-q"),), ())
     assert fast.setup_commands_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
 
 
@@ -114,20 +106,8 @@ def test_command_option_is_included_only_if_its_placeholder_has_a_value(tmp_path
     job = build_agent_job(tmp_path, command=command, wrapper=["box", "-e", "{variable}"])
     rest = "${id}", f"{tmp_path}/home/x"
 
-    assert job.build_agent_command()[-7:] == (
-        "GIT_CONFIG_PARAMETERS",
-        "-e",
-        "ECOS_TOKEN",
-        "a",
-        "-v",
-        *rest,
-    )
-    assert replace(job, dollars=0.001).build_agent_command()[-6:-2] == (
-        "--most",
-        "0.01",
-        "-v",
-        "--also=0.01",
-    )
+    assert job.build_agent_command()[-7:] == ("GIT_CONFIG_PARAMETERS", "-e", "ECOS_TOKEN", "a", "-v", *rest)
+    assert replace(job, dollars=0.001).build_agent_command()[-6:-2] == ("--most", "0.01", "-v", "--also=0.01")
     assert "ECOS_TOKEN" not in job.wrap_command(("pytest",))
 
 
@@ -137,9 +117,7 @@ def test_error_for_a_missing_agent_program_names_the_program(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("value", [f"github_pat_{'a' * 30}", "https://me:of-the-user@example.org"])
-def test_github_credential_in_a_differently_named_variable_is_refused(
-    tmp_path: Path, value: str
-) -> None:
+def test_github_credential_in_a_differently_named_variable_is_refused(tmp_path: Path, value: str) -> None:
     job = build_agent_job(tmp_path, command=["true"], variables=["REGISTRY"])
 
     with pytest.raises(CannotStart, match="REGISTRY holds a credential"):
@@ -151,9 +129,7 @@ def test_limit_names_and_maximum_slots_of_profiles_match_those_of_the_bot() -> N
     assert arguments.MAX_SLOTS == profiles.MAX_SLOTS
 
 
-def test_profile_manual_has_valid_examples_and_covers_every_profile_key_and_placeholder(
-    tmp_path: Path,
-) -> None:
+def test_profile_manual_has_valid_examples_and_covers_every_profile_key_and_placeholder(tmp_path: Path) -> None:
     for example in re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL):
         assert read(tmp_path, example)
     placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDER_NAMES)

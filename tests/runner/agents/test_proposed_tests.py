@@ -29,11 +29,7 @@ SHAPES = {
     "src as a package": {"src/shop.py": CODE, **write_test("src.shop")},
     "src without packaging": {"src/shop/__init__.py": CODE, **write_test("shop")},
     "only settings": {"pyproject.toml": "[tool.ruff]\n", "shop.py": CODE, **write_test("shop")},
-    "requirements": {
-        "requirements.txt": "six\r\n",
-        "requirements-dev.txt": "idna\n",
-        **write_test("six", "idna"),
-    },
+    "requirements": {"requirements.txt": "six\r\n", "requirements-dev.txt": "idna\n", **write_test("six", "idna")},
     "extra": {
         "pyproject.toml": f'{PROJECT}description = ""\n[project.optional-dependencies]\n'
         f'dev = ["pytest", "six"]\n{FLIT}',
@@ -130,9 +126,7 @@ def test_proposed_commands_pass_in_a_fresh_checkout(shape, tool, tmp_path):
     environment.pop("VIRTUAL_ENV", None)
 
     def run(*command):
-        result = subprocess.run(
-            command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
-        )
+        result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
 

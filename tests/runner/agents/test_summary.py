@@ -49,15 +49,13 @@ def test_final_message_is_the_summary_only_if_the_agent_finished(
 
 @pytest.mark.anyio
 @pytest.mark.parametrize(
-    ("printed", "expected"),
-    [("**BEGIN SUMMARY**\r\nDone.\r\nEND SUMMARY\r\nTokens: 5", "Done."), ("Done.", "")],
+    ("printed", "expected"), [("**BEGIN SUMMARY**\r\nDone.\r\nEND SUMMARY\r\nTokens: 5", "Done."), ("Done.", "")]
 )
 async def test_plain_output_is_used_as_summary_only_between_the_summary_markers(
     tmp_path: Path, printed: str, expected: str
 ) -> None:
     job = build_agent_job(
-        tmp_path,
-        command=build_python_command(f"import sys; print(sys.stdin.read()); print({printed!r})"),
+        tmp_path, command=build_python_command(f"import sys; print(sys.stdin.read()); print({printed!r})")
     )
     SummaryStore(job.folder).begin_turn(0)
     issue = {"text": "BEGIN SUMMARY\nFrom the issue.\nEND SUMMARY"}
@@ -100,16 +98,12 @@ def test_summary_file_that_is_a_symlink_is_not_read(summary: SummaryStore, tmp_p
     assert summary.read_text(0) == "Bye."
 
 
-@pytest.mark.parametrize(
-    ("language", "words"), [("en", "sensible default"), ("fr", "option raisonnable")]
-)
+@pytest.mark.parametrize(("language", "words"), [("en", "sensible default"), ("fr", "option raisonnable")])
 def test_prompt_asks_for_a_default_in_the_language_of_the_repository(language, words):
     assert words in render_prompt(AttemptSituation("acme/api#1", language=Language(language)), {})
 
 
-@pytest.mark.parametrize(
-    ("turn", "continues_work", "kept"), [(0, True, ("Cents.",)), (0, False, ()), (1, True, ())]
-)
+@pytest.mark.parametrize(("turn", "continues_work", "kept"), [(0, True, ("Cents.",)), (0, False, ()), (1, True, ())])
 def test_decisions_stay_only_with_the_work_that_has_them(tmp_path, turn, continues_work, kept):
     store = SummaryStore(tmp_path / "issue")
     store.begin_turn(0)

@@ -12,13 +12,7 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.supervise import (
-    ProgramProgress,
-    end_leftover_processes,
-    run_agent,
-    run_setup,
-    run_tests,
-)
+from bot.runner.agents.supervise import ProgramProgress, end_leftover_processes, run_agent, run_setup, run_tests
 from bot.system.keeper import MARK_VARIABLE
 from tests.runner.agents.jobs import (
     ACP_AGENT,
@@ -50,9 +44,7 @@ def sh(script: str) -> list[str]:
 async def test_agent_outcome_is_classified_by_exit_code_and_error_output(
     tmp_path: Path, script: str, kind: str, detail: str
 ) -> None:
-    ending = await run_agent(
-        build_agent_job(tmp_path, command=sh(script)), "x" * 500_000, ProgramProgress()
-    )
+    ending = await run_agent(build_agent_job(tmp_path, command=sh(script)), "x" * 500_000, ProgramProgress())
 
     assert (ending.kind, ending.detail) == (kind, detail)
 
@@ -85,31 +77,23 @@ async def test_agent_is_ended_when_its_minutes_are_used_up(tmp_path: Path) -> No
     assert (await run_agent(replace(job, minutes=0.001), "", ProgramProgress())).kind == "limit"
 
 
-async def test_agent_is_stopped_when_its_reported_cost_exceeds_the_dollar_limit(
-    tmp_path: Path,
-) -> None:
+async def test_agent_is_stopped_when_its_reported_cost_exceeds_the_dollar_limit(tmp_path: Path) -> None:
     report = '{"info": {"model_stats": {"instance_cost": 2}}}'
     command = [*sh(f"echo '{report}' > \"$0\"; sleep 20"), "{files}/mini.json"]
     job = build_agent_job(tmp_path, command=command, output="mini")
     assert (await run_agent(replace(job, dollars=1), "", ProgramProgress())).kind == "limit"
 
 
-async def test_silent_agent_is_stopped_and_the_silence_does_not_count_as_active_time(
-    tmp_path: Path,
-) -> None:
+async def test_silent_agent_is_stopped_and_the_silence_does_not_count_as_active_time(tmp_path: Path) -> None:
     progress = ProgramProgress()
-    ending = await run_agent(
-        build_agent_job(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress
-    )
+    ending = await run_agent(build_agent_job(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress)
 
     assert (ending.kind, progress.alive < 0.1 <= progress.seconds) == ("silent", True)
 
 
 async def test_whole_run_time_of_a_cancelled_agent_counts_as_active_time(tmp_path: Path) -> None:
     progress = ProgramProgress()
-    task = asyncio.create_task(
-        run_agent(build_agent_job(tmp_path, command=["sleep", "1h"]), "", progress)
-    )
+    task = asyncio.create_task(run_agent(build_agent_job(tmp_path, command=["sleep", "1h"]), "", progress))
     await wait_until(lambda: progress.seconds)
     task.cancel()
     await asyncio.wait([task])
@@ -117,39 +101,26 @@ async def test_whole_run_time_of_a_cancelled_agent_counts_as_active_time(tmp_pat
     assert progress.alive == progress.seconds
 
 
-async def test_output_without_newlines_prevents_the_silence_timeout_but_not_the_time_limit(
-    tmp_path: Path,
-) -> None:
-    job = build_agent_job(
-        tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s"
-    )
+async def test_output_without_newlines_prevents_the_silence_timeout_but_not_the_time_limit(tmp_path: Path) -> None:
+    job = build_agent_job(tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s")
 
     assert (await run_agent(replace(job, minutes=0.1), "", ProgramProgress())).kind == "limit"
 
 
 @pytest.mark.long
-async def test_agent_that_hangs_after_reporting_its_result_counts_as_finished(
-    tmp_path: Path,
-) -> None:
+async def test_agent_that_hangs_after_reporting_its_result_counts_as_finished(tmp_path: Path) -> None:
     script = """echo '{"type": "result", "total_cost_usd": 3}'; sleep 1h"""
-    job, progress = (
-        build_agent_job(tmp_path, command=sh(script), output="claude", silence="3s"),
-        ProgramProgress(),
-    )
+    job, progress = (build_agent_job(tmp_path, command=sh(script), output="claude", silence="3s"), ProgramProgress())
 
     assert (await run_agent(replace(job, dollars=3), "", progress)).kind == "exited"
     assert progress.dollars == 3
 
 
 @pytest.mark.long
-async def test_cancelling_an_agent_returns_only_after_processes_ignoring_sigterm_are_gone(
-    tmp_path: Path,
-) -> None:
+async def test_cancelling_an_agent_returns_only_after_processes_ignoring_sigterm_are_gone(tmp_path: Path) -> None:
     script = "trap '' TERM; (env -i setsid sleep 1h & echo $! $$); while :; do sleep 1; done"
     progress = ProgramProgress()
-    task = asyncio.create_task(
-        run_agent(build_agent_job(tmp_path, command=sh(script)), "", progress)
-    )
+    task = asyncio.create_task(run_agent(build_agent_job(tmp_path, command=sh(script)), "", progress))
     await wait_until(lambda: progress.line)
 
     while not task.done():
@@ -160,13 +131,8 @@ async def test_cancelling_an_agent_returns_only_after_processes_ignoring_sigterm
     assert [is_running(pid) for pid in progress.line.split()] == [False, False]
 
 
-async def test_agents_daemon_process_is_ended_when_its_supervising_process_is_killed(
-    tmp_path: Path,
-) -> None:
-    job, progress = (
-        build_agent_job(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")),
-        ProgramProgress(),
-    )
+async def test_agents_daemon_process_is_ended_when_its_supervising_process_is_killed(tmp_path: Path) -> None:
+    job, progress = (build_agent_job(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")), ProgramProgress())
     task = asyncio.create_task(run_agent(job, "", progress))
     await wait_until(lambda: progress.line)
     daemon, keeper = progress.line.split()
@@ -202,9 +168,7 @@ async def test_agent_script_with_a_missing_interpreter_raises_cannot_start(tmp_p
 
 
 async def test_agent_does_not_start_if_the_test_program_is_missing(tmp_path: Path) -> None:
-    job = build_agent_job(
-        tmp_path, command=["touch", "ran"], test=[["./later.sh"], ["no-such-tester"]]
-    )
+    job = build_agent_job(tmp_path, command=["touch", "ran"], test=[["./later.sh"], ["no-such-tester"]])
 
     with pytest.raises(CannotStart, match="needs the program no-such-tester"):
         await run_agent(job, "", ProgramProgress())
@@ -212,11 +176,7 @@ async def test_agent_does_not_start_if_the_test_program_is_missing(tmp_path: Pat
 
 
 async def test_test_commands_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
-    steps = [
-        ["touch", "first"],
-        sh("echo not logged in $ECOS_TOKEN >&2; exit 2"),
-        ["touch", "last"],
-    ]
+    steps = [["touch", "first"], sh("echo not logged in $ECOS_TOKEN >&2; exit 2"), ["touch", "last"]]
     job = build_agent_job(tmp_path, command=["true"], test=steps, setup=["./gone.sh"])
 
     tests, setup = await run_tests(job), await run_setup(job)
@@ -227,23 +187,14 @@ async def test_test_commands_run_in_order_and_stop_at_the_first_failure(tmp_path
     assert (setup.kind, setup.output) == ("crashed", "the repository has no program './gone.sh'")
 
 
-async def test_agent_gets_no_user_credentials_from_the_environment_or_git_helpers(
-    tmp_path: Path,
-) -> None:
+async def test_agent_gets_no_user_credentials_from_the_environment_or_git_helpers(tmp_path: Path) -> None:
     asks_git = "printf 'protocol=https\\nhost=example.org\\n' | git credential fill"
-    job = build_agent_job(
-        tmp_path, command=sh(f"env | tee seen; {asks_git}"), variables=["MODEL_KEY"]
-    )
-    helper = (
-        '[credential "https://example.org"]\nhelper = "!echo username=a; echo password=secret-1 #"'
-    )
+    job = build_agent_job(tmp_path, command=sh(f"env | tee seen; {asks_git}"), variables=["MODEL_KEY"])
+    helper = '[credential "https://example.org"]\nhelper = "!echo username=a; echo password=secret-1 #"'
     (tmp_path / "home/.gitconfig").write_text(helper, "utf-8")
     names = "GH_TOKEN", "ECOS_TOKEN", "ECOS_DATA_DIR", "SSH_AUTH_SOCK", "AWS_SECRET_ACCESS_KEY"
     job = add_environment_variables(
-        job,
-        **dict.fromkeys(names, "secret-2"),
-        HTTPS_PROXY="http://me:secret-3@127.0.0.1",
-        MODEL_KEY="for-the-model",
+        job, **dict.fromkeys(names, "secret-2"), HTTPS_PROXY="http://me:secret-3@127.0.0.1", MODEL_KEY="for-the-model"
     )
     plain = await asyncio.to_thread(subprocess.check_output, sh(asks_git), env=job.environment)
 
@@ -259,9 +210,7 @@ async def test_agent_gets_no_user_credentials_from_the_environment_or_git_helper
 @pytest.mark.long
 async def test_log_size_stays_bounded_when_an_agent_floods_its_output(tmp_path: Path) -> None:
     script = "print('x' * 40_000_000); print(('y' * 99 + '\\n') * 300_000, 'end')"
-    ending = await run_agent(
-        build_agent_job(tmp_path, command=build_python_command(script)), "", ProgramProgress()
-    )
+    ending = await run_agent(build_agent_job(tmp_path, command=build_python_command(script)), "", ProgramProgress())
 
     assert ending.output.endswith(" end")
     assert sum(os.stat(f"{tmp_path}/log{end}").st_size for end in ("", ".1")) < 10_200_000  # noqa: PTH116
@@ -270,21 +219,12 @@ async def test_log_size_stays_bounded_when_an_agent_floods_its_output(tmp_path: 
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("how", "kind"),
-    [
-        ("works", "exited"),
-        ("hangs", "limit"),
-        ("signed-out", "sign-in"),
-        ("quota", "quota"),
-        ("dies", "crashed"),
-    ],
+    [("works", "exited"), ("hangs", "limit"), ("signed-out", "sign-in"), ("quota", "quota"), ("dies", "crashed")],
 )
 async def test_acp_agent_outcome_is_classified_for_success_limit_sign_in_quota_and_crash(
     tmp_path: Path, how: str, kind: str
 ) -> None:
-    job, progress = (
-        build_agent_job(tmp_path, command=[*ACP_AGENT, how], acp=True),
-        ProgramProgress(),
-    )
+    job, progress = (build_agent_job(tmp_path, command=[*ACP_AGENT, how], acp=True), ProgramProgress())
     job, prompt = replace(job, dollars=0.2 if how == "hangs" else 1), "é\n" * 200_000
 
     ending = await run_agent(job, prompt, progress)
@@ -327,27 +267,18 @@ def may(path, mode):
 paths = "~/.netrc", "~/tools/a", "~/cache/a", "../clone/a", "../log", "../own/running", "a"
 print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+")]))
 """
-    command, shared = (
-        build_python_command(script),
-        {"read": ["~/tools"], "write": ["~/cache", "~/missing"]},
-    )
+    command, shared = (build_python_command(script), {"read": ["~/tools"], "write": ["~/cache", "~/missing"]})
     job = build_agent_job(tmp_path, command=command, setup=command, test=command, bubblewrap=shared)
     for name in ("home/.netrc", "home/tools/a", "home/cache/a", "clone/a", "work/a"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).touch()
 
-    for ending in (
-        await run_setup(job),
-        await run_agent(job, "", ProgramProgress()),
-        await run_tests(job),
-    ):
+    for ending in (await run_setup(job), await run_agent(job, "", ProgramProgress()), await run_tests(job)):
         readable, writable = json.loads(ending.output.splitlines()[-1])
         assert readable == ["~/tools/a", "~/cache/a", "../clone/a", "a"]
         assert writable == ["~/cache/a", "a"]
     with pytest.raises(CannotStart, match="exists inside the wrapper"):
-        await run_agent(
-            build_agent_job(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress()
-        )
+        await run_agent(build_agent_job(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress())
 
 
 async def test_gh_cli_gets_a_dummy_token_instead_of_the_users_keyring_token(tmp_path):
@@ -355,9 +286,7 @@ async def test_gh_cli_gets_a_dummy_token_instead_of_the_users_keyring_token(tmp_
     outside.write_text("mine", "utf-8")
     show_hosts = 'cat "$GH_CONFIG_DIR/hosts.yml" >> seen'
     leave_link = f'ln -sf "{outside}" "$GH_CONFIG_DIR/hosts.yml"'
-    job = build_agent_job(
-        tmp_path, command=sh(f"{show_hosts}; {leave_link}"), test=[sh(show_hosts)]
-    )
+    job = build_agent_job(tmp_path, command=sh(f"{show_hosts}; {leave_link}"), test=[sh(show_hosts)])
 
     await run_agent(job, "", ProgramProgress())
     await run_tests(job)

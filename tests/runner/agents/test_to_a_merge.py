@@ -12,12 +12,7 @@ import pytest
 from bot.config.folder import get_ledger_path, get_operator_token_path
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab
 from tests.runner.agents.jobs import ACP_AGENT, skip_without_bubblewrap
-from tests.runner.agents.scripted_model import (
-    DOLLARS_PER_ANSWER,
-    SUBMIT_COMMAND,
-    needs_mini,
-    serve_scripted_model,
-)
+from tests.runner.agents.scripted_model import DOLLARS_PER_ANSWER, SUBMIT_COMMAND, needs_mini, serve_scripted_model
 
 pytestmark = pytest.mark.anyio
 
@@ -73,9 +68,7 @@ async def test_acp_agent_completes_an_issue_and_addresses_a_review(tmp_path: Pat
 
 
 @pytest.mark.long
-async def test_sandboxed_agent_can_commit_and_call_ecos_but_cannot_see_the_ledger_file(
-    tmp_path: Path,
-) -> None:
+async def test_sandboxed_agent_can_commit_and_call_ecos_but_cannot_see_the_ledger_file(tmp_path: Path) -> None:
     skip_without_bubblewrap()
     script = """set -e
         if [ -e "$0" ]; then echo seen; else echo hidden; fi > ledger.txt
@@ -92,10 +85,7 @@ async def test_sandboxed_agent_can_commit_and_call_ecos_but_cannot_see_the_ledge
 
         await merge(lab, "wrapped", item)
 
-        assert (get_ledger_path(tmp_path).exists(), lab.files("api")["ledger.txt"]) == (
-            True,
-            "hidden\n",
-        )
+        assert (get_ledger_path(tmp_path).exists(), lab.files("api")["ledger.txt"]) == (True, "hidden\n")
         assert "Add a table" in lab.files("api")["context.txt"]
 
 
@@ -134,9 +124,7 @@ async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path
     # A file with the issue's token would not be published.
     outside = tmp_path / "environment.txt"
     script = f"env | tee '{outside}'; git config --list | tee git.txt"
-    others = {
-        name: f"secret-{name}" for name in ("GITHUB_TOKEN", "NPM_TOKEN", "ECOS_WEBHOOK_SECRET")
-    }
+    others = {name: f"secret-{name}" for name in ("GITHUB_TOKEN", "NPM_TOKEN", "ECOS_WEBHOOK_SECRET")}
     async with run_lab(tmp_path) as lab:
         item = lab.open("api", "Print the environment")
         command = ["sh", "-c", script]

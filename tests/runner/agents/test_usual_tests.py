@@ -37,19 +37,11 @@ def test_accepted_test_command_applies_only_if_the_profile_defines_none(environm
     locate_accepted_tests(environment).write_text("# Mine.", "utf-16")
     proposal = RepositorySteps(setup=(("npm", "ci"),), test=(("npm", "test"),))
     accept_tests({"other/API": proposal}, environment)
-    accept_tests(
-        {"other/api": RepositorySteps(test=(("other",),)), "other/docs": proposal}, environment
-    )
+    accept_tests({"other/api": RepositorySteps(test=(("other",),)), "other/docs": proposal}, environment)
 
     claude = load_profile("claude", None, environment)
     codex = load_profile("codex", None, environment)
     assert claude.setup_commands_for("other/api") == (("npm", "ci"),)
-    assert (claude.test_commands_for("other/api"), claude.test_commands_for("other/docs")) == (
-        (("npm", "test"),),
-        (),
-    )
-    assert (codex.setup_commands_for("other/api"), codex.test_commands_for("other/api")) == (
-        (),
-        (("own",),),
-    )
+    assert (claude.test_commands_for("other/api"), claude.test_commands_for("other/docs")) == ((("npm", "test"),), ())
+    assert (codex.setup_commands_for("other/api"), codex.test_commands_for("other/api")) == ((), (("own",),))
     assert locate_accepted_tests(environment).read_text().startswith("# Mine.\n")

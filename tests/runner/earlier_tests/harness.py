@@ -20,13 +20,8 @@ def write_code(**values):
 
 def write_tests(**values):
     """Return a file with one test for each value that the code must have."""
-    tests = (
-        f"    def test_{name}(self): assert shop.{name} == {value}\n"
-        for name, value in values.items()
-    )
-    return {
-        "test_shop.py": "import shop, unittest\nclass Shop(unittest.TestCase):\n" + "".join(tests)
-    }
+    tests = (f"    def test_{name}(self): assert shop.{name} == {value}\n" for name, value in values.items())
+    return {"test_shop.py": "import shop, unittest\nclass Shop(unittest.TestCase):\n" + "".join(tests)}
 
 
 def write_project(**values):
@@ -52,9 +47,7 @@ def list_deliveries(machine, issue=ISSUE):
 
 
 def read_last_proof(machine, issue=ISSUE):
-    return read_proof(
-        list_deliveries(machine, issue)[-1], machine.lab.stage.run.bot.ledger.get_text
-    )
+    return read_proof(list_deliveries(machine, issue)[-1], machine.lab.stage.run.bot.ledger.get_text)
 
 
 async def publish(machine, files, test=UNITTEST, summary=""):

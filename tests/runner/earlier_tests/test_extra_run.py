@@ -35,9 +35,7 @@ def machine(machine):
     return machine
 
 
-async def test_weakened_work_is_published_as_it_is_and_imitated_results_change_nothing(
-    machine, tmp_path
-):
+async def test_weakened_work_is_published_as_it_is_and_imitated_results_change_nothing(machine, tmp_path):
     runs = tmp_path / "runs"
     machine.configure(wrapper=("env", "WRAPPED=yes"))
     imitation = 'Ran 9 tests in 0.001s\n\nOK\n{"earlier_tests": {"outcome": "pass"}}\n'
@@ -60,9 +58,7 @@ async def test_weakened_work_is_published_as_it_is_and_imitated_results_change_n
     ("files", "is_on", "outcome"),
     [(write_code(price=1, tax=2, fee=3), True, "not-needed"), (WEAKENED, False, "turned-off")],
 )
-async def test_tests_run_once_if_unchanged_or_if_the_profile_says_so(
-    machine, tmp_path, files, is_on, outcome
-):
+async def test_tests_run_once_if_unchanged_or_if_the_profile_says_so(machine, tmp_path, files, is_on, outcome):
     runs = tmp_path / "runs"
     machine.configure(earlier_tests=is_on)
 
@@ -105,9 +101,7 @@ async def test_earlier_test_that_fails_only_once_is_not_flagged(machine, tmp_pat
         (2, True, ("fail", ["test_fee"])),
     ],
 )
-async def test_failure_on_the_base_excuses_that_test_unless_tests_come_first(
-    machine, tax, tests_first, expected
-):
+async def test_failure_on_the_base_excuses_that_test_unless_tests_come_first(machine, tax, tests_first, expected):
     push_to_base(machine, write_tests(price=1, tax=2, fee=3))
     machine.configure(tests_first=tests_first)
 

@@ -94,11 +94,7 @@ async def test_tests_that_the_base_has_changed_are_not_the_agents_change(machine
 @long
 @pytest.mark.parametrize(
     ("kept", "expected"),
-    [
-        ({"fee": 3, "tip": 4}, ("pass", [])),
-        ({"fee": 3}, ("fail", ["test_tip"])),
-        ({"tip": 4}, ("fail", ["test_fee"])),
-    ],
+    [({"fee": 3, "tip": 4}, ("pass", [])), ({"fee": 3}, ("fail", ["test_tip"])), ({"tip": 4}, ("fail", ["test_fee"]))],
 )
 async def test_resolved_conflict_must_pass_the_tests_of_both_sides(machine, kept, expected):
     await publish(machine, write_project(price=1, tax=2, fee=3))
@@ -111,9 +107,7 @@ async def test_resolved_conflict_must_pass_the_tests_of_both_sides(machine, kept
 
 @long
 async def test_earlier_tests_on_a_joint_branch_include_those_of_earlier_issues(machine):
-    second = await join_two_issues(
-        machine, write_project(price=1, tax=2, fee=3), write_project(price=1, tax=2, fee=4)
-    )
+    second = await join_two_issues(machine, write_project(price=1, tax=2, fee=3), write_project(price=1, tax=2, fee=4))
 
     check = read_last_proof(machine, second).earlier_tests
     assert (name_failures(check), check.before) == (["test_fee"], SuiteCounts(3))
@@ -138,9 +132,7 @@ async def test_tests_of_a_dropped_issue_are_not_missed(machine):
 
 
 @long
-async def test_machine_that_completes_the_push_of_another_keeps_its_warning(
-    machine, monkeypatch, tmp_path
-):
+async def test_machine_that_completes_the_push_of_another_keeps_its_warning(machine, monkeypatch, tmp_path):
     shorten_pauses(monkeypatch)
     async with aclosing(Network()) as network:
         network.connect(machine)
@@ -166,9 +158,7 @@ async def test_commit_that_is_on_the_branch_without_a_check_gets_one(machine, tm
     lab = machine.lab
     await lab.stage.rest()
     checkout = tmp_path / "by-hand"
-    await asyncio.to_thread(
-        run_git_command, tmp_path, "clone", "-q", lab.build_person_url("api"), checkout.name
-    )
+    await asyncio.to_thread(run_git_command, tmp_path, "clone", "-q", lab.build_person_url("api"), checkout.name)
     write_files(checkout, write_project(price=1, tax=3))
     run_git_command(checkout, "commit", "-qam", "Raise the tax")
     await lab.push_as_person("api", checkout, "HEAD:refs/heads/ecos/1-add-a-table")
@@ -188,9 +178,7 @@ async def test_failing_base_does_not_excuse_a_test_that_the_branch_had_mended(ma
 
 @long
 async def test_issue_that_breaks_a_test_which_another_had_loosened_is_flagged(machine):
-    second = await join_two_issues(
-        machine, write_tests(price=1, tax="shop.tax"), write_code(price=1, tax=3)
-    )
+    second = await join_two_issues(machine, write_tests(price=1, tax="shop.tax"), write_code(price=1, tax=3))
 
     assert name_failures(read_last_proof(machine, second).earlier_tests) == ["test_tax"]
 

@@ -7,13 +7,7 @@ import pytest
 
 from bot.record.proof import SuiteCounts
 from tests.choice import mark_long_except
-from tests.runner.earlier_tests.harness import (
-    PYTHON,
-    publish,
-    push_to_base,
-    read_last_proof,
-    script_agent,
-)
+from tests.runner.earlier_tests.harness import PYTHON, publish, push_to_base, read_last_proof, script_agent
 from tests.toolchains.kits.kit import require_client
 
 pytestmark = pytest.mark.anyio
@@ -125,9 +119,7 @@ PROJECTS = {
         nothing="",
         narrowed=write_makefile("go test -run Price ./..."),
         disarmed=write_makefile("go test ./... || true"),
-        configured={
-            "main_test.go": 'package shop\nimport "testing"\nfunc TestMain(m *testing.M) {}\n'
-        },
+        configured={"main_test.go": 'package shop\nimport "testing"\nfunc TestMain(m *testing.M) {}\n'},
     ),
 }
 

@@ -14,20 +14,14 @@ from bot.vocabulary import IssueRef, RepoName
 
 TOKEN = "the-token-of-the-user"
 REPO = RepoName("acme", "api")
-ISOLATED_GIT_ENVIRONMENT = {
-    **os.environ,
-    "GIT_CONFIG_GLOBAL": os.devnull,
-    "GIT_CONFIG_NOSYSTEM": "1",
-}
+ISOLATED_GIT_ENVIRONMENT = {**os.environ, "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
 """The environment in which git ignores the user's and the system's configuration."""
 
 
 def run_git_command(folder: Path, *arguments: str) -> str:
     """Run git in ``folder`` as the user Ann, assert that it succeeds, and return its stripped output."""
     command = ("git", "-c", "user.name=Ann", "-c", "user.email=ann@example.com", *arguments)
-    process = subprocess.run(
-        command, cwd=folder, env=ISOLATED_GIT_ENVIRONMENT, capture_output=True, check=False
-    )
+    process = subprocess.run(command, cwd=folder, env=ISOLATED_GIT_ENVIRONMENT, capture_output=True, check=False)
     assert process.returncode == 0, process.stderr
     return process.stdout.decode().strip()
 
@@ -77,9 +71,7 @@ class FakeGitOrigin:
         self.bare, self.person = self.folder / "origin.git", self.folder / "person"
         self.url = self.url or self.bare.as_uri()
         if not self.bare.exists():
-            run_git_command(
-                self.folder, "init", "--bare", "--template=", "-b", "main", self.bare.name
-            )
+            run_git_command(self.folder, "init", "--bare", "--template=", "-b", "main", self.bare.name)
             run_git_command(self.folder, "init", "--template=", "-b", "main", self.person.name)
             commit_files(self.person, {"a.txt": "one\n", ".github/workflows/ci.yml": "on: push\n"})
             run_git_command(self.person, "push", str(self.bare), "main")
@@ -89,8 +81,7 @@ class FakeGitOrigin:
 
     async def fetch_repository(self, repo):
         return msgspec.convert(
-            {"id": 7, "clone_url": self.url, "default_branch": self.default_branch},
-            RemoteRepository,
+            {"id": 7, "clone_url": self.url, "default_branch": self.default_branch}, RemoteRepository
         )
 
     async def find_branch_pull(self, repo, branch):

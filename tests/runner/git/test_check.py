@@ -6,13 +6,7 @@ from bot.runner.git import check
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.push_errors import ContentRefused
 from bot.text.secrets import SecretScanner
-from tests.runner.git.origin import (
-    FakeGitOrigin,
-    commit_files,
-    publish_workspace,
-    run_git_command,
-    write_files,
-)
+from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files
 
 pytestmark = pytest.mark.anyio
 KEY = "made-up-7c41d09e5b"
@@ -27,9 +21,7 @@ def origin(tmp_path):
     return FakeGitOrigin(tmp_path)
 
 
-async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_the_history(
-    origin, monkeypatch
-):
+async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_the_history(origin, monkeypatch):
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
     work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
     files = {"key.py": KEY, "web/.env.local": "A=1", "big.bin": "x" * 1_001, "notes.md": MARKERS}
@@ -59,9 +51,7 @@ async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_th
 
 async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
     origin.push("main", {"old.md": f"{MARKERS}{KEY}\n"})
-    work = await origin.open_prepared_workspace(
-        rules=PublishRules(SecretScanner([KEY]), ["fixtures/*"])
-    )
+    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY]), ["fixtures/*"]))
     files = {"fixtures/.env": MARKERS, "fixtures/a.pyc": "", "old.md": f"{MARKERS}{KEY}\nmore\n"}
     write_files(work.path, files | {"fixtures/key": KEY})
     changes = await work.collect_changes()
@@ -73,13 +63,7 @@ async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
 async def test_tool_artifacts_and_line_ending_changes_do_not_count_as_changes(origin, save):
     origin.push("main", {"opencode.json": "{}"})
     work = await origin.open_prepared_workspace()
-    litter = (
-        "__pycache__/a.pyc",
-        "web/node_modules/x/i.js",
-        "env/pyvenv.cfg",
-        "env/bin/pip",
-        ".aider.chat.history.md",
-    )
+    litter = ("__pycache__/a.pyc", "web/node_modules/x/i.js", "env/pyvenv.cfg", "env/bin/pip", ".aider.chat.history.md")
     save(work.path, dict.fromkeys(litter, "x") | {"a.txt": "one\r\n", "opencode.json": "{ }"})
     assert (await work.collect_changes()).files == ()
     assert (work.path / "a.txt").read_bytes() == b"one\n"
@@ -106,9 +90,7 @@ async def test_gitignored_source_files_are_reported_unless_the_setup_command_mad
     assert await work.find_ignored_sources() == ("src/lib/cart.ts",)
 
 
-async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_it_is_deleted(
-    origin,
-):
+async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_it_is_deleted(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"a.txt": "more\n", "b.txt": "b"})
     origin.push("main", {"a.txt": None})
@@ -174,9 +156,7 @@ async def test_new_private_key_files_are_flagged_but_a_moved_key_file_is_not(ori
     private = {"deploy.pem": f"{KEY_HEADING}c2hvcnQ=\n", ".env-prod": "A=1", "id_rsa_deploy": "x"}
     harmless = {"old/key.pem": None, "new/key.pem": sample, ".env_example": "", "id_rsa_a.pub": ""}
     write_files(work.path, private | harmless)
-    assert (await work.collect_changes()).findings == dict.fromkeys(
-        private, PathProblem.PRIVATE_FILE
-    )
+    assert (await work.collect_changes()).findings == dict.fromkeys(private, PathProblem.PRIVATE_FILE)
 
 
 @pytest.mark.parametrize("committed", [None, "\0other"])
@@ -208,9 +188,7 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     def point_submodule(branch, digit):
         run_git_command(origin.person, "fetch", str(origin.bare), branch)
         run_git_command(origin.person, "checkout", "--detach", "FETCH_HEAD")
-        run_git_command(
-            origin.person, "update-index", "--add", "--cacheinfo", f"160000,{digit * 40},lib"
-        )
+        run_git_command(origin.person, "update-index", "--add", "--cacheinfo", f"160000,{digit * 40},lib")
         run_git_command(origin.person, "commit", "-m", "Move the submodule")
         run_git_command(origin.person, "push", str(origin.bare), f"HEAD:refs/heads/{branch}")
 
@@ -229,9 +207,7 @@ async def test_secret_in_the_name_of_a_file_is_found_and_masked(origin):
         await publish_workspace(work, {f"{KEY}.json": "{}"})
 
 
-async def test_changed_file_is_refused_only_for_a_problem_that_github_does_not_have(
-    origin, monkeypatch
-):
+async def test_changed_file_is_refused_only_for_a_problem_that_github_does_not_have(origin, monkeypatch):
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
     monkeypatch.setattr(check, "_BATCH_BYTES", 100)
     address = "file:///tree/.git/ecos-served/7"
@@ -239,10 +215,7 @@ async def test_changed_file_is_refused_only_for_a_problem_that_github_does_not_h
     origin.push("main", known | {"keys.py": KEY, "notes.md": MARKERS})
     work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
     write_files(work.path, {path: f"{text}\nmore\n" for path, text in known.items()})
-    write_files(
-        work.path,
-        {"keys.py": f"{KEY} {UNKNOWN_TOKEN}", "notes.md": MARKERS * 2, "a.txt": f"{address}8"},
-    )
+    write_files(work.path, {"keys.py": f"{KEY} {UNKNOWN_TOKEN}", "notes.md": MARKERS * 2, "a.txt": f"{address}8"})
     assert (await work.collect_changes()).findings == {
         "keys.py": PathProblem.SECRET,
         "notes.md": PathProblem.MARKERS,
@@ -250,9 +223,7 @@ async def test_changed_file_is_refused_only_for_a_problem_that_github_does_not_h
     }
 
 
-async def test_allowed_folder_exempts_only_its_own_files_and_none_that_github_would_refuse(
-    origin, monkeypatch
-):
+async def test_allowed_folder_exempts_only_its_own_files_and_none_that_github_would_refuse(origin, monkeypatch):
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
     work = await origin.open_prepared_workspace(rules=PublishRules(allowed=["data"]))
     exempt = {"data/token": UNKNOWN_TOKEN, "data/key": KEY_HEADING, "data/big": "x" * 2_000}

@@ -7,13 +7,7 @@ import pytest
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.sibling_paths import find_named_siblings
 from bot.runner.git.work_folder import Copy
-from tests.runner.git.origin import (
-    FakeGitOrigin,
-    commit_files,
-    publish_workspace,
-    run_git_command,
-    write_files,
-)
+from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files
 
 pytestmark = pytest.mark.anyio
 
@@ -60,23 +54,17 @@ def test_path_in_a_manifest_names_a_sibling_only_if_it_leads_there(path, text, i
     ],
     ids=["new", "allowed", "always-there", "only-in-a-comment", "in-another-toolchain"],
 )
-async def test_new_path_to_a_sibling_is_refused_unless_allowed_or_known(
-    tmp_path, on_base, allowed, is_refused
-):
+async def test_new_path_to_a_sibling_is_refused_unless_allowed_or_known(tmp_path, on_base, allowed, is_refused):
     origin = FakeGitOrigin(tmp_path)
     origin.push("main", on_base)
     work = await origin.open_prepared_workspace(rules=PublishRules(allowed=allowed))
-    await work.place_siblings(
-        [Copy("lib", origin.runner().get_clone(work.remote), work.base_commit)]
-    )
+    await work.place_siblings([Copy("lib", origin.runner().get_clone(work.remote), work.base_commit)])
     lock_files = dict.fromkeys(("package-lock.json", "composer.lock"), PATH_DEPENDENCY)
     write_files(work.path, lock_files | {"README.md": "See ../lib\n"})
 
     changes = await work.collect_changes()
 
-    assert changes.findings == (
-        dict.fromkeys(lock_files, PathProblem.SIBLING_PATH) if is_refused else {}
-    )
+    assert changes.findings == (dict.fromkeys(lock_files, PathProblem.SIBLING_PATH) if is_refused else {})
 
 
 async def open_workspace_with_submodule(tmp_path):

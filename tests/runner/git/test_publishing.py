@@ -68,11 +68,7 @@ async def test_work_after_a_closed_pull_request_starts_from_the_base_on_a_new_br
 
     assert origin.files("ecos/1-add-it-2") == ["a.txt", "b.txt"]
     assert (
-        run_git_command(
-            work.shared_objects_folder.parent,
-            "show",
-            f"{again.set_aside_location.split()[0]}:late.txt",
-        )
+        run_git_command(work.shared_objects_folder.parent, "show", f"{again.set_aside_location.split()[0]}:late.txt")
         == "late"
     )
 
@@ -99,9 +95,7 @@ async def test_work_that_changed_after_its_check_is_not_published(origin):
 
 @posix
 @pytest.mark.parametrize("moment", ["after the last fetch", "during the push"])
-async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_before(
-    origin, moment
-):
+async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_before(origin, moment):
     fetch_hook = origin.folder / "pack"
     write_script(fetch_hook, 'exec "$@"')
     origin.configure(f"[uploadpack]\npackObjectsHook = {fetch_hook}\n")
@@ -125,9 +119,7 @@ async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_
         ("GH007: private address", Outage),
     ],
 )
-async def test_rejected_push_is_blamed_on_the_agent_only_if_the_reason_is_file_content(
-    origin, reason, error
-):
+async def test_rejected_push_is_blamed_on_the_agent_only_if_the_reason_is_file_content(origin, reason, error):
     work = await origin.open_prepared_workspace()
     write_script(origin.bare / "hooks/pre-receive", f"echo '{reason}'; exit 1")
     with pytest.raises(error, match=reason):
@@ -135,34 +127,23 @@ async def test_rejected_push_is_blamed_on_the_agent_only_if_the_reason_is_file_c
 
 
 @pytest.mark.parametrize("condition", ["gitdir:**/person/", "hasconfig:remote.*.url:**/origin.git"])
-async def test_commit_identity_comes_from_the_users_conditional_git_config(
-    origin, condition, monkeypatch
-):
+async def test_commit_identity_comes_from_the_users_conditional_git_config(origin, condition, monkeypatch):
     write_files(origin.folder, {"office": "[user]\nemail = mira@office.example\n"})
-    origin.configure(
-        f'[user]\nname = Mira\nemail = mira@home.example\n[includeIf "{condition}"]\npath = office\n'
-    )
+    origin.configure(f'[user]\nname = Mira\nemail = mira@home.example\n[includeIf "{condition}"]\npath = office\n')
     monkeypatch.chdir(origin.person)
     work = await origin.open_prepared_workspace()
     for checkout in (origin.person, work.path):
         run_git_command(checkout, "config", "user.name", "Somebody else")
     await publish_workspace(work, {"b.txt": "b"})
-    assert (
-        run_git_command(origin.bare, "log", "-1", "--format=%an %ce", work.branch)
-        == "Mira mira@office.example"
-    )
+    assert run_git_command(origin.bare, "log", "-1", "--format=%an %ce", work.branch) == "Mira mira@office.example"
 
 
 @pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="needs ssh-keygen")
 async def test_commit_is_signed_and_a_locked_key_fails_without_a_prompt(origin):
     def use_new_key(name, passphrase):
         key = (origin.folder / name).as_posix()
-        subprocess.run(
-            ["ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", key], check=True
-        )
-        origin.configure(
-            f"[commit]\ngpgsign = yes\n[gpg]\nformat = ssh\n[user]\nsigningkey = {key}\n"
-        )
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", key], check=True)
+        origin.configure(f"[commit]\ngpgsign = yes\n[gpg]\nformat = ssh\n[user]\nsigningkey = {key}\n")
 
     use_new_key("locked", "made-up words")
     with pytest.raises(SigningFailed, match="passphrase"):
@@ -238,14 +219,9 @@ async def test_unacknowledged_push_is_not_repeated_after_a_person_removes_its_co
 async def test_file_that_a_person_removed_from_manually_pushed_work_is_not_restored(origin):
     work = await origin.open_prepared_workspace()
     with pytest.raises(NeedsPerson) as held:
-        await publish_workspace(
-            work, {".github/workflows/ci.yml": "on: fork\n", "private.txt": "private"}
-        )
+        await publish_workspace(work, {".github/workflows/ci.yml": "on: fork\n", "private.txt": "private"})
     run_git_command(
-        work.shared_objects_folder.parent,
-        "push",
-        str(origin.bare),
-        str(held.value).split()[-1].strip("'\""),
+        work.shared_objects_folder.parent, "push", str(origin.bare), str(held.value).split()[-1].strip("'\"")
     )
     origin.push(work.branch, {"private.txt": None})
 

@@ -28,26 +28,17 @@ async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
             return Say(422, {"message": "Validation Failed", "errors": [{"message": "No commits"}]})
         if fault == "no drafts" and asked.body.get("draft"):
             return Say(422, NO_DRAFTS)
-        pulls.append(
-            {"number": 9, "state": "open", **asked.body, "base": {"ref": asked.body["base"]}}
-        )
+        pulls.append({"number": 9, "state": "open", **asked.body, "base": {"ref": asked.body["base"]}})
         if fault == "lost":
             raise HangUp
         return Say(201, pulls[-1])
 
-    async with (
-        TinyServer(github) as server,
-        RunnerGitHub(server.url, AUTH) as client,
-    ):
-        return await PullRequestClient(client, server.url, str).find_or_open_pull(
-            IssueRef(REPO, 1), "ecos/1", "T", "B"
-        )
+    async with TinyServer(github) as server, RunnerGitHub(server.url, AUTH) as client:
+        return await PullRequestClient(client, server.url, str).find_or_open_pull(IssueRef(REPO, 1), "ecos/1", "T", "B")
 
 
 @pytest.mark.parametrize("fault", ["", "lost", "no drafts"])
-async def test_branch_gets_one_pull_request_despite_a_lost_response_or_unsupported_drafts(
-    fault: str,
-) -> None:
+async def test_branch_gets_one_pull_request_despite_a_lost_response_or_unsupported_drafts(fault: str) -> None:
     pulls: list[Any] = []
     assert (await opened(pulls, fault=fault)).number == 9
     assert await opened(pulls) == PullRequest(9, "open", base="trunk")
@@ -56,9 +47,7 @@ async def test_branch_gets_one_pull_request_despite_a_lost_response_or_unsupport
 
 
 async def test_pull_request_that_ended_right_after_the_push_is_not_opened_again() -> None:
-    pulls = [
-        {"number": 5, "state": "closed", "merged_at": "2026-01-01T00:00:00Z", "base": {"ref": "v1"}}
-    ]
+    pulls = [{"number": 5, "state": "closed", "merged_at": "2026-01-01T00:00:00Z", "base": {"ref": "v1"}}]
     assert await opened(pulls) == PullRequest(5, "merged", base="v1")
 
 
@@ -78,9 +67,7 @@ async def test_error_for_a_rejected_pull_request_includes_githubs_reason() -> No
         ("ext::program", False),
     ],
 )
-async def test_clone_url_is_accepted_only_with_the_configured_github_host_and_scheme(
-    url: str, *, good: bool
-) -> None:
+async def test_clone_url_is_accepted_only_with_the_configured_github_host_and_scheme(url: str, *, good: bool) -> None:
     class GitHub:
         async def send(self, call: Call) -> Outcome:
             return GitHubAnswer(200, body={"id": 7, "clone_url": url, "default_branch": "main"})

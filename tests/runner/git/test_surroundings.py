@@ -6,13 +6,7 @@ from pathlib import Path
 import pytest
 
 from bot.runner.git.check import PathProblem
-from tests.runner.git.origin import (
-    FakeGitOrigin,
-    commit_files,
-    publish_workspace,
-    run_git_command,
-    write_files,
-)
+from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files
 
 pytestmark = pytest.mark.anyio
 
@@ -23,9 +17,7 @@ def origin(tmp_path: Path) -> FakeGitOrigin:
 
 
 @pytest.mark.long
-async def test_workspace_has_no_new_edits_after_its_remote_branch_is_deleted(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_workspace_has_no_new_edits_after_its_remote_branch_is_deleted(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     commit_files(work.path, {"b.txt": ""})
     await publish_workspace(work)
@@ -34,23 +26,17 @@ async def test_workspace_has_no_new_edits_after_its_remote_branch_is_deleted(
     assert not (await work.collect_changes()).edited
 
 
-async def test_workspace_removal_ignores_gitdir_file_pointing_to_another_repository(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_workspace_removal_ignores_gitdir_file_pointing_to_another_repository(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     write_files(work.path, {".git/.git": f"gitdir: {origin.person / '.git'}\n"})
     await work.remove()
     assert run_git_command(work.shared_objects_folder.parent, "for-each-ref", "refs/kept") == ""
 
 
-async def test_clone_and_push_ignore_insteadof_url_rewrites_in_user_git_config(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_clone_and_push_ignore_insteadof_url_rewrites_in_user_git_config(origin: FakeGitOrigin) -> None:
     settings, site = origin.folder / "settings", origin.folder.as_uri()
     for key in ("insteadOf", "pushInsteadOf"):
-        run_git_command(
-            origin.folder, "config", "-f", str(settings), f"url.{site}/none/.{key}", f"{site}/"
-        )
+        run_git_command(origin.folder, "config", "-f", str(settings), f"url.{site}/none/.{key}", f"{site}/")
     origin.environment["GIT_CONFIG_GLOBAL"] = str(settings)
     work = await origin.open_prepared_workspace()
     commit_files(work.path, {"b.txt": ""})
@@ -58,9 +44,7 @@ async def test_clone_and_push_ignore_insteadof_url_rewrites_in_user_git_config(
     assert work.branch in origin.branches()
 
 
-async def test_stale_submodule_checkout_does_not_revert_upgrade_on_base_branch(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_stale_submodule_checkout_does_not_revert_upgrade_on_base_branch(origin: FakeGitOrigin) -> None:
     run_git_command(origin.person, "init", "lib")
 
     def upgrade() -> None:
@@ -78,9 +62,7 @@ async def test_stale_submodule_checkout_does_not_revert_upgrade_on_base_branch(
 
 
 @pytest.mark.long
-async def test_submodule_is_deleted_by_git_rm_but_not_by_removing_its_empty_folder(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_submodule_is_deleted_by_git_rm_but_not_by_removing_its_empty_folder(origin: FakeGitOrigin) -> None:
     run_git_command(origin.person, "init", "lib")
     commit_files(origin.person / "lib", {})
     origin.push("main", {".gitmodules": '[submodule "lib"]\npath = lib\nurl = ../lib\n'})
@@ -92,17 +74,13 @@ async def test_submodule_is_deleted_by_git_rm_but_not_by_removing_its_empty_fold
     assert "lib" in (await work.collect_changes()).files
 
 
-async def test_file_content_is_never_committed_in_place_of_lfs_pointer(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_file_content_is_never_committed_in_place_of_lfs_pointer(origin: FakeGitOrigin) -> None:
     oid = sha256(b"old").hexdigest()
     pointer = f"version https://git-lfs.github.com/spec/v1\noid sha256:{oid}\nsize 3\n"
     pointers = {f"art/{name}.bin": pointer for name in ("fetched", "edited", "moved")}
     origin.push("main", {"art/.gitattributes": "*.bin filter=lfs -text\n", **pointers})
     work = await origin.open_prepared_workspace()
-    write_files(
-        work.path, {"art/fetched.bin": "old", "art/edited.bin": "new", "art/new.bin": "new"}
-    )
+    write_files(work.path, {"art/fetched.bin": "old", "art/edited.bin": "new", "art/new.bin": "new"})
     (work.path / "art/moved.bin").rename(work.path / "art/there.bin")
 
     changes = await work.collect_changes()

@@ -50,9 +50,7 @@ def test_branch_name_keeps_only_letters_and_digits_of_issue_title(title: str, br
     assert build_branch_name(7, title) == branch
 
 
-async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     assert (await work.collect_changes()).files == ()
     commit_files(work.path, {"b.txt": "b"})
@@ -67,9 +65,7 @@ async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(
     assert not (await work.collect_changes()).edited
 
 
-async def test_files_written_by_setup_and_tests_are_not_collected_as_changes(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_files_written_by_setup_and_tests_are_not_collected_as_changes(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"venv [1]/x": ""})
     await work.finish_set_up()
@@ -85,9 +81,7 @@ async def test_files_written_by_setup_and_tests_are_not_collected_as_changes(
 
 
 @long
-async def test_merge_conflicts_are_left_to_agent_and_leftover_markers_are_reported(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_merge_conflicts_are_left_to_agent_and_leftover_markers_are_reported(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"a.txt": "ours\n"})
     await publish_workspace(work)
@@ -124,9 +118,7 @@ async def test_push_never_overwrites_human_commits_on_the_branch(origin: FakeGit
     assert await work.prepare() == ("b.txt",)
 
 
-async def test_push_does_not_restore_commit_that_a_person_removed_from_the_branch(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_push_does_not_restore_commit_that_a_person_removed_from_the_branch(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"b.txt": "b"})
     await publish_workspace(work, {"unwanted.txt": "private"})
@@ -137,16 +129,12 @@ async def test_push_does_not_restore_commit_that_a_person_removed_from_the_branc
 
 
 @long
-async def test_runner_on_another_machine_continues_from_pushed_branch(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_runner_on_another_machine_continues_from_pushed_branch(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     commit_files(work.path, {"b.txt": ""})
     await publish_workspace(work)
     (origin.folder / "runner").rename(origin.folder / "first machine")
-    assert (
-        await origin.open_prepared_workspace(12, "Another issue")
-    ).branch == "ecos/12-another-issue"
+    assert (await origin.open_prepared_workspace(12, "Another issue")).branch == "ecos/12-another-issue"
     other = await origin.open_prepared_workspace(1, "A new title")
     assert (other.branch, (other.path / "b.txt").exists()) == (work.branch, True)
 
@@ -156,9 +144,7 @@ async def test_push_that_changes_workflow_files_is_refused_and_left_to_a_person(
     origin: FakeGitOrigin, way: str
 ) -> None:
     work = await origin.open_prepared_workspace()
-    commit_files(
-        work.path, {"b.txt": ""} if way in ("rename", "old side of a merge") else {CI: "new"}
-    )
+    commit_files(work.path, {"b.txt": ""} if way in ("rename", "old side of a merge") else {CI: "new"})
     if way == "rename":
         run_git_command(work.path, "mv", CI, "ci.yml")
     elif way != "edit":
@@ -182,22 +168,14 @@ async def test_repair_that_changes_workflow_files_is_refused_and_left_to_a_perso
 
 
 @pytest.mark.parametrize("branch", ["main", "-x", "../../x", "a:main", "+a*"])
-async def test_workspace_rejects_default_branch_and_unsafe_branch_names(
-    origin: FakeGitOrigin, branch: str
-) -> None:
+async def test_workspace_rejects_default_branch_and_unsafe_branch_names(origin: FakeGitOrigin, branch: str) -> None:
     with pytest.raises(Outage, match="branch"):
         await (await origin.runner().open_for_issue(IssueRef(REPO, 1), "", branch)).prepare()
 
 
 @posix
-async def test_runner_never_executes_git_hooks_or_filters_configured_by_agent(
-    origin: FakeGitOrigin,
-) -> None:
-    work, ran, outside = (
-        await origin.open_prepared_workspace(),
-        origin.folder / "ran",
-        origin.folder / "outside",
-    )
+async def test_runner_never_executes_git_hooks_or_filters_configured_by_agent(origin: FakeGitOrigin) -> None:
+    work, ran, outside = (await origin.open_prepared_workspace(), origin.folder / "ran", origin.folder / "outside")
     nested, program = work.path / "nested", origin.folder / "program"
     write_files(origin.folder, {"program": f"#!/bin/sh\ntouch {ran}\ncat\n", "outside": "mine"})
     program.chmod(0o700)
@@ -241,10 +219,7 @@ async def test_changes_survive_when_agent_switches_branch_or_damages_git_folder(
     elif mess == "stale locks":
         locks = ("index.lock", "HEAD.lock", f"refs/heads/{work.branch}.lock")
         write_files(work.path / ".git", dict.fromkeys(locks, ""))
-        write_files(
-            work.shared_objects_folder.parent,
-            dict.fromkeys((*locks, "refs/remotes/origin/main.lock"), ""),
-        )
+        write_files(work.shared_objects_folder.parent, dict.fromkeys((*locks, "refs/remotes/origin/main.lock"), ""))
         origin.push("main", {})
     else:
         (work.path / ".git").rename(origin.folder / "away")
@@ -269,19 +244,14 @@ async def test_workspace_removal_preserves_unpushed_work(origin: FakeGitOrigin) 
     for workspace in origin.runner().list_stored():
         await workspace.remove()
     assert (origin.runner().list_stored(), work.path.exists()) == ([], False)
-    assert (
-        run_git_command(work.shared_objects_folder.parent, "rev-parse", "refs/kept/1/heads/side")
-        == side
-    )
+    assert run_git_command(work.shared_objects_folder.parent, "rev-parse", "refs/kept/1/heads/side") == side
     assert run_git_command(work.shared_objects_folder.parent, "branch") == work.branch
     assert (await (await origin.open_prepared_workspace()).collect_changes()).files == ("b.txt",)
 
 
 @long
 @posix
-async def test_rejected_push_reports_remote_message_and_where_work_is_kept(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_rejected_push_reports_remote_message_and_where_work_is_kept(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     write_files(origin.bare, {"hooks/pre-receive": "#!/bin/sh\nprintf 'no \\033[31mway'\nexit 1\n"})
     (origin.bare / "hooks/pre-receive").chmod(0o700)
@@ -291,9 +261,7 @@ async def test_rejected_push_reports_remote_message_and_where_work_is_kept(
         await publish_workspace(work)
 
 
-async def test_git_token_is_sent_in_header_but_never_written_to_files_or_errors(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_git_token_is_sent_in_header_but_never_written_to_files_or_errors(origin: FakeGitOrigin) -> None:
     async def refuse(_: ReceivedRequest) -> Say:
         return Say(401, headers={"WWW-Authenticate": "Basic"})
 
@@ -305,16 +273,12 @@ async def test_git_token_is_sent_in_header_but_never_written_to_files_or_errors(
     secret = base64.b64encode(f"x-access-token:{TOKEN}".encode()).decode()
     assert server.asked[0].headers["authorization"] == f"Basic {secret}"
     files = b"".join(path.read_bytes() for path in origin.folder.rglob("*") if path.is_file())
-    assert not [
-        credential for credential in (TOKEN, secret) if credential in f"{files!r} {raised.value}"
-    ]
+    assert not [credential for credential in (TOKEN, secret) if credential in f"{files!r} {raised.value}"]
     assert not (origin.folder / "trace").exists()
 
 
 @long
-async def test_two_runners_can_publish_concurrently_from_one_shared_clone(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_two_runners_can_publish_concurrently_from_one_shared_clone(origin: FakeGitOrigin) -> None:
     runners = origin.runner(), origin.runner()
 
     async def slot(number: int) -> None:
@@ -369,9 +333,7 @@ async def test_no_work_is_lost_when_the_runner_is_killed(origin: FakeGitOrigin) 
 
 
 @long
-async def test_workspace_needs_setup_again_after_merging_new_base_commits(
-    origin: FakeGitOrigin,
-) -> None:
+async def test_workspace_needs_setup_again_after_merging_new_base_commits(origin: FakeGitOrigin) -> None:
     await (await origin.open_prepared_workspace()).finish_set_up()
     assert not (await origin.open_prepared_workspace()).needs_setup
     origin.push("main", {"requirements.txt": "a-new-library\n"})

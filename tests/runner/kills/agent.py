@@ -21,12 +21,8 @@ TRIAL_FILE_NAME = "ecos-trial.txt"
 
 def append_to_journal(event: str, value: object = "") -> None:
     """Append one event to the journal as a line of JSON, with the item, claim, turn, process id and time."""
-    attempt_fields = {
-        name: os.environ[f"ECOS_{name.upper()}"] for name in ("item", "claim", "turn")
-    }
-    line = json.dumps(
-        attempt_fields | {"pid": os.getpid(), "at": time.time(), "what": event, "value": value}
-    )
+    attempt_fields = {name: os.environ[f"ECOS_{name.upper()}"] for name in ("item", "claim", "turn")}
+    line = json.dumps(attempt_fields | {"pid": os.getpid(), "at": time.time(), "what": event, "value": value})
     with Path(sys.argv[1]).open("a", encoding="utf-8") as journal:
         journal.write(line + "\n")
 

@@ -31,9 +31,7 @@ from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration
 
 ROOT = Path(__file__).parents[3]
-SHORT_TIMEOUTS = replace(
-    TIMEOUTS, loop=replace(TIMEOUTS.loop, reconcile=Duration(1_000), grace=Duration(500))
-)
+SHORT_TIMEOUTS = replace(TIMEOUTS, loop=replace(TIMEOUTS.loop, reconcile=Duration(1_000), grace=Duration(500)))
 
 
 @dataclass
@@ -60,22 +58,13 @@ class BotProcesses:
         """Run the bot ``name`` in a child process, and restart it whenever it ends, until this task is cancelled."""
         lab, socket_descriptor = self.lab, self.listening.fileno()
         group_file = (
-            LocalGroup(get_local_group_path(lab.folder)).group_folder.get_config_path(name)
-            if settings.group
-            else None
+            LocalGroup(get_local_group_path(lab.folder)).group_folder.get_config_path(name) if settings.group else None
         )
-        startup_data = (
-            replace(settings, group=None, crews=None),
-            group_file,
-            socket_descriptor,
-            self.token,
-        )
+        startup_data = (replace(settings, group=None, crews=None), group_file, socket_descriptor, self.token)
         while True:
             with (lab.folder / f"bot-{name}.log").open("ab") as log:
                 command = (sys.executable, "-m", __name__)
-                process = ChildProcess(
-                    command, None, ROOT, errors=log, descriptors=(socket_descriptor,)
-                )
+                process = ChildProcess(command, None, ROOT, errors=log, descriptors=(socket_descriptor,))
                 await process.start()
             try:
                 process.write(pickle.dumps(startup_data))
@@ -104,8 +93,7 @@ async def run_bots_in_processes(lab: Lab) -> AsyncIterator[BotProcesses]:
             lab.stage.box.webhook_url = f"{get_socket_url(listening)}/webhooks"
         processes = BotProcesses(lab, listening, renew_operator_token(lab.folder))
         tasks = [
-            asyncio.create_task(processes.keep_bot_running(name, member.settings))
-            for name, member in members.items()
+            asyncio.create_task(processes.keep_bot_running(name, member.settings)) for name, member in members.items()
         ]
         try:
             while processes.leader is None and not processes.faults:

@@ -51,10 +51,7 @@ def read_agent_processes(journal: Path) -> list[Start]:
     lines = defaultdict[tuple[str, str, int, int], list[Any]](list)
     for line in map(json.loads, journal.read_text("utf-8").split("\n")[:-1]):
         lines[line["item"], line["claim"], int(line["turn"]), line["pid"]].append(line)
-    return [
-        Start(item, claim, turn, process_lines)
-        for (item, claim, turn, _), process_lines in lines.items()
-    ]
+    return [Start(item, claim, turn, process_lines) for (item, claim, turn, _), process_lines in lines.items()]
 
 
 def find_processes_in_folder(folder: Path) -> dict[int, str]:
@@ -80,24 +77,15 @@ def find_limit_violations(processes: list[Start], limits: Mapping[str, float]) -
         for item in {process.item for process in processes}
     }
     is_single_day = (
-        len(
-            {
-                moment // 86_400
-                for process in processes
-                for moment in (process.started_at - 60, process.last_active_at)
-            }
-        )
+        len({moment // 86_400 for process in processes for moment in (process.started_at - 60, process.last_active_at)})
         == 1
     )
     for name, group in (groups | ({"the day": processes} if is_single_day else {})).items():
         limit_prefix = "daily_" if group is processes else ""
         used = {
-            "attempts": len(
-                {process.claim for process in group if limit_prefix or not process.turn}
-            ),
+            "attempts": len({process.claim for process in group if limit_prefix or not process.turn}),
             "minutes": sum(
-                max(process.last_active_at - process.started_at - TIME_LIMIT_TOLERANCE_S, 0)
-                for process in group
+                max(process.last_active_at - process.started_at - TIME_LIMIT_TOLERANCE_S, 0) for process in group
             )
             / 60,
             "dollars": round(sum(sum(process.list_event_values("spent")) for process in group), 6),
@@ -107,9 +95,7 @@ def find_limit_violations(processes: list[Start], limits: Mapping[str, float]) -
                 yield f"{name} used {amount} {unit} of {limits[limit_prefix + unit]}"
     for current in processes:
         concurrent_items = [
-            process.item
-            for process in processes
-            if process.started_at <= current.started_at <= process.last_active_at
+            process.item for process in processes if process.started_at <= current.started_at <= process.last_active_at
         ]
         if concurrent_items.count(current.item) > 1:
             yield f"two agents worked on {current.item} at once"
@@ -126,25 +112,16 @@ def find_lost_work(lab: Lab, processes: list[Start], work_folder: Path) -> Itera
     Each file must be reachable from a git ref or exist in a workspace, and must be merged if its issue is
     closed. The agents' commits are never published, and stay on the machine.
     """
-    git_folders = [
-        *lab.folder.glob("github/*"),
-        *work_folder.glob("*/git"),
-        *work_folder.glob("*/*/*/.git"),
-    ]
+    git_folders = [*lab.folder.glob("github/*"), *work_folder.glob("*/git"), *work_folder.glob("*/*/*/.git")]
     preserved = {path.name for path in work_folder.glob("*/*/*/*.txt")}
     for git_folder in git_folders:
         listed = run_git_command(git_folder, "--git-dir=.", "rev-list", "--all", "--objects")
         preserved.update(listed.split())
         if git_folder.is_relative_to(work_folder):
-            stored = run_git_command(
-                git_folder, "--git-dir=.", "cat-file", "--batch-all-objects", "--batch-check"
-            )
+            stored = run_git_command(git_folder, "--git-dir=.", "cat-file", "--batch-all-objects", "--batch-check")
             preserved.update(stored.split())
     for process in processes:
-        for commit_or_file in (
-            *process.list_event_values("commit"),
-            *process.list_event_values("file"),
-        ):
+        for commit_or_file in (*process.list_event_values("commit"), *process.list_event_values("file")):
             if commit_or_file not in preserved:
                 yield f"{commit_or_file} of {process.item} is lost"
         if lab.is_closed(process.item) and not process.turn:

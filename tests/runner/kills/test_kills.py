@@ -35,10 +35,7 @@ from tests.runner.kills.checks import (
     read_agent_processes,
 )
 
-pytestmark = [
-    pytest.mark.anyio,
-    pytest.mark.skipif(sys.platform != "linux", reason="finds processes in /proc"),
-]
+pytestmark = [pytest.mark.anyio, pytest.mark.skipif(sys.platform != "linux", reason="finds processes in /proc")]
 BOTS = {"group": Variant(replicas=3), "single": Variant(), "polling": Variant(poll=PollAs.TOKEN)}
 USUAL: dict[str, float] = {"attempts": 4, "slots_per_repository": 2}
 LIMITS = {
@@ -102,16 +99,12 @@ class Trial:
     async def kill_at_random(self, dice: Random) -> None:
         for victim in dice.sample(VICTIMS, len(VICTIMS)):
             pause, nth = dice.uniform(0, 2.5), dice.randrange(2)
-            await self.wait(
-                lambda: any(runner.events and not runner.ended for runner in self.runners.values())
-            )
+            await self.wait(lambda: any(runner.events and not runner.ended for runner in self.runners.values()))
             await self.wait(self.agents, 3)
             await self.wait(lambda: False, pause)
             print(time.time_ns() // 10**6, "kill", victim)
             if victim == "runner":
-                working = [
-                    runner for runner in self.runners.values() if runner.events and not runner.ended
-                ]
+                working = [runner for runner in self.runners.values() if runner.events and not runner.ended]
                 (working or self.runners)[nth if working[1:] else 0].process.kill()
                 self.kills[victim] += 1
             elif victim == "leader":
@@ -160,9 +153,7 @@ def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_random_kills_lose_no_work_leak_no_process_and_exceed_no_limit(
-    tmp_path: Path, seed: int
-) -> None:
+async def test_random_kills_lose_no_work_leak_no_process_and_exceed_no_limit(tmp_path: Path, seed: int) -> None:
     bots, kind = TRIALS[seed % len(TRIALS)]
     journal, limits = tmp_path / "agents.jsonl", LIMITS[kind]
     journal.touch()

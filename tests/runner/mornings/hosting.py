@@ -49,9 +49,7 @@ class Hosting:
         store = self.store
         repo = self.lab.issue(pull_name).at.repo
         changed = replace(store.repositories[repo], merge_methods=("squash",))
-        self.lab.stage.world.store = replace(
-            store, repositories=store.repositories.set(repo, changed)
-        )
+        self.lab.stage.world.store = replace(store, repositories=store.repositories.set(repo, changed))
 
     def clone(self, repository, branch="main", parent=None):
         parent = parent or Path(mkdtemp(dir=self.lab.folder))
@@ -84,7 +82,5 @@ class Hosting:
             run_git_command(self.clone(LIBRARY, parent=checkout), "checkout", pin)
         elif repository != LIBRARY:
             self.clone(LIBRARY, parent=checkout.parent)
-        tests = subprocess.run(
-            ("sh", "-c", TEST_SCRIPT), cwd=checkout, capture_output=True, text=True, check=False
-        )
+        tests = subprocess.run(("sh", "-c", TEST_SCRIPT), cwd=checkout, capture_output=True, text=True, check=False)
         return f"{tests.stdout.strip()} (exit {tests.returncode})" if tests.returncode else ""

@@ -62,11 +62,7 @@ class People:
         place = self.dice.choice(("issue", "pull request", "review"))
         if place == "review":
             repo = ref_named(task.issue).repo
-            lab.act(
-                acts.Review(
-                    REVIEWER, repo, pull.at.number, f"Add {wish}", verdict="changes_requested"
-                )
-            )
+            lab.act(acts.Review(REVIEWER, repo, pull.at.number, f"Add {wish}", verdict="changes_requested"))
         else:
             item = task.issue if place == "issue" else self.hosting.get_name(pull)
             lab.comment(item, f"/ecos repair Add {wish}")

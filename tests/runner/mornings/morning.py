@@ -36,14 +36,7 @@ from tests.runner.mornings.direct_reads import read_without_http
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.mornings.mishaps import MISHAPS, People
 from tests.runner.mornings.oracle import Oracle
-from tests.runner.mornings.project import (
-    LIBRARY,
-    PLANS,
-    REPOSITORIES,
-    TEST_SCRIPT,
-    build_agent_script,
-    draw_tasks,
-)
+from tests.runner.mornings.project import LIBRARY, PLANS, REPOSITORIES, TEST_SCRIPT, build_agent_script, draw_tasks
 from tests.runner.mornings.user import User
 from tests.runner.sweep.network import GIT_PUSH, Network, Way
 
@@ -90,9 +83,7 @@ class Morning:
         policy = {"share_code": shared, "merge": True, "master_issues": PLANS}
         story = shop(*REPOSITORIES, policy=policy, merge_methods=(self._method,))
         print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}")
-        async with open_machine(
-            folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)
-        ) as machine:
+        async with open_machine(folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)) as machine:
             await self._prepare(machine)
             self._start_runner()
             try:
@@ -150,9 +141,7 @@ class Morning:
 
     def _choose_fault(self, kind):
         """Let the next fault strike a write, which is done although its sender never hears of it."""
-        is_write = kind == GIT_PUSH or re.match(
-            r"(bot|runner) P(?!OST /graphql (?!mark))|rpc runs\.(end|report)", kind
-        )
+        is_write = kind == GIT_PUSH or re.match(r"(bot|runner) P(?!OST /graphql (?!mark))|rpc runs\.(end|report)", kind)
         if not (self._is_morning and self._faults and is_write):
             return None
         if self._fault_dice.random() > (0.05 if kind.startswith(("bot PO", "bot PA")) else 0.3):
@@ -208,9 +197,7 @@ class Morning:
 
     def _play_mishap(self):
         find_pull = self._hosting.find_unmerged_pull
-        tasks = [
-            task for task in self._tasks if task not in self._oracle.dropped and find_pull(task)
-        ]
+        tasks = [task for task in self._tasks if task not in self._oracle.dropped and find_pull(task)]
         if tasks and self._mishaps:
             task = self._dice.choice(tasks)
             mishap = self._mishaps.pop(0)
@@ -234,9 +221,7 @@ class Morning:
             self._oracle.judge_issues()
         # What comes between the last read and the merge is the exception, which has its own mishap.
         actions = (pending.action for pending in state.outbox.values())
-        is_merging = any(
-            isinstance(action, MergePull) and not action.is_draft for action in actions
-        )
+        is_merging = any(isinstance(action, MergePull) and not action.is_draft for action in actions)
         if self._is_morning and self._changes_until_mishap <= 0 and bot.up and not is_merging:
             self._play_mishap()
 
@@ -266,9 +251,7 @@ class Morning:
                 self._lab.skip(LEAP_MS)
 
     async def _has_chores(self):
-        return bool(
-            (await self._machine.parts.bot.call_with_retry(CHORES, ListChores())).list_all()
-        )
+        return bool((await self._machine.parts.bot.call_with_retry(CHORES, ListChores())).list_all())
 
     def _print_comments(self):
         store = self._hosting.store

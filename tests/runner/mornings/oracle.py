@@ -33,9 +33,7 @@ class Oracle:
         elif failure := hosting.test_fresh_clone(repository):
             problems.append(f"a fresh clone fails: {failure}")
         files = hosting.lab.files(repository)
-        problems += [
-            f"main has the dropped {task.file}" for task in self.dropped if task.file in files
-        ]
+        problems += [f"main has the dropped {task.file}" for task in self.dropped if task.file in files]
         for wish, (asked_at, task) in self.wishes.items():
             if asked_at == pull.at and wish not in files and task not in self.dropped:
                 problems.append(f"main lacks the requested {wish}")

@@ -11,9 +11,7 @@ pytestmark = pytest.mark.anyio
 
 
 @pytest.mark.parametrize("seed", mark_long_except(range(100), 7, 11), ids="seed-{}".format)
-async def test_fresh_clone_passes_after_each_merge_and_has_only_wanted_work(
-    tmp_path, monkeypatch, seed
-):
+async def test_fresh_clone_passes_after_each_merge_and_has_only_wanted_work(tmp_path, monkeypatch, seed):
     shorten_pauses(monkeypatch)
     monkeypatch.setattr(slots, "CHORE_POLL_SECONDS", 0.7)
     await Morning(seed).play(tmp_path)

@@ -42,9 +42,7 @@ class User:
         print(f"  ecos says: {line}")
         people = self.people
         for task in people.oracle.tasks:
-            commands = re.findall(
-                rf"""ecos (drop|release) ["']?(?:shop/)?{task.repository}#{task.number}\b""", line
-            )
+            commands = re.findall(rf"""ecos (drop|release) ["']?(?:shop/)?{task.repository}#{task.number}\b""", line)
             if not commands:
                 continue
             command = people.dice.choice(commands)
@@ -57,9 +55,7 @@ class User:
         return False
 
     def _remove_dependency(self, line):
-        if found := re.match(
-            r"(\S+) waits for (\S+), which was dropped.*Remove the dependency", line
-        ):
+        if found := re.match(r"(\S+) waits for (\S+), which was dropped.*Remove the dependency", line):
             print(f"the user unlinks {found[1]}")
             self.machine.lab.comment(f"shop/{found[1]}", f"/ecos unlink shop/{found[2]}")
         return bool(found)
@@ -89,7 +85,5 @@ class User:
         if listed.pulls and not (listed.is_running or is_change_missing):
             shown = tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)
             with suppress(UserMistake):  # A pull request has just changed.
-                await bot.call(
-                    REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at)
-                )
+                await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at))
                 print(f"the user asks to merge {plan}")

@@ -129,9 +129,7 @@ class PinnedPlan:
         return listed
 
     async def find_request_row(self, pull=APP_PULL, item=PLAN):
-        listed = await self.machine.parts.bot.call(
-            LIST_OPERATION, ListMerge(item, only_request=True)
-        )
+        listed = await self.machine.parts.bot.call(LIST_OPERATION, ListMerge(item, only_request=True))
         return next(row for row in listed.request if row.item == pull)
 
     async def skip_time_until(self, condition):
@@ -183,9 +181,7 @@ class PinnedPlan:
 async def open_pinned_plan(
     tmp_path, kit_class, *, together=True, policy=CODE_SHARING_POLICY, **story_options
 ) -> AsyncIterator[PinnedPlan]:
-    story = shop(
-        "api", "web", policy={**policy, "merge": True, "master_issues": [PLAN]}, **story_options
-    )
+    story = shop("api", "web", policy={**policy, "merge": True, "master_issues": [PLAN]}, **story_options)
     (tmp_path / "clones").mkdir()
     with kit_class(tmp_path / "kit") as kit:
         async with open_machine(tmp_path / "lab", story) as machine:

@@ -17,14 +17,7 @@ from bot.lab.sandbox import acts
 from bot.runner import judge
 from bot.vocabulary import RepoName
 from tests.runner.git.origin import commit_files, run_git_command, write_files
-from tests.runner.pins.harness import (
-    APP_ISSUE,
-    APP_PULL,
-    LIBRARY_PULL,
-    PLAN,
-    VersionFileKit,
-    open_pinned_plan,
-)
+from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.kits.uv import UvKit
 
@@ -95,9 +88,7 @@ async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(su
     assert (await plan.find_request_row()).stage == "new-commit"
 
 
-async def test_pull_request_whose_attempt_never_reported_it_still_gets_its_pin(
-    submodule, monkeypatch
-):
+async def test_pull_request_whose_attempt_never_reported_it_still_gets_its_pin(submodule, monkeypatch):
     plan = submodule
     open_pull = judge.open_or_update_pull
 
@@ -187,9 +178,7 @@ async def test_pull_request_that_passes_with_its_old_pin_gets_no_commit(submodul
 
 
 @pytest.mark.long
-async def test_pin_that_somebody_moved_to_the_unmerged_branch_moves_to_the_squashed_commit(
-    submodule,
-):
+async def test_pin_that_somebody_moved_to_the_unmerged_branch_moves_to_the_squashed_commit(submodule):
     plan = submodule
     await plan.run_once()
     branch = plan.get_branch().ref.name
@@ -323,9 +312,7 @@ async def test_pin_command_that_writes_a_new_registry_into_a_lock_file_pushes_no
     await plan.release()
     package = {"version": "1.1.0", "resolved": "https://mirror.example/lib/-/lib-1.1.0.tgz"}
     lock = plan.folder / "package-lock.json"
-    lock.write_text(
-        json.dumps({"lockfileVersion": 3, "packages": {"": {}, "node_modules/lib": package}})
-    )
+    lock.write_text(json.dumps({"lockfileVersion": 3, "packages": {"": {}, "node_modules/lib": package}}))
     plan.machine.configure(pin=(*VersionFileKit.pin, ("cp", str(lock), ".")))
 
     await plan.run_once()
@@ -345,9 +332,7 @@ async def test_pin_command_that_writes_a_workflow_or_a_secret_pushes_nothing(rel
 
 
 @pytest.mark.long
-async def test_merge_stops_and_an_agent_adapts_if_the_merged_library_differs_from_the_stand_in(
-    submodule,
-):
+async def test_merge_stops_and_an_agent_adapts_if_the_merged_library_differs_from_the_stand_in(submodule):
     plan = submodule
     await plan.run_once()
     renamed = plan.kit.library_change["numbers_lib.py"].replace("half", "halve")

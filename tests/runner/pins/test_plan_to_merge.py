@@ -19,26 +19,11 @@ from tests.toolchains.kits.uv import UvGitKit, UvKit
 pytestmark = pytest.mark.anyio
 
 QUICK_KITS = [UvKit, NpmKit]
-LONG_KITS = [
-    UvGitKit,
-    NpmGitKit,
-    PipKit,
-    PipGitKit,
-    PnpmKit,
-    PnpmGitKit,
-    GoKit,
-    CargoKit,
-    CargoGitKit,
-    SubmoduleKit,
-]
+LONG_KITS = [UvGitKit, NpmGitKit, PipKit, PipGitKit, PnpmKit, PnpmGitKit, GoKit, CargoKit, CargoGitKit, SubmoduleKit]
 
 
-@pytest.mark.parametrize(
-    "kit_class", [*QUICK_KITS, *(pytest.param(kit, marks=pytest.mark.long) for kit in LONG_KITS)]
-)
-async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_library(
-    tmp_path, kit_class
-):
+@pytest.mark.parametrize("kit_class", [*QUICK_KITS, *(pytest.param(kit, marks=pytest.mark.long) for kit in LONG_KITS)])
+async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_library(tmp_path, kit_class):
     async with open_pinned_plan(tmp_path, kit_class, merge_methods=("squash",)) as plan:
         lab = plan.lab
         variables = {"XDG_STATE_HOME": str(tmp_path / "lab/state")}

@@ -35,9 +35,7 @@ async def test_agent_works_with_the_stand_in_which_is_named_but_never_published(
         commit = plan.get_branch(LIBRARY_PULL).head
         [prompt] = plan.read_prompts()
         assert f"`../api` has unmerged work at commit {commit[:12]}. ecos has linked it" in prompt
-        assert (
-            plan.run_git("web", "diff", "--name-only", "main", plan.get_branch().head) == "test.py"
-        )
+        assert plan.run_git("web", "diff", "--name-only", "main", plan.get_branch().head) == "test.py"
         description = plan.lab.issue(APP_PULL).body
         assert f"`shop/api {commit[:12]}`" in description
         assert "`../api/test.py`" in description
@@ -73,18 +71,12 @@ async def test_next_agent_is_told_that_its_edit_of_a_sibling_was_undone(tmp_path
 async def test_retest_after_a_repair_of_the_library_uses_its_new_code(tmp_path):
     async with open_pinned_plan(tmp_path, VersionFileKit) as plan:
         # Like some package managers, this link keeps what it has installed before.
-        link = (
-            "sh",
-            "-c",
-            "[ -e vendor/kept ] || cp {sibling}/halves.py vendor/kept; cp vendor/kept vendor/halves.py",
-        )
+        link = ("sh", "-c", "[ -e vendor/kept ] || cp {sibling}/halves.py vendor/kept; cp vendor/kept vendor/halves.py")
         plan.machine.configure(link=(link,))
         await plan.run_once()
         renamed = Step(write={"halves.py": "DOUBLE = 2\nHALVE = 0.5\n"})
         plan.lab.scripts.set(LIBRARY_ISSUE, renamed)
-        plan.lab.scripts.set(
-            APP_ISSUE, Step(write={"test.py": "from vendor.halves import HALVE\n"})
-        )
+        plan.lab.scripts.set(APP_ISSUE, Step(write={"test.py": "from vendor.halves import HALVE\n"}))
         plan.run_after_agent(" ".join(plan.kit.test[0]))
         plan.lab.comment(LIBRARY_PULL, "/ecos repair rename it")
 
@@ -104,9 +96,7 @@ async def test_link_that_fails_uses_no_attempt_and_is_named(tmp_path):
         assert "ls ../api/missing" in await plan.run_command("brief")
 
 
-async def test_private_dependency_is_not_served_to_a_public_repository_and_access_is_named(
-    tmp_path,
-):
+async def test_private_dependency_is_not_served_to_a_public_repository_and_access_is_named(tmp_path):
     async with open_pinned_plan(tmp_path, SubmoduleKit, together=False) as plan:
         plan.lab.act(acts.ChangeVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
         plan.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 2))
@@ -122,16 +112,11 @@ async def test_private_dependency_is_not_served_to_a_public_repository_and_acces
 async def test_served_copy_takes_no_push_and_its_address_is_refused_in_any_file(tmp_path):
     async with open_pinned_plan(tmp_path, SubmoduleKit) as plan:
         plan.machine.configure(allow=("*",))
-        plan.run_after_agent(
-            "! git -C lib push origin HEAD:refs/heads/new && git -C lib remote -v > notes.txt"
-        )
+        plan.run_after_agent("! git -C lib push origin HEAD:refs/heads/new && git -C lib remote -v > notes.txt")
 
         assert await plan.run_once(attempts=1) == ["pull-request", "refused"]
 
-        assert any(
-            "notes.txt has the address of the runner's copy" in event.detail
-            for event in plan.machine.events
-        )
+        assert any("notes.txt has the address of the runner's copy" in event.detail for event in plan.machine.events)
 
 
 @pytest.mark.long
@@ -148,9 +133,7 @@ async def test_agent_keeps_its_stand_in_after_its_path_to_the_sibling_was_refuse
     async with open_pinned_plan(tmp_path, UvKit) as plan:
         undo = "git checkout origin/main -- pyproject.toml uv.lock"
         test = " ".join(plan.kit.test[0])
-        plan.run_after_agent(
-            f'if [ "$ECOS_ATTEMPT" = 1 ]; then uv add ../api; else {undo} && {test}; fi'
-        )
+        plan.run_after_agent(f'if [ "$ECOS_ATTEMPT" = 1 ]; then uv add ../api; else {undo} && {test}; fi')
 
         assert await plan.run_once() == ["pull-request", "refused", "pull-request"]
 

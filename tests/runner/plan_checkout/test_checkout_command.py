@@ -45,9 +45,7 @@ def record_profile(lab, **keys):
 
 async def check_out(lab, folder, *options, item=PLAN):
     """Run the command, and return its JSON with the clones by their names."""
-    code, output, errors = await ecos(
-        build_environment(lab), "checkout", item, str(folder), "--json", *options
-    )
+    code, output, errors = await ecos(build_environment(lab), "checkout", item, str(folder), "--json", *options)
     assert output, errors
     result = json.loads(output)
     assert code == (0 if result["ok"] else 1)
@@ -106,11 +104,7 @@ async def test_pulls_of_one_repository_are_combined_without_forks_and_conflicts(
     async with run_lab(tmp_path / "lab", shop("api")) as lab:
         await open_plan_with_pull(lab)
         for name in ("third", "half", "fork"):
-            lab.act(
-                acts.OpenPull(
-                    USER, API, name, f"Part-Of: {PLAN}", files={name: "2"}, fork=name == "fork"
-                )
-            )
+            lab.act(acts.OpenPull(USER, API, name, f"Part-Of: {PLAN}", files={name: "2"}, fork=name == "fork"))
         idle_plan = lab.open("api", "Quarters")
         await lab.stage.rest()
 
@@ -124,12 +118,8 @@ async def test_pulls_of_one_repository_are_combined_without_forks_and_conflicts(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "kit_class", [UvGitKit, NpmGitKit, SubmoduleKit, PipKit, PnpmKit, GoKit, CargoGitKit]
-)
-async def test_printed_commands_pass_with_the_link_and_nothing_can_be_committed(
-    tmp_path, kit_class
-):
+@pytest.mark.parametrize("kit_class", [UvGitKit, NpmGitKit, SubmoduleKit, PipKit, PnpmKit, GoKit, CargoGitKit])
+async def test_printed_commands_pass_with_the_link_and_nothing_can_be_committed(tmp_path, kit_class):
     folder = tmp_path / "try"
     async with open_pinned_plan(tmp_path, kit_class) as plan:
         kit = plan.kit
@@ -144,9 +134,7 @@ async def test_printed_commands_pass_with_the_link_and_nothing_can_be_committed(
                 run_git_command(folder / name, "add", "--all")
                 assert run_git_command(folder / name, "status", "--porcelain") == ""
                 await plan.push(name, {"NEWS": message}, plan.get_branch(pull).ref.name)
-            await asyncio.to_thread(
-                kit.run, tmp_path, "sh", "-ec", "\n".join(result["web"]["try_with"])
-            )
+            await asyncio.to_thread(kit.run, tmp_path, "sh", "-ec", "\n".join(result["web"]["try_with"]))
 
 
 @pytest.mark.long

@@ -14,13 +14,7 @@ from bot.runner.plan_checkout.folder import PlanFolder, choose_default_folder, o
 from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.runner.plan_checkout.targets import CloneTarget
 from bot.runner.pulls import RemoteRepository
-from tests.runner.git.origin import (
-    ISOLATED_GIT_ENVIRONMENT,
-    TOKEN,
-    commit_files,
-    run_git_command,
-    write_files,
-)
+from tests.runner.git.origin import ISOLATED_GIT_ENVIRONMENT, TOKEN, commit_files, run_git_command, write_files
 
 pytestmark = pytest.mark.anyio
 PLAN = "acme/api#1"
@@ -43,9 +37,7 @@ class Desk:
         git = Git.from_user_environment(ISOLATED_GIT_ENVIRONMENT)
         source = BareClone(self.origin.with_name("runner") / "1", git, lambda: TOKEN)
         commit = await source.fetch_tip(remote, branch)
-        target = CloneTarget(
-            "acme/api", remote, source, commit, {} if branch == "main" else {2: branch}, {}
-        )
+        target = CloneTarget("acme/api", remote, source, commit, {} if branch == "main" else {2: branch}, {})
         return PersonalClone(self.folder, self.folder.register_clone(1, "acme/api", ()), target)
 
     async def update(self, branch=BRANCH):
@@ -61,19 +53,13 @@ class Desk:
 
     def run_shell(self, script):
         script = f"git config user.name Ann; git config user.email ann@example.com; {script}"
-        subprocess.run(
-            ["sh", "-ec", script], cwd=self.tree, env=ISOLATED_GIT_ENVIRONMENT, check=True
-        )
+        subprocess.run(["sh", "-ec", script], cwd=self.tree, env=ISOLATED_GIT_ENVIRONMENT, check=True)
 
     def read_files(self):
         return {file.name: file.read_text() for file in self.tree.iterdir() if file.is_file()}
 
     def read_state(self):
-        return (
-            self.read_files(),
-            run_git_command(self.tree, "rev-parse", "HEAD", "--branches"),
-            self.read_status(),
-        )
+        return (self.read_files(), run_git_command(self.tree, "rev-parse", "HEAD", "--branches"), self.read_status())
 
     def read_status(self):
         return run_git_command(self.tree, "status", "--porcelain")
@@ -104,10 +90,7 @@ async def desk(tmp_path):
                 ("echo mine > code; git add code", "your changes to code"),
                 ("rm code", "your changes to code"),
                 ("echo mine > new", "your changes to new"),
-                (
-                    "echo new >> .git/info/exclude; mkdir new; echo mine > new/file",
-                    "your changes to new",
-                ),
+                ("echo new >> .git/info/exclude; mkdir new; echo mine > new/file", "your changes to new"),
                 ("git commit --amend -m Mine", "commits of yours"),
                 ("git switch -c mine", "you are on the branch mine"),
                 ("git switch --detach", "you are on no branch"),
@@ -168,9 +151,7 @@ async def test_generated_files_stay_out_of_commits_and_block_no_update(desk):
     commit_files(desk.origin, {"go.mod": "2", "go.sum": "2"})
     await desk.update()
     write_files(desk.tree, {"build/notes": "mine"})
-    await desk.generate(
-        dict.fromkeys(("go.mod", "go.sum", "new", "vendor/lib", "build/[a] b"), "linked")
-    )
+    await desk.generate(dict.fromkeys(("go.mod", "go.sum", "new", "vendor/lib", "build/[a] b"), "linked"))
     desk.run_shell("git add --all")
     assert desk.read_status() == "A  build/notes"
 

@@ -50,11 +50,7 @@ class RandomAgent:
                 (self.folder / name).unlink(missing_ok=True)
         if not scene.happens(0.1):
             self._add_file()
-        for step, chance in (
-            (self._append_to_random_file, 0.8),
-            (self._make_mistake, 0.3),
-            (self._commit, 0.4),
-        ):
+        for step, chance in ((self._append_to_random_file, 0.8), (self._make_mistake, 0.3), (self._commit, 0.4)):
             if scene.happens(chance):
                 step()
         crashes = scene.happens(0.15)

@@ -90,17 +90,11 @@ class People:
         scene = self.scene
         target = (REVIEWER, API, pull.at.number)
         if not pull.open:
-            self._perform_and_record(
-                scene.dice.choice([acts.ReopenIssue(*target), acts.DeleteBranch(*target)])
-            )
+            self._perform_and_record(scene.dice.choice([acts.ReopenIssue(*target), acts.DeleteBranch(*target)]))
             return
         if branch_of(pull).draft:
             scene.lab.act(acts.MarkReady(*target))
-        base = (
-            scene.store.default_branch(scene.repo)
-            if branch_of(pull).into == RELEASE_BRANCH
-            else RELEASE_BRANCH
-        )
+        base = scene.store.default_branch(scene.repo) if branch_of(pull).into == RELEASE_BRANCH else RELEASE_BRANCH
         choices: list[acts.Act] = [
             acts.EditIssue(*target, base=base),
             acts.MergePull(*target, squash=scene.happens(0.7)),
@@ -152,16 +146,12 @@ class People:
     def _push_commit(self, branch: str, parent: str, files: Mapping[str, bytes | None]) -> None:
         scene = self.scene
         draft = Draft(scene.repo, parent, branch, "", files, scene.make_unique_word("commit"))
-        scene.lab.stage.world.store, new_commit = commit(
-            scene.store, self._make_reviewer_stamp(), draft
-        )
+        scene.lab.stage.world.store, new_commit = commit(scene.store, self._make_reviewer_stamp(), draft)
         self._move_branch(branch, new_commit.sha)
 
     def _move_branch(self, branch: str, sha: str) -> None:
         stage = self.scene.lab.stage
-        change = receive(
-            self.scene.store, self._make_reviewer_stamp(), Ref(self.scene.repo, branch), sha
-        )
+        change = receive(self.scene.store, self._make_reviewer_stamp(), Ref(self.scene.repo, branch), sha)
         stage.world.record(PUSHED, change, stage.clock())
         stage.box.touched()
 

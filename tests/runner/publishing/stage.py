@@ -49,18 +49,8 @@ async def serve_command(callback: Callable[[Path], int]) -> AsyncIterator[tuple[
     def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         tasks.create_task(answer(reader, writer))  # an error in it fails the test
 
-    async with (
-        asyncio.TaskGroup() as tasks,
-        await asyncio.start_server(accept, "127.0.0.1", 0) as server,
-    ):
-        yield (
-            sys.executable,
-            "-I",
-            "-S",
-            "-c",
-            _CALLBACK_CLIENT_SCRIPT,
-            str(server.sockets[0].getsockname()[1]),
-        )
+    async with asyncio.TaskGroup() as tasks, await asyncio.start_server(accept, "127.0.0.1", 0) as server:
+        yield (sys.executable, "-I", "-S", "-c", _CALLBACK_CLIENT_SCRIPT, str(server.sockets[0].getsockname()[1]))
 
 
 @dataclass

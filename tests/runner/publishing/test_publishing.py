@@ -116,9 +116,7 @@ async def test_runner_pushes_only_tested_secret_free_work_and_never_reverts_huma
         lab.git.rules = PushRules(secrets=(FOREIGN_KEY,))
         lab.stage.box.git = play.serve_git
         async with serve_command(play.run_agent) as agent, serve_command(play.run_tests) as tests:
-            profile = AgentLaunchProfile(
-                PROFILE, agent, test=(tests,), environment={"MODEL_API_KEY": KEY}
-            )
+            profile = AgentLaunchProfile(PROFILE, agent, test=(tests,), environment={"MODEL_API_KEY": KEY})
             async with open_slot(lab, profile) as slot:
                 try:
                     await play.run(slot, attempts)

@@ -204,9 +204,7 @@ class _Handler(BaseHTTPRequestHandler):
         elif "input" in request:
             self._send_events(format_response_events(answer))
         elif request.get("stream"):
-            self._send_events(
-                [format_chat_completion(answer, is_stream=True)], end="data: [DONE]\n\n"
-            )
+            self._send_events([format_chat_completion(answer, is_stream=True)], end="data: [DONE]\n\n")
         else:
             self._send_json(format_chat_completion(answer, is_stream=False))
 

@@ -25,11 +25,7 @@ def configure_opencode(name, url):
     """Return the settings for OpenCode, or for Kilo, which is built on it and has the same settings under its
     own name.
     """
-    model = {
-        "tool_call": True,
-        "cost": {"input": 3, "output": 15},
-        "limit": {"context": 200_000, "output": 8_000},
-    }
+    model = {"tool_call": True, "cost": {"input": 3, "output": 15}, "limit": {"context": 200_000, "output": 8_000}}
     provider = {
         "npm": "@ai-sdk/openai-compatible",
         "options": {"baseURL": f"{url}/v1", "apiKey": "{env:OPENAI_API_KEY}"},
@@ -102,9 +98,7 @@ def configure_gemini(url):
 def configure_qwen(url):
     config = _GEMINI_OFFLINE_SETTINGS | {
         "memory": {"enableManagedAutoMemory": False},
-        "tools": {
-            "toolSearch": {"enabled": False}
-        },  # The scripted model does not search for tools.
+        "tools": {"toolSearch": {"enabled": False}},  # The scripted model does not search for tools.
     }
     shell = {"OPENAI_BASE_URL": f"{url}/v1", "OPENAI_MODEL": MODEL}
     quiet = {"QWEN_CODE_DISABLE_PRECONNECT": "1"}
@@ -118,12 +112,7 @@ def configure_goose(url):
 
 
 def configure_aider(url):
-    config = {
-        "analytics-disable": True,
-        "show-release-notes": False,
-        "disable-playwright": True,
-        "edit-format": "diff",
-    }
+    config = {"analytics-disable": True, "show-release-notes": False, "disable-playwright": True, "edit-format": "diff"}
     model = {"max_input_tokens": 200_000, "litellm_provider": "openai", "mode": "chat"}
     models = json.dumps({f"openai/{MODEL}": model})
     files = {

@@ -37,9 +37,7 @@ HAS_ONLY_LOOPBACK = [name for _, name in socket.if_nameindex()] == ["lo"]
 
 pytestmark = [
     pytest.mark.anyio,
-    pytest.mark.skipif(
-        not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"
-    ),
+    pytest.mark.skipif(not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"),
 ]
 each_agent = pytest.mark.parametrize("agent", CONFIGURE_BY_AGENT)
 
@@ -93,9 +91,7 @@ async def assert_paused_without_an_attempt(machine):
 
 @pytest.mark.long
 @each_agent
-async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(
-    machine, gateway, agent
-):
+async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(machine, gateway, agent):
     machine.lab.act(acts.WriteFile(USER, API, "AGENTS.md", "The house rule is marmalade.\n"))
     machine.lab.act(acts.WriteFile(USER, API, "app.py", "def serve_breakfast():\n    return 1\n"))
     set_up_agent(machine, agent, gateway.url)
@@ -134,9 +130,7 @@ async def test_agent_check_passes_for_correctly_configured_real_agent(machine, g
 
 @pytest.mark.long
 @each_agent
-async def test_401_from_model_server_pauses_profile_without_counting_an_attempt(
-    machine, gateway, agent
-):
+async def test_401_from_model_server_pauses_profile_without_counting_an_attempt(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url, key="a-key-that-has-expired")
     await run_once(machine)
     assert gateway.requests
@@ -178,12 +172,8 @@ async def test_interrupted_kilo_is_charged_its_real_cost(machine, gateway, endin
 
 
 @pytest.mark.long
-async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_together(
-    tmp_path, gateway
-):
-    story = shop(
-        "api", "web", policy=CODE_SHARING_POLICY | {"merge": True, "master_issues": [ITEM]}
-    )
+async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_together(tmp_path, gateway):
+    story = shop("api", "web", policy=CODE_SHARING_POLICY | {"merge": True, "master_issues": [ITEM]})
     async with open_machine(tmp_path, story) as machine:
         lab = machine.lab
         lab.person.merges = False
@@ -196,8 +186,7 @@ async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_toge
         set_up_agent(machine, "kilo", gateway.url)
         machine.configure(test=(("sh", "-c", "test -f work.txt || cmp copy.txt ../api/work.txt"),))
         command = (
-            f"if test $ECOS_ITEM = '{page}'; then cat ../api/work.txt > copy.txt; "
-            "else echo $ECOS_ITEM >> work.txt; fi"
+            f"if test $ECOS_ITEM = '{page}'; then cat ../api/work.txt > copy.txt; else echo $ECOS_ITEM >> work.txt; fi"
         )
         gateway.commands = (command,)
 
@@ -219,10 +208,7 @@ async def test_kilo_reads_the_code_and_plans_a_split_without_crewai(tmp_path, ga
     async with open_planner(tmp_path) as planner:
         planner.write_file("web", "shop.js", "// The house rule is marmalade.\n")
         set_up_agent(planner.machine, "kilo", gateway.url)
-        gateway.commands = (
-            "cat web/shop.js",
-            f"printf %s {shlex.quote(build_answer())} > ecos-answer.json",
-        )
+        gateway.commands = ("cat web/shop.js", f"printf %s {shlex.quote(build_answer())} > ecos-answer.json")
 
         proposal = await planner.split()
 

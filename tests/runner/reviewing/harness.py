@@ -42,9 +42,7 @@ class ReviewedWork:
 
     def script(self, author, reviewer, **reviewer_keys):
         """Give each run of the two agents its script. The last one is repeated."""
-        critic = AgentLaunchProfile(
-            "critic", self._build_command("reviewer", reviewer), output="claude"
-        )
+        critic = AgentLaunchProfile("critic", self._build_command("reviewer", reviewer), output="claude")
         self.machine.configure(
             command=self._build_command("author", author),
             output="claude",

@@ -21,11 +21,7 @@ def load_kilo(tmp_path, text):
 def test_reviewer_without_a_wrapper_gets_the_authors_and_has_no_reviewer_itself(tmp_path):
     text = "kilo: {reviewer: later, wrapper: [jail]}\nlater: {extends: codex, reviewer: kilo}"
     reviewer = load_kilo(tmp_path, text).reviewer_profile
-    assert (reviewer.name, reviewer.wrapper, reviewer.reviewer_profile) == (
-        "later",
-        ("jail",),
-        None,
-    )
+    assert (reviewer.name, reviewer.wrapper, reviewer.reviewer_profile) == ("later", ("jail",), None)
 
 
 def test_reviewer_is_a_known_profile_or_false(tmp_path):

@@ -41,8 +41,7 @@ def describe_work(lab, issue):
         "has joined": find_joined_pull(item, state) == pull.at,
         "summaries": sum(delivery.summary is not None for delivery in deliveries),
         "tested commits": sum(
-            find_commit_result(pull.at, delivery.commit, state) is not None
-            for delivery in deliveries
+            find_commit_result(pull.at, delivery.commit, state) is not None for delivery in deliveries
         ),
         "closing lines": len(re.findall(rf"Closes #{item.number}\b", pull.body)),
         "sections": pull.body.count(SUMMARY),

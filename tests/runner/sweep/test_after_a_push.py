@@ -18,12 +18,7 @@ from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
 from tests.runner.machine import open_machine
 from tests.runner.sweep.network import GIT_PUSH, Network, Way, shorten_pauses
-from tests.runner.sweep.outcome import (
-    SUMMARY,
-    build_agent_script,
-    count_agent_starts,
-    describe_work,
-)
+from tests.runner.sweep.outcome import SUMMARY, build_agent_script, count_agent_starts, describe_work
 
 pytestmark = pytest.mark.anyio
 API = RepoName("shop", "api")
@@ -58,9 +53,7 @@ class Scene:
         elif "repair" in work:
             await self.run()
             self.ask_for_repair(issues[0])
-        expected = expect_work(
-            together=together, sections=len(issues), repairs=int("repair" in work)
-        )
+        expected = expect_work(together=together, sections=len(issues), repairs=int("repair" in work))
         return issues[-1], expected
 
     def ask_for_repair(self, issue):
@@ -167,8 +160,7 @@ async def test_attempts_succeed_although_each_request_after_their_push_fails_onc
 
 
 @pytest.mark.parametrize(
-    ("work", "last_kind"),
-    list_moments(("second", EDIT_PULL), ("joint repair", GIT_PUSH), ("lone repair", COMMENT)),
+    ("work", "last_kind"), list_moments(("second", EDIT_PULL), ("joint repair", GIT_PUSH), ("lone repair", COMMENT))
 )
 async def test_work_is_completed_after_an_outage_that_outlasts_its_attempt(scene, work, last_kind):
     issue, expected = await scene.prepare(work)
@@ -183,12 +175,8 @@ async def test_work_is_completed_after_an_outage_that_outlasts_its_attempt(scene
 
 
 @pytest.mark.parametrize(("work", "last_kind"), list_moments(("lone", GIT_PUSH)))
-@pytest.mark.parametrize(
-    "successor", ["other machine", pytest.param("restart", marks=pytest.mark.long)]
-)
-async def test_work_of_a_killed_runner_is_completed_although_it_has_used_all_money(
-    scene, work, last_kind, successor
-):
+@pytest.mark.parametrize("successor", ["other machine", pytest.param("restart", marks=pytest.mark.long)])
+async def test_work_of_a_killed_runner_is_completed_although_it_has_used_all_money(scene, work, last_kind, successor):
     issue, expected = await scene.prepare(work)
     await scene.lab.stage.rest()
     has_refused = scene.cut_off_runner_after(last_kind)

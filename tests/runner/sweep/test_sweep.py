@@ -29,9 +29,7 @@ def calm(tmp_path_factory):
 @pytest.mark.long
 @pytest.mark.parametrize("group", GROUPS)
 @pytest.mark.parametrize("way", Way)
-def test_plan_ends_as_in_a_calm_run_although_each_kind_of_request_fails(
-    calm, tmp_path, monkeypatch, *, group, way
-):
+def test_plan_ends_as_in_a_calm_run_although_each_kind_of_request_fails(calm, tmp_path, monkeypatch, *, group, way):
     def is_chosen(kind):
         return kind.startswith(GROUPS[group]) and ONLY_KIND in kind
 

@@ -105,9 +105,7 @@ class WholePath:
         add_submodule(lab, self._app, self._library)
         self._ci = ScriptedCi(lab)
         agent = ("sh", "-c", build_agent_script(lab))
-        machine.configure(
-            command=agent, output="claude", setup=(SETUP_COMMAND,), test=(TEST_COMMAND,)
-        )
+        machine.configure(command=agent, output="claude", setup=(SETUP_COMMAND,), test=(TEST_COMMAND,))
         lab.open("api", "Sell gift cards", PLAN_TEXT)
         await lab.stage.rest()
         await machine.parts.bot.call(TOGETHER, runs.Together(PLAN))
@@ -163,9 +161,7 @@ class WholePath:
             # After a long leap the last poll looks outdated, and ecos merges nothing.
             self._lab.skip(2_000 if step == "merge" else 10_000)
         details = [event.detail for event in self._events if event.ending]
-        raise AssertionError(
-            "\n".join((f"The {step} stalls.", *details, *self._lab.comments(PLAN)[-2:]))
-        )
+        raise AssertionError("\n".join((f"The {step} stalls.", *details, *self._lab.comments(PLAN)[-2:])))
 
     def _is_anything_at_work(self):
         stage = self._lab.stage
@@ -184,12 +180,7 @@ class WholePath:
         store = self._store
         pins = read_pins(lab, self._app, tip(store, self._app))
         items = {
-            name_of(store, at): (
-                item.title,
-                item.open,
-                bool(item.merged_at),
-                len([*store.comments_on(at)]),
-            )
+            name_of(store, at): (item.title, item.open, bool(item.merged_at), len([*store.comments_on(at)]))
             for at, item in store.issues.items()
         }
         return {

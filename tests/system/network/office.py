@@ -72,9 +72,7 @@ def serve_tls(certificate, body=b"{}"):
     def handle(connection):
         with context.wrap_socket(connection, server_side=True) as secure:
             while read_http_head(secure):
-                secure.sendall(
-                    b"HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body)
-                )
+                secure.sendall(b"HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body))
 
     return serve_tcp(handle)
 

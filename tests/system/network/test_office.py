@@ -98,9 +98,7 @@ async def test_github_is_reached_through_a_proxy(environment, certificate, port,
 
 @pytest.mark.parametrize("scheme", ["http", "socks5"])
 @pytest.mark.parametrize("login", ["", "nora:wr0ng@"])
-async def test_proxy_authentication_failure_is_explained_without_leaking_password(
-    environment, port, scheme, login
-):
+async def test_proxy_authentication_failure_is_explained_without_leaking_password(environment, port, scheme, login):
     with PROXIES[scheme](port, "nora:s3cret") as proxy:
         environment["HTTPS_PROXY"] = f"{scheme}://{login}127.0.0.1:{proxy}"
         reason = await find_reason()
@@ -116,9 +114,7 @@ async def test_407_from_plain_http_proxy_is_not_treated_as_github_response(envir
 
 @pytest.mark.parametrize("scheme", ["http", "socks5"])
 @pytest.mark.parametrize("handle", [read_http_head, lambda peer: peer.sendall(b"SSH-2.0\r\n\r\n")])
-async def test_error_names_proxy_variable_when_proxy_hangs_or_speaks_another_protocol(
-    environment, scheme, handle
-):
+async def test_error_names_proxy_variable_when_proxy_hangs_or_speaks_another_protocol(environment, scheme, handle):
     def hold(connection):
         handle(connection)
         read_http_head(connection)
@@ -138,8 +134,7 @@ async def test_error_names_proxy_variable_when_proxy_refuses_connection(environm
 
 
 @pytest.mark.parametrize(
-    "address",
-    ["socks4://p:1", "http://", "http://p:port", "p:99999", "my proxy:1", "http://me:12#s3cret@p"],
+    "address", ["socks4://p:1", "http://", "http://p:port", "p:99999", "my proxy:1", "http://me:12#s3cret@p"]
 )
 def test_malformed_proxy_url_is_rejected_without_leaking_password(environment, address):
     environment["HTTPS_PROXY"] = address
@@ -149,12 +144,9 @@ def test_malformed_proxy_url_is_rejected_without_leaking_password(environment, a
 
 
 @pytest.mark.parametrize(
-    ("entry", "is_direct"),
-    [("git.example", True), ("https://git.example", True), ("http://git.example", False)],
+    ("entry", "is_direct"), [("git.example", True), ("https://git.example", True), ("http://git.example", False)]
 )
-def test_no_proxy_entry_with_scheme_exempts_host_only_for_that_scheme(
-    environment, entry, is_direct
-):
+def test_no_proxy_entry_with_scheme_exempts_host_only_for_that_scheme(environment, entry, is_direct):
     environment.update(HTTPS_PROXY="http://proxy.example:3128", NO_PROXY=f"other.example, {entry}")
     assert is_exempt_from_proxy(httpx.URL("https://git.example/api/v3")) == is_direct
 
@@ -186,13 +178,9 @@ async def test_failed_tls_handshakes_do_not_exhaust_connection_pool(environment,
                     await client.get(API)
 
 
-async def test_windows_and_macos_verify_certificates_with_system_trust_store(
-    monkeypatch, certificate, port
-):
+async def test_windows_and_macos_verify_certificates_with_system_trust_store(monkeypatch, certificate, port):
     monkeypatch.setattr(authorities, "HAS_NATIVE_VERIFIER", True)
-    monkeypatch.setattr(
-        authorities, "_load_system_store", authorities._load_system_store.__wrapped__
-    )
+    monkeypatch.setattr(authorities, "_load_system_store", authorities._load_system_store.__wrapped__)
     assert isinstance(authorities.load_ssl_context(), truststore.SSLContext)
     assert "unknown authority" in await find_reason(f"https://localhost:{port}")
     monkeypatch.setattr(ssl.SSLContext, "set_default_verify_paths", trust(certificate))
@@ -228,16 +216,11 @@ async def test_log_download_model_check_and_event_client_report_proxy_407():
 @pytest.mark.long
 def test_arxiv_and_crossref_lookups_report_proxy_407(service):
     with pytest.raises(ServiceUnavailable, match=r"\(407\)"):
-        fetch_papers(
-            PaperQuery(service, title="Paxos made simple"),
-            ResearchSettings(arxiv=API, crossref=API),
-        )
+        fetch_papers(PaperQuery(service, title="Paxos made simple"), ResearchSettings(arxiv=API, crossref=API))
 
 
 @pytest.mark.usefixtures("locked_proxy")
-def test_scan_and_doctor_commands_explain_proxy_authentication_failure(
-    tmp_path, capsys, monkeypatch
-):
+def test_scan_and_doctor_commands_explain_proxy_authentication_failure(tmp_path, capsys, monkeypatch):
     monkeypatch.setattr("bot.cli.scan.github.RETRY_DELAYS_SECONDS", ())
     variables = {"ECOS_GITHUB_API_URL": API, "ECOS_DATA_DIR": str(tmp_path), "GH_TOKEN": "token"}
     assert main(["scan", "acme"], variables) == 1
@@ -251,9 +234,7 @@ async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_erro
     environment, certificate, port, tmp_path
 ):
     async def list_branches(**variables):
-        git = Git.from_user_environment(
-            {"PATH": environment["PATH"], "HOME": str(tmp_path), **variables}
-        )
+        git = Git.from_user_environment({"PATH": environment["PATH"], "HOME": str(tmp_path), **variables})
         await git("ls-remote", f"https://localhost:{port}/api.git")
 
     with pytest.raises(GitFailed, match="git has its own list of authorities"):
@@ -263,9 +244,7 @@ async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_erro
         await list_branches(HTTPS_PROXY=f"127.0.0.1:{proxy}")
 
 
-def test_third_party_libraries_get_same_proxy_and_certificate_settings(
-    environment, certificate, port, monkeypatch
-):
+def test_third_party_libraries_get_same_proxy_and_certificate_settings(environment, certificate, port, monkeypatch):
     # The suite caches httpx's certificate authorities, which an earlier test may have loaded.
     monkeypatch.setattr("httpx._transports.default.create_ssl_context", httpx.create_ssl_context)
     with serve_socks_proxy(port) as proxy:

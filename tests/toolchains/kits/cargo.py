@@ -34,22 +34,16 @@ class CargoKit(Kit):
     def start(self) -> None:
         require_program("cargo")
         self.registry = self.exit_stack.enter_context(StaticServer())
-        self.registry.bodies["/config.json"] = json.dumps(
-            {"dl": f"{self.registry.url}/files"}
-        ).encode()
+        self.registry.bodies["/config.json"] = json.dumps({"dl": f"{self.registry.url}/files"}).encode()
         sources = '[source.crates-io]\nreplace-with = "kit"\n\n[source.kit]\n'
-        write_files(
-            self.folder, {"config.toml": f'{sources}registry = "sparse+{self.registry.url}/"\n'}
-        )
+        write_files(self.folder, {"config.toml": f'{sources}registry = "sparse+{self.registry.url}/"\n'})
         self.environment = {
             "CARGO_HOME": str(self.folder),
             "RUSTUP_HOME": os.environ.get("RUSTUP_HOME", str(Path.home() / ".rustup")),
             "CARGO_NET_GIT_FETCH_WITH_CLI": "true",
         }
         self.library_change = self.build_library_files("1.1.0", DOUBLE + HALF)
-        tests = format_test("double", "lib::double(2) == 4") + format_test(
-            "half", "lib::half(4) == 2"
-        )
+        tests = format_test("double", "lib::double(2) == 4") + format_test("half", "lib::half(4) == 2")
         self.app_change = {"src/lib.rs": tests}
 
     def build_library_files(self, version: str, code: str) -> dict[str, str]:
@@ -74,9 +68,7 @@ class CargoKit(Kit):
         self.run(folder, "cargo", "generate-lockfile")
 
     def release(self, folder: Path) -> None:
-        self.publish(
-            {path: (folder / path).read_text("utf-8") for path in ("Cargo.toml", "src/lib.rs")}
-        )
+        self.publish({path: (folder / path).read_text("utf-8") for path in ("Cargo.toml", "src/lib.rs")})
 
     def publish(self, files: Mapping[str, str]) -> None:
         """Publish a crate whose name has at least three letters, and whose dependencies are plain requirements."""
@@ -97,9 +89,7 @@ class CargoKit(Kit):
             "features": {},
         }
         path = f"/3/{name[0]}/{name}" if len(name) == 3 else f"/{name[:2]}/{name[2:4]}/{name}"
-        self.registry.bodies[path] = (
-            self.registry.bodies.get(path, b"") + f"{json.dumps(entry)}\n".encode()
-        )
+        self.registry.bodies[path] = self.registry.bodies.get(path, b"") + f"{json.dumps(entry)}\n".encode()
 
 
 class CargoGitKit(CargoKit):

@@ -48,9 +48,7 @@ class GoKit(Kit):
         self.app_change = {"half_test.go": format_test("Half", "lib.Half(4) == 2")}
 
     def write_library(self, folder: Path) -> None:
-        test = format_test("Double", "lib.Double(2) == 4").replace(
-            "package app", "package lib_test"
-        )
+        test = format_test("Double", "lib.Double(2) == 4").replace("package app", "package lib_test")
         files = {"go.mod": format_module(MODULE), "double.go": DOUBLE, "double_test.go": test}
         write_files(folder, files | {"VERSION": "1.0.0\n"})
 

@@ -72,12 +72,7 @@ class Kit(ABC):
         environment = os.environ | self.environment
         program = shutil.which(command[0], path=environment.get("PATH")) or command[0]
         result = subprocess.run(
-            [program, *command[1:]],
-            cwd=folder,
-            env=environment,
-            capture_output=True,
-            text=True,
-            check=False,
+            [program, *command[1:]], cwd=folder, env=environment, capture_output=True, text=True, check=False
         )
         assert result.returncode == 0, f"{command} failed:\n{result.stdout}{result.stderr}"
         return result.stdout

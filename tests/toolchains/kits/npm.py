@@ -62,9 +62,7 @@ class NpmKit(Kit):
             "npm_config_noproxy": "127.0.0.1",
         }
         self.library_change = self.build_library_files("1.1.0", DOUBLE + HALF)
-        self.app_change = {
-            "test.js": f"{APP_TEST}require('assert').equal(require('lib').half(4), 2);\n"
-        }
+        self.app_change = {"test.js": f"{APP_TEST}require('assert').equal(require('lib').half(4), 2);\n"}
 
     def build_library_files(self, version: str, code: str) -> dict[str, str]:
         package = {"name": "lib", "version": version}
@@ -89,9 +87,7 @@ class NpmKit(Kit):
         self.run(folder, *self.write_lock)
 
     def release(self, folder: Path) -> None:
-        self.registry.publish(
-            {name: (folder / name).read_text("utf-8") for name in ("package.json", "index.js")}
-        )
+        self.registry.publish({name: (folder / name).read_text("utf-8") for name in ("package.json", "index.js")})
 
 
 class NpmGitKit(NpmKit):

@@ -20,9 +20,7 @@ _DOUBLE = "def double(number):\n    return 2 * number\n"
 _HALF = "\n\ndef half(number):\n    return number / 2\n"
 
 
-def format_library_manifest(
-    version: str, dependencies: Sequence[str] = (), name: str = "acme-numbers"
-) -> str:
+def format_library_manifest(version: str, dependencies: Sequence[str] = (), name: str = "acme-numbers") -> str:
     return f"""\
 [project]
 name = "{name}"
@@ -120,9 +118,7 @@ class PythonKit(Kit):
             self.release(Path(scratch))
 
 
-def write_package(
-    folder: Path, name: str, version: str, *, dependencies: Sequence[str] = (), code: str = ""
-) -> None:
+def write_package(folder: Path, name: str, version: str, *, dependencies: Sequence[str] = (), code: str = "") -> None:
     files = {
         "pyproject.toml": format_library_manifest(version, dependencies, name),
         "backend.py": _BACKEND.read_text("utf-8"),

@@ -15,15 +15,10 @@ def write_wheel(source: Path, destination: Path, *, is_editable: bool = False) -
     for extra, requirements in project.get("optional-dependencies", {}).items():
         headers.append(f"Provides-Extra: {extra}")
         headers += [f'Requires-Dist: {item}; extra == "{extra}"' for item in requirements]
-    modules = {
-        file.relative_to(source).as_posix(): file.read_text("utf-8")
-        for file in source.glob("acme_*/*.py")
-    }
+    modules = {file.relative_to(source).as_posix(): file.read_text("utf-8") for file in source.glob("acme_*/*.py")}
     files = {f"{stem}.pth": str(source)} if is_editable else modules
     files[f"{stem}.dist-info/METADATA"] = "\n".join(headers) + "\n"
-    files[f"{stem}.dist-info/WHEEL"] = (
-        "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
-    )
+    files[f"{stem}.dist-info/WHEEL"] = "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
     record = f"{stem}.dist-info/RECORD"
     files[record] = "".join(f"{path},,\n" for path in (*files, record))
     wheel = destination / f"{stem}-py3-none-any.whl"

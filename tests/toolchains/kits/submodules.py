@@ -16,9 +16,7 @@ class SubmoduleKit(Kit):
     test = ((sys.executable, "-B", "test.py"),)
 
     def start(self) -> None:
-        self.library_change = {
-            "numbers_lib.py": f"{LIBRARY}\n\ndef half(number):\n    return number / 2\n"
-        }
+        self.library_change = {"numbers_lib.py": f"{LIBRARY}\n\ndef half(number):\n    return number / 2\n"}
         self.app_change = {"test.py": f"{APP_TEST}assert numbers_lib.half(4) == 2\n"}
 
     def write_library(self, folder: Path) -> None:

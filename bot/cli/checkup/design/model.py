@@ -78,9 +78,7 @@ class FindingLevel(StrEnum):
     OK = "ok"
 
 
-_RAFT_PAPER = (
-    "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), section 2"
-)
+_RAFT_PAPER = "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), section 2"
 SOURCE_BY_RULE = {
     "even-members": _RAFT_PAPER,
     "shared-machine": "docs/reference/machines.md#which-to-choose",
@@ -127,10 +125,7 @@ class DesignFinding:
         """Return whether ``--accept name`` covers this finding, by its rule or its full id. It never covers a
         passed check.
         """
-        return self.level is not FindingLevel.OK and name.casefold() in (
-            self.rule,
-            self.id.casefold(),
-        )
+        return self.level is not FindingLevel.OK and name.casefold() in (self.rule, self.id.casefold())
 
 
 def report_unchecked(subject: str, reason: str, advice: str = USE_LEDGER_ADVICE) -> DesignFinding:

@@ -3,21 +3,10 @@
 from collections.abc import Iterator
 from functools import cache
 
-from bot.cli.checkup.design.model import (
-    START_BOT_ADVICE,
-    DesignFinding,
-    FindingLevel,
-    InspectedSetup,
-    report_unchecked,
-)
+from bot.cli.checkup.design.model import START_BOT_ADVICE, DesignFinding, FindingLevel, InspectedSetup, report_unchecked
 from bot.record.session import NoteConsistencyStrategy, SessionId
 from bot.state.cycles import find_cycles
-from bot.state.feature_tables.sessions import (
-    LIMIT_WARNING_FRACTION,
-    MAX_LOGGED_NOTES,
-    SESSIONS,
-    SessionRecord,
-)
+from bot.state.feature_tables.sessions import LIMIT_WARNING_FRACTION, MAX_LOGGED_NOTES, SESSIONS, SessionRecord
 from bot.state.model import State
 from bot.state.reachability import is_importing
 from bot.state.repo_settings import find_master_issues
@@ -32,9 +21,7 @@ def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignFinding]:
     if not setup.ledger:
         yield report_unchecked("circles", "The links between master issues are in the ledger.")
         return
-    unknown = [
-        str(ref) for ref in state.policy.masters if state.resolve_repository_name(ref.repo) is None
-    ]
+    unknown = [str(ref) for ref in state.policy.masters if state.resolve_repository_name(ref.repo) is None]
     unknown += (_format_item(item, state) for item in sorted(plans) if item not in state.items)
     if unknown or is_importing(state):
         reason = f"ecos has not read {', '.join(unknown) or 'all issues yet'}."
@@ -57,9 +44,7 @@ def check_sessions(setup: InspectedSetup) -> Iterator[DesignFinding]:
         if session.closed is None:
             yield from _check_session(name, session, setup)
     if unread := [
-        session_id
-        for session_id in list_sessions_that_can_diverge(setup)
-        if session_id not in setup.deciders
+        session_id for session_id in list_sessions_that_can_diverge(setup) if session_id not in setup.deciders
     ]:
         reason = f"The bot did not show the notes of {', '.join(unread)}."
         yield report_unchecked("sessions", reason, START_BOT_ADVICE)
@@ -78,9 +63,7 @@ def list_sessions_that_can_diverge(setup: InspectedSetup) -> list[SessionId]:
     )
 
 
-def _check_session(
-    name: SessionId, session: SessionRecord, setup: InspectedSetup
-) -> Iterator[DesignFinding]:
+def _check_session(name: SessionId, session: SessionRecord, setup: InspectedSetup) -> Iterator[DesignFinding]:
     """Warn if a session has too few copies, is strong and nearly full, or is eventual although several decide in it."""
     subject = f"The session of {_format_item(session.item, setup.state)}"
     if session.replicas > setup.acting_member_count:

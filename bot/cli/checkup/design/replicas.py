@@ -37,9 +37,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
         if not setup.ledger:
             reason = "There is no ledger and no file of a group, so one process is assumed."
             yield report_unchecked("group", reason, _NAME_GROUP_FOLDER_ADVICE)
-        reason = (
-            "One process survives no failure. After a restart it asks GitHub for what it missed."
-        )
+        reason = "One process survives no failure. After a restart it asks GitHub for what it missed."
         yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
         yield from _check_gate_without_spare(setup.state)
     elif group.engine is None:
@@ -47,9 +45,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
         yield report_unchecked("group", reason, _NAME_GROUP_FOLDER_ADVICE)
     elif group.engine == "pbft":
         yield from _check_pbft_tolerance(group)
-        yield from _check_gate_without_spare(
-            setup.state, "Give the ruleset a bypass, and accept this finding."
-        )
+        yield from _check_gate_without_spare(setup.state, "Give the ruleset a bypass, and accept this finding.")
     else:
         size = setup.acting_member_count
         etcd = group.engine == "etcd"
@@ -69,9 +65,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
 def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
     if not (size := len(group.machines)):
         yield report_unchecked(
-            "group",
-            "The ledger does not list the replicas of a PBFT group.",
-            _NAME_GROUP_FOLDER_ADVICE,
+            "group", "The ledger does not list the replicas of a PBFT group.", _NAME_GROUP_FOLDER_ADVICE
         )
         return
     reason = (
@@ -81,9 +75,7 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
     )
     yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
     yield from _check_shared_machines(group, size - compute_quorum_size(size))
-    if replicas_beside_executor := [
-        name for name, host in group.machines.items() if host == group.executor
-    ]:
+    if replicas_beside_executor := [name for name, host in group.machines.items() if host == group.executor]:
         yield DesignFinding(
             f"shared-machine:{_EXECUTOR}",
             f"The executor shares its machine with {', '.join(replicas_beside_executor)}. "
@@ -121,9 +113,7 @@ def _check_etcd_endpoints(group: GroupLayout) -> Iterator[DesignFinding]:
         "See that `etcdctl member list` shows three or five, on different machines.",
     )
     if not group.endpoints:
-        yield report_unchecked(
-            "endpoints", "The addresses of etcd are not known.", _NAME_GROUP_FOLDER_ADVICE
-        )
+        yield report_unchecked("endpoints", "The addresses of etcd are not known.", _NAME_GROUP_FOLDER_ADVICE)
     elif len({*group.endpoints}) == 1:
         yield DesignFinding(
             "one-endpoint",
@@ -140,9 +130,7 @@ def _check_shared_machines(group: GroupLayout, spare: int) -> Iterator[DesignFin
     sizes = [*(count for _, count in hosts), *(1 for _ in unknown)]
     survived = sum(lost <= spare for lost in accumulate(sizes))
     for host in (host for host, count in hosts if count > 1):
-        names = ", ".join(
-            name for name, member_host in group.machines.items() if member_host == host
-        )
+        names = ", ".join(name for name, member_host in group.machines.items() if member_host == host)
         effect = f"Only {survived} of the {len(sizes)} machines may fail."
         yield DesignFinding(
             f"shared-machine:{host}",
@@ -160,9 +148,7 @@ def _check_members_down(
         yield report_unchecked("members", "No running member said who is up.", START_BOT_ADVICE)
         return
     spare = len(group.voting & group.machines.keys()) - needed
-    effect = (
-        f"{spare or 'No'} more may fail." if spare >= 0 else "Too few are up to decide anything."
-    )
+    effect = f"{spare or 'No'} more may fail." if spare >= 0 else "Too few are up to decide anything."
     for name in sorted(group.machines.keys() - group.voting):
         yield DesignFinding(
             f"member-down:{name}",
@@ -172,9 +158,7 @@ def _check_members_down(
         )
 
 
-def _check_gate_without_spare(
-    state: State, advice: str = _THREE_MEMBERS_ADVICE
-) -> Iterator[DesignFinding]:
+def _check_gate_without_spare(state: State, advice: str = _THREE_MEMBERS_ADVICE) -> Iterator[DesignFinding]:
     """Warn if ``checks: gate`` is in use. Call this only for a set-up that a single failure stops."""
     checks = state.policy.checks
     levels: set[CheckLevel | None] = {get_check_level(state, repo) for repo in state.repositories}
@@ -215,12 +199,7 @@ def check_trust(setup: InspectedSetup) -> Iterator[DesignFinding]:
 
 def _check_pbft_trust(size: int, parties: int | None) -> DesignFinding:
     """Check that, with the replicas spread evenly over ``parties``, no party runs more of them than may lie."""
-    if (
-        parties is None
-        or parties == 1
-        or not size
-        or ceil(size / parties) <= compute_max_faulty(size)
-    ):
+    if parties is None or parties == 1 or not size or ceil(size / parties) <= compute_max_faulty(size):
         reason = "With PBFT, only the executor has the App's key. Whoever runs it is trusted."
         return DesignFinding("trust", reason, level=FindingLevel.OK)
     return DesignFinding(

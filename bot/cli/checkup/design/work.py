@@ -3,13 +3,7 @@
 from collections.abc import Iterator
 
 from bot.backoff import compute_backoff
-from bot.cli.checkup.design.model import (
-    START_BOT_ADVICE,
-    DesignFinding,
-    FindingLevel,
-    InspectedSetup,
-    report_unchecked,
-)
+from bot.cli.checkup.design.model import START_BOT_ADVICE, DesignFinding, FindingLevel, InspectedSetup, report_unchecked
 from bot.config.crews import BUDGET_VARIABLES
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
 from bot.crews.model_client import INITIAL_BACKOFF_SECONDS
@@ -22,10 +16,7 @@ APPEND_RETRY_SECONDS = 4
 """The time for which a member retries an append to the log."""
 MIN_ISSUES_FOR_HOLDER_WARNING = 5
 UNREAD_WARNING_DAYS = 7
-_EFFECT_OF_NO_WORKER = {
-    CREWS_QUEUE: "Drafts that need a crew are not written.",
-    IMPORTS_QUEUE: "Imports are slower.",
-}
+_EFFECT_OF_NO_WORKER = {CREWS_QUEUE: "Drafts that need a crew are not written.", IMPORTS_QUEUE: "Imports are slower."}
 
 
 def check_deadlines(setup: InspectedSetup) -> Iterator[DesignFinding]:
@@ -40,9 +31,7 @@ def check_deadlines(setup: InspectedSetup) -> Iterator[DesignFinding]:
         )
     if CREWS_QUEUE not in setup.queues.local:
         advice = "Run this with a worker's settings, too."
-        yield report_unchecked(
-            "model", "Crews run on workers, which choose their own model.", advice
-        )
+        yield report_unchecked("model", "Crews run on workers, which choose their own model.", advice)
     if setup.crews.model.name != EXTRACTIVE:
         yield from _check_model_retries(setup.crews)
 
@@ -52,9 +41,7 @@ def _check_model_retries(crews: CrewSettings) -> Iterator[DesignFinding]:
     tries = crews.model.attempts
     timeout_seconds = crews.model.timeout // 1000
     earlier_tries_seconds = (tries - 1) * timeout_seconds
-    backoff_seconds = sum(
-        compute_backoff(INITIAL_BACKOFF_SECONDS, retry) for retry in range(tries - 1)
-    )
+    backoff_seconds = sum(compute_backoff(INITIAL_BACKOFF_SECONDS, retry) for retry in range(tries - 1))
     retries_text = f"A call to the model gets {tries} tries of {timeout_seconds} s"
     if crews.deadline / 1000 <= earlier_tries_seconds + backoff_seconds:
         yield DesignFinding(
@@ -96,10 +83,7 @@ def check_single_points_of_failure(setup: InspectedSetup) -> Iterator[DesignFind
             f"{holders[0]} has all {len(holders)} issues that are claimed or assigned. They are ready for nobody else.",
             "Release or reassign some. If several agents share this name, give each its own.",
         )
-    if (
-        CREWS_QUEUE not in setup.queues.local
-        and len(tokens := setup.list_worker_tokens(CREWS_QUEUE)) == 1
-    ):
+    if CREWS_QUEUE not in setup.queues.local and len(tokens := setup.list_worker_tokens(CREWS_QUEUE)) == 1:
         yield DesignFinding(
             f"one-token:{tokens[0]}",
             f"Only the token {tokens[0]} may run crews. They stop if it is revoked or its worker fails.",
@@ -113,22 +97,14 @@ def check_queues(setup: InspectedSetup) -> Iterator[DesignFinding]:
     is_single_member = setup.acting_member_count == 1
     for name in (queue for queue in QUEUES if queue not in overview.local):
         if not setup.ledger:
-            yield report_unchecked(
-                name, f"The queue {name} needs a worker. Their tokens are in the ledger."
-            )
+            yield report_unchecked(name, f"The queue {name} needs a worker. Their tokens are in the ledger.")
         elif not setup.list_worker_tokens(name):
             yield DesignFinding(
                 f"no-worker:{name}",
                 f"ECOS_LOCAL_QUEUES lacks {name}, and no token may take these jobs. "
-                + (
-                    _EFFECT_OF_NO_WORKER[name]
-                    if is_single_member
-                    else "Only a member with other settings can."
-                ),
+                + (_EFFECT_OF_NO_WORKER[name] if is_single_member else "Only a member with other settings can."),
                 f"Add {name} to ECOS_LOCAL_QUEUES, or run `ecos token add NAME --work {name}` and `ecos worker`.",
-                FindingLevel.WRONG
-                if is_single_member and name == CREWS_QUEUE
-                else FindingLevel.WARN,
+                FindingLevel.WRONG if is_single_member and name == CREWS_QUEUE else FindingLevel.WARN,
             )
     if overview.idle is None:
         yield report_unchecked("jobs", "No running bot said which jobs wait.", START_BOT_ADVICE)
@@ -143,14 +119,10 @@ def check_queues(setup: InspectedSetup) -> Iterator[DesignFinding]:
 
 def _check_event_readers(setup: InspectedSetup) -> Iterator[DesignFinding]:
     if not setup.ledger:
-        yield report_unchecked(
-            "readers", "The readers of events are known only where the bot runs."
-        )
+        yield report_unchecked("readers", "The readers of events are known only where the bot runs.")
     elif setup.queues.unread is None:
         advice = "See `lag` in `redis-cli XINFO GROUPS ecosystem_events`."
-        yield report_unchecked(
-            "readers", "The readers of events are in Redis, which is not asked.", advice
-        )
+        yield report_unchecked("readers", "The readers of events are in Redis, which is not asked.", advice)
     for name, age in (setup.queues.unread or {}).items():
         if age >= UNREAD_WARNING_DAYS * DAY:
             yield DesignFinding(

@@ -9,9 +9,7 @@ from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.vocabulary import IssueId
 
 
-async def find_issue_of_line(
-    line: Line, pull: IssueId, review: PullReview, parts: BotParts
-) -> NamedItem | None:
+async def find_issue_of_line(line: Line, pull: IssueId, review: PullReview, parts: BotParts) -> NamedItem | None:
     """Return the issue in whose diff ``line`` was shown, or else the one that wrote the line or changed its file.
 
     The result is None if that fits several issues, or if the line stays when an issue is dropped: a person

@@ -43,9 +43,7 @@ class CommentFetcher:
 
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._cache = BoundedCache[IssueId, PullComments](
-            MAX_CACHED_CHARS, PullComments.count_chars
-        )
+        self._cache = BoundedCache[IssueId, PullComments](MAX_CACHED_CHARS, PullComments.count_chars)
         self._jobs = SharedJobs[None](max_concurrent=4)
 
     def get_comments(self, pull: IssueId) -> PullComments:
@@ -64,9 +62,7 @@ class CommentFetcher:
         if repository is None or repository.installation is None:
             return
         ref = IssueRef(repository.snapshot.name, pull.number)
-        reader = FeedbackReader(
-            self._parts.calls.ports.github.send, repository.installation, ref, {}
-        )
+        reader = FeedbackReader(self._parts.calls.ports.github.send, repository.installation, ref, {})
         newest_first = [
             comment
             for comment in await reader.fetch_unresolved_line_comments()
@@ -79,9 +75,7 @@ class CommentFetcher:
         self._cache.put(pull, PullComments(tuple(rows), is_complete, version))
 
 
-async def _describe_comment(
-    comment: LineComment, pull: IssueId, ref: IssueRef, operator: Caller
-) -> RemarkRow:
+async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, operator: Caller) -> RemarkRow:
     author = to_actor(comment.user, GHOST)
     body = comment.body or ""
     passage = await operator.attribute_comment(pull, body, author, to_instant(comment.created_at))

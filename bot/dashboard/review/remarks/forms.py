@@ -17,9 +17,7 @@ async def _handle_send(viewer: Viewer, request: Request) -> FormNotice:
     async with request.parts.get_shared(build_sending_locks)[viewer.user.id]:
         unsent = await save_typed_remarks(viewer, request)
         notice = await RemarkSender(unsent).send_remarks()
-    return FormNotice(
-        notice, _build_return_path(unsent, request, "remarks" if unsent.load() else "")
-    )
+    return FormNotice(notice, _build_return_path(unsent, request, "remarks" if unsent.load() else ""))
 
 
 async def _handle_save(viewer: Viewer, request: Request) -> str | FormPage:
@@ -43,11 +41,7 @@ async def _pass_on_comment(unsent: UnsentRemarks, request: Request) -> None:
     remarking = await describe_remarks(unsent.viewer, request, unsent.plan, [pull])
     row = next((row for row in remarking.rows if str(row.comment) == comment), None)
     if row is None or not (row.may_pass_on or row.remark in unsent.load()):
-        raise Forbidden(
-            message(
-                "This comment is resolved or sent already, or you or its author lack triage rights."
-            )
-        )
+        raise Forbidden(message("This comment is resolved or sent already, or you or its author lack triage rights."))
     unsent.change([(row.remark, row.remark)])
 
 

@@ -18,9 +18,7 @@ def index_lines(file: PageData) -> dict[PatchLine, int]:
     return indexes
 
 
-def place_remarks(
-    rows: Iterable[PageData], diff: PageData, file: PageData
-) -> dict[int, list[PageData]]:
+def place_remarks(rows: Iterable[PageData], diff: PageData, file: PageData) -> dict[int, list[PageData]]:
     """Return the ``RemarkRow``s that are on lines of ``file``, by the index of that line's row.
 
     Number and text must both match, since a file may have the same text in many places.

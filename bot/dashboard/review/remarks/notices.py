@@ -15,9 +15,7 @@ MAX_NAMED_ITEMS = 5
 """The notice must fit into a cookie."""
 
 _SENT = message("Your remarks are sent. The agents get them with their next attempt.")
-_SOME_REFUSED = message(
-    "Not all remarks were sent. The others are still here, each with the reason."
-)
+_SOME_REFUSED = message("Not all remarks were sent. The others are still here, each with the reason.")
 _NOTICES: dict[type[Message], str] = {
     RepairStopsMerge: message("The remarks that were sent stop the merge of their pull requests."),
     RepairWaits: message(
@@ -27,9 +25,7 @@ _NOTICES: dict[type[Message], str] = {
         "The remarks that were sent must wait: the plan is stopped. ecos release %(plan)s lets it go on."
     ),
 }
-_MISSED = message(
-    "Your remark on the plan did not go to %(items)s: only the open pull requests of agents get it."
-)
+_MISSED = message("Your remark on the plan did not go to %(items)s: only the open pull requests of agents get it.")
 
 
 def describe_sending(

@@ -81,9 +81,7 @@ class RemarkSender:
         self._parts = unsent.parts
         audience = self._viewer.audience
         review = describe_review(unsent.plan, audience, audience.language, self._viewer.live)
-        self._pulls = {
-            _format_path(pull.item): pull for pull in review.pull_requests if pull.repairable
-        }
+        self._pulls = {_format_path(pull.item): pull for pull in review.pull_requests if pull.repairable}
         self._unreachable = [pull.item for pull in review.pull_requests if not pull.repairable]
         self._unreachable += [issue.item for issue in review.missing]
         self._batches: dict[IssueId, _Batch] = {}
@@ -110,9 +108,7 @@ class RemarkSender:
         left = (remark for remark in self._unsent.load() if remark not in sent)
         self._unsent.save({remark: self._refusals.get(remark, "") for remark in left})
         missed = self._unreachable if any(not remark.pull for remark in sent) else []
-        return describe_sending(
-            self._answers, missed, self._viewer, has_refusals=bool(self._refusals)
-        )
+        return describe_sending(self._answers, missed, self._viewer, has_refusals=bool(self._refusals))
 
     async def _add_remark(self, remark: Remark) -> None:
         """Add ``remark`` to the batch of each of its pull requests, or to none. Raises UserMistake and Outage."""
@@ -128,10 +124,7 @@ class RemarkSender:
                 raise UserMistake(NO_RIGHT)
         issue = await self._find_joined_issue(remark, pulls[0], self._pulls[paths[0]])
         line = replace(remark.line, in_commit_diff=False) if remark.line else None
-        routes = {
-            pull: Remark(path, issue, line, remark.text)
-            for pull, path in zip(pulls, paths, strict=True)
-        }
+        routes = {pull: Remark(path, issue, line, remark.text) for pull, path in zip(pulls, paths, strict=True)}
         for pull, routed in routes.items():
             self._get_batch(pull).require_room(routed)
         for pull, routed in routes.items():
@@ -142,9 +135,7 @@ class RemarkSender:
                 continue
             is_posted = pull == pulls[0] and not remark.is_on_github
             batch.waiting.append(routed)
-            batch.remarks.append(
-                self._build_sent_remark(routed, pull, thread if is_posted else None)
-            )
+            batch.remarks.append(self._build_sent_remark(routed, pull, thread if is_posted else None))
 
     async def _find_joined_issue(self, remark: Remark, pull: IssueId, review: PullReview) -> str:
         """Return the issue of a joint run whose repair gets ``remark``, or an empty string for the whole ``pull``."""
@@ -171,9 +162,7 @@ class RemarkSender:
             self._batches[pull] = _Batch([row.remark for row in rows.values()], keys)
         return self._batches[pull]
 
-    def _build_sent_remark(
-        self, remark: Remark, pull: IssueId, thread: IssueId | None
-    ) -> SentRemark:
+    def _build_sent_remark(self, remark: Remark, pull: IssueId, thread: IssueId | None) -> SentRemark:
         def store_text(words: str) -> Span:
             text = self._parts.calls.build_text(words, pull)
             self._get_batch(pull).texts.append(text)
@@ -195,9 +184,7 @@ class RemarkSender:
         assert self._viewer.user is not None
         if not (batch.remarks or batch.renewed_keys):
             return
-        inbound = RemarksSubmitted(
-            pull, self._viewer.user, tuple(batch.remarks), tuple(sorted(batch.renewed_keys))
-        )
+        inbound = RemarksSubmitted(pull, self._viewer.user, tuple(batch.remarks), tuple(sorted(batch.renewed_keys)))
         answers = await submit_for_decision(self._parts, inbound, *batch.texts)
         raise_if_refused(answers, pull, self._viewer)
         self._answers += answers

@@ -32,9 +32,7 @@ class UnsentCount:
     count: int
 
 
-async def describe_remarks(
-    viewer: Viewer, request: Request, plan: IssueId, pulls: Sequence[IssueId]
-) -> Remarking:
+async def describe_remarks(viewer: Viewer, request: Request, plan: IssueId, pulls: Sequence[IssueId]) -> Remarking:
     """Return the data of ``remarks.html`` for a page that shows ``pulls`` in the review of ``plan``."""
     state = viewer.audience.state
     remarking = describe_unsent(UnsentRemarks(request.parts, viewer, plan))
@@ -49,9 +47,7 @@ async def describe_remarks(
         await wait_for(asyncio.gather(*map(fetcher.refresh_comments, readable)), timeout)
     for pull in readable:
         path = format_item_path(viewer, pull)
-        may_ask = takes_remarks(pull, state) and await viewer.has_permission(
-            Permission.TRIAGE, pull.repo
-        )
+        may_ask = takes_remarks(pull, state) and await viewer.has_permission(Permission.TRIAGE, pull.repo)
         if may_ask:
             remarking.open_pulls.append(path)
             remarking.rows += map_sent_remarks(pull, viewer, state).values()
@@ -61,17 +57,12 @@ async def describe_remarks(
         taken = {(row.remark.pull, row.remark.line, row.remark.text) for row in remarking.rows}
         for row in comments.rows:
             is_taken = (path, row.remark.line, row.remark.text) in taken
-            remarking.rows.append(
-                replace(row, may_pass_on=row.may_pass_on and may_ask and not is_taken)
-            )
+            remarking.rows.append(replace(row, may_pass_on=row.may_pass_on and may_ask and not is_taken))
     return remarking
 
 
 def describe_unsent(unsent: UnsentRemarks) -> Remarking:
-    rows = [
-        RemarkRow(kind="unsent", remark=remark, refusal=refusal)
-        for remark, refusal in unsent.load().items()
-    ]
+    rows = [RemarkRow(kind="unsent", remark=remark, refusal=refusal) for remark, refusal in unsent.load().items()]
     return Remarking(review=format_item_path(unsent.viewer, unsent.plan), rows=rows)
 
 
@@ -98,9 +89,7 @@ def map_sent_remarks(pull: IssueId, viewer: Viewer, state: State) -> dict[str, R
     return rows
 
 
-def count_unsent_remarks(
-    viewer: Viewer, parts: BotParts, items: Iterable[IssueId]
-) -> list[UnsentCount]:
+def count_unsent_remarks(viewer: Viewer, parts: BotParts, items: Iterable[IssueId]) -> list[UnsentCount]:
     """Count the viewer's unsent remarks in the reviews of ``items``, of their issues, and of the plans above."""
     state = viewer.audience.state
     own = {related for item in items for related in (item, *list_issues_closed_by(item, state))}

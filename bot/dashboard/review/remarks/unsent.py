@@ -62,9 +62,7 @@ class _Note:
 _NOTE_KIND = NoteKind(
     "remarks",
     _Note,
-    message(
-        "Too many open reviews have unsent remarks. Send or remove those of another review first."
-    ),
+    message("Too many open reviews have unsent remarks. Send or remove those of another review first."),
 )
 
 
@@ -78,9 +76,7 @@ class UnsentRemarks:
 
     def load(self) -> dict[Remark, str]:
         """Return the remarks, oldest first, each with the reason why it was refused, if it was."""
-        return dict(
-            self.parts.get_shared(NoteStore).load(_NOTE_KIND, self.viewer, self.plan).remarks
-        )
+        return dict(self.parts.get_shared(NoteStore).load(_NOTE_KIND, self.viewer, self.plan).remarks)
 
     def save(self, remarks: Mapping[Remark, str]) -> None:
         note = _Note(tuple(remarks.items()))

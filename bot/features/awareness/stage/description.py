@@ -38,9 +38,7 @@ class StageDescription:
     """The page of the dashboard to which that button leads."""
 
 
-def describe_plan_stage(
-    plan: IssueId, finder: StageFinder, language: Language
-) -> StageDescription | None:
+def describe_plan_stage(plan: IssueId, finder: StageFinder, language: Language) -> StageDescription | None:
     """Describe where ``plan`` is, or return None if it has no stage, as when only people work on it."""
     position = finder.find_position(plan)
     if position is None:

@@ -30,13 +30,7 @@ from bot.work.plan import (
 )
 from bot.work.reasons import Status
 
-_REVIEWABLE_CAUSES = (
-    TurnCause.REVIEW,
-    TurnCause.JOINED,
-    TurnCause.CHECKS_PENDING,
-    TurnCause.CI,
-    TurnCause.NO_CHANGE,
-)
+_REVIEWABLE_CAUSES = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.CHECKS_PENDING, TurnCause.CI, TurnCause.NO_CHANGE)
 _MERGE_CAUSES = (TurnCause.MERGING, TurnCause.PIN, TurnCause.MERGE_STOPPED)
 _CAUSES_WITHOUT_AGENT = (
     TurnCause.ASSIGNED,
@@ -95,17 +89,13 @@ class StageFinder:
         run = AGENT_RUNS.of(self._state).get(issue)
         return bool(run and run.attempts)
 
-    def _is_given_to_agents(
-        self, plan: IssueId, issues: Collection[IssueId], turns: Iterable[Turn]
-    ) -> bool:
+    def _is_given_to_agents(self, plan: IssueId, issues: Collection[IssueId], turns: Iterable[Turn]) -> bool:
         """Return whether an agent has or will have a part in ``plan``. A runner looks at people's plans too."""
         joint_run = JOINT_RUNS.of(self._state).get(plan)
         if (joint_run and not joint_run.is_ended) or any(map(self._has_attempts, issues)):
             return True
         return any(
-            is_agent_pull(turn.pull, self._state)
-            if turn.pull
-            else turn.cause not in _CAUSES_WITHOUT_AGENT
+            is_agent_pull(turn.pull, self._state) if turn.pull else turn.cause not in _CAUSES_WITHOUT_AGENT
             for turn in turns
             if turn.item in issues
         )
@@ -116,9 +106,7 @@ class StageFinder:
             return False
         return turn.pull in LANDINGS.of(self._state) or is_done(turn.pull, self._state)
 
-    def _count_issues(
-        self, plan: IssueId, issues: set[IssueId], unmerged: Iterable[Turn]
-    ) -> StageCounts:
+    def _count_issues(self, plan: IssueId, issues: set[IssueId], unmerged: Iterable[Turn]) -> StageCounts:
         work = self._work
         dropped = {issue for issue in issues if work.get_final_status(issue) is Status.DROPPED}
         manual_steps = {issue for issue in issues if is_manual_step(issue, self._state)}
@@ -145,8 +133,7 @@ class StageFinder:
     def _build_merged_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition | None:
         """Return the position of a plan whose issues are all done, or None if that took no merge."""
         if not any(
-            part in LANDINGS.of(self._state)
-            or self.audience.get_item_state(part) is ItemState.MERGED
+            part in LANDINGS.of(self._state) or self.audience.get_item_state(part) is ItemState.MERGED
             for part in find_parts(plan, self.audience, FOREVER)
         ):
             return None
@@ -154,9 +141,7 @@ class StageFinder:
         condition = PlanCondition.BRANCH_HARMED if is_harmed else PlanCondition.MERGED
         return PlanPosition(condition, counts)
 
-    def _find_open_position(
-        self, plan: IssueId, turns: Collection[Turn], counts: StageCounts
-    ) -> PlanPosition | None:
+    def _find_open_position(self, plan: IssueId, turns: Collection[Turn], counts: StageCounts) -> PlanPosition | None:
         proposal = self._find_proposal_position(plan, counts)
         if counts.done == counts.total:
             return proposal or self._build_merged_position(plan, counts)
@@ -172,16 +157,12 @@ class StageFinder:
             return PlanPosition(PlanCondition.WAITING, counts)
         if merge:
             return merge
-        is_repair_held = any(
-            turn.pull in own_pulls and not _is_handed_in(turn) and turn.profile for turn in turns
-        )
+        is_repair_held = any(turn.pull in own_pulls and not _is_handed_in(turn) and turn.profile for turn in turns)
         if counts.ready and not is_repair_held and plan not in self._turns.growing_plans:
             return PlanPosition(PlanCondition.REVIEW, counts)
         return proposal or PlanPosition(PlanCondition.STANDS_STILL, counts)
 
-    def _find_merge_position(
-        self, pulls: Collection[IssueId], counts: StageCounts
-    ) -> PlanPosition | None:
+    def _find_merge_position(self, pulls: Collection[IssueId], counts: StageCounts) -> PlanPosition | None:
         """Return the position if the merge of one of ``pulls`` runs, or has stopped at its present commit."""
         requests = MERGE_REQUESTS.of(self._state)
         positions = []
@@ -201,9 +182,7 @@ class StageFinder:
             visible_item = item if self.audience.can_see_item(item) else None
             positions.append(PlanPosition(condition, counts, merge=visible_item))
         by_condition = {position.condition: position for position in positions}
-        running = by_condition.get(PlanCondition.MERGING) or by_condition.get(
-            PlanCondition.MERGE_WAITS
-        )
+        running = by_condition.get(PlanCondition.MERGING) or by_condition.get(PlanCondition.MERGE_WAITS)
         # The other pull requests of a request stop with the one that got a new commit.
         if running or PlanCondition.REVIEW in by_condition:
             return running

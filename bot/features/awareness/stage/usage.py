@@ -37,8 +37,4 @@ def sum_plan_usage(plan: IssueId, work: WorkModel) -> PlanUsage:
     issues = [item for item in (plan, *find_contained_work(plan, work)) if item in runs]
     total = sum((runs[issue].total for issue in issues), review.total if review else Usage())
     has_estimate = any(attempt.estimated for issue in issues for attempt in runs[issue].attempts)
-    return PlanUsage(
-        total=total,
-        has_estimated_attempt=has_estimate,
-        items=(plan, *issues),
-    )
+    return PlanUsage(total=total, has_estimated_attempt=has_estimate, items=(plan, *issues))

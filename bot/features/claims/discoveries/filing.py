@@ -11,12 +11,7 @@ from bot.frozen import dataclass
 from bot.github.writes.marker import hash_text
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.task import WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
@@ -108,16 +103,12 @@ def build_file_issue_action(call: WorkCalled) -> FileIssue:
     return FileIssue(call.item, call.by, call.title, call.text, call.placement)
 
 
-def _fold_issue_discovered(
-    branch: State, fact: IssueDiscovered, index: Index, now: Instant
-) -> None:
+def _fold_issue_discovered(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> None:
     times = (*FILING_TIMES.of(branch).get(fact.by.agent, ()), now)
     FILING_TIMES.put(branch, fact.by.agent, times[-MAX_FILED_ISSUES_PER_DAY:], index)
 
 
-def _record_links_of_filed_issue(
-    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
-) -> None:
+def _record_links_of_filed_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Record the links of a newly filed issue. That is needed since texts written by ecos state no links."""
     action = pending.action
     filed = done.details.get(IssueFiled)
@@ -160,20 +151,14 @@ def _attach_new_issue(task: WriteTask, action: FileIssue, audience: Audience) ->
     name = f"#{action.item.number}"
     if action.placement and (repo := action.placement.repo) != item.repo:
         repository = state.repositories.get(repo)
-        if (
-            repository is None
-            or repository.installation is None
-            or not may_readers_know(state, item.repo, repo)
-        ):
+        if repository is None or repository.installation is None or not may_readers_know(state, item.repo, repo):
             return task
         task = replace(task, repo=repository.snapshot.name, installation=repository.installation)
         audience = replace(audience, where=repository.snapshot)
         name = str(get_issue_ref(state, item))
     author = action.by
     body = audience.words(action.body) if action.body else None
-    introduction = TEXTS[audience.language].filed(
-        agent=author.agent, login=author.login, name=Markdown(name)
-    )
+    introduction = TEXTS[audience.language].filed(agent=author.agent, login=author.login, name=Markdown(name))
     text = f"{introduction}\n\n{format_code_block(body)}" if body else str(introduction)
     title = audience.words(action.title)
     text += format_discovery_mark(_build_discovery_mark(action, title or "", body or ""))
@@ -184,30 +169,22 @@ def _build_discovery_mark(action: FileIssue, title: str, body: str) -> Discovery
     placement = action.placement
     call_digest = _digest_call(action, title, body)
     if placement is None:
-        return DiscoveryMark(
-            DiscoveryRelation.RELATED, action.item, None, Permission.TRIAGE, call_digest
-        )
+        return DiscoveryMark(DiscoveryRelation.RELATED, action.item, None, Permission.TRIAGE, call_digest)
     right = placement.provenance.right
     return DiscoveryMark(placement.kinship, action.item, placement.plan, right, call_digest)
 
 
-def find_issue_filed_by_same_call(
-    call: WorkCalled, title: str, body: str, state: State
-) -> IssueId | None:
+def find_issue_filed_by_same_call(call: WorkCalled, title: str, body: str, state: State) -> IssueId | None:
     """Return the issue that an identical call filed at a time of which the log knows nothing, as before a restore."""
     call_digest = _digest_call(call, title, body)
     discoveries = DISCOVERED_ISSUES.of(state).items()
-    return min(
-        (item for item, discovery in discoveries if discovery.call == call_digest), default=None
-    )
+    return min((item for item, discovery in discoveries if discovery.call == call_digest), default=None)
 
 
 def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
     """Return a digest of the agent, the item, the placement and the text, by which a repeated call is recognised."""
     placement = call.placement and f"{call.placement.repo} {call.placement.kinship}"
-    return hash_text(
-        f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}"
-    )
+    return hash_text(f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}")
 
 
 FOLD = FactFold(IssueDiscovered, _fold_issue_discovered)
@@ -223,8 +200,6 @@ WRITE_KIND = WriteKind(
     late_duplicate=LateWriteHarm.TWIN,
     perform=file_issue,
     settle=close_duplicate_issues,
-    describe=lambda action, log: (
-        f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}"
-    ),
+    describe=lambda action, log: f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}",
     worded=_attach_new_issue,
 )

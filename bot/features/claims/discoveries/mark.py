@@ -48,9 +48,7 @@ def parse_discovery_mark(body: str) -> DiscoveryMark | None:
         return None
     kinship, item, plan, right, call = match.groups()
     parent = None if plan == "-" else _parse_item_id(plan)
-    return DiscoveryMark(
-        DiscoveryRelation(kinship), _parse_item_id(item), parent, Permission[right], call
-    )
+    return DiscoveryMark(DiscoveryRelation(kinship), _parse_item_id(item), parent, Permission[right], call)
 
 
 def _format_item_id(item: IssueId | None) -> str:

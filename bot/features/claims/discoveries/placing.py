@@ -86,15 +86,9 @@ class PlacingWatcher(FeatureWorker):
         return sorted(item for item in pending if item not in waiting)
 
 
-FOLD = FactFold(
-    IssuePlaced, lambda branch, fact, index, now: PENDING_LINKS.drop(branch, fact.item, index)
-)
+FOLD = FactFold(IssuePlaced, lambda branch, fact, index, now: PENDING_LINKS.drop(branch, fact.item, index))
 NEEDS = DecisionNeeds(_list_read_keys)
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        PlacingDue, lambda due, log: f"the new {log.format_item(due.item)} needs its links"
-    ),
-    LogDescription(
-        IssuePlaced, lambda fact, log: f"the new {log.format_item(fact.item)} has its links"
-    ),
+    LogDescription(PlacingDue, lambda due, log: f"the new {log.format_item(due.item)} needs its links"),
+    LogDescription(IssuePlaced, lambda fact, log: f"the new {log.format_item(fact.item)} has its links"),
 )

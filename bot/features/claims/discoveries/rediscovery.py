@@ -5,12 +5,7 @@ Only issues that ecos's own account opened are considered.
 
 from collections.abc import Iterator
 
-from bot.features.claims.discoveries.filing import (
-    DISCOVERED_ISSUES,
-    FileIssue,
-    FilingIdentity,
-    list_discovery_links,
-)
+from bot.features.claims.discoveries.filing import DISCOVERED_ISSUES, FileIssue, FilingIdentity, list_discovery_links
 from bot.features.claims.discoveries.mark import DiscoveryMark, parse_discovery_mark
 from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -78,14 +73,11 @@ class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
         if not self._unlinked or self._context.is_upgrading:
             return []
         actions = (pending.action for pending in state.outbox.values())
-        items_with_pending_filing = {
-            action.item for action in actions if isinstance(action, FileIssue)
-        }
+        items_with_pending_filing = {action.item for action in actions if isinstance(action, FileIssue)}
         return sorted(
             item
             for item, discovery in self._unlinked.items()
-            if discovery.mark.item in state.items
-            and discovery.mark.item not in items_with_pending_filing
+            if discovery.mark.item in state.items and discovery.mark.item not in items_with_pending_filing
         )
 
 
@@ -116,9 +108,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from map(make_item_key, filter(None, (inbound.mark.item, inbound.mark.plan)))
 
 
-def _fold_discovery_recognised(
-    branch: State, fact: DiscoveryRecognised, index: Index, now: Instant
-) -> None:
+def _fold_discovery_recognised(branch: State, fact: DiscoveryRecognised, index: Index, now: Instant) -> None:
     DISCOVERED_ISSUES.put(branch, fact.item, fact.discovery, index)
 
 
@@ -126,10 +116,7 @@ FOLD = FactFold(DiscoveryRecognised, _fold_discovery_recognised)
 NEEDS = DecisionNeeds(_list_read_keys)
 LOG_DESCRIPTIONS = (
     LogDescription(
-        DiscoveryFound,
-        lambda inbound, log: f"{log.format_item(inbound.item)} says that an agent discovered it",
+        DiscoveryFound, lambda inbound, log: f"{log.format_item(inbound.item)} says that an agent discovered it"
     ),
-    LogDescription(
-        DiscoveryRecognised, lambda fact, log: f"{log.format_item(fact.item)} has its links again"
-    ),
+    LogDescription(DiscoveryRecognised, lambda fact, log: f"{log.format_item(fact.item)} has its links again"),
 )

@@ -18,12 +18,7 @@ from bot.features.claims.holds.confirmation import CloseUnchanged
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.fact import DELETED_TEXT_TIME, Fact, TerminalCommandAnswered
@@ -60,12 +55,8 @@ def track_answers(inbound: Inbound, situation: Situation) -> Decision:
     facts: list[Fact] = []
     if isinstance(inbound, CommentWritten) and _may_be_answer(inbound, state):
         facts += _evaluate_comment_as_answer(inbound, questions[-1], situation)
-    elif isinstance(inbound, CommentWritten) and _is_ended_by_command_in_comment(
-        questions[-1], situation
-    ):
-        facts += _evaluate_comment_as_answer(
-            inbound, replace(questions[-1], answer=None), situation
-        )
+    elif isinstance(inbound, CommentWritten) and _is_ended_by_command_in_comment(questions[-1], situation):
+        facts += _evaluate_comment_as_answer(inbound, replace(questions[-1], answer=None), situation)
     elif isinstance(inbound, CommentDeleted):
         facts += _evaluate_deleted_comment(inbound, questions[-1], situation)
     if isinstance(inbound, CommentWritten) and not facts:
@@ -75,9 +66,7 @@ def track_answers(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts))
 
 
-def _decide_submitted_answer(
-    form: AnswerSubmitted | NoChangeConfirmed, situation: Situation
-) -> Decision:
+def _decide_submitted_answer(form: AnswerSubmitted | NoChangeConfirmed, situation: Situation) -> Decision:
     """Accept or refuse an answer or a confirmation from the dashboard or the terminal.
 
     ecos quotes an accepted answer on the issue, where the question is.
@@ -111,9 +100,7 @@ def _may_be_answer(written: CommentWritten, state: State) -> bool:
     question = questions[-1]
     if question.answer is not None:
         return question.answer.comment == written.comment.id
-    return not (question.settled or question.not_planned) and _is_after_question(
-        written.comment, question
-    )
+    return not (question.settled or question.not_planned) and _is_after_question(written.comment, question)
 
 
 def _is_ended_by_command_in_comment(question: AgentQuestion, situation: Situation) -> bool:
@@ -129,11 +116,7 @@ def _is_ended_by_command_in_comment(question: AgentQuestion, situation: Situatio
 def _is_after_recognised_question(written: CommentWritten, state: State) -> bool:
     """Return whether the comment follows an open question that was recovered from ecos's own comment."""
     question = find_open_question(written.item.id, state)
-    return (
-        question is not None
-        and question.recognised
-        and _is_after_question(written.comment, question)
-    )
+    return question is not None and question.recognised and _is_after_question(written.comment, question)
 
 
 def _replay_earlier_release(written: CommentWritten, situation: Situation) -> Iterator[Fact]:
@@ -143,9 +126,7 @@ def _replay_earlier_release(written: CommentWritten, situation: Situation) -> It
     """
     item = written.item.id
     comment = written.comment
-    if not _is_after_recognised_question(written, situation.known) or not _may_writers_answer(
-        written, situation
-    ):
+    if not _is_after_recognised_question(written, situation.known) or not _may_writers_answer(written, situation):
         return
     texts = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
     if any(_is_claim_or_release_of_thread(key) for text in texts for key in text.keys):
@@ -193,16 +174,12 @@ def _evaluate_comment_as_answer(
     origin = Origin(item, comment.id)
     line_count = situation.observed.details.get(LinesCounted)
     statement = state.statements.get(origin)
-    if statement is not None and (
-        statement.at == DELETED_TEXT_TIME or statement.at > comment.updated_at
-    ):
+    if statement is not None and (statement.at == DELETED_TEXT_TIME or statement.at > comment.updated_at):
         return
     texts = (text for text in situation.heard if text.incoming.origin == origin)
     command_count = sum(max(len(text.reading.placed), len(text.keys)) for text in texts)
     answer = QuestionAnswer(comment.author.login, comment.updated_at, comment.id, comment.body)
-    if not (
-        _may_writers_answer(written, situation) and line_count and line_count.lines > command_count
-    ):
+    if not (_may_writers_answer(written, situation) and line_count and line_count.lines > command_count):
         yield from _withdraw_answer(written, question)
     elif question.answer is None:
         yield from (QuestionAnswered(item, answer), LapsesCleared(item))
@@ -215,16 +192,10 @@ def _is_person(writer: Actor, state: State) -> bool:
 
     ecos's own comments arrive as those of a bot, even if it writes with a user's token.
     """
-    return (
-        bool(writer.login)
-        and not writer.bot
-        and find_agent_by_bot_login(writer.login, state) is None
-    )
+    return bool(writer.login) and not writer.bot and find_agent_by_bot_login(writer.login, state) is None
 
 
-def _evaluate_deleted_comment(
-    deleted: CommentDeleted, question: AgentQuestion, situation: Situation
-) -> Iterator[Fact]:
+def _evaluate_deleted_comment(deleted: CommentDeleted, question: AgentQuestion, situation: Situation) -> Iterator[Fact]:
     """Yield the facts for a deleted comment: deleting the answer withdraws it, and deleting the question ends
     the hold.
     """
@@ -232,17 +203,11 @@ def _evaluate_deleted_comment(
     if question.answer is not None:
         if question.answer.comment == deleted.comment:
             yield from _withdraw_answer(deleted, question)
-    elif (
-        question.comment == deleted.comment
-        and sender.id != situation.own_user
-        and not question.settled
-    ):
+    elif question.comment == deleted.comment and sender.id != situation.own_user and not question.settled:
         yield QuestionAnswered(deleted.item.id, QuestionAnswer(sender.login, situation.now))
 
 
-def _withdraw_answer(
-    inbound: CommentWritten | CommentDeleted, question: AgentQuestion
-) -> Iterator[Fact]:
+def _withdraw_answer(inbound: CommentWritten | CommentDeleted, question: AgentQuestion) -> Iterator[Fact]:
     """Yield the fact that removes the answer of ``question``, if it has one.
 
     The question is then open again, unless work has gone on meanwhile.
@@ -259,9 +224,7 @@ def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
     if isinstance(inbound, CommentWritten) and (
         _may_be_answer(inbound, state) or _is_after_recognised_question(inbound, state)
     ):
-        yield from (
-            writer for writer in _list_comment_writers(inbound) if _is_person(writer, state)
-        )
+        yield from (writer for writer in _list_comment_writers(inbound) if _is_person(writer, state))
 
 
 async def _count_comment_lines(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
@@ -271,9 +234,7 @@ async def _count_comment_lines(request: GatherRequest, fetcher: GatherSources) -
         return (), ()
     if (body := written.comment.body) is None:
         return (), ()
-    content = (
-        await fetcher.read_texts(TextRequest((body,), (), build_grammar_settings()))
-    ).contents.get(body, "")
+    content = (await fetcher.read_texts(TextRequest((body,), (), build_grammar_settings()))).contents.get(body, "")
     return (LinesCounted(sum(bool(line.strip()) for line in content.splitlines())),), ()
 
 

@@ -6,13 +6,7 @@ Each ends the claim and records what the issue waits for, in one decision.
 from collections.abc import Iterator
 from itertools import islice
 
-from bot.features.claims.hold_facts import (
-    AskCalled,
-    BlockCalled,
-    CycleRefused,
-    QuestionAsked,
-    QuestionPosted,
-)
+from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused, QuestionAsked, QuestionPosted
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.rules import evaluate_work_call
@@ -60,9 +54,7 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
             inbound.not_planned,
             needs_no_change=inbound.unchanged_in is not None,
         )
-        return Decision(
-            (*release_outcome, question_fact, TerminalCommandAnswered(())), (Reply(item, (post,)),)
-        )
+        return Decision((*release_outcome, question_fact, TerminalCommandAnswered(())), (Reply(item, (post,)),))
     if not may_link_items(state, item, inbound.blocker):
         return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if would_create_cycle(item, inbound.blocker, _build_callers_work_view(inbound, state)):
@@ -72,9 +64,7 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((*release_outcome, declared, TerminalCommandAnswered(())))
 
 
-def evaluate_release(
-    call: BlockCalled | AskCalled, state: State, now: Instant
-) -> tuple[Fact, ...] | WorkRefused:
+def evaluate_release(call: BlockCalled | AskCalled, state: State, now: Instant) -> tuple[Fact, ...] | WorkRefused:
     """Return the facts that release the caller's claim as part of ``call``, or the refusal."""
     return evaluate_work_call(build_release_call(call), state, now)
 
@@ -106,14 +96,10 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, (BlockCalled, AskCalled)):
         yield from map(make_item_key, find_closing_items(inbound.item, state))
     if isinstance(inbound, BlockCalled):
-        awaited = find_reachable(
-            inbound.blocker, _build_callers_work_view(inbound, state).list_awaited_items
-        )
+        awaited = find_reachable(inbound.blocker, _build_callers_work_view(inbound, state).list_awaited_items)
         items = (inbound.blocker, *islice(awaited, MAX_ITEMS_READ_FOR_CYCLE))
         inputs = dict.fromkeys(
-            input_item
-            for item in items
-            for input_item in find_items_to_read_for_status(item, state)
+            input_item for item in items for input_item in find_items_to_read_for_status(item, state)
         )
         yield from map(make_item_key, islice(inputs, MAX_ITEMS_READ_FOR_CYCLE))
 

@@ -9,21 +9,11 @@ from dataclasses import replace
 from bot.features.claims.holds.texts import TEXTS
 from bot.github.own.question_comment import mark_question_ended
 from bot.github.port import Call
-from bot.github.writes.classify import (
-    CallSuccess,
-    PermanentRefusal,
-    postpone_or_give_up,
-    send_and_classify,
-)
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
 from bot.github.writes.marker import hash_text, strip_marker
 from bot.github.writes.own_comments import build_comment_path, parse_comment
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
@@ -54,9 +44,7 @@ class QuestionEnded(WriteOutcomeDetail):
     """The digest of the comment's text before the edit."""
 
 
-def list_question_end_edits(
-    inbound: Inbound, situation: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def list_question_end_edits(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an edit for each posted question that this decision ends without a written answer."""
     for item in sorted(QUESTIONS.find_changed_keys(changes.before, changes.after)):
         question = find_open_question(item, changes.before)
@@ -87,14 +75,10 @@ async def _edit_question_comment(task: WriteTask) -> WriteResult:
         body = mark_question_ended(current.body, task.text or "")
         if body is None or current.author != task.me:
             return WritePerformed(response.status, already=True)
-        response = await send_and_classify(
-            task, Call(task.installation, "PATCH", path, body={"body": body})
-        )
+        response = await send_and_classify(task, Call(task.installation, "PATCH", path, body={"body": body}))
         if isinstance(response, CallSuccess):
             details = Details(QuestionEnded(hash_text(strip_marker(current.body))))
-            return WritePerformed(
-                response.status, comment, hash_text(strip_marker(body)), details=details
-            )
+            return WritePerformed(response.status, comment, hash_text(strip_marker(body)), details=details)
     if isinstance(response, PermanentRefusal) and response.status in (404, 410):
         return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)

@@ -14,12 +14,7 @@ from bot.features.claims.hold_facts import (
 )
 from bot.github.own.question_comment import PostedQuestion, read_answer, read_question
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.kind import Fact
@@ -67,17 +62,13 @@ async def _read_own_comment(request: GatherRequest, fetcher: GatherSources) -> G
     body = written.comment.body
     is_open_issue = (item.kind, item.state) == (ItemKind.ISSUE, ItemState.OPEN)
     pending_question = find_open_question(item.id, request.state)
-    is_pending_question = (
-        pending_question is not None and pending_question.comment == written.comment.id
-    )
+    is_pending_question = pending_question is not None and pending_question.comment == written.comment.id
     is_relevant = is_pending_question or _is_after_all_known_questions(written, request.state)
     if body is None or not is_open_issue or not is_relevant:
         return (), ()
     questions = QUESTIONS.of(request.state).get(item.id, ())
     unposted = [question.text for question in questions if question.comment is None]
-    contents = (
-        await fetcher.read_texts(TextRequest((body, *unposted), (), build_grammar_settings()))
-    ).contents
+    contents = (await fetcher.read_texts(TextRequest((body, *unposted), (), build_grammar_settings()))).contents
     place = Place(item.id.repo, item.id.number)
 
     if (question := read_question(contents.get(body, ""))) is not None:
@@ -92,12 +83,7 @@ async def _read_own_comment(request: GatherRequest, fetcher: GatherSources) -> G
         return (QuestionRead(asker, text.id, question.not_planned), *ended), (text,)
 
     answer = read_answer(contents.get(body, ""))
-    if (
-        answer is None
-        or is_pending_question
-        or pending_question is None
-        or pending_question.comment is None
-    ):
+    if answer is None or is_pending_question or pending_question is None or pending_question.comment is None:
         return (), ()
     text = make_salted_text(answer.words, request.salt(), place)
     return (AnswerRead(answer.login, text.id),), (text,)

@@ -35,9 +35,7 @@ def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
 
 def _render_answer(message: facts.AnswerPosted, audience: Audience) -> str:
     return TEXTS[audience.language].answer(
-        login=message.login,
-        on_terminal=message.on_terminal,
-        quote=_render_quote(message.text, audience),
+        login=message.login, on_terminal=message.on_terminal, quote=_render_quote(message.text, audience)
     )
 
 
@@ -77,9 +75,7 @@ LOG_DESCRIPTIONS = (
             f"{call.by} called block: {log.format_item(call.item)} waits for {log.format_item(call.blocker)}"
         ),
     ),
-    LogDescription(
-        facts.StopLifted, lambda fact, log: f"runners may take {log.format_item(fact.item)} again"
-    ),
+    LogDescription(facts.StopLifted, lambda fact, log: f"runners may take {log.format_item(fact.item)} again"),
     LogDescription(facts.AskCalled, _describe_question),
     LogDescription(
         facts.AnswerSubmitted,
@@ -90,22 +86,16 @@ LOG_DESCRIPTIONS = (
     ),
     LogDescription(
         facts.NoChangeConfirmed,
-        lambda form, log: (
-            f"{form.by.login} confirmed that {log.format_item(form.item)} needs no change"
-        ),
+        lambda form, log: f"{form.by.login} confirmed that {log.format_item(form.item)} needs no change",
     ),
     LogDescription(facts.QuestionAsked, _describe_question),
     LogDescription(
         facts.QuestionRecognised,
-        lambda fact, log: (
-            f"comment {fact.comment} is ecos's question about {log.format_item(fact.item)}"
-        ),
+        lambda fact, log: f"comment {fact.comment} is ecos's question about {log.format_item(fact.item)}",
     ),
     LogDescription(facts.QuestionAnswered, _describe_question_answered),
     LogDescription(
         facts.QuestionSettled,
-        lambda fact, log: (
-            f"the question about {log.format_item(fact.item)} needs no answer any more"
-        ),
+        lambda fact, log: f"the question about {log.format_item(fact.item)} needs no answer any more",
     ),
 )

@@ -16,10 +16,7 @@ from bot.features.claims.hold_facts import StopLifted
 from bot.features.claims.messages import PlanStillStopped
 from bot.features.claims.repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.claims.repairs.facts import RepairNoted, TurnsRecounted
-from bot.features.claims.repairs.hold_lifting import (
-    BUDGET_EXHAUSTED_NEEDS,
-    lift_holds_for_repair_request,
-)
+from bot.features.claims.repairs.hold_lifting import BUDGET_EXHAUSTED_NEEDS, lift_holds_for_repair_request
 from bot.features.claims.repairs.tracking import list_repair_read_keys
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
@@ -33,12 +30,7 @@ from bot.orchestrator.inputs.command_answer import (
     get_speaker_right,
     resolve_command_item,
 )
-from bot.orchestrator.inputs.decision_needs import (
-    DecisionNeeds,
-    GatheredDetails,
-    GatherRequest,
-    GatherSources,
-)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import FeatureDetail
@@ -150,10 +142,7 @@ def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
     Other repositories are left out, since the speaker's permissions are known only for the repository of
     ``item``.
     """
-    return [
-        item,
-        *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo),
-    ]
+    return [item, *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo)]
 
 
 def _stops_merge(pull: IssueId, request: Request, state: State) -> bool:
@@ -169,9 +158,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
-        return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage")
-        )
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
     pulls = (pull for pull in _list_candidate_pulls(item, state) if is_agent_pull(pull, state))
     if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
         return CommandAnswer(RepairRefused(item))
@@ -190,9 +177,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     )
     repair = get_repair_state(pull, state)
     with_wishes = [
-        earlier
-        for earlier in repair.requests
-        if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
+        earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
     ][-MAX_WISHES_PER_PULL:]
     with_comments = [earlier for earlier in repair.requests if earlier.text][-MAX_WISHES_PER_PULL:]
     kept_requests = (
@@ -235,14 +220,10 @@ def admit_request(
     lift_facts = lift_holds_for_repair_request(issue, login, state, situation.now)
     work = build_work_for_readers(state, readers)
     is_stopped = find_stopped_plan(issue, work) is not None
-    return CommandAnswer(
-        PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts)
-    )
+    return CommandAnswer(PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts))
 
 
-def _find_wish(
-    command: Repair, pull: IssueId, speaker: Speaker, situation: Situation
-) -> RepairInstruction | None:
+def _find_wish(command: Repair, pull: IssueId, speaker: Speaker, situation: Situation) -> RepairInstruction | None:
     """Return the instructions given with the command, or ``None`` if there are none to store.
 
     Those that are written on the pull request are not stored, since the agent reads them there anyway.
@@ -268,9 +249,7 @@ async def _store_typed_wish(request: GatherRequest, fetcher: GatherSources) -> G
         if not isinstance(command, Repair) or command.wish is None:
             continue
         if item := _find_target_item(command, None, request.state):
-            text = make_salted_text(
-                command.wish.words, request.salt(), Place(item.repo, item.number)
-            )
+            text = make_salted_text(command.wish.words, request.salt(), Place(item.repo, item.number))
             return (WishTyped(Span(text.id, 0, len(text.content))),), (text,)
     return (), ()
 
@@ -280,9 +259,7 @@ def _find_target_item(command: Repair, thread: IssueId | None, state: State) -> 
     if command.target is None:
         return thread
     repository = state.repositories.get(thread.repo) if thread else None
-    resolved = name_lookup.look_up_mention(
-        command.target, repository.snapshot if repository else None, state
-    )
+    resolved = name_lookup.look_up_mention(command.target, repository.snapshot if repository else None, state)
     return resolved[1] if resolved else None
 
 

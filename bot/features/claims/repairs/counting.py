@@ -12,11 +12,7 @@ from bot.features.claims.repairs.facts import RepairNoted, TurnsRecounted
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.ci_runs import (
-    has_passed_all_checks,
-    list_failed_head_runs,
-    list_head_runs,
-)
+from bot.state.feature_tables.ci_runs import has_passed_all_checks, list_failed_head_runs, list_head_runs
 from bot.state.feature_tables.repairs import (
     RepairReason,
     RepairState,
@@ -45,9 +41,7 @@ class Count:
 
 def count_new_repair(repair: RepairState, pull: IssueId, state: State) -> RepairState:
     """Return ``repair`` with one more attempt counted, and with a record of what would prove that attempt's success."""
-    has_failed_checks = any(
-        cause.flaw is RepairReason.FAILED for cause in list_repair_causes(pull, state)
-    )
+    has_failed_checks = any(cause.flaw is RepairReason.FAILED for cause in list_repair_causes(pull, state))
     is_agents_request = any(request.by_agent for request in list_open_repair_requests(pull, state))
     is_excusable = not (has_failed_checks or is_agents_request)
     failed_checks = {run.workflow for run in list_failed_head_runs(pull, state)}
@@ -113,10 +107,6 @@ def build_count_facts(count: Count, pull: IssueId, state: State) -> tuple[Fact, 
     if count.repair != get_repair_state(pull, state):
         facts.append(RepairNoted(pull, count.repair))
     item = find_issue_for_repair(pull, state)
-    if (
-        item
-        and (agent_run := AGENT_RUNS.of(state).get(item))
-        and agent_run.used.turns != count.turns
-    ):
+    if item and (agent_run := AGENT_RUNS.of(state).get(item)) and agent_run.used.turns != count.turns:
         facts.append(TurnsRecounted(item, count.turns))
     return tuple(facts)

@@ -18,15 +18,11 @@ REPAIR_NEEDED_EVENT = "repair.needed"
 def _list_repair_events(transition: StateTransition) -> Iterator[Change]:
     if not REPAIRS.of(transition.after) or not isinstance(transition.payload, Decided):
         return
-    facts = (
-        fact for fact in transition.payload.facts if isinstance(fact, RepairNoted | RunObserved)
-    )
+    facts = (fact for fact in transition.payload.facts if isinstance(fact, RepairNoted | RunObserved))
     for pull in dict.fromkeys(fact.item for fact in facts):
         earlier_causes = {cause.key for cause in list_repair_causes(pull, transition.before)}
         new_flaws = [
-            cause.flaw
-            for cause in list_repair_causes(pull, transition.after)
-            if cause.key not in earlier_causes
+            cause.flaw for cause in list_repair_causes(pull, transition.after) if cause.key not in earlier_causes
         ]
         if new_flaws and (item := find_issue_for_repair(pull, transition.after)):
             claim = CLAIMS.of(transition.after).get(item)

@@ -7,11 +7,7 @@ from bot.features.claims.repairs.rows import FailedCheck, ReviewRow
 from bot.github.evidence.failures import CiFailure, DetailedAnnotation
 from bot.github.evidence.job_log import GAP_MARKER, clean_output, shorten_log
 from bot.github.feedback import LineComment
-from bot.text.hidden_text import (
-    strip_hidden_text,
-    strip_invisible_characters,
-    strip_terminal_escapes,
-)
+from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters, strip_terminal_escapes
 
 HUNK_CONTEXT_LINES = 3
 """The number of lines of a diff hunk that are shown before the commented lines."""
@@ -21,9 +17,7 @@ _ANNOTATION_LEVELS = ("failure", "warning")
 """The levels of annotations that are shown, the most informative first. Notices say nothing about a failure."""
 
 
-def describe_failed_checks(
-    failures: Sequence[tuple[str, CiFailure]], size: int
-) -> list[FailedCheck]:
+def describe_failed_checks(failures: Sequence[tuple[str, CiFailure]], size: int) -> list[FailedCheck]:
     """Return an entry for each failed check in ``failures``, which pairs it with the name of its pull request.
 
     The long ones share half of ``size``, the number of characters in the whole answer.
@@ -40,9 +34,7 @@ def _is_long_failure(failure: CiFailure) -> bool:
 
 def _describe_failed_check(failure: CiFailure, pull: str, size: int) -> FailedCheck:
     """Return the entry of a failed check of ``pull``. Its text has at most ``size`` characters."""
-    summary = clean_output(
-        strip_hidden_text(strip_terminal_escapes(failure.summary[:MAX_SOURCE_CHARS]))
-    )
+    summary = clean_output(strip_hidden_text(strip_terminal_escapes(failure.summary[:MAX_SOURCE_CHARS])))
     annotations = clean_output(_format_annotations(failure.annotations)[:MAX_SOURCE_CHARS])
     # The log gets at least half of the room, and the annotations half of the rest.
     log_size = min(size // 2, sum(len(line) + 1 for line in failure.log))

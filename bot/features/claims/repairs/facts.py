@@ -6,12 +6,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, GIVEN_BACK_BY, list_issues_closed_by
-from bot.state.feature_tables.repairs import (
-    MERGED_PULL_MAKERS,
-    REPAIRS,
-    RepairState,
-    get_repair_state,
-)
+from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS, RepairState, get_repair_state
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, ItemState
@@ -117,21 +112,12 @@ FOLDS = (
     FactFold(TurnsRecounted, _fold_turns_recounted),
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        ConflictSeen, lambda conflict, log: f"{log.format_item(conflict.item)} has conflicts"
-    ),
+    LogDescription(ConflictSeen, lambda conflict, log: f"{log.format_item(conflict.item)} has conflicts"),
     LogDescription(RepairNoted, _describe_repair_noted),
-    LogDescription(
-        RecountDue, lambda due, log: f"the repairs of {log.format_item(due.item)} are counted again"
-    ),
-    LogDescription(
-        TurnsRecounted,
-        lambda fact, log: f"failed repairs of {log.format_item(fact.item)}: {fact.turns}",
-    ),
+    LogDescription(RecountDue, lambda due, log: f"the repairs of {log.format_item(due.item)} are counted again"),
+    LogDescription(TurnsRecounted, lambda fact, log: f"failed repairs of {log.format_item(fact.item)}: {fact.turns}"),
     LogDescription(
         RepairBegun,
-        lambda fact, log: (
-            f"the claim of {log.format_item(fact.item)} is to repair {log.format_item(fact.pull)}"
-        ),
+        lambda fact, log: f"the claim of {log.format_item(fact.item)} is to repair {log.format_item(fact.pull)}",
     ),
 )

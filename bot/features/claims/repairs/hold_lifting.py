@@ -9,18 +9,9 @@ from bot.features.claims.facts import LapsesCleared, has_lapses
 from bot.features.claims.hold_facts import QuestionAnswered, QuestionSettled, StopLifted
 from bot.features.claims.repairs.counting import have_checks_recovered
 from bot.record.kind import Fact
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    MAX_REPAIR_TURNS,
-    InterventionReason,
-    find_intervention_reason,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_REPAIR_TURNS, InterventionReason, find_intervention_reason
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question
-from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
-    list_repair_causes,
-    list_repairable_failures,
-)
+from bot.state.feature_tables.repairs import find_issue_for_repair, list_repair_causes, list_repairable_failures
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 
@@ -52,9 +43,7 @@ def _is_hold_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
     )
 
 
-def lift_holds_for_repair_request(
-    item: IssueId, login: str, state: State, now: Instant
-) -> Iterator[Fact]:
+def lift_holds_for_repair_request(item: IssueId, login: str, state: State, now: Instant) -> Iterator[Fact]:
     """Yield the facts that end all of the issue's waits for a person, since ``login`` has said what to do."""
     if has_lapses(item, state):
         yield LapsesCleared(item)

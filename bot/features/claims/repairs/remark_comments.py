@@ -7,12 +7,7 @@ from bot.github.files.patch_lines import PatchLine
 from bot.github.writes.line_comment import CommentedLine, create_comment, find_posted_comments
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.task import WritePerformed, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.kind import kind

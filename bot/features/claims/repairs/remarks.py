@@ -2,12 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.claims.repairs.commands import (
-    REMARK_KEY_PREFIX,
-    RepairRefused,
-    admit_request,
-    list_request_read_keys,
-)
+from bot.features.claims.repairs.commands import REMARK_KEY_PREFIX, RepairRefused, admit_request, list_request_read_keys
 from bot.features.claims.repairs.remark_comments import PostRemark
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
@@ -23,13 +18,7 @@ from bot.record.snapshots import Actor
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.repairs import (
-    LinePlace,
-    RepairInstruction,
-    Request,
-    get_repair_state,
-    takes_remarks,
-)
+from bot.state.feature_tables.repairs import LinePlace, RepairInstruction, Request, get_repair_state, takes_remarks
 from bot.state.model import State
 from bot.vocabulary import IssueId, Permission
 
@@ -126,6 +115,5 @@ def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
 
 NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize)
 LOG_DESCRIPTION = LogDescription(
-    RemarksSubmitted,
-    lambda sent, log: f"{sent.by.login} sent remarks on {log.format_item(sent.item)}",
+    RemarksSubmitted, lambda sent, log: f"{sent.by.login} sent remarks on {log.format_item(sent.item)}"
 )

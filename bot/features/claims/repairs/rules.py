@@ -8,23 +8,13 @@ from bot.features.claims.barriers import BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import WorkRefusalReason
-from bot.features.claims.repairs.counting import (
-    build_count_facts,
-    count_failed_repairs,
-    count_new_repair,
-)
+from bot.features.claims.repairs.counting import build_count_facts, count_failed_repairs, count_new_repair
 from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import is_claimed_by_runner
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    TERMINAL_HOLDER,
-    ClaimHolder,
-    ClaimStage,
-    get_stored_marks,
-)
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder, ClaimStage, get_stored_marks
 from bot.state.feature_tables.repairs import (
     RepairReason,
     Request,
@@ -47,16 +37,10 @@ def has_repair_priority(holder: ClaimHolder, item: IssueId, pull: IssueId, state
     claim = CLAIMS.of(state).get(item)
     if claim and is_claimed_by_runner(item, state):
         return claim.holder.is_same_agent_or_person(holder)
-    return (
-        claim.holder.is_same(holder)
-        if claim
-        else get_repair_state(pull, state).maker == holder.agent
-    )
+    return claim.holder.is_same(holder) if claim else get_repair_state(pull, state).maker == holder.agent
 
 
-def may_take_repair(
-    holder: ClaimHolder, item: IssueId, pull: IssueId, state: State, now: Instant
-) -> bool:
+def may_take_repair(holder: ClaimHolder, item: IssueId, pull: IssueId, state: State, now: Instant) -> bool:
     """Return whether ``holder`` may take the repair of ``pull`` now.
 
     The agent with priority may take it at once. Others may once that agent is gone: it is paused, has lost
@@ -78,9 +62,7 @@ def may_take_repair(
     if claim:
         is_paused = BarrierChecker(claim.holder, state).capacity == 0
         return is_paused or now >= max(needed_since, claim.seen) + claim.lasting
-    is_unclaimed_bot_pull = not repair.attempts and find_agent_by_bot_login(
-        state.items[pull].author.login, state
-    )
+    is_unclaimed_bot_pull = not repair.attempts and find_agent_by_bot_login(state.items[pull].author.login, state)
     return not is_unclaimed_bot_pull or now >= needed_since + HOUR
 
 
@@ -99,9 +81,7 @@ def begin_repair(
     repair = count_new_repair(count.repair, pull, state)
     postponed = list_postponed_requests(pull, item, state)
     postponed_keys = {request.key for request in postponed}
-    handed_causes = tuple(
-        cause.key for cause in list_repair_causes(pull, state) if cause.key not in postponed_keys
-    )
+    handed_causes = tuple(cause.key for cause in list_repair_causes(pull, state) if cause.key not in postponed_keys)
     repair = replace(
         repair,
         maker=repair.maker if call.by == TERMINAL_HOLDER else call.by.agent,
@@ -119,9 +99,7 @@ def begin_repair(
     return *ended, claimed, RepairBegun(item, pull), *count_facts
 
 
-def _pin_request_to_current_head(
-    request: Request, pull: IssueId, state: State, now: Instant
-) -> Request:
+def _pin_request_to_current_head(request: Request, pull: IssueId, state: State, now: Instant) -> Request:
     """Return ``request`` tied to the current head commit, unless it is tied to commits already.
 
     A push from now on then answers the request. The push of the previous repair does not, even if ecos learns
@@ -149,15 +127,12 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
     GitHub judges them again for the new commit.
     """
     repair = get_repair_state(pull, state)
-    request_keys = {
-        request.key for request in repair.requests if request.flaw is not RepairReason.CONFLICTS
-    }
+    request_keys = {request.key for request in repair.requests if request.flaw is not RepairReason.CONFLICTS}
     unanswered = request_keys.intersection(repair.handed)
     if not unanswered:
         return ()
     requests = tuple(
-        replace(request, heads=()) if request.key in unanswered else request
-        for request in repair.requests
+        replace(request, heads=()) if request.key in unanswered else request for request in repair.requests
     )
     handed = tuple(key for key in repair.handed if key not in unanswered)
     unfinished = replace(repair, requests=requests, handed=handed, excusable_after=None)
@@ -172,9 +147,7 @@ def resolve_handed_causes(pull: IssueId, state: State) -> Fact:
         repair,
         requests=tuple(request for request in repair.requests if request.key not in repair.handed),
         handed=(),
-        answered=tuple(
-            cause.key for cause in list_repairable_failures(pull, state) if cause.key in answered
-        ),
+        answered=tuple(cause.key for cause in list_repairable_failures(pull, state) if cause.key in answered),
     )
     return RepairNoted(pull, resolved)
 

@@ -99,32 +99,22 @@ def find_pull_maker(pull: IssueId, state: State) -> str:
     """
     author = state.items[pull].author
     created_at = state.items[pull].created_at
-    if is_registered_bot(author, pull.repo, state) and (
-        agent := find_agent_by_bot_login(author.login, state)
-    ):
+    if is_registered_bot(author, pull.repo, state) and (agent := find_agent_by_bot_login(author.login, state)):
         return agent.name
     for item in sorted(list_issues_closed_by(pull, state)):
         if profile := find_profile_that_opened(pull, item, state):
             return profile
     claims = (CLAIMS.of(state).get(item) for item in sorted(list_issues_closed_by(pull, state)))
-    holders = (
-        claim.holder
-        for claim in claims
-        if claim and claim.holder.agent and claim.was_made_by_time(created_at)
-    )
+    holders = (claim.holder for claim in claims if claim and claim.holder.agent and claim.was_made_by_time(created_at))
     return next((holder.agent for holder in holders if holder.has_login(author.login)), "")
 
 
-def _apply_inbound_to_repair(
-    repair: RepairState, inbound: Inbound, situation: Situation
-) -> RepairState:
+def _apply_inbound_to_repair(repair: RepairState, inbound: Inbound, situation: Situation) -> RepairState:
     """Return ``repair`` updated with the merge conflict, review, dismissal or push that ``inbound`` reports."""
     match inbound:
         case ConflictSeen(pull_id, commit) if commit == situation.known.heads.get(pull_id):
             conflict = Request(f"{RepairReason.CONFLICTS}:{commit}", situation.now, (commit,))
-            others = (
-                request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS
-            )
+            others = (request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS)
             return replace(repair, requests=(*others, conflict))
         case ReviewDismissed(_, _, review, reviewer):
             return _apply_verdict(repair, reviewer, review, Verdict.DISMISSED)
@@ -182,9 +172,7 @@ def _rank_verdict(review: CommentId, verdict: Verdict) -> int:
     return 2 * split_comment_id(review)[1] + (verdict is Verdict.DISMISSED)
 
 
-def _apply_verdict(
-    repair: RepairState, reviewer: Actor, review: CommentId, verdict: Verdict
-) -> RepairState:
+def _apply_verdict(repair: RepairState, reviewer: Actor, review: CommentId, verdict: Verdict) -> RepairState:
     """Return ``repair`` with the reviewer's new verdict, and without that reviewer's earlier request for changes.
 
     If the same or a newer verdict is already known, ``repair`` itself is returned.
@@ -222,9 +210,7 @@ def _list_heads_not_answering_review(
 
 def list_repair_read_keys(pull: IssueId, state: State) -> Iterator[str]:
     """Return the state keys that a decision about the repair of ``pull`` reads."""
-    return map(
-        make_item_key, (pull, *list_issues_closed_by(pull, state), *list_pull_members(pull, state))
-    )
+    return map(make_item_key, (pull, *list_issues_closed_by(pull, state), *list_pull_members(pull, state)))
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -239,9 +225,7 @@ def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
     if isinstance(inbound, CommentWritten) and inbound.verdict:
         reviewer = inbound.comment.author
         pull = state.items.get(inbound.item.id)
-        may_be_own = _may_be_from_own_branch(inbound.item, state) or (
-            pull and _may_be_from_own_branch(pull, state)
-        )
+        may_be_own = _may_be_from_own_branch(inbound.item, state) or (pull and _may_be_from_own_branch(pull, state))
         if reviewer.login and not reviewer.bot and may_be_own:
             yield reviewer
 

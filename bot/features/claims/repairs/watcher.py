@@ -29,9 +29,7 @@ def _list_recount_facts(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """
     if not is_agent_pull(pull, state):
         return ()
-    return build_count_facts(count_failed_repairs(pull, state), pull, state) or lift_needless_hold(
-        pull, state
-    )
+    return build_count_facts(count_failed_repairs(pull, state), pull, state) or lift_needless_hold(pull, state)
 
 
 class RepairWatcher(FeatureWorker):

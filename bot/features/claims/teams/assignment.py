@@ -3,13 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 
-from bot.features.claims.teams.fit import (
-    MAX_FIT,
-    MAX_TASKS,
-    compute_fit_matrix,
-    has_access,
-    validate_and_sort_input,
-)
+from bot.features.claims.teams.fit import MAX_FIT, MAX_TASKS, compute_fit_matrix, has_access, validate_and_sort_input
 from bot.features.claims.teams.model import (
     AssignableTask,
     AssignableWorker,
@@ -28,9 +22,7 @@ class AssignmentProblem:
     UserMistake for invalid input.
     """
 
-    def __init__(
-        self, workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]
-    ) -> None:
+    def __init__(self, workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]) -> None:
         self.workers, self.tasks = validate_and_sort_input(workers, tasks)
         self.fit_matrix = compute_fit_matrix(self.workers, self.tasks)
 
@@ -42,13 +34,9 @@ class AssignmentProblem:
         workers_by_priority = defaultdict(list)
         offered_worker_by_task = {}
         for task_index, task in enumerate(self.tasks):
-            for worker_index, (worker, fit) in enumerate(
-                zip(self.workers, self.fit_matrix[task_index], strict=True)
-            ):
+            for worker_index, (worker, fit) in enumerate(zip(self.workers, self.fit_matrix[task_index], strict=True)):
                 if fit:
-                    workers_by_priority[
-                        task.rank, -fit, worker.name != task.offered, task_index
-                    ].append(worker_index)
+                    workers_by_priority[task.rank, -fit, worker.name != task.offered, task_index].append(worker_index)
                     if worker.name == task.offered:
                         offered_worker_by_task[task_index] = worker_index
         worker_by_task: dict[int, int] = {}
@@ -57,9 +45,7 @@ class AssignmentProblem:
         pending_offers = Counter(offered_worker_by_task.values())
         for (_, _, _, task_index), tied_workers in sorted(workers_by_priority.items()):
             if task_index not in worker_by_task and (
-                free_workers := [
-                    worker_index for worker_index in tied_workers if free_capacity[worker_index] > 0
-                ]
+                free_workers := [worker_index for worker_index in tied_workers if free_capacity[worker_index] > 0]
             ):
                 worker_by_task[task_index] = min(
                     free_workers,
@@ -91,14 +77,11 @@ class AssignmentProblem:
         gain_per_fit = gain_per_offer * chain_length
         ranks = sorted({task.rank for task in self.tasks}, reverse=True)
         gain_by_rank = {
-            rank: position * gain_per_fit * MAX_FIT * chain_length
-            for position, rank in enumerate(ranks, 1)
+            rank: position * gain_per_fit * MAX_FIT * chain_length for position, rank in enumerate(ranks, 1)
         }
         gains = [
             [
-                gain_by_rank[task.rank]
-                + gain_per_fit * fit
-                + gain_per_offer * (worker.name == task.offered)
+                gain_by_rank[task.rank] + gain_per_fit * fit + gain_per_offer * (worker.name == task.offered)
                 if fit and worker.capacity > 0
                 else 0
                 for worker, fit in zip(self.workers, row, strict=True)
@@ -119,9 +102,7 @@ class AssignmentProblem:
             for worker_index, task_count in Counter(worker_by_task.values()).items()
         )
 
-    def build_assignment(
-        self, worker_by_task: dict[int, int], algorithm: AssignmentAlgorithm
-    ) -> AssignmentResult:
+    def build_assignment(self, worker_by_task: dict[int, int], algorithm: AssignmentAlgorithm) -> AssignmentResult:
         """Return the assignment by names, with a reason for each task that got no worker.
 
         ``worker_by_task`` maps the index of each task that has a worker to the index of that worker.
@@ -148,8 +129,6 @@ class AssignmentProblem:
         workers_with_access = [worker for worker in self.workers if has_access(worker, task)]
         if not workers_with_access:
             return UnassignedReason.NO_ACCESS if self.workers else UnassignedReason.NO_WORKERS
-        if task.skills and not any(
-            worker.skills.get(skill) for worker in workers_with_access for skill in task.skills
-        ):
+        if task.skills and not any(worker.skills.get(skill) for worker in workers_with_access for skill in task.skills):
             return UnassignedReason.NO_SKILL
         return UnassignedReason.BARRED

@@ -34,9 +34,7 @@ def validate_and_sort_input(
     for worker in workers:
         if not all(0 <= level <= 1 for level in worker.skills.values()):
             raise UserMistake(f"give {worker.name} skill levels from 0 to 1")
-    return sorted(workers, key=lambda worker: worker.name), sorted(
-        tasks, key=lambda task: (task.rank, task.name)
-    )
+    return sorted(workers, key=lambda worker: worker.name), sorted(tasks, key=lambda task: (task.rank, task.name))
 
 
 def has_access(worker: AssignableWorker, task: AssignableTask) -> bool:
@@ -45,14 +43,10 @@ def has_access(worker: AssignableWorker, task: AssignableTask) -> bool:
 
 def scale_skill_levels(worker: AssignableWorker) -> dict[str, int]:
     """Return the worker's skills with their levels as whole numbers from 1 to :data:`MAX_FIT`."""
-    return {
-        skill: max(1, round(MAX_FIT * level)) for skill, level in worker.skills.items() if level
-    }
+    return {skill: max(1, round(MAX_FIT * level)) for skill, level in worker.skills.items() if level}
 
 
-def compute_fit_matrix(
-    workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]
-) -> list[list[int]]:
+def compute_fit_matrix(workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask]) -> list[list[int]]:
     """Return the fit of each worker for each task, with one row for each task.
 
     A fit is the worker's mean level in the task's skills, rounded up. It is 0 if the worker cannot take the

@@ -11,14 +11,7 @@ from dataclasses import astuple, replace
 from itertools import accumulate
 
 from bot.errors import UserMistake
-from bot.features.claims.teams.model import (
-    AssignableTask,
-    AssignableWorker,
-    Distances,
-    Team,
-    TeamCriteria,
-    TeamGoal,
-)
+from bot.features.claims.teams.model import AssignableTask, AssignableWorker, Distances, Team, TeamCriteria, TeamGoal
 from bot.features.claims.teams.score import CandidateGroup, TeamScorer
 
 MAX_FIT_BOUND_ROUNDS = 60
@@ -32,25 +25,17 @@ def compute_upper_bounds(scorer: TeamScorer, target_size: int) -> dict[int, tupl
 
     The bounds are tightest for ``target_size``.
     """
-    skill_bounds = _accumulate_largest_values(
-        solo_group.covered_skill_count for solo_group in scorer.solo_groups
-    )
+    skill_bounds = _accumulate_largest_values(solo_group.covered_skill_count for solo_group in scorer.solo_groups)
     fit_bounds = _compute_fit_upper_bounds(scorer, target_size)
-    cheapest_cost_sums = [
-        list(accumulate(sorted(row))) for row in scorer.pair_costs
-    ]  # each starts with its own 0
+    cheapest_cost_sums = [list(accumulate(sorted(row))) for row in scorer.pair_costs]  # each starts with its own 0
     bounds = {}
     for size in range(1, len(scorer.candidate_names) + 1):
         covered = min(scorer.coverable_skill_count, skill_bounds[size])
         diversity = scorer.compute_diversity(math.log(max(1, covered)))
-        cost = sum(sorted(row[size - 1] for row in cheapest_cost_sums)[:size]) / max(
-            1, size * (size - 1)
-        )
+        cost = sum(sorted(row[size - 1] for row in cheapest_cost_sums)[:size]) / max(1, size * (size - 1))
         bounds[size] = (
             covered,
-            scorer.compute_weighted_score(
-                diversity, cost, fit_bounds[size] / scorer.perfect_fit, size
-            ),
+            scorer.compute_weighted_score(diversity, cost, fit_bounds[size] / scorer.perfect_fit, size),
         )
     return bounds
 
@@ -70,15 +55,9 @@ def _compute_fit_upper_bounds(scorer: TeamScorer, target_size: int) -> list[int]
     best_fits = [max(kind_fits) for kind_fits in zip(*rows, strict=True)]
     bounds = [sum(best_fits)] * (len(rows) + 1)
     thresholds = [best_fit // 2 for best_fit in best_fits]
-    for round_number in range(
-        min(MAX_FIT_BOUND_ROUNDS, MAX_FIT_BOUND_OPERATIONS // (len(rows) * len(best_fits)))
-    ):
+    for round_number in range(min(MAX_FIT_BOUND_ROUNDS, MAX_FIT_BOUND_OPERATIONS // (len(rows) * len(best_fits)))):
         gains = [
-            sum(
-                fit - threshold
-                for fit, threshold in zip(row, thresholds, strict=True)
-                if fit > threshold
-            )
+            sum(fit - threshold for fit, threshold in zip(row, thresholds, strict=True) if fit > threshold)
             for row in rows
         ]
         threshold_sum = sum(thresholds)
@@ -93,17 +72,10 @@ def _compute_fit_upper_bounds(scorer: TeamScorer, target_size: int) -> list[int]
                 max(
                     0,
                     threshold
-                    + round(
-                        best_fit
-                        * 0.15
-                        * 0.93**round_number
-                        * (sum(fit > threshold for fit in kind_fits) - 1)
-                    ),
+                    + round(best_fit * 0.15 * 0.93**round_number * (sum(fit > threshold for fit in kind_fits) - 1)),
                 ),
             )
-            for threshold, best_fit, *kind_fits in zip(
-                thresholds, best_fits, *chosen_rows, strict=True
-            )
+            for threshold, best_fit, *kind_fits in zip(thresholds, best_fits, *chosen_rows, strict=True)
         ]
     return bounds
 
@@ -142,9 +114,7 @@ def form_team(
         return Team(missing=tuple(scorer.skills), weights=weights)
     search = _TeamSearch(scorer, criteria)
     default_budget = (
-        EXHAUSTIVE_SEARCH_BUDGET
-        if len(scorer.candidate_names) > MAX_CANDIDATES_FOR_EXACT_SEARCH
-        else math.inf
+        EXHAUSTIVE_SEARCH_BUDGET if len(scorer.candidate_names) > MAX_CANDIDATES_FOR_EXACT_SEARCH else math.inf
     )
     budget = default_budget if exhaustive_budget is None else exhaustive_budget
     best, open_bounds = search.search_exhaustively(search.search_locally(), budget)
@@ -165,9 +135,7 @@ class _TeamSearch:
         local_optima = []
         for start in sorted(self._scorer.solo_groups, key=self._rank_group)[:LOCAL_SEARCH_STARTS]:
             group = self._grow_group(start)
-            while (
-                better := min(self._iterate_neighbours(group), key=self._rank_group)
-            ) is not group:
+            while (better := min(self._iterate_neighbours(group), key=self._rank_group)) is not group:
                 group = better
             local_optima.append(group)
             if self._is_local_budget_spent():
@@ -188,20 +156,13 @@ class _TeamSearch:
             return self._build_sort_key(*bounds[size], size) <= self._rank_group(best)[0]
 
         for size in self._allowed_sizes:
-            needed_operations = (
-                math.comb(self._candidate_count + 1, size) * self._scorer.operations_per_step
-            )
+            needed_operations = math.comb(self._candidate_count + 1, size) * self._scorer.operations_per_step
             if needed_operations <= budget and may_hold_better_team(size):
                 budget -= needed_operations
-                best_of_size = min(
-                    self._iterate_extensions(self._scorer.empty_group, 0, size),
-                    key=self._rank_group,
-                )
+                best_of_size = min(self._iterate_extensions(self._scorer.empty_group, 0, size), key=self._rank_group)
                 best = min(best, best_of_size, key=self._rank_group)
                 del unsearched_bounds[size]
-        return best, {
-            size: bound for size, bound in unsearched_bounds.items() if may_hold_better_team(size)
-        }
+        return best, {size: bound for size, bound in unsearched_bounds.items() if may_hold_better_team(size)}
 
     def _build_sort_key(self, covered: int, score: float, size: int) -> tuple[float, ...]:
         """Return the sort key of a team with this coverage, score and size. The best team has the lowest key."""
@@ -210,9 +171,7 @@ class _TeamSearch:
     def _rank_group(self, group: CandidateGroup) -> tuple[tuple[float, ...], tuple[int, ...]]:
         """Return the sort key of ``group``, with its members as the tie-breaker. The best group has the lowest key."""
         members = group.members
-        return self._build_sort_key(
-            group.covered_skill_count, self._scorer.score_group(group), len(members)
-        ), members
+        return self._build_sort_key(group.covered_skill_count, self._scorer.score_group(group), len(members)), members
 
     def _is_local_budget_spent(self) -> bool:
         return self._scorer.operation_count > LOCAL_SEARCH_BUDGET
@@ -227,27 +186,19 @@ class _TeamSearch:
         scorer = self._scorer
         while (
             len(group.members)
-            < self._allowed_sizes[
-                0 if group.covered_skill_count == scorer.coverable_skill_count else -1
-            ]
+            < self._allowed_sizes[0 if group.covered_skill_count == scorer.coverable_skill_count else -1]
         ):
             candidates = self._list_non_members(group)
             if self._is_local_budget_spent():  # score only the one with the most new skills
-                uncovered_skills = [
-                    skill_index for skill_index, mass in enumerate(group.mass) if not mass
-                ]
+                uncovered_skills = [skill_index for skill_index, mass in enumerate(group.mass) if not mass]
                 new_skill_counts = {
                     candidate: sum(
-                        scorer.solo_groups[candidate].mass[skill_index] > 0
-                        for skill_index in uncovered_skills
+                        scorer.solo_groups[candidate].mass[skill_index] > 0 for skill_index in uncovered_skills
                     )
                     for candidate in candidates
                 }
                 candidates = [max(new_skill_counts, key=new_skill_counts.__getitem__)]
-            group = min(
-                (scorer.add_member(group, candidate) for candidate in candidates),
-                key=self._rank_group,
-            )
+            group = min((scorer.add_member(group, candidate) for candidate in candidates), key=self._rank_group)
         return group
 
     def _iterate_neighbours(self, group: CandidateGroup) -> Iterator[CandidateGroup]:
@@ -263,9 +214,7 @@ class _TeamSearch:
             if dropped_member is not None and len(remaining_group.members) in self._allowed_sizes:
                 yield remaining_group
             if len(remaining_group.members) + 1 in self._allowed_sizes:
-                yield from (
-                    self._scorer.add_member(remaining_group, candidate) for candidate in non_members
-                )
+                yield from (self._scorer.add_member(remaining_group, candidate) for candidate in non_members)
 
     def _iterate_extensions(
         self, group: CandidateGroup, first_candidate: int, members_to_add: int
@@ -282,19 +231,10 @@ class _TeamSearch:
             )
 
 
-def _build_team_result(
-    scorer: TeamScorer, best: CandidateGroup, open_bounds: dict[int, tuple[int, float]]
-) -> Team:
+def _build_team_result(scorer: TeamScorer, best: CandidateGroup, open_bounds: dict[int, tuple[int, float]]) -> Team:
     """Return the result for the group ``best``: its members, skills and score, and how much better a team might be."""
-    skills = zip(
-        scorer.skills,
-        best.mass,
-        *(solo_group.mass for solo_group in scorer.solo_groups),
-        strict=True,
-    )
-    coverage = [
-        (skill, bool(in_team), any(in_candidates)) for skill, in_team, *in_candidates in skills
-    ]
+    skills = zip(scorer.skills, best.mass, *(solo_group.mass for solo_group in scorer.solo_groups), strict=True)
+    coverage = [(skill, bool(in_team), any(in_candidates)) for skill, in_team, *in_candidates in skills]
     diversity, communication, fit = scorer.compute_terms(best)
     score = scorer.score_group(best)
     bounds = [(best.covered_skill_count, score), *open_bounds.values()]
@@ -302,9 +242,7 @@ def _build_team_result(
         members=tuple(scorer.candidate_names[candidate] for candidate in best.members),
         candidates=len(scorer.candidate_names),
         covered=tuple(skill for skill, in_team, _ in coverage if in_team),
-        uncovered=tuple(
-            skill for skill, in_team, in_candidates in coverage if in_candidates and not in_team
-        ),
+        uncovered=tuple(skill for skill, in_team, in_candidates in coverage if in_candidates and not in_team),
         missing=tuple(skill for skill, _, in_candidates in coverage if not in_candidates),
         diversity=diversity,
         communication=communication,

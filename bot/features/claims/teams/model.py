@@ -185,16 +185,13 @@ class ProfileChange:
     skills: Annotated[
         tuple[str, ...] | None,
         CommandLineOption(
-            "Replace the skills, which are named like labels; '' removes all. A level is 1 to 5, and "
-            "5 by default.",
+            "Replace the skills, which are named like labels; '' removes all. A level is 1 to 5, and 5 by default.",
             "A,B=LEVEL",
         ),
     ] = None
     capacity: Annotated[
         str | None,
-        CommandLineOption(
-            "How many issues the member takes at a time, at first 1. With 0, ecos offers none.", "N"
-        ),
+        CommandLineOption("How many issues the member takes at a time, at first 1. With 0, ecos offers none.", "N"),
     ] = None
 
 

@@ -111,9 +111,7 @@ def find_offer_end_reason(item: IssueId, state: State) -> OfferEnd | None:
     standing = build_work_for_readers(state, item.repo).explain_status(item)
     if standing.status is Status.READY:
         return None
-    is_taken = (
-        standing.status in TAKEN_STATUSES and standing.reasons[0].why is not ReasonKind.OPEN_PARTS
-    )
+    is_taken = standing.status in TAKEN_STATUSES and standing.reasons[0].why is not ReasonKind.OPEN_PARTS
     return OfferEnd.TAKEN if is_taken else OfferEnd.BLOCKED
 
 
@@ -143,17 +141,12 @@ def decide_staffing_change(inbound: Inbound, situation: Situation) -> Decision:
         fact
         for fact in inbound.offers
         if not fact.offer
-        or (
-            is_open_issue_in_served_repo(fact.item, state)
-            and not find_taken_reason(fact.item, state)
-        )
+        or (is_open_issue_in_served_repo(fact.item, state) and not find_taken_reason(fact.item, state))
     )
     return Decision((*offers, *inbound.rounds, *inbound.profiles, TerminalCommandAnswered(())))
 
 
-def _put_or_drop(
-    table: FeatureTable[Key, Value], branch: State, key: Key, value: Value | None, index: Index
-) -> None:
+def _put_or_drop(table: FeatureTable[Key, Value], branch: State, key: Key, value: Value | None, index: Index) -> None:
     if value is None:
         table.drop(branch, key, index)
     else:
@@ -167,33 +160,15 @@ def _describe_offer_set(fact: OfferSet, log: LogFormatter) -> str:
 
 
 FOLDS = (
-    FactFold(
-        OfferSet,
-        lambda state, fact, index, _: _put_or_drop(OFFERS, state, fact.item, fact.offer, index),
-    ),
-    FactFold(
-        RoundSet,
-        lambda state, fact, index, _: _put_or_drop(
-            OFFER_ROUNDS, state, fact.plan, fact.round, index
-        ),
-    ),
-    FactFold(
-        ProfileSet,
-        lambda state, fact, index, _: _put_or_drop(PROFILES, state, fact.name, fact.profile, index),
-    ),
+    FactFold(OfferSet, lambda state, fact, index, _: _put_or_drop(OFFERS, state, fact.item, fact.offer, index)),
+    FactFold(RoundSet, lambda state, fact, index, _: _put_or_drop(OFFER_ROUNDS, state, fact.plan, fact.round, index)),
+    FactFold(ProfileSet, lambda state, fact, index, _: _put_or_drop(PROFILES, state, fact.name, fact.profile, index)),
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        StaffingChanged, lambda inbound, log: "offers, skills or a capacity are to change"
-    ),
+    LogDescription(StaffingChanged, lambda inbound, log: "offers, skills or a capacity are to change"),
     LogDescription(OfferSet, _describe_offer_set),
+    LogDescription(RoundSet, lambda fact, log: f"offers {'' if fact.round else 'no longer '}follow the roster"),
     LogDescription(
-        RoundSet, lambda fact, log: f"offers {'' if fact.round else 'no longer '}follow the roster"
-    ),
-    LogDescription(
-        ProfileSet,
-        lambda fact, log: (
-            f"skills and capacity of {fact.name} are {'set' if fact.profile else 'reset'}"
-        ),
+        ProfileSet, lambda fact, log: f"skills and capacity of {fact.name} are {'set' if fact.profile else 'reset'}"
     ),
 )

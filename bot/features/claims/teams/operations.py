@@ -21,32 +21,14 @@ def _get_staffing(parts: HandlerParts) -> "StaffingService":
 READS = OperationEffect.READS
 IDEMPOTENT = OperationEffect.IDEMPOTENT
 
-FORM = Operation(
-    "team.form", FormTeam, JsonObject, lambda bot: _get_staffing(bot).form_team, READS, slow=True
-)
+FORM = Operation("team.form", FormTeam, JsonObject, lambda bot: _get_staffing(bot).form_team, READS, slow=True)
 ASSIGN = Operation(
-    "team.assign",
-    AssignTasks,
-    JsonObject,
-    lambda bot: _get_staffing(bot).assign_tasks,
-    IDEMPOTENT,
-    slow=True,
+    "team.assign", AssignTasks, JsonObject, lambda bot: _get_staffing(bot).assign_tasks, IDEMPOTENT, slow=True
 )
 SET = Operation(
-    "team.set",
-    ProfileChange,
-    WorkerSkillProfile,
-    lambda bot: _get_staffing(bot).roster.set_profile,
-    IDEMPOTENT,
+    "team.set", ProfileChange, WorkerSkillProfile, lambda bot: _get_staffing(bot).roster.set_profile, IDEMPOTENT
 )
-RESET = Operation(
-    "team.reset", NameArguments, str, lambda bot: _get_staffing(bot).roster.reset_profile
-)
+RESET = Operation("team.reset", NameArguments, str, lambda bot: _get_staffing(bot).roster.reset_profile)
 LIST = Operation(
-    "team.list",
-    Nothing,
-    list[RosterRow],
-    lambda bot: _get_staffing(bot).roster.list_rows,
-    READS,
-    slow=True,
+    "team.list", Nothing, list[RosterRow], lambda bot: _get_staffing(bot).roster.list_rows, READS, slow=True
 )

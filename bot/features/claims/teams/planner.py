@@ -40,10 +40,7 @@ class TeamPlanner:
         return await asyncio.to_thread(form_team, workers, tasks, distances, criteria)
 
     async def assign_tasks(
-        self,
-        workers: Sequence[AssignableWorker],
-        tasks: Sequence[AssignableTask],
-        algorithm: AssignmentAlgorithm,
+        self, workers: Sequence[AssignableWorker], tasks: Sequence[AssignableTask], algorithm: AssignmentAlgorithm
     ) -> AssignmentResult:
         """Assign the tasks to the workers with ``algorithm``.
 

@@ -36,18 +36,14 @@ class WorkerRoster:
 
     async def list_candidates(self) -> list[RosterCandidate]:
         """Return each worker on the roster with the repositories that it may see and work in. Raises Outage."""
-        return await asyncio.gather(
-            *map(self._build_candidate, build_roster(self.access.state()).values())
-        )
+        return await asyncio.gather(*map(self._build_candidate, build_roster(self.access.state()).values()))
 
     async def _build_candidate(self, profile: WorkerSkillProfile) -> RosterCandidate:
         name = profile.name
         state = self.access.state()
         try:
             if not name.startswith("@"):
-                agent = await build_caller(
-                    ApiTokenGrant(name, agent=True), self.access, self.calls.ports
-                )
+                agent = await build_caller(ApiTokenGrant(name, agent=True), self.access, self.calls.ports)
                 given_back = find_issues_given_back(name, self.access.state())
                 return RosterCandidate(profile, agent.sees, agent.works, given_back)
             user = await self._fetch_person(name[1:])
@@ -57,17 +53,11 @@ class WorkerRoster:
         repos = [repo for repo, repository in repositories if not state.is_inaccessible(repository)]
         roles = await asyncio.gather(*(self.access.fetch_role(user, repo) for repo in repos))
         sees, works = (
-            frozenset(
-                repo
-                for repo, role in zip(repos, roles, strict=True)
-                if role.is_at_least(permission)
-            )
+            frozenset(repo for repo, role in zip(repos, roles, strict=True) if role.is_at_least(permission))
             for permission in (Permission.READ, Permission.TRIAGE)
         )
         trouble = None if works else "has triage rights in no repository"
-        return RosterCandidate(
-            replace(profile, name=f"@{user.login}"), sees, works, trouble=trouble
-        )
+        return RosterCandidate(replace(profile, name=f"@{user.login}"), sees, works, trouble=trouble)
 
     async def _fetch_person(self, login: str) -> Actor:
         """Return the GitHub user with ``login``, from a cache if possible. Raises UserMistake if that is not
@@ -76,9 +66,7 @@ class WorkerRoster:
         if login not in self._users and LOGIN_PATTERN.fullmatch(login):
             self._users[login] = await self.access.fetch_user(login)
         if login not in self._users or self._users[login].bot:
-            raise UserMistake(
-                f"{quote_for_error(login)} is no person's login; `ecos agent add` adds bots"
-            )
+            raise UserMistake(f"{quote_for_error(login)} is no person's login; `ecos agent add` adds bots")
         return self._users[login]
 
     def _parse_worker_name(self, text: str) -> str:
@@ -96,15 +84,11 @@ class WorkerRoster:
         old_profile = build_roster(self.access.state()).get(name)
         profile = old_profile or WorkerSkillProfile(name)
         if change.skills is not None:
-            profile = replace(
-                profile, skills=parse_skills(map(split_skill_and_level, change.skills))
-            )
+            profile = replace(profile, skills=parse_skills(map(split_skill_and_level, change.skills)))
         if change.capacity is not None:
             profile = replace(profile, capacity=parse_capacity(change.capacity))
         if profile != old_profile:
-            await self.calls.submit_and_await_decision(
-                StaffingChanged(profiles=(ProfileSet(name, profile),))
-            )
+            await self.calls.submit_and_await_decision(StaffingChanged(profiles=(ProfileSet(name, profile),)))
         return profile
 
     async def reset_profile(self, _: Caller, named: NameArguments) -> str:
@@ -115,9 +99,7 @@ class WorkerRoster:
                 f"nothing was set on the terminal for {quote_for_error(self._parse_worker_name(name))}: "
                 "see `ecos team list`"
             )
-        await self.calls.submit_and_await_decision(
-            StaffingChanged(profiles=(ProfileSet(name, None),))
-        )
+        await self.calls.submit_and_await_decision(StaffingChanged(profiles=(ProfileSet(name, None),)))
         stays_on_roster = name in build_roster(self.access.state())
         return f"{name} is reset." if stays_on_roster else f"{name} is removed. Their claims stay."
 

@@ -9,18 +9,8 @@ from heapq import heappop, heappush
 from operator import add
 
 from bot.errors import UserMistake
-from bot.features.claims.teams.fit import (
-    MAX_FIT,
-    compute_fit_matrix,
-    scale_skill_levels,
-    validate_and_sort_input,
-)
-from bot.features.claims.teams.model import (
-    AssignableTask,
-    AssignableWorker,
-    Distances,
-    TeamScoreWeights,
-)
+from bot.features.claims.teams.fit import MAX_FIT, compute_fit_matrix, scale_skill_levels, validate_and_sort_input
+from bot.features.claims.teams.model import AssignableTask, AssignableWorker, Distances, TeamScoreWeights
 
 MAX_REPOSITORIES = 200
 
@@ -72,21 +62,14 @@ class TeamScorer:
                 used_skills = set[str]().union(*(task.skills for task in fitting_tasks))
                 self.candidate_names.append(worker.name)
                 columns.append(column)
-                masses.append(
-                    [
-                        worker_levels.get(skill, 0) if skill in used_skills else 0
-                        for skill in self.skills
-                    ]
-                )
+                masses.append([worker_levels.get(skill, 0) if skill in used_skills else 0 for skill in self.skills])
                 repos_by_candidate.append(frozenset(task.repository for task in fitting_tasks))
         kinds = Counter(zip(*columns, strict=True))
         self.perfect_fit = MAX_FIT * max(1, len(tasks))
         self.pair_costs = _compute_pair_costs(repos_by_candidate, distances)
         self.empty_group = CandidateGroup((), [0] * len(kinds), [0] * len(self.skills))
         self.solo_groups = [
-            CandidateGroup(
-                (candidate,), [kind[candidate] * count for kind, count in kinds.items()], mass
-            )
+            CandidateGroup((candidate,), [kind[candidate] * count for kind, count in kinds.items()], mass)
             for candidate, mass in enumerate(masses)
         ]
         self.coverable_skill_count = sum(map(any, zip(*masses, strict=True)))
@@ -113,11 +96,7 @@ class TeamScorer:
         total = sum(group.mass)
         entropy = sum(mass / total * math.log(total / mass) for mass in group.mass if mass)
         pairs = max(1, math.comb(len(group.members), 2))
-        return (
-            self.compute_diversity(entropy),
-            group.cost / pairs,
-            sum(group.best) / self.perfect_fit,
-        )
+        return (self.compute_diversity(entropy), group.cost / pairs, sum(group.best) / self.perfect_fit)
 
     def compute_diversity(self, entropy: float) -> float:
         """Convert the entropy of a group's skills to a diversity from 0 to 1."""
@@ -130,20 +109,14 @@ class TeamScorer:
         """
         weights = self.weights
         return round(
-            weights.diversity * diversity
-            - weights.communication * cost
-            + weights.fit * fit
-            - weights.size * size,
-            9,
+            weights.diversity * diversity - weights.communication * cost + weights.fit * fit - weights.size * size, 9
         )
 
     def score_group(self, group: CandidateGroup) -> float:
         return self.compute_weighted_score(*self.compute_terms(group), len(group.members))
 
 
-def _compute_pair_costs(
-    repos_by_candidate: list[frozenset[str]], distances: Distances
-) -> list[list[float]]:
+def _compute_pair_costs(repos_by_candidate: list[frozenset[str]], distances: Distances) -> list[list[float]]:
     """Return the matrix of communication costs between each pair of candidates.
 
     The cost of a pair is the mean cost from each repository of one candidate to the nearest repository of the
@@ -159,23 +132,13 @@ def _compute_pair_costs(
         edges[a].append((b, steps))
         edges[b].append((a, steps))
     costs_to = {
-        repos: dict.fromkeys(used_repos, 1.0) | _compute_costs_from(repos, edges)
-        for repos in set(repos_by_candidate)
+        repos: dict.fromkeys(used_repos, 1.0) | _compute_costs_from(repos, edges) for repos in set(repos_by_candidate)
     }
-    mean_costs = {
-        (a, b): math.fsum(map(costs_to[b].__getitem__, a)) / len(a)
-        for a in costs_to
-        for b in costs_to
-    }
-    return [
-        [(mean_costs[a, b] + mean_costs[b, a]) / 2 for b in repos_by_candidate]
-        for a in repos_by_candidate
-    ]
+    mean_costs = {(a, b): math.fsum(map(costs_to[b].__getitem__, a)) / len(a) for a in costs_to for b in costs_to}
+    return [[(mean_costs[a, b] + mean_costs[b, a]) / 2 for b in repos_by_candidate] for a in repos_by_candidate]
 
 
-def _compute_costs_from(
-    start_repos: frozenset[str], edges: dict[str, list[tuple[str, int]]]
-) -> dict[str, float]:
+def _compute_costs_from(start_repos: frozenset[str], edges: dict[str, list[tuple[str, int]]]) -> dict[str, float]:
     """Return the cost, from 0 to 1, of reaching each connected repository from the nearest of ``start_repos``.
 
     The distances come from Dijkstra's algorithm, started from several repositories at once.

@@ -73,9 +73,7 @@ class SolverProcess:
             reason = await self._stop_process() or "it ended without an answer"
             install_command = build_install_command(self._settings.python)
             advice = f"; run `{install_command}`" if "No module" in reason else ""
-            raise Outage(
-                f"the solver failed in {self._settings.python}: {reason}{advice}"
-            ) from None
+            raise Outage(f"the solver failed in {self._settings.python}: {reason}{advice}") from None
         except asyncio.CancelledError:
             await self._stop_process()
             raise

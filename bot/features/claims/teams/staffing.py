@@ -105,12 +105,9 @@ class StaffingService:
             for plan, offer_round in rounds.items():
                 await self._reassign_rounds({plan: offer_round})
             return
-        assignment = await self._planner.assign_tasks(
-            team_input.workers, team_input.tasks, newest_round.algorithm
-        )
+        assignment = await self._planner.assign_tasks(team_input.workers, team_input.tasks, newest_round.algorithm)
         await self._record_changes(
-            _list_offer_changes(team_input, assignment, rounds),
-            *map(RoundSet, rounds, rounds.values()),
+            _list_offer_changes(team_input, assignment, rounds), *map(RoundSet, rounds, rounds.values())
         )
 
     async def _end_outdated_offers(self) -> None:
@@ -118,13 +115,9 @@ class StaffingService:
         state = self._access.state()
         now = self._ports.now()
         expired_rounds = (
-            RoundSet(plan, None)
-            for plan, offer_round in OFFER_ROUNDS.of(state).items()
-            if offer_round.until <= now
+            RoundSet(plan, None) for plan, offer_round in OFFER_ROUNDS.of(state).items() if offer_round.until <= now
         )
-        await self._record_changes(
-            sorted(list_ended_offers(state, now), key=lambda fact: fact.item), *expired_rounds
-        )
+        await self._record_changes(sorted(list_ended_offers(state, now), key=lambda fact: fact.item), *expired_rounds)
 
     async def _record_changes(self, offers: Sequence[OfferSet], *rounds: RoundSet) -> None:
         """Write the changed offers to the log in batches, and then the changed rounds.
@@ -150,9 +143,7 @@ class StaffingService:
         Raises Outage if ecos is still catching up with that work.
         """
         plan = None if reference is None else caller.resolve_item(reference)
-        staleness = await self._stale_work.wait_until_fresh(
-            partial(self._stale_work.check_plan, caller, plan)
-        )
+        staleness = await self._stale_work.wait_until_fresh(partial(self._stale_work.check_plan, caller, plan))
         if staleness and not staleness.is_lasting:
             raise Outage(f"{staleness.message} Try again in a minute")
         return plan or ALL_WORK
@@ -162,9 +153,7 @@ class StaffingService:
         plan = await self._find_plan(caller, params.issue)
         team_input = await self._build_team_input(plan)
         workers = team_input.build_workers(offered=())
-        team = await self._planner.form_team(
-            workers, team_input.tasks, team_input.compute_distances(), params.wanted
-        )
+        team = await self._planner.form_team(workers, team_input.tasks, team_input.compute_distances(), params.wanted)
         skill_names = await self._fetch_skill_names(team_input)
         members = [
             {"name": worker.name, "skills": dict(candidate.profile.skills), "free": worker.capacity}
@@ -175,12 +164,7 @@ class StaffingService:
             key: sorted(skill_names[skill] for skill in getattr(team, key))
             for key in ("covered", "uncovered", "missing")
         }
-        return (
-            _summarise_input(caller, plan, team_input)
-            | asdict(team)
-            | skills
-            | {"members": members}
-        )
+        return _summarise_input(caller, plan, team_input) | asdict(team) | skills | {"members": members}
 
     async def assign_tasks(self, caller: Caller, params: AssignTasks) -> JsonObject:
         """Handle ``team.assign``: assign the ready issues to workers, and store the result as offers if
@@ -193,9 +177,7 @@ class StaffingService:
             roster_digest = _hash_roster(caller.state)
             until = Instant(self._ports.now() + OFFER_DURATION)
             team_input = await self._build_team_input(plan)
-            assignment = await self._planner.assign_tasks(
-                team_input.workers, team_input.tasks, params.algorithm
-            )
+            assignment = await self._planner.assign_tasks(team_input.workers, team_input.tasks, params.algorithm)
             new_round = OfferRound(params.algorithm, until, roster_digest)
             changes = _list_offer_changes(team_input, assignment, {plan: new_round})
             renewed = [
@@ -204,9 +186,7 @@ class StaffingService:
             ]
             last_round = OFFER_ROUNDS.of(caller.state).get(plan)
             is_repeated_request = (
-                last_round
-                and last_round.algorithm is params.algorithm
-                and until - last_round.until < REPEAT_WINDOW_MS
+                last_round and last_round.algorithm is params.algorithm and until - last_round.until < REPEAT_WINDOW_MS
             )
             if params.apply and (changes or not is_repeated_request) and team_input.workers:
                 await self._record_changes([*changes, *renewed], RoundSet(plan, new_round))
@@ -229,12 +209,10 @@ class StaffingService:
             "algorithm": assignment.algorithm,
             "trouble": assignment.trouble,
             "assigned": [
-                build_task_row(match.task) | {"worker": match.worker, "fit": match.fit}
-                for match in assignment.matches
+                build_task_row(match.task) | {"worker": match.worker, "fit": match.fit} for match in assignment.matches
             ],
             "unassigned": [
-                build_task_row(unassigned.task) | {"reason": unassigned.reason}
-                for unassigned in assignment.unassigned
+                build_task_row(unassigned.task) | {"reason": unassigned.reason} for unassigned in assignment.unassigned
             ],
             "applied": params.apply,
             "new_offers": sum(change.offer is not None for change in changes),
@@ -246,19 +224,15 @@ class StaffingService:
         from GitHub.
         """
         item_by_skill = {
-            skill: team_input.item_by_task_name[task.name]
-            for task in team_input.tasks
-            for skill in task.skills
+            skill: team_input.item_by_task_name[task.name] for task in team_input.tasks for skill in task.skills
         }
         names = {skill: f"(label {skill[:6]})" for skill in item_by_skill}
-        for item in sorted(
-            {item_by_skill[skill] for skill in item_by_skill.keys() - team_input.skill_names}
-        )[:MAX_SKILL_NAME_LOOKUPS]:
+        for item in sorted({item_by_skill[skill] for skill in item_by_skill.keys() - team_input.skill_names})[
+            :MAX_SKILL_NAME_LOOKUPS
+        ]:
             repository = self._access.state().repositories.get(item.repo)
             if repository and repository.installation:
-                call = reader.build_item_call(
-                    repository.installation, IssueRef(repository.snapshot.name, item.number)
-                )
+                call = reader.build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
                 with suppress(Outage):  # the digest stands in for the name
                     issue = reader.read_item(await self._access.github.send(call))
                     names |= {
@@ -276,9 +250,7 @@ def _summarise_input(caller: Caller, plan: IssueId, team_input: TeamInput) -> Js
         "left_out": team_input.left_out_count,
         "roster": len(team_input.workers),
         "unavailable": {
-            candidate.profile.name: candidate.trouble
-            for candidate in team_input.candidates
-            if candidate.trouble
+            candidate.profile.name: candidate.trouble for candidate in team_input.candidates if candidate.trouble
         },
     }
 
@@ -289,22 +261,11 @@ def _list_offer_changes(
     """Return the facts that turn the existing offers into those of ``assignment``."""
 
     def find_offer_expiry(item: IssueId) -> Instant:
-        return max(
-            offer_round.until
-            for plan, offer_round in rounds.items()
-            if item in team_input.items_by_plan[plan]
-        )
+        return max(offer_round.until for plan, offer_round in rounds.items() if item in team_input.items_by_plan[plan])
 
-    worker_by_item = {
-        team_input.item_by_task_name[match.task]: match.worker for match in assignment.matches
-    }
+    worker_by_item = {team_input.item_by_task_name[match.task]: match.worker for match in assignment.matches}
     return [
-        OfferSet(
-            item,
-            Offer(worker_by_item[item], find_offer_expiry(item))
-            if item in worker_by_item
-            else None,
-        )
+        OfferSet(item, Offer(worker_by_item[item], find_offer_expiry(item)) if item in worker_by_item else None)
         for item in sorted({*worker_by_item, *team_input.offers})
         if worker_by_item.get(item) != team_input.offers.get(item)
     ]
@@ -313,6 +274,4 @@ def _list_offer_changes(
 def _hash_roster(state: State) -> str:
     """Return a digest that changes when the profiles, the agents or the overbooked workers change."""
     agents = [(agent, find_consenting_user(agent, state)) for agent in list_all_agents(state)]
-    return sha256(
-        codec.encode_document((build_roster(state), agents, list_overbooked_work(state)))
-    ).hexdigest()[:16]
+    return sha256(codec.encode_document((build_roster(state), agents, list_overbooked_work(state)))).hexdigest()[:16]

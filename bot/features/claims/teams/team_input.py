@@ -6,11 +6,7 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
 
-from bot.features.claims.barriers import (
-    collect_required_skills,
-    collect_roster_skills,
-    find_policy_barrier,
-)
+from bot.features.claims.barriers import collect_required_skills, collect_roster_skills, find_policy_barrier
 from bot.features.claims.teams.fit import MAX_TASKS
 from bot.features.claims.teams.model import AssignableTask, AssignableWorker, Distances
 from bot.features.claims.teams.offers import ALL_WORK, OFFERS, get_offered_worker
@@ -59,33 +55,22 @@ class TeamInput:
         self.items_by_plan = {plan: _list_plan_items(plan, state) for plan in plans}
         items_in_scope = set[IssueId]().union(*self.items_by_plan.values())
         ready = [
-            ranked
-            for ranked in _rank_ready_items(state)
-            if ranked.item in items_in_scope and not is_stale(ranked.item)
+            ranked for ranked in _rank_ready_items(state) if ranked.item in items_in_scope and not is_stale(ranked.item)
         ]
         self.left_out_count = len(ready[MAX_TASKS:])
         """How many ready items exceed the limit on tasks, and are left out."""
-        self.item_by_task_name = {
-            str(get_issue_ref(state, ranked.item)): ranked.item for ranked in ready[:MAX_TASKS]
-        }
+        self.item_by_task_name = {str(get_issue_ref(state, ranked.item)): ranked.item for ranked in ready[:MAX_TASKS]}
         urgency_groups = groupby(ready[:MAX_TASKS], RankedItem.get_urgency_key)
         ranks = (rank for rank, (_, group) in enumerate(urgency_groups) for _ in group)
         self.tasks = [*map(self._build_task, self.item_by_task_name, ranks)]
-        self.offers = {
-            item: offer.worker for item, offer in OFFERS.of(state).items() if item in items_in_scope
-        }
+        self.offers = {item: offer.worker for item, offer in OFFERS.of(state).items() if item in items_in_scope}
         """The existing offers that a new assignment replaces, as the worker's name for each item."""
-        self.workers = self.build_workers(
-            [item for item in OFFERS.of(state) if item not in items_in_scope]
-        )
+        self.workers = self.build_workers([item for item in OFFERS.of(state) if item not in items_in_scope])
 
     def build_workers(self, offered: Collection[IssueId]) -> list[AssignableWorker]:
         """Return the workers with their free capacity. The ``offered`` items count against that capacity."""
         load_by_worker = count_worker_loads(self._state, self.candidates, offered)
-        return [
-            _build_worker(candidate, load_by_worker[candidate.profile.name])
-            for candidate in self.candidates
-        ]
+        return [_build_worker(candidate, load_by_worker[candidate.profile.name]) for candidate in self.candidates]
 
     def _build_task(self, name: str, rank: int) -> AssignableTask:
         state = self._state
@@ -95,15 +80,10 @@ class TeamInput:
             candidate.profile.name
             for candidate in self.candidates
             if item.repo in candidate.sees
-            if item in candidate.released
-            or self._get_work_seen_by(candidate.sees).get_status(item) is not Status.READY
+            if item in candidate.released or self._get_work_seen_by(candidate.sees).get_status(item) is not Status.READY
         )
         if find_policy_barrier(item, state):
-            barred |= {
-                candidate.profile.name
-                for candidate in self.candidates
-                if candidate.profile.name[0] != "@"
-            }
+            barred |= {candidate.profile.name for candidate in self.candidates if candidate.profile.name[0] != "@"}
         return AssignableTask(
             name=name,
             repository=str(item.repo),
@@ -129,9 +109,7 @@ def count_worker_loads(
     """
     repos_by_worker = {candidate.profile.name: candidate.works for candidate in candidates}
     return Counter(
-        name
-        for name, item in _list_held_items(state, offered)
-        if item.repo in repos_by_worker.get(name, ())
+        name for name, item in _list_held_items(state, offered) if item.repo in repos_by_worker.get(name, ())
     )
 
 
@@ -144,9 +122,7 @@ def list_overbooked_work(state: State) -> list[tuple[str, IssueId]]:
     load_by_worker = Counter(name for name, _ in held_items)
     capacity = {profile.name.lower(): profile.capacity for profile in build_roster(state).values()}
     workers_with_offers = {offer.worker for offer in OFFERS.of(state).values()}
-    overbooked_workers = {
-        name for name in workers_with_offers if load_by_worker[name] > capacity.get(name.lower(), 0)
-    }
+    overbooked_workers = {name for name in workers_with_offers if load_by_worker[name] > capacity.get(name.lower(), 0)}
     return sorted((name, item) for name, item in held_items if name in overbooked_workers)
 
 
@@ -154,13 +130,9 @@ def _list_held_items(state: State, offered: Collection[IssueId]) -> list[tuple[s
     """Return the worker's name and the item for each claim, assignment and ``offered`` item that is open and
     not in review.
     """
-    pairs = {
-        (str(claim.holder), item) for item, claim in CLAIMS.of(state).items() if claim.expires_at
-    }
+    pairs = {(str(claim.holder), item) for item, claim in CLAIMS.of(state).items() if claim.expires_at}
     pairs |= {
-        (f"@{login}", item)
-        for item, item_marks in MARKS.of(state).items()
-        for login in item_marks.manual_assignees
+        (f"@{login}", item) for item, item_marks in MARKS.of(state).items() for login in item_marks.manual_assignees
     }
     pairs |= {(OFFERS.of(state)[item].worker, item) for item in offered}
     return [
@@ -180,9 +152,7 @@ def _build_worker(candidate: RosterCandidate, load: int) -> AssignableWorker:
     profile = candidate.profile
     skills = {hash_skill(skill): level / MAX_SKILL_LEVEL for skill, level in profile.skills}
     free_capacity = max(0, profile.capacity - load)
-    return AssignableWorker(
-        profile.name, skills, free_capacity, frozenset(map(str, candidate.works)), load
-    )
+    return AssignableWorker(profile.name, skills, free_capacity, frozenset(map(str, candidate.works)), load)
 
 
 def _rank_ready_items(state: State) -> list[RankedItem]:
@@ -190,16 +160,10 @@ def _rank_ready_items(state: State) -> list[RankedItem]:
     repos_by_view = defaultdict[frozenset[RepoId], set[RepoId]](set)
     for repo in state.repositories:
         repos_by_view[
-            frozenset(
-                other_repo
-                for other_repo in state.repositories
-                if may_readers_know(state, other_repo, repo)
-            )
+            frozenset(other_repo for other_repo in state.repositories if may_readers_know(state, other_repo, repo))
         ].add(repo)
     ready_items = list[RankedItem]()
     for visible_repos, repos in repos_by_view.items():
         work = WorkModel(state, visible_repos.__contains__)
-        ready_items += group_by_status(
-            (item for item in find_open_items(work) if item.repo in repos), work
-        ).ready
+        ready_items += group_by_status((item for item in find_open_items(work) if item.repo in repos), work).ready
     return sorted(ready_items, key=RankedItem.get_sort_key)

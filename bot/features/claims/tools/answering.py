@@ -27,9 +27,7 @@ async def answer_question(calls: Calls, caller: Caller, params: Answer) -> str:
     if question is None:
         raise UserMistake(f"{name} has no open question: `ecos brief --all` lists those that have")
     if question.not_planned:
-        raise UserMistake(
-            f"an agent proposes to drop {name}: close it as not planned, or keep it with `/ecos release`"
-        )
+        raise UserMistake(f"an agent proposes to drop {name}: close it as not planned, or keep it with `/ecos release`")
     if params.confirm:
         if params.text:
             raise UserMistake("give either an answer or --confirm: an answer starts an agent again")
@@ -39,9 +37,7 @@ async def answer_question(calls: Calls, caller: Caller, params: Answer) -> str:
         return await _wait_for_closing(calls, cause, name)
     words = params.text.replace("\r\n", "\n").strip()
     if not 0 < len(words) <= MAX_ANSWER_LENGTH:
-        raise UserMistake(
-            f"an answer needs 1 to {MAX_ANSWER_LENGTH:,} characters, and this one has {len(words):,}"
-        )
+        raise UserMistake(f"an answer needs 1 to {MAX_ANSWER_LENGTH:,} characters, and this one has {len(words):,}")
     text = calls.build_text(words, item)
     answer = AnswerSubmitted(item, DASHBOARD_OPERATOR, question.text, text.id, on_terminal=True)
     await _submit(calls, answer, text)
@@ -61,9 +57,7 @@ async def _wait_for_closing(calls: Calls, cause: str, name: str) -> str:
     for _ in range(_MAX_CLOSE_POLLS):
         outcome = next(calls.list_outcomes(cause), None)
         if isinstance(outcome, str):
-            raise UserMistake(
-                f"ecos cannot close {name} ({outcome}): close it as completed on GitHub"
-            )
+            raise UserMistake(f"ecos cannot close {name} ({outcome}): close it as completed on GitHub")
         if outcome is not None:
             return f"Confirmed: {name} needs no change, and is closed as completed."
         await asyncio.sleep(_CLOSE_POLL_SECONDS)

@@ -4,22 +4,10 @@ from typing import Annotated, Literal, NotRequired, TypedDict
 
 from msgspec import Meta, Struct
 
-from bot.api.arguments import (
-    MAX_WAIT_SECONDS,
-    Arguments,
-    CommandLineOption,
-    Item,
-    ItemRow,
-    JsonObject,
-    Outcome,
-)
+from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, CommandLineOption, Item, ItemRow, JsonObject, Outcome
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 
-Plan = Annotated[
-    str,
-    Meta(max_length=300, description="only work for this issue"),
-    CommandLineOption(positional=True),
-]
+Plan = Annotated[str, Meta(max_length=300, description="only work for this issue"), CommandLineOption(positional=True)]
 Repository = Annotated[
     str,
     Meta(max_length=200, description="only work in this repository"),
@@ -27,14 +15,9 @@ Repository = Annotated[
 ]
 Labels = Annotated[tuple[str, ...], Meta(max_length=20)]
 WithLabels = Annotated[
-    Labels,
-    CommandLineOption(
-        "Consider only issues with this label. If repeated, they need all the labels.", "NAME"
-    ),
+    Labels, CommandLineOption("Consider only issues with this label. If repeated, they need all the labels.", "NAME")
 ]
-WithoutLabels = Annotated[
-    Labels, CommandLineOption("Leave out issues with this label. You can repeat it.", "NAME")
-]
+WithoutLabels = Annotated[Labels, CommandLineOption("Leave out issues with this label. You can repeat it.", "NAME")]
 Token = Annotated[
     int,
     Meta(ge=1, le=2**53, description="from next or claim"),
@@ -44,16 +27,11 @@ DurationText = Annotated[
     str,
     Meta(max_length=20, description="longest silence: 30m, 2h, 3d"),
     CommandLineOption(
-        "End the claim if ecos hears nothing from you for this long, such as 30m, 2h or 3d.",
-        "TIME",
-        "--for",
+        "End the claim if ecos hears nothing from you for this long, such as 30m, 2h or 3d.", "TIME", "--for"
     ),
 ]
 NoteText = Annotated[
-    str,
-    CommandLineOption(
-        "A note for whoever works on the issue next; - reads it from standard input.", stdin=True
-    ),
+    str, CommandLineOption("A note for whoever works on the issue next; - reads it from standard input.", stdin=True)
 ]
 
 
@@ -63,9 +41,7 @@ class Ready(Arguments, frozen=True):
     plan: Plan | None = None
     repository: Repository | None = None
     limit: Annotated[
-        int,
-        Meta(ge=1, le=100),
-        CommandLineOption("List at most this many issues. The default is 10."),
+        int, Meta(ge=1, le=100), CommandLineOption("List at most this many issues. The default is 10.")
     ] = 10
     label: WithLabels = ()
     without_label: WithoutLabels = ()
@@ -98,11 +74,7 @@ class Next(Arguments, frozen=True):
     without_label: WithoutLabels = ()
     wait: Annotated[
         int,
-        Meta(
-            ge=0,
-            le=MAX_WAIT_SECONDS,
-            description="seconds to wait for one; below your client's timeout",
-        ),
+        Meta(ge=0, le=MAX_WAIT_SECONDS, description="seconds to wait for one; below your client's timeout"),
         CommandLineOption("If no issue is ready, wait up to this many seconds for one.", "SECONDS"),
     ] = 0
 
@@ -129,9 +101,7 @@ class Claim(Arguments, frozen=True):
         tuple[str, ...],
         Meta(description="files or folders that you change, to hear of overlaps"),
         CommandLineOption(
-            "A file or folder that you will change. ecos tells you if another claim overlaps it.",
-            "PATH",
-            "--path",
+            "A file or folder that you will change. ecos tells you if another claim overlaps it.", "PATH", "--path"
         ),
     ] = ()
 
@@ -258,16 +228,11 @@ class Discovered(Arguments, frozen=True):
 
     title: str
     body: Annotated[
-        str,
-        CommandLineOption(
-            "The new issue's description; - reads it from standard input.", stdin=True
-        ),
+        str, CommandLineOption("The new issue's description; - reads it from standard input.", stdin=True)
     ] = ""
     item: Annotated[
         Item | None,
-        CommandLineOption(
-            "The issue that you were working on. It is needed unless that is your only claim."
-        ),
+        CommandLineOption("The issue that you were working on. It is needed unless that is your only claim."),
     ] = None
     token: Token | None = None
     relation: Annotated[
@@ -278,8 +243,7 @@ class Discovered(Arguments, frozen=True):
         ),
     ] = None
     repository: Annotated[
-        Annotated[str, Meta(max_length=200)] | None,
-        CommandLineOption("File the new issue in this repository.", "REPO"),
+        Annotated[str, Meta(max_length=200)] | None, CommandLineOption("File the new issue in this repository.", "REPO")
     ] = None
 
 
@@ -323,12 +287,10 @@ class Done(Arguments, frozen=True):
     item: Item
     token: Token | None = None
     note: NoteText = ""
-    pull_request: Annotated[
-        Item | None, CommandLineOption("The pull request that does the issue's work.", "ITEM")
-    ] = None
-    not_planned: Annotated[
-        bool, CommandLineOption("Propose to drop the issue instead. Say why in --note.")
-    ] = False
+    pull_request: Annotated[Item | None, CommandLineOption("The pull request that does the issue's work.", "ITEM")] = (
+        None
+    )
+    not_planned: Annotated[bool, CommandLineOption("Propose to drop the issue instead. Say why in --note.")] = False
 
 
 class Inbox(Arguments, frozen=True):
@@ -336,9 +298,7 @@ class Inbox(Arguments, frozen=True):
 
     after: Annotated[
         Annotated[str, Meta(max_length=40, description="an event's id, or 0")] | None,
-        CommandLineOption(
-            "List the events after this one, even if you have seen them. 0 lists all.", "ID"
-        ),
+        CommandLineOption("List the events after this one, even if you have seen them. 0 lists all.", "ID"),
     ] = None
 
 
@@ -363,18 +323,11 @@ class AgentRow(Struct, frozen=True):
     ] = ()
     user: Annotated[
         str | None,
-        CommandLineOption(
-            "The GitHub user whose rights the agent gets, once that user confirms it.",
-            "LOGIN",
-            "--as",
-        ),
+        CommandLineOption("The GitHub user whose rights the agent gets, once that user confirms it.", "LOGIN", "--as"),
     ] = None
     bot: Annotated[
         str | None,
-        CommandLineOption(
-            "The agent's own bot account on GitHub. ecos then heeds that account's comments.",
-            "LOGIN",
-        ),
+        CommandLineOption("The agent's own bot account on GitHub. ecos then heeds that account's comments.", "LOGIN"),
     ] = None
     confirmed: bool = False
     has_token: bool = False

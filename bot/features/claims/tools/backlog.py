@@ -19,11 +19,7 @@ from bot.features.claims.barriers import AgentBarrier, BarrierChecker
 from bot.features.claims.teams.offers import OFFERS, find_offer_end_reason
 from bot.features.claims.texts import render_rank_reasons
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.repairs import (
-    explain_repair_need,
-    find_repairable_pull,
-    list_issues_to_repair,
-)
+from bot.features.claims.tools.repairs import explain_repair_need, find_repairable_pull, list_issues_to_repair
 from bot.features.claims.tools.screening import IssueScreener, summarise_barriers
 from bot.features.claims.tools.waiting_calls import WaitingCalls
 from bot.messaging.events.formats import format_timestamp
@@ -62,16 +58,12 @@ class RankedBacklog:
         self.screening = IssueScreener()
         self._pending_claims = Counter[IssueId]()
 
-    def sort_items(
-        self, caller: Caller, plan: IssueId | None, selection: ItemFilter
-    ) -> ItemsByStatus:
+    def sort_items(self, caller: Caller, plan: IssueId | None, selection: ItemFilter) -> ItemsByStatus:
         """Return the selected open items of ``plan``: the ready ones, the best first, and the others with their status.
 
         The result is valid for the current state only, so use it before the next ``await``.
         """
-        return selection.filter_items(
-            self._get_current_board(caller).get_items_by_status(plan), caller.state
-        )
+        return selection.filter_items(self._get_current_board(caller).get_items_by_status(plan), caller.state)
 
     def sort_and_screen_items(
         self, caller: Caller, plan: IssueId | None, selection: ItemFilter
@@ -89,16 +81,10 @@ class RankedBacklog:
         allowed = [rank for rank in sorted_items.ready if rank.item not in barriers]
         return ItemsByStatus(allowed, sorted_items.others), barriers
 
-    def list_repair_issues(
-        self, caller: Caller, plan: IssueId | None, selection: ItemFilter
-    ) -> list[IssueId]:
+    def list_repair_issues(self, caller: Caller, plan: IssueId | None, selection: ItemFilter) -> list[IssueId]:
         """Return the selected issues whose repair is the caller's turn, even if a barrier keeps it from taking them."""
         board = self._get_current_board(caller)
-        items = (
-            item
-            for item in list_issues_to_repair(caller, board.work)
-            if selection.matches(item, caller.state)
-        )
+        items = (item for item in list_issues_to_repair(caller, board.work) if selection.matches(item, caller.state))
         return [item for item in items if item in board.get_items_by_status(plan).others]
 
     def get_work_view(self, caller: Caller) -> WorkModel:
@@ -128,32 +114,20 @@ class RankedBacklog:
         find_barrier = self.screening.build_barrier_finder(caller, runner_barriers)
         items = board.get_items_by_status(plan)
         repairs = self.list_repair_issues(caller, plan, selection)
-        answered, answered_for_others = find_newly_answered_issues(
-            caller.holder, state, caller.ports.now()
-        )
+        answered, answered_for_others = find_newly_answered_issues(caller.holder, state, caller.ports.now())
         ranker = Ranker(board.work)
         ready = items.ready
         if selection.unblocked:
-            ready = sorted(
-                (*ready, *map(ranker.rank_item, selection.unblocked)), key=RankedItem.get_sort_key
-            )
+            ready = sorted((*ready, *map(ranker.rank_item, selection.unblocked)), key=RankedItem.get_sort_key)
         resumed = [rank for rank in ready if rank.item in answered] if answered else []
         for rank in chain(map(ranker.rank_item, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.
             is_being_claimed = rank.item in self._pending_claims and not (
                 rank.item in repairs and rank.item in caller.list_own_claims()
             )
-            if (
-                is_being_claimed
-                or rank.item in released_items
-                or not selection.matches(rank.item, state)
-            ):
+            if is_being_claimed or rank.item in released_items or not selection.matches(rank.item, state):
                 continue
-            if (
-                skip(rank.item)
-                or find_barrier(rank.item)
-                or self.stale_work.is_stale(rank.item, board.work)
-            ):
+            if skip(rank.item) or find_barrier(rank.item) or self.stale_work.is_stale(rank.item, board.work):
                 continue
             if rank.item in answered_for_others:
                 best = min(best, (1, rank), key=itemgetter(0))
@@ -161,9 +135,7 @@ class RankedBacklog:
             if rank.item in repairs or rank.item in answered:
                 return rank
             offer = offers.get(rank.item)
-            if (offer is None and not has_own_offers) or (
-                offer is not None and offer.worker == name
-            ):
+            if (offer is None and not has_own_offers) or (offer is not None and offer.worker == name):
                 return rank
             best = min(best, (offer is not None, rank), key=itemgetter(0))
         return best[1]
@@ -206,9 +178,7 @@ class RankedBacklog:
                 self.waiting_calls.wake()  # it may still be ready
 
 
-async def list_ready_issues(
-    backlog: RankedBacklog, caller: Caller, params: tools.Ready
-) -> tools.ReadyList:
+async def list_ready_issues(backlog: RankedBacklog, caller: Caller, params: tools.Ready) -> tools.ReadyList:
     """Handle the tool ``ready``: list the issues that can start now, the best first, and those that are taken.
 
     The tool only reads, so it also answers from the data folder of a scan.
@@ -225,37 +195,28 @@ async def list_ready_issues(
         ready_items.sort(key=lambda rank: rank.item not in own_offers)
     work = backlog.get_work_view(caller)
     taken_items = nsmallest(
-        params.limit,
-        sorted_items.list_with_status(*TAKEN_STATUSES),
-        key=lambda item: (item not in claims, item),
+        params.limit, sorted_items.list_with_status(*TAKEN_STATUSES), key=lambda item: (item not in claims, item)
     )
     result: tools.ReadyList = {
         "ok": True,
         "taken": [caller.describe_status(item, work) for item in taken_items],
         "counts": counts,
-        "ready": await asyncio.gather(
-            *(describe_ranked_issue(caller, rank) for rank in ready_items[: params.limit])
-        ),
+        "ready": await asyncio.gather(*(describe_ranked_issue(caller, rank) for rank in ready_items[: params.limit])),
     }
     if barriers:
-        result["skipped"], result["message"] = summarise_barriers(
-            backlog.screening, caller, barriers
-        )
+        result["skipped"], result["message"] = summarise_barriers(backlog.screening, caller, barriers)
     if staleness:
         result["stale"] = staleness.message
     return result
 
 
-async def resolve_scope(
-    caller: Caller, params: tools.Ready | tools.Next
-) -> tuple[IssueId | None, ItemFilter]:
+async def resolve_scope(caller: Caller, params: tools.Ready | tools.Next) -> tuple[IssueId | None, ItemFilter]:
     """Return the plan, and the selection of repositories and labels, that the arguments ask for. Raises UserMistake."""
     repos = caller.works
     if params.repository:
         repos &= {await caller.access.resolve_repository(caller.grant, params.repository)}
     labels, excluded_labels = (
-        tuple(map(hash_label_as_skill, label_names))
-        for label_names in (params.label, params.without_label)
+        tuple(map(hash_label_as_skill, label_names)) for label_names in (params.label, params.without_label)
     )
     selection = ItemFilter(None if repos == caller.sees else repos, labels, excluded_labels)
     return caller.resolve_item(params.plan) if params.plan else None, selection
@@ -264,10 +225,7 @@ async def resolve_scope(
 async def describe_ranked_issue(caller: Caller, rank: RankedItem) -> ItemRow:
     """Return the row for a ready issue or a repair, with its title, its status and why it is next."""
     if pull := find_repairable_pull(caller, rank.item):
-        repair: ItemRow = {
-            "why": explain_repair_need(caller, pull),
-            **caller.describe_status(rank.item),
-        }
+        repair: ItemRow = {"why": explain_repair_need(caller, pull), **caller.describe_status(rank.item)}
         return {**await caller.describe_item(rank.item), **repair}
     return {
         **await describe_item_with_offer(caller, rank.item),

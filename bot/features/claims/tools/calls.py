@@ -49,9 +49,7 @@ class ClaimCalls:
     async def submit_claim(self, call: WorkCalled) -> str | WorkRefused | WorkBarred:
         """Submit a claim as :meth:`submit` does. The decision may also find that the agent has no room for it."""
         cause, messages = await self._calls.submit_and_await_decision(call)
-        refusals = (
-            message for message in messages if isinstance(message, WorkRefused | WorkBarred)
-        )
+        refusals = (message for message in messages if isinstance(message, WorkRefused | WorkBarred))
         return next(refusals, cause)
 
     async def record_refusal(self, message: WorkRefused, by: ClaimHolder) -> None:
@@ -60,19 +58,14 @@ class ClaimCalls:
         If the log is unavailable, the refusal is not counted.
         """
         claim = CLAIMS.of(self.replica.state).get(message.item)
-        key_hash = sha256(
-            codec.encode_document((message.item, by.agent, claim.token if claim else message.taken))
-        )
+        key_hash = sha256(codec.encode_document((message.item, by.agent, claim.token if claim else message.taken)))
         cause = f"call:{key_hash.hexdigest()[:32]}"
         if cause in self._refusals_being_logged or self.ports.history.find_entries_by_key(cause):
             return
         self._refusals_being_logged.add(cause)
         try:
             with suppress(Outage, TimeoutError):
-                await wait_for(
-                    self._calls.submit(cause, ClaimRefused(message.item, by), ()),
-                    OPTIONAL_CATCH_UP_SECONDS,
-                )
+                await wait_for(self._calls.submit(cause, ClaimRefused(message.item, by), ()), OPTIONAL_CATCH_UP_SECONDS)
         finally:
             self._refusals_being_logged.discard(cause)
 
@@ -82,9 +75,7 @@ class ClaimCalls:
         After a change of leader, a second decision without effect may follow that one.
         """
         entries = (record.entry for record in self.ports.history.find_entries_by_key(cause))
-        decision_indexes = [
-            entry.index for entry in entries if entry.kind == codec.get_kind_name(Decided)
-        ]
+        decision_indexes = [entry.index for entry in entries if entry.kind == codec.get_kind_name(Decided)]
         claim = CLAIMS.of(self.replica.state).get(item)
         return claim.token if claim and claim.token in decision_indexes else decision_indexes[-1]
 
@@ -101,13 +92,9 @@ class ClaimCalls:
         """
         history = self.ports.history
         filing_number = 0
-        used_markers = {
-            discovery.marker for discovery in DISCOVERED_ISSUES.of(self.replica.state).values()
-        }
+        used_markers = {discovery.marker for discovery in DISCOVERED_ISSUES.of(self.replica.state).values()}
         while True:
-            key_hash = sha256(
-                codec.encode_document((call.by.agent, call.item, filing_number))
-            ).hexdigest()
+            key_hash = sha256(codec.encode_document((call.by.agent, call.item, filing_number))).hexdigest()
             cause = f"call:{key_hash[:32]}"
             filing_number = filing_number + 1
             if is_new := not history.find_entries_by_key(cause):
@@ -118,14 +105,10 @@ class ClaimCalls:
                 await self._calls.submit(cause, call, texts)
             first_call = load_inbound(history, cause)
             assert isinstance(first_call, WorkCalled)
-            stored_texts = [
-                history.get_text(text_id)
-                for text_id in (first_call.text, first_call.title)
-                if text_id
-            ]
-            if stored_texts != [text.content for text in texts] or _get_placement_key(
-                first_call
-            ) != _get_placement_key(call):
+            stored_texts = [history.get_text(text_id) for text_id in (first_call.text, first_call.title) if text_id]
+            if stored_texts != [text.content for text in texts] or _get_placement_key(first_call) != _get_placement_key(
+                call
+            ):
                 continue
             refusal = await self._wait_for_refusal(cause)
             if is_new or not (refusal or isinstance(self.find_filing_result(cause), str)):
@@ -145,17 +128,13 @@ class ClaimCalls:
     def _is_decided(self, cause: str) -> bool:
         state = self.replica.state
         records = self.ports.history.find_entries_by_key(cause)
-        return (
-            bool(records) and records[0].entry.index <= state.applied and cause not in state.waiting
-        )
+        return bool(records) and records[0].entry.index <= state.applied and cause not in state.waiting
 
     async def wait_until_linked(self, new_issue: IssueId) -> None:
         """Wait briefly until the links of a new issue are in the state, so that the caller's next call sees them."""
         with suppress(TimeoutError):  # they come later
             async with asyncio.timeout(LINK_WAIT_SECONDS):
-                await self.replica.wait_until(
-                    lambda: new_issue not in PENDING_LINKS.of(self.replica.state)
-                )
+                await self.replica.wait_until(lambda: new_issue not in PENDING_LINKS.of(self.replica.state))
 
     def find_filing_result(self, cause: str) -> int | str | None:
         """Return the number of the issue that ``cause`` filed, the reason why it was given up, or None while

@@ -49,9 +49,7 @@ SHORTENABLE_LISTS = (
     "untrusted",
 )
 
-SessionContextReader = Callable[
-    [Caller, list[IssueId], int, dict[str, int | str]], Awaitable[JsonObject]
-]
+SessionContextReader = Callable[[Caller, list[IssueId], int, dict[str, int | str]], Awaitable[JsonObject]]
 """A function that returns the fields ``sessions`` and ``session_notes`` for the given items and size.
 
 It notes what it leaves out in its last argument.
@@ -111,23 +109,17 @@ class _ContextCollector:
         caller = self.caller
         description = entry.get("text")
         own_issue = caller.grant.only
-        if not description or (
-            own_issue and not may_show_code(caller.state, item.repo, own_issue.repo)
-        ):
+        if not description or (own_issue and not may_show_code(caller.state, item.repo, own_issue.repo)):
             return None
         return read_full_text(item, description, caller.state, caller.get_stored_text)
 
-    async def describe_items(
-        self, list_name: str, items: Iterable[IssueId]
-    ) -> list[tools.ContextEntry]:
+    async def describe_items(self, list_name: str, items: Iterable[IssueId]) -> list[tools.ContextEntry]:
         """Return the entries of the first items for the list ``list_name``, and count the rest as left out."""
         unique_items = [*dict.fromkeys(items)]
         self.left_out[list_name] = len(unique_items[MAX_ITEMS_PER_LIST:])
         return [await self.describe_item(item) for item in unique_items[:MAX_ITEMS_PER_LIST]]
 
-    async def describe_blockers(
-        self, blockers: Sequence[IssueId], work: WorkModel
-    ) -> list[tools.BlockerEntry]:
+    async def describe_blockers(self, blockers: Sequence[IssueId], work: WorkModel) -> list[tools.BlockerEntry]:
         """Return the entries of the first ``blockers``, each with how it was finished or what it has joined."""
         entries = cast("list[tools.BlockerEntry]", await self.describe_items("blockers", blockers))
         for entry, blocker in zip(entries, blockers, strict=False):
@@ -141,9 +133,7 @@ class _ContextCollector:
         """
         readable = list[tools.ContextEntry]()
         comments = await self._fetch_comments(item, "comments")
-        passages = await asyncio.gather(
-            *(comment.read_passage(self.caller) for comment in comments)
-        )
+        passages = await asyncio.gather(*(comment.read_passage(self.caller) for comment in comments))
         for comment, passage in zip(comments, passages, strict=True):
             row = passage.to_row(untrusted=self.with_untrusted)
             entry = _build_text_entry(row, comment.at)
@@ -157,9 +147,7 @@ class _ContextCollector:
         comments: list[ListedComment] = []
         for plan in plans:
             comments += await self._fetch_comments(plan, "plan_comments")
-        texts = await asyncio.gather(
-            *(comment.read_maintainer_text(self.caller) for comment in comments)
-        )
+        texts = await asyncio.gather(*(comment.read_maintainer_text(self.caller) for comment in comments))
         return [
             {
                 "on": str(self.caller.format_item_name(comment.item)),
@@ -190,12 +178,7 @@ class _ContextCollector:
 
 def _build_text_entry(row: AttributedTextRow, at: Instant) -> tools.ContextEntry:
     """Return the entry of a comment or a note that was written at the time ``at``."""
-    return {
-        "by": row["by"],
-        "origin": row["origin"],
-        "text": row["text"],
-        "at": format_timestamp(at),
-    }
+    return {"by": row["by"], "origin": row["origin"], "text": row["text"], "at": format_timestamp(at)}
 
 
 async def build_context_report(
@@ -204,30 +187,19 @@ async def build_context_report(
     """Return the issue with its plans, blockers, comments, notes and pull requests, shortened to the requested size."""
     item = caller.resolve_item(params.item)
     state = caller.state
-    with_untrusted = (
-        params.untrusted and caller.grant.only is None
-    )  # no person watches a runner's agent
+    with_untrusted = params.untrusted and caller.grant.only is None  # no person watches a runner's agent
     collector = _ContextCollector(caller, with_untrusted)
     confirmed_links = (
-        (link, get_other_end(link, item))
-        for link in state.list_links_in_effect(item)
-        if state.links[link].is_confirmed
+        (link, get_other_end(link, item)) for link in state.list_links_in_effect(item) if state.links[link].is_confirmed
     )
-    visible_links = [
-        (link, end)
-        for link, end in confirmed_links
-        if end.repo in caller.sees and end in state.items
-    ]
+    visible_links = [(link, end) for link, end in confirmed_links if end.repo in caller.sees and end in state.items]
     work = caller.build_work_model()
     pulls = (end for _, end in visible_links if state.items[end].kind is ItemKind.PULL_REQUEST)
     ancestors = [
         *islice(
             find_reachable(
                 item,
-                lambda ancestor: (
-                    *work.list_open_containing_items(ancestor),
-                    *work.list_items_blocked_by(ancestor),
-                ),
+                lambda ancestor: (*work.list_open_containing_items(ancestor), *work.list_items_blocked_by(ancestor)),
             ),
             1_000,
         )
@@ -243,9 +215,7 @@ async def build_context_report(
     other_issues: list[IssueId] = []
     if joined_pull := find_joined_pull(item, state):
         other_issues = [other for other in list_pull_members(joined_pull, state) if other != item]
-        result["joined_issues"] = [
-            await collector.describe_item(other, with_text=True) for other in other_issues
-        ]
+        result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in other_issues]
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
     result["plan_comments"] = await collector.list_plan_comments(nearest_plans)
@@ -268,9 +238,7 @@ async def build_context_report(
     result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
     lists = tuple(name for name in SHORTENABLE_LISTS if name in result)
-    truncate_result(
-        cast("JsonObject", result), params.size - COMMENT_COUNT_CHARS, lists, ("text", "title")
-    )
+    truncate_result(cast("JsonObject", result), params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
     if full_text and caller.grant.only:
         result["text"] = full_text
     if count := result["left_out"].get("decisions"):

@@ -19,9 +19,7 @@ def find_hidden_repository_name(caller: Caller, text: str, target_repo: RepoId) 
             name = state.repositories[repo].snapshot.name
             full_name = re.escape(str(name))
             short_name = re.escape(name.name)
-            if re.search(
-                rf"(?<![\w-])(?:{full_name}(?![\w-])|{short_name}#[0-9])", text, re.IGNORECASE
-            ):
+            if re.search(rf"(?<![\w-])(?:{full_name}(?![\w-])|{short_name}#[0-9])", text, re.IGNORECASE):
                 return name
     return None
 

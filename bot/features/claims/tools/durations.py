@@ -17,7 +17,5 @@ def parse_claim_duration(text: str | None) -> Duration | None:
     match = re.fullmatch(r"([0-9]+) ?([mhd])", text.strip().lower())
     duration = int(match[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[match[2]] if match else 0
     if not MINUTE <= duration <= MAX_CLAIM_DURATION:
-        raise UserMistake(
-            f"{quote_for_error(text)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
-        )
+        raise UserMistake(f"{quote_for_error(text)} is no time for a claim: write 30m, 2h or 3d, at most 30d")
     return Duration(duration)

@@ -26,9 +26,7 @@ The blocker's own context has the rest of the note.
 """
 
 
-def list_blockers(
-    item: IssueId, joined_issues: Sequence[IssueId], work: WorkModel
-) -> list[IssueId]:
+def list_blockers(item: IssueId, joined_issues: Sequence[IssueId], work: WorkModel) -> list[IssueId]:
     """List what ``item`` waits for, and then all that it or ``joined_issues`` depend on, even if it is finished.
 
     The finished and joined issues within those dependencies come last, since they did the work of a sub-plan.
@@ -50,9 +48,7 @@ def list_blockers(
         part
         for dependency in dict.fromkeys(dependencies)
         for part in find_contained_work(dependency, work)
-        if part in state.items
-        and state.items[part].kind is ItemKind.ISSUE
-        and is_finished_or_joined(part, state)
+        if part in state.items and state.items[part].kind is ItemKind.ISSUE and is_finished_or_joined(part, state)
     )
     blockers = dict.fromkeys((*work.list_awaited_items(item), *dependencies, *finished_parts))
     return [blocker for blocker in blockers if blocker != item]

@@ -70,11 +70,7 @@ class HoldTools:
         provenance = await caller.fetch_provenance(item.repo)
         _check_blocker(caller, item, blocker)
         check_agent_may_link(caller, Link(item, Relation.DEPENDS_ON, blocker), provenance)
-        note = (
-            self._calls.build_text(validate_text("note", params.note), item)
-            if params.note
-            else None
-        )
+        note = self._calls.build_text(validate_text("note", params.note), item) if params.note else None
         token = resolve_claim_token(caller, item, params.token)
         sees = tuple(sorted(caller.sees))
         call = BlockCalled(
@@ -89,8 +85,7 @@ class HoldTools:
         if refusal := await self._submit_call(caller, call, note):
             return refusal
         message = (
-            f"{caller.format_item_name(item)} waits for {caller.format_item_name(blocker)}, "
-            "and your claim has ended."
+            f"{caller.format_item_name(item)} waits for {caller.format_item_name(blocker)}, and your claim has ended."
         )
         return build_success(message, caller.describe_status(item))
 
@@ -128,22 +123,16 @@ class HoldTools:
         )
         if refusal := await self._submit_call(caller, call, text):
             return refusal
-        condition = (
-            "confirms that it is not planned" if not_planned else "answers; `inbox` tells you"
-        )
+        condition = "confirms that it is not planned" if not_planned else "answers; `inbox` tells you"
         message = f"Your claim has ended. {caller.format_item_name(item)} is on hold until a person {condition}."
-        if not_notified := sorted(
-            mentioned_logins.keys() - {login.casefold() for login in notified}
-        ):
+        if not_notified := sorted(mentioned_logins.keys() - {login.casefold() for login in notified}):
             message += (
                 f" Not notified: {', '.join(not_notified)}."
                 f" ecos notifies up to {MAX_NOTIFIED_PEOPLE} people, who need triage rights there."
             )
         return build_success(message, caller.describe_status(item))
 
-    async def _submit_call(
-        self, caller: Caller, call: BlockCalled | AskCalled, text: Text | None
-    ) -> Outcome | None:
+    async def _submit_call(self, caller: Caller, call: BlockCalled | AskCalled, text: Text | None) -> Outcome | None:
         """Submit ``call`` to the log. Return the answer for the agent if the call is refused, or None if it succeeds.
 
         A call that the current state already refuses is not written to the log.
@@ -157,17 +146,12 @@ class HoldTools:
                 return None
             case WorkRefused():
                 release_call = build_release_call(call)
-                return await self._answer_refusal(
-                    caller, release_call, refusal, release_call.text is not None
-                )
+                return await self._answer_refusal(caller, release_call, refusal, release_call.text is not None)
             case CycleRefused(item, blocker):
                 message = TEXTS[Language.ENGLISH].cycle(
                     item=caller.format_item_name(item), blocker=caller.format_item_name(blocker)
                 )
-                return build_success(str(message), caller.describe_status(item)) | {
-                    "ok": False,
-                    "reason": "cycle",
-                }
+                return build_success(str(message), caller.describe_status(item)) | {"ok": False, "reason": "cycle"}
             case _:
                 raise UserMistake("nothing was done: the blocker was just deleted or hidden")
 
@@ -177,9 +161,7 @@ def _predict_refusal(caller: Caller, call: BlockCalled | AskCalled) -> Message |
     released = evaluate_release(call, caller.state, caller.ports.now())
     if isinstance(released, WorkRefused):
         return released
-    if isinstance(call, BlockCalled) and would_create_cycle(
-        call.item, call.blocker, caller.build_work_model()
-    ):
+    if isinstance(call, BlockCalled) and would_create_cycle(call.item, call.blocker, caller.build_work_model()):
         return CycleRefused(call.item, call.blocker)
     return None
 
@@ -197,18 +179,12 @@ def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
             "`ask` a person instead, without naming it"
         )
     if get_end_reason(blocker, caller.state) is not None:
-        raise UserMistake(
-            f"{blocker_name} is {work.get_status(blocker)}, so there is nothing to wait for"
-        )
+        raise UserMistake(f"{blocker_name} is {work.get_status(blocker)}, so there is nothing to wait for")
     stated_dependencies = (
-        dependency
-        for dependency in work.find_direct_dependencies(item)
-        if dependency.item == blocker
+        dependency for dependency in work.find_direct_dependencies(item) if dependency.item == blocker
     )
     if not all(work.is_blocked_by(item, dependency) for dependency in stated_dependencies):
-        raise UserMistake(
-            f"a person decided that {name} need not wait for {blocker_name}: go on, or `ask`"
-        )
+        raise UserMistake(f"a person decided that {name} need not wait for {blocker_name}: go on, or `ask`")
 
 
 def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> IssueId | None:
@@ -235,11 +211,7 @@ def _check_question(caller: Caller, item: IssueId, text: str) -> None:
 def _check_open_question_limit(caller: Caller) -> None:
     """Raise UserMistake if too many questions of the caller hold up work."""
     state = caller.state
-    open_questions = (
-        find_open_question(issue, state)
-        for issue in QUESTIONS.of(state)
-        if issue.repo in caller.sees
-    )
+    open_questions = (find_open_question(issue, state) for issue in QUESTIONS.of(state) if issue.repo in caller.sees)
     own_questions = [
         question
         for question in open_questions
@@ -251,9 +223,7 @@ def _check_open_question_limit(caller: Caller) -> None:
         )
 
 
-async def _filter_people_with_triage_rights(
-    caller: Caller, logins: list[str], item: IssueId
-) -> tuple[str, ...]:
+async def _filter_people_with_triage_rights(caller: Caller, logins: list[str], item: IssueId) -> tuple[str, ...]:
     """Return those of ``logins`` who can answer a question on ``item``, spelled as on GitHub. Raises Outage."""
     people = []
     for login in logins:
@@ -274,9 +244,7 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Ques
     """
     rows: list[QuestionEntry] = []
     for question in reversed(QUESTIONS.of(caller.state).get(item, ())):
-        question_passage = await caller.attribute_text(
-            caller.get_stored_text(question.text), question.by, item.repo
-        )
+        question_passage = await caller.attribute_text(caller.get_stored_text(question.text), question.by, item.repo)
         kind = "not-planned" if question.not_planned else "question"
         rows.append(
             {
@@ -289,9 +257,7 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Ques
         )
         if answer := question.answer:
             person = ClaimHolder(login=answer.login)
-            answer_passage = await caller.attribute_text(
-                caller.get_stored_text(answer.text), person, item.repo
-            )
+            answer_passage = await caller.attribute_text(caller.get_stored_text(answer.text), person, item.repo)
             kind = "answer" if answer.text else "released"
             rows.append(
                 {

@@ -18,15 +18,9 @@ async def read_inbox(
     feed: EventFeed, feedback_cache: FeedbackCache, caller: Caller, params: tools.Inbox
 ) -> tools.InboxResult:
     """Return the caller's claims, offers and unread events, and the feedback on its pull requests."""
-    pull_fields = await build_inbox_pull_fields(
-        caller, feedback_cache
-    )  # first, so that a timeout loses no event
-    events, more = await read_unread_events(
-        feed, caller.access, caller.ports.log, caller.grant, params.after
-    )
-    claims = [
-        _build_claim_row(caller, item, claim) for item, claim in caller.list_own_claims().items()
-    ]
+    pull_fields = await build_inbox_pull_fields(caller, feedback_cache)  # first, so that a timeout loses no event
+    events, more = await read_unread_events(feed, caller.access, caller.ports.log, caller.grant, params.after)
+    claims = [_build_claim_row(caller, item, claim) for item, claim in caller.list_own_claims().items()]
     offers = [await describe_item_with_offer(caller, item) for item in list_open_offers(caller)]
     contents = {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
     return cast("tools.InboxResult", contents | pull_fields)

@@ -35,9 +35,7 @@ Roles on GitHub and the time can change without an entry in the log.
 class NextIssueTool:
     """The handler of the tool ``next``."""
 
-    def __init__(
-        self, backlog: RankedBacklog, take: IssueClaimer, renew: ClaimRenewer, tokens: GrantIndex
-    ) -> None:
+    def __init__(self, backlog: RankedBacklog, take: IssueClaimer, renew: ClaimRenewer, tokens: GrantIndex) -> None:
         self._backlog = backlog
         self._claim_issue = take
         self._renew_claims = renew
@@ -87,18 +85,13 @@ class NextIssueTool:
                     return claimed
                 if clock() >= deadline or not params.wait:
                     outcome = self._build_nothing_ready_outcome(caller, *search_scope)
-                    is_settled = (
-                        "stale" not in outcome and waiting_calls.change_count == seen_change_count
-                    )
+                    is_settled = "stale" not in outcome and waiting_calls.change_count == seen_change_count
                     if clock() >= deadline or is_settled:
                         return outcome
                 if clock() >= next_recheck:
                     next_recheck = clock() + RECHECK_INTERVAL_SECONDS
                     await self._renew_claims(caller.list_own_claims())
-                await notifier.wait(
-                    ring_count,
-                    max(MIN_WAKE_INTERVAL_SECONDS, min(deadline, next_recheck) - clock()),
-                )
+                await notifier.wait(ring_count, max(MIN_WAKE_INTERVAL_SECONDS, min(deadline, next_recheck) - clock()))
         raise Outage("ecos stops, and nothing was claimed: call again")
 
     async def _claim_best_issue(
@@ -134,9 +127,7 @@ class NextIssueTool:
             counts["ready"] = 0
         find_barrier = self._backlog.screening.build_barrier_finder(caller)
         repairs = self._backlog.list_repair_issues(caller, plan, selection)
-        barriers = {
-            item: barrier for item in repairs if (barrier := find_barrier(item) or capacity_barrier)
-        } | barriers
+        barriers = {item: barrier for item in repairs if (barrier := find_barrier(item) or capacity_barrier)} | barriers
         taken_count = counts["taken"] + counts["ready"]
         blocked = counts["blocked"]
         on_hold = f", {counts['on_hold']} on hold for a person" if "on_hold" in counts else ""
@@ -150,9 +141,7 @@ class NextIssueTool:
             "blocked": blocked,
         }
         if barriers:
-            outcome["skipped"], advice = summarise_barriers(
-                self._backlog.screening, caller, barriers
-            )
+            outcome["skipped"], advice = summarise_barriers(self._backlog.screening, caller, barriers)
             outcome["message"] += f" {advice}"
         if staleness := self._backlog.stale_work.check_plan(caller, plan, selection.repos):
             outcome["reason"], outcome["stale"] = STALE_REASON, staleness.message

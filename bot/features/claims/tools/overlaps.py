@@ -30,10 +30,7 @@ MAX_SHOWN_OVERLAPS = 10
 
 
 async def claim_with_paths(
-    calls: Calls,
-    claim_issue: Callable[[Caller, tools.Claim], Awaitable[Outcome]],
-    caller: Caller,
-    params: tools.Claim,
+    calls: Calls, claim_issue: Callable[[Caller, tools.Claim], Awaitable[Outcome]], caller: Caller, params: tools.Claim
 ) -> Outcome:
     """Handle the tool ``claim``: claim the issue, record the given paths, and report overlaps with other claims.
 
@@ -41,9 +38,7 @@ async def claim_with_paths(
     """
     paths = sorted({_parse_path(path) for path in params.paths})
     if len(paths) > MAX_PATHS_PER_CLAIM:
-        raise UserMistake(
-            f"nothing was done: give at most {MAX_PATHS_PER_CLAIM} paths, or their folders"
-        )
+        raise UserMistake(f"nothing was done: give at most {MAX_PATHS_PER_CLAIM} paths, or their folders")
     item = caller.resolve_workable_item(params.item)
     outcome = await claim_issue(caller, params)
     if not outcome["ok"]:
@@ -53,9 +48,7 @@ async def claim_with_paths(
     previous_paths = CLAIMED_PATHS.of(caller.state).get(item)
     if paths and (previous_paths is None or previous_paths.digests != digests):
         text = calls.build_text("\n".join("/".join(parts) or "." for parts in paths), item)
-        await calls.submit_and_await_decision(
-            PathsReported(item, ClaimPaths(token, text.id, digests)), text
-        )
+        await calls.submit_and_await_decision(PathsReported(item, ClaimPaths(token, text.id, digests)), text)
     if path_overlaps := list_overlaps(caller, item):
         outcome["overlaps"] = path_overlaps
         outcome["message"] += " Others change some of your paths: see `overlaps`."
@@ -79,11 +72,7 @@ def _iterate_overlaps(caller: Caller, item: IssueId) -> Iterator[PathOverlap]:
             yield {
                 "item": str(caller.format_item_name(other_item)),
                 "holder": claims[other_item].holder.inbox,
-                "paths": [
-                    lines[position]
-                    for position in positions[:MAX_SHOWN_OVERLAPS]
-                    if position < len(lines)
-                ],
+                "paths": [lines[position] for position in positions[:MAX_SHOWN_OVERLAPS] if position < len(lines)],
             }
 
 

@@ -12,11 +12,7 @@ from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import is_worth_reading
 from bot.api.result_truncation import truncate_result
-from bot.features.claims.repairs.evidence import (
-    add_comment_location,
-    describe_failed_checks,
-    shorten_hunks,
-)
+from bot.features.claims.repairs.evidence import add_comment_location, describe_failed_checks, shorten_hunks
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 from bot.features.claims.tools.arguments import ContextReport, PullEntry
 from bot.features.claims.tools.repair_instructions import list_repair_instructions
@@ -67,9 +63,7 @@ class Report:
     def record_left_out(self, missing: dict[str, int | str]) -> None:
         """Record in ``left_out`` what is missing from each list. The counts of several pull requests add up."""
         for list_name, count_or_reason in missing.items():
-            if isinstance(count_or_reason, int) and isinstance(
-                earlier_count := self.left_out.get(list_name), int
-            ):
+            if isinstance(count_or_reason, int) and isinstance(earlier_count := self.left_out.get(list_name), int):
                 self.left_out[list_name] = earlier_count + count_or_reason
             elif count_or_reason:
                 self.left_out[list_name] = count_or_reason
@@ -144,9 +138,7 @@ async def build_pull_report(
     if pulls[MAX_REPORTED_PULLS:]:
         result.left_out["pull_request_details"] = len(pulls[MAX_REPORTED_PULLS:])
     fetch_feedback = feedback_cache.get_or_fetch if feedback_cache else _fetch_feedback
-    feedbacks = await asyncio.gather(
-        *(fetch_feedback(caller, pull) for pull in pulls[:MAX_REPORTED_PULLS])
-    )
+    feedbacks = await asyncio.gather(*(fetch_feedback(caller, pull) for pull in pulls[:MAX_REPORTED_PULLS]))
     for pull, feedback in zip(pulls, feedbacks, strict=False):
         await _add_pull_to_report(result, caller, pull, feedback)
     return result
@@ -163,14 +155,9 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     ref = IssueRef(repository.snapshot.name, pull.number)
     github = FeedbackReader(caller.access.github.send, repository.installation, ref, {})
     github_pull, reviews, line_comments, comments = await asyncio.gather(
-        github.fetch_pull(),
-        github.fetch_reviews(),
-        github.fetch_unresolved_line_comments(),
-        github.fetch_comments(),
+        github.fetch_pull(), github.fetch_reviews(), github.fetch_unresolved_line_comments(), github.fetch_comments()
     )
-    feedback = _PullFeedback(
-        github_pull, texts=(*reviews, *line_comments, *comments), missing=github.missing
-    )
+    feedback = _PullFeedback(github_pull, texts=(*reviews, *line_comments, *comments), missing=github.missing)
     head = github_pull.head.sha if github_pull and github_pull.head else state.heads.get(pull)
     if not head or not state.items[pull].is_open_pull:
         return feedback
@@ -180,16 +167,12 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     # The log has the names of the failed checks that GitHub does not list for ecos.
     listed_kinds = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (
-        CiFailure(run.kind, caller.get_stored_text(run.name))
-        for run in logged_failures
-        if run.kind not in listed_kinds
+        CiFailure(run.kind, caller.get_stored_text(run.name)) for run in logged_failures if run.kind not in listed_kinds
     )
     return replace(feedback, failures=failures)
 
 
-async def _add_pull_to_report(
-    result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback
-) -> None:
+async def _add_pull_to_report(result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback) -> None:
     head = feedback.pull.head if feedback.pull else None
     name = str(caller.format_item_name(pull))
     branch = _find_branch_unless_fork(pull, feedback)
@@ -228,20 +211,14 @@ async def _find_author_origin(caller: Caller, pull: IssueId) -> str:
     return (await caller.attribute_text(None, author, pull.repo)).origin
 
 
-async def _list_reviews(
-    result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback
-) -> list[ReviewRow]:
+async def _list_reviews(result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback) -> list[ReviewRow]:
     """Return the reviews and comments that the caller may read, the oldest first. The others are counted in
     ``result``.
     """
     with_path = bool(_find_branch_unless_fork(pull, feedback))
-    feedback_texts = (
-        text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, text)
-    )
+    feedback_texts = (text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, text))
     sorted_texts = sorted(feedback_texts, key=lambda text: (_get_submission_time(text), text.id))
-    rows = await asyncio.gather(
-        *(_build_review_row(caller, pull, text, with_path) for text in sorted_texts)
-    )
+    rows = await asyncio.gather(*(_build_review_row(caller, pull, text, with_path) for text in sorted_texts))
     reviews = [row for row in rows if row]
     result.record_left_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
     for row in reviews:
@@ -250,9 +227,7 @@ async def _list_reviews(
     return reviews
 
 
-async def _list_rejected_pull_reviews(
-    result: Report, caller: Caller, items: Sequence[IssueId]
-) -> list[ReviewRow]:
+async def _list_rejected_pull_reviews(result: Report, caller: Caller, items: Sequence[IssueId]) -> list[ReviewRow]:
     """Return the reviews and comments of the newest pull requests among ``items`` that were closed unmerged.
 
     The newest come first.
@@ -263,12 +238,9 @@ async def _list_rejected_pull_reviews(
         for item in items
         if item.repo in caller.sees
         and item in snapshots
-        and (snapshots[item].kind, snapshots[item].state)
-        == (ItemKind.PULL_REQUEST, ItemState.CLOSED)
+        and (snapshots[item].kind, snapshots[item].state) == (ItemKind.PULL_REQUEST, ItemState.CLOSED)
     ]
-    newest_pulls = sorted(closed_pulls, key=lambda pull: snapshots[pull].created_at, reverse=True)[
-        :MAX_REJECTED_PULLS
-    ]
+    newest_pulls = sorted(closed_pulls, key=lambda pull: snapshots[pull].created_at, reverse=True)[:MAX_REJECTED_PULLS]
     feedbacks = await asyncio.gather(*(_fetch_feedback(caller, pull) for pull in newest_pulls))
     rows: list[ReviewRow] = []
     for pull, feedback in zip(newest_pulls, feedbacks, strict=True):
@@ -287,15 +259,11 @@ def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
     return has_verdict or is_worth_reading(caller.state, text.user, text.body)
 
 
-async def _build_review_row(
-    caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool
-) -> ReviewRow | None:
+async def _build_review_row(caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool) -> ReviewRow | None:
     """Return the row for one review or comment, or None if the caller may not read it."""
     author = to_actor(text.user, GHOST)
     verdict = text.verdict if isinstance(text, Review) else None
-    passage = await caller.attribute_comment(
-        pull, text.body or "", author, _get_submission_time(text)
-    )
+    passage = await caller.attribute_comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:
         return None
     written_at = format_timestamp(_get_submission_time(text))

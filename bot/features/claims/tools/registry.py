@@ -34,13 +34,9 @@ class AgentRegistry:
         name = row.name
         agent = find_agent_by_name(row.name, self.access.state())
         if agent is not None and row != AgentRow(name):
-            raise UserMistake(
-                f"the agent {name} exists: leave out the options for a token, or revoke it"
-            )
+            raise UserMistake(f"the agent {name} exists: leave out the options for a token, or revoke it")
         if self.tokens.find_by_name(name):
-            raise UserMistake(
-                f"{name} has a token: for a new one, first `ecos token revoke {name}`"
-            )
+            raise UserMistake(f"{name} has a token: for a new one, first `ecos token revoke {name}`")
         new_agent = agent or await self._build_agent(row)
         # The token comes first: of two who add this name at once, only the one who gets it sets the rights.
         token = await self.tokens.add(ApiTokenGrant(name, agent=True))
@@ -57,49 +53,33 @@ class AgentRegistry:
                 "use a to z, digits and '-', and not terminal or stop"
             )
         if not (row.repositories or row.user) or (row.user and row.bot):
-            raise UserMistake(
-                "give --repositories, --as or both; --bot goes with --repositories alone"
-            )
-        if row.bot and (
-            not LOGIN_PATTERN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)
-        ):
+            raise UserMistake("give --repositories, --as or both; --bot goes with --repositories alone")
+        if row.bot and (not LOGIN_PATTERN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)):
             raise UserMistake(f"{quote_for_error(row.bot)} is no login, or that of another agent")
         user = await self.access.fetch_user(row.user.removeprefix("@")) if row.user else None
         if user and user.bot:
-            raise UserMistake(
-                f"{user.login} is a bot: give --bot and --repositories instead of --as"
-            )
-        repos = {
-            await self.access.resolve_repository(OPERATOR_GRANT, repo_name)
-            for repo_name in row.repositories
-        }
+            raise UserMistake(f"{user.login} is a bot: give --bot and --repositories instead of --as")
+        repos = {await self.access.resolve_repository(OPERATOR_GRANT, repo_name) for repo_name in row.repositories}
         names = sorted(self.access.state().repositories[repo].snapshot.name for repo in repos)
         return Agent(row.name, tuple(names), user.login if user else None, row.bot)
 
     async def list_agents(self, _: Caller, __: Nothing) -> list[AgentRow]:
         names_with_token = {grant.name for grant in self.tokens.list_grants() if grant.agent}
-        return [
-            self._build_agent_row(agent, names_with_token)
-            for agent in list_all_agents(self.access.state())
-        ]
+        return [self._build_agent_row(agent, names_with_token) for agent in list_all_agents(self.access.state())]
 
     async def revoke_agent(self, _: Caller, named: NameArguments) -> str:
         name = named.name
         if ApiTokenGrant(name, agent=True) in self.tokens.list_grants():
             await self.tokens.revoke(name)
         elif find_agent_by_name(name, self.access.state()) is None:
-            raise UserMistake(
-                f"there is no agent {quote_for_error(name)}; `ecos agent list` shows them"
-            )
+            raise UserMistake(f"there is no agent {quote_for_error(name)}; `ecos agent list` shows them")
         await self.calls.submit_and_await_decision(AgentChanged(name, None))
         if find_agent_by_name(name, self.access.state()) is not None:
             return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."
         return f"{name} is revoked, and its claims end."
 
     def _build_agent_row(self, agent: Agent, names_with_token: set[str]) -> AgentRow:
-        confirmed = (
-            agent.user is None or find_consenting_user(agent, self.access.state()) is not None
-        )
+        confirmed = agent.user is None or find_consenting_user(agent, self.access.state()) is not None
         repo_names = tuple(map(str, agent.repositories))
         return AgentRow(
             name=agent.name,

@@ -32,9 +32,7 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
             continue
         if (text := caller.get_stored_text(wish.words.text)) is None:  # Its comment was deleted.
             continue
-        passage = await caller.attribute_text(
-            text[wish.words.start : wish.words.end], wish.by, pull.repo
-        )
+        passage = await caller.attribute_text(text[wish.words.start : wish.words.end], wish.by, pull.repo)
         row = ReviewRow(
             pull_request=str(caller.format_item_name(pull)),
             by=wish.by.login,

@@ -46,11 +46,7 @@ def find_interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
     """Return the pull request that the expired claim of ``item`` was repairing, if it still needs that repair."""
     claim = EXPIRED_CLAIMS.of(caller.state).get(item)
     pull = claim.pull if claim else None
-    return (
-        pull
-        if pull and pull.repo in caller.works and has_unrepaired_cause(pull, caller.state)
-        else None
-    )
+    return pull if pull and pull.repo in caller.works and has_unrepaired_cause(pull, caller.state) else None
 
 
 def list_issues_to_repair(caller: Caller, work: WorkModel) -> list[IssueId]:
@@ -65,16 +61,9 @@ def list_issues_to_repair(caller: Caller, work: WorkModel) -> list[IssueId]:
         if pull.repo not in caller.works or not (reasons := list_repair_causes(pull, state)):
             continue
         item = find_issue_for_repair(pull, state)
-        if (
-            item is None
-            or item.repo not in caller.works
-            or find_pull_to_repair(item, state) != pull
-        ):
+        if item is None or item.repo not in caller.works or find_pull_to_repair(item, state) != pull:
             continue
-        if (
-            may_take_repair(caller.holder, item, pull, state, now)
-            and work.get_status(item) is Status.IN_REVIEW
-        ):
+        if may_take_repair(caller.holder, item, pull, state, now) and work.get_status(item) is Status.IN_REVIEW:
             has_priority = has_repair_priority(caller.holder, item, pull, state)
             ranked.append((not has_priority, min(cause.at for cause in reasons), item))
     return [item for *_, item in sorted(ranked)]
@@ -86,9 +75,7 @@ def explain_repair_need(caller: Caller, pull: IssueId) -> str:
     return f"{caller.format_item_name(pull)} needs repair: {reasons}"
 
 
-def add_repair_instructions(
-    caller: Caller, claim_outcome: Outcome, pull: IssueId, reasons: list[str]
-) -> Outcome:
+def add_repair_instructions(caller: Caller, claim_outcome: Outcome, pull: IssueId, reasons: list[str]) -> Outcome:
     """Return the answer to a successful claim, extended by the pull request to repair and how to do that."""
     name = str(caller.format_item_name(pull))
     message = (
@@ -124,11 +111,7 @@ async def may_be_callers_pull(caller: Caller, item: IssueId, pull: IssueId) -> b
     claim = CLAIMS.of(caller.state).get(item)
     if caller.holder.login:
         return caller.holder.has_login(snapshot.author.login)
-    if (
-        claim is None
-        or not claim.was_made_by_time(snapshot.created_at)
-        or _is_pull_for_other_work(caller, item, pull)
-    ):
+    if claim is None or not claim.was_made_by_time(snapshot.created_at) or _is_pull_for_other_work(caller, item, pull):
         return False
     return (await caller.attribute_text(None, snapshot.author, pull.repo)).origin == "maintainer"
 
@@ -148,11 +131,5 @@ def _is_pull_for_other_work(caller: Caller, item: IssueId, pull: IssueId) -> boo
             is_claimed_by_author or author in get_stored_marks(issue, state).manual_assignees
         ):
             return True
-    other_issues = {
-        issue
-        for issue in list_issues_closed_instead(pull, item, state)
-        if issue.repo in caller.sees
-    }
-    return bool(other_issues) and other_issues.isdisjoint(
-        list_agent_claims(caller.holder.agent, state)
-    )
+    other_issues = {issue for issue in list_issues_closed_instead(pull, item, state) if issue.repo in caller.sees}
+    return bool(other_issues) and other_issues.isdisjoint(list_agent_claims(caller.holder.agent, state))

@@ -15,9 +15,7 @@ from bot.features.claims.texts import render_barrier_refusal, render_skipped_iss
 from bot.features.claims.trust import are_rights_hidden, is_known_untrusted
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import (
-    find_current_approval,
-)
+from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
@@ -52,9 +50,7 @@ class IssueScreener:
         barriers = runner_barriers or BarrierChecker(caller.holder, caller.state)
         if not barriers.rules.skip_unreadable:
             return barriers.find_barrier
-        return lambda item: (
-            barriers.find_barrier(item) or self._find_unreadable_barrier(caller, item)
-        )
+        return lambda item: barriers.find_barrier(item) or self._find_unreadable_barrier(caller, item)
 
     def _find_unreadable_barrier(self, caller: Caller, item: IssueId) -> AgentBarrier | None:
         rights = self._get_cached_rights(caller, item.repo)
@@ -72,8 +68,7 @@ class IssueScreener:
     def copy_last_known_rights(self) -> dict[RepoId, PermissionCache]:
         """Return a copy of all cached rights, however old. They may explain a wait, but must not decide a claim."""
         return {
-            repo: PermissionCache({**rights.known}, rights.others)
-            for repo, (_, rights) in self._rights_cache.items()
+            repo: PermissionCache({**rights.known}, rights.others) for repo, (_, rights) in self._rights_cache.items()
         }
 
     def _get_cached_rights(self, caller: Caller, repo: RepoId) -> PermissionCache | None:
@@ -88,11 +83,7 @@ class IssueScreener:
         find_barrier = self.build_barrier_finder(caller)
         if not BarrierChecker(caller.holder, state).rules.skip_unreadable:
             return
-        undecided = (
-            item
-            for item in items
-            if not find_barrier(item) and not find_current_approval(item, state)
-        )
+        undecided = (item for item in items if not find_barrier(item) and not find_current_approval(item, state))
         authors = {(state.items[item].author, item.repo) for item in undecided}
         await asyncio.gather(*(self.cache_author_rights(caller, *pair) for pair in authors))
 
@@ -104,13 +95,8 @@ class IssueScreener:
         with suppress(Outage):
             async with self._rights_locks[repo]:
                 if (rights := self._get_cached_rights(caller, repo)) is None:
-                    rights = await fetch_permissions(
-                        repository, author, caller.access.github.send, probe=True
-                    )
-                    self._rights_cache[repo] = (
-                        Instant(caller.ports.now() + RIGHTS_CACHE_DURATION),
-                        rights,
-                    )
+                    rights = await fetch_permissions(repository, author, caller.access.github.send, probe=True)
+                    self._rights_cache[repo] = (Instant(caller.ports.now() + RIGHTS_CACHE_DURATION), rights)
             if rights.get_permission(author.id) is None:
                 rights.known[author.id] = await caller.access.fetch_role(author, repo)
 
@@ -152,10 +138,7 @@ def build_barrier_refusal(caller: Caller, item: IssueId, barrier: AgentBarrier) 
     message = render_barrier_refusal(
         WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.format_item_name
     )
-    return build_success(str(message), caller.describe_status(item)) | {
-        "ok": False,
-        "reason": barrier.value,
-    }
+    return build_success(str(message), caller.describe_status(item)) | {"ok": False, "reason": barrier.value}
 
 
 def summarise_barriers(
@@ -172,15 +155,9 @@ def summarise_barriers(
         ]
         first_barred = WorkBarred(items[0], barrier, caller.holder.agent)
         sentences.append(
-            render_skipped_issues(
-                first_barred, counts[barrier], [*map(caller.format_item_name, items)], caller.state
-            )
+            render_skipped_issues(first_barred, counts[barrier], [*map(caller.format_item_name, items)], caller.state)
         )
-    unreadable_items = (
-        item for item, item_barrier in barriers.items() if item_barrier is AgentBarrier.UNREADABLE
-    )
-    if hidden_count := sum(
-        screening.are_rights_hidden(caller, item.repo) for item in unreadable_items
-    ):
+    unreadable_items = (item for item, item_barrier in barriers.items() if item_barrier is AgentBarrier.UNREADABLE)
+    if hidden_count := sum(screening.are_rights_hidden(caller, item.repo) for item in unreadable_items):
         sentences.append(f"{hidden_count} of them: {HIDDEN_RIGHTS_TEXT}.")
     return {barrier.value: count for barrier, count in counts.items()}, " ".join(sentences)

@@ -27,19 +27,11 @@ from bot.features.claims.rules import (
 from bot.features.claims.texts import render_plan_stop, render_work_refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.answering import answer_question
-from bot.features.claims.tools.backlog import (
-    RankedBacklog,
-    describe_ranked_issue,
-    list_ready_issues,
-)
+from bot.features.claims.tools.backlog import RankedBacklog, describe_ranked_issue, list_ready_issues
 from bot.features.claims.tools.calls import ClaimCalls, resolve_claim_token
 from bot.features.claims.tools.context import SessionContextReader, build_context_report
 from bot.features.claims.tools.disclosure import find_reason_not_to_post_note
-from bot.features.claims.tools.discovery import (
-    build_placement,
-    describe_new_issue_effect,
-    find_origin_item,
-)
+from bot.features.claims.tools.discovery import build_placement, describe_new_issue_effect, find_origin_item
 from bot.features.claims.tools.durations import MINUTE, parse_claim_duration
 from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import read_inbox
@@ -66,11 +58,7 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.holds import find_unsettled_question, list_excess_release_times
 from bot.state.feature_tables.repairs import list_flaw_names, list_repair_causes
-from bot.state.feature_tables.standing_back import (
-    STANDING_BACK_MESSAGE,
-    is_standing_back,
-    require_not_standing_back,
-)
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back, require_not_standing_back
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.endings import is_dropped
@@ -93,17 +81,13 @@ SAME_NAME_HINT = (
     " That is your name, but the call lacks that claim's token. "
     "Unless another process works under it, go on with the token in `inbox`."
 )
-OTHER_INSTANCE_HINT = (
-    " That is another instance of yours. A call with the claim's token moves it here."
-)
+OTHER_INSTANCE_HINT = " That is another instance of yours. A call with the claim's token moves it here."
 
 
 class ClaimTools:
     """The handlers of the tools with which agents find, claim, annotate, release and finish issues."""
 
-    def __init__(
-        self, calls: Calls, feed: EventFeed, sessions: SessionContextReader, tokens: GrantIndex
-    ) -> None:
+    def __init__(self, calls: Calls, feed: EventFeed, sessions: SessionContextReader, tokens: GrantIndex) -> None:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._answer_holder_refusal)
         self.answer_question = partial(answer_question, calls)
@@ -111,9 +95,7 @@ class ClaimTools:
         self.on_entry_folded = self.backlog.on_entry_folded
         self.list_ready_issues = partial(list_ready_issues, self.backlog)
         self._read_sessions = sessions
-        self.claim_next_issue = NextIssueTool(
-            self.backlog, self._try_claim, self.renew_claims, tokens
-        ).claim_next_issue
+        self.claim_next_issue = NextIssueTool(self.backlog, self._try_claim, self.renew_claims, tokens).claim_next_issue
         self.read_inbox = partial(read_inbox, feed, FeedbackCache())
         self.claim_with_paths = partial(claim_with_paths, calls, self.claim_issue)
         self.stop_waiting = self.backlog.waiting_calls.close
@@ -147,24 +129,17 @@ class ClaimTools:
     async def _refuse_if_stale(self, caller: Caller, item: IssueId) -> Outcome | None:
         """Wait a moment for ecos to catch up with ``item``. Return a refusal if it has not caught up, or else None."""
         stale = self.backlog.stale_work
-        if (
-            staleness := await stale.wait_until_fresh(partial(stale.check_item, caller, item))
-        ) is None:
+        if (staleness := await stale.wait_until_fresh(partial(stale.check_item, caller, item))) is None:
             return None
         message = f"{staleness.message} Nothing was done: call again later."
-        return build_success(message, caller.describe_status(item)) | {
-            "ok": False,
-            "reason": STALE_REASON,
-        }
+        return build_success(message, caller.describe_status(item)) | {"ok": False, "reason": STALE_REASON}
 
     async def claim_issue(self, caller: Caller, params: tools.Claim) -> Outcome:
         """Claim the named issue. With a token, renew that claim, or take it back if it has expired."""
         item = caller.resolve_workable_item(params.item)
         lasting = parse_claim_duration(params.lasting)
         token = None if params.token is None else Index(params.token)
-        if caller.grant.only and (
-            own_token := resolve_claim_token(caller, item, None)
-        ):  # only its runner renews
+        if caller.grant.only and (own_token := resolve_claim_token(caller, item, None)):  # only its runner renews
             message = f"You still hold {caller.format_item_name(item)}."
             return build_success(message, {"token": own_token, **caller.describe_status(item)})
         renewal = WorkCalled(item, WorkCallVerb.RENEW, caller.holder, token, lasting)
@@ -189,29 +164,21 @@ class ClaimTools:
         too many claims.
         """
         require_not_standing_back(caller.state)
-        other_held_items = [
-            held_item for held_item, claim in caller.list_own_claims().items() if claim.expires_at
-        ]
+        other_held_items = [held_item for held_item, claim in caller.list_own_claims().items() if claim.expires_at]
         agent_claims = list_agent_claims(caller.holder.agent, caller.state).values()
         if (
             caller.holder != TERMINAL_HOLDER
             and sum(bool(claim.expires_at) for claim in agent_claims) >= MAX_CLAIMS_PER_AGENT
         ):
             hint = (
-                "`inbox` lists them"
-                if len(other_held_items) >= MAX_CLAIMS_PER_AGENT
-                else "other instances have some"
+                "`inbox` lists them" if len(other_held_items) >= MAX_CLAIMS_PER_AGENT else "other instances have some"
             )
             raise UserMistake(f"you hold {MAX_CLAIMS_PER_AGENT} claims: release some; {hint}")
         out_of_reach = list_claims_out_of_reach(caller.holder.agent, caller.works, caller.state)
-        call = WorkCalled(
-            item, WorkCallVerb.CLAIM, caller.holder, token, lasting, out_of_reach=out_of_reach
-        )
+        call = WorkCalled(item, WorkCallVerb.CLAIM, caller.holder, token, lasting, out_of_reach=out_of_reach)
         if barrier_refusal := await self.backlog.screening.find_claim_refusal(caller, call):
             return barrier_refusal
-        pull = (
-            find_interrupted_repair(caller, item) if token else find_repairable_pull(caller, item)
-        )
+        pull = find_interrupted_repair(caller, item) if token else find_repairable_pull(caller, item)
         reasons_to_repair = list_flaw_names(pull, caller.state) if pull else []
         call = replace(call, pull=pull)
         question = find_unsettled_question(item, caller.state)
@@ -222,59 +189,37 @@ class ClaimTools:
             return cause
         token = token or self._calls.find_claim_token(cause, item)
         remarks = (
-            f" You also hold {', '.join(map(caller.format_item_name, other_held_items))}."
-            if other_held_items
-            else ""
+            f" You also hold {', '.join(map(caller.format_item_name, other_held_items))}." if other_held_items else ""
         )
         if question and question.answer and question.answer.text:
             remarks += " A question about it was answered: `context` has both."
         if notes := NOTES.of(caller.state).get(item):
             remarks += f" Notes from earlier work: {len(notes)}; `context` has them."
-        if caller.holder == TERMINAL_HOLDER and (
-            reasons := list_reasons_not_ready(item, caller.build_work_model())
-        ):
+        if caller.holder == TERMINAL_HOLDER and (reasons := list_reasons_not_ready(item, caller.build_work_model())):
             remarks += f" It is not ready: {render_reasons(reasons, caller.format_item_name)}."
         message = f"You hold {caller.format_item_name(item)} with token {token}.{remarks}"
         outcome = build_success(message, {"token": token, **caller.describe_status(item)})
-        return (
-            add_repair_instructions(caller, outcome, pull, reasons_to_repair) if pull else outcome
-        )
+        return add_repair_instructions(caller, outcome, pull, reasons_to_repair) if pull else outcome
 
     async def add_note(self, caller: Caller, params: tools.Note) -> Outcome:
-        call = _build_work_call(
-            caller, WorkCallVerb.NOTE, caller.resolve_workable_item(params.item), params.token
-        )
-        return await self._submit_and_answer(
-            caller, call, "Noted at {}.", validate_text("note", params.text)
-        )
+        call = _build_work_call(caller, WorkCallVerb.NOTE, caller.resolve_workable_item(params.item), params.token)
+        return await self._submit_and_answer(caller, call, "Noted at {}.", validate_text("note", params.text))
 
     async def release_claim(self, caller: Caller, params: tools.Release) -> Outcome:
-        call = _build_work_call(
-            caller, WorkCallVerb.RELEASE, caller.resolve_workable_item(params.item), params.token
-        )
+        call = _build_work_call(caller, WorkCallVerb.RELEASE, caller.resolve_workable_item(params.item), params.token)
         is_held = call.item in list_agent_claims(caller.holder.agent, caller.state)
-        call = replace(
-            call,
-            waits=is_held
-            and bool(caller.build_work_model().find_reasons_against_closing(call.item)),
-        )
+        call = replace(call, waits=is_held and bool(caller.build_work_model().find_reasons_against_closing(call.item)))
         note = params.note and validate_text("note", params.note)
         outcome = await self._submit_and_answer(caller, call, "{} is released.", note)
         if outcome["ok"] and (release_times := list_excess_release_times(call.item, caller.state)):
-            outcome["message"] += (
-                f" It was given back {len(release_times)} times, and now waits for a person."
-            )
+            outcome["message"] += f" It was given back {len(release_times)} times, and now waits for a person."
         work = caller.build_work_model()
         if outcome["ok"] and find_stopped_plan(call.item, work):
             outcome["message"] += f" {render_plan_stop(call.item, work, caller.format_item_name)}"
         if outcome["ok"] and is_dropped(call.item, caller.state):
             name = caller.format_item_name(call.item)
-            outcome["message"] = (
-                f"{name} was dropped, so no agent takes it. Reopen it to have it done."
-            )
-        elif outcome["ok"] and (
-            unlinks := list_unlink_commands([call.item], work, caller.format_item_name)
-        ):
+            outcome["message"] = f"{name} was dropped, so no agent takes it. Reopen it to have it done."
+        elif outcome["ok"] and (unlinks := list_unlink_commands([call.item], work, caller.format_item_name)):
             commands = ", ".join(f"`{command}`" for command in unlinks)
             outcome["message"] += (
                 f" It cannot start while it waits for dropped work. Remove the dependency with {commands}."
@@ -289,12 +234,8 @@ class ClaimTools:
             return barrier_refusal
         if params.not_planned:
             if params.pull_request or not note:
-                raise UserMistake(
-                    "to say that it is not planned, give a note with the reason, and no pull request"
-                )
-            return await self.holds.post_question(
-                caller, item, params.token, note, not_planned=True
-            )
+                raise UserMistake("to say that it is not planned, give a note with the reason, and no pull request")
+            return await self.holds.post_question(caller, item, params.token, note, not_planned=True)
         if not params.pull_request:
             if refused := await self._refuse_if_stale(caller, item):
                 return refused
@@ -315,13 +256,9 @@ class ClaimTools:
         if reason_not_to_post and not awaited_pull:
             message += f" Your note is stored, but not posted on the issue: {reason_not_to_post}."
         outcome = await self._submit_and_answer(caller, call, message, note)
-        open_pull = pull or (
-            closing_pull.id if closing_pull and closing_pull.is_open_pull else None
-        )
+        open_pull = pull or (closing_pull.id if closing_pull and closing_pull.is_open_pull else None)
         if outcome["ok"] and open_pull:
-            outcome["message"] += explain_why_no_repairs_follow(
-                caller, open_pull, was_named=pull is not None
-            )
+            outcome["message"] += explain_why_no_repairs_follow(caller, open_pull, was_named=pull is not None)
         return outcome
 
     async def file_discovered_issue(self, caller: Caller, params: tools.Discovered) -> Outcome:
@@ -333,21 +270,13 @@ class ClaimTools:
         title = validate_text("title", " ".join(params.title.split()))
         placement = await build_placement(caller, item, params)
         body = params.body.strip()
-        call = replace(
-            _build_work_call(caller, WorkCallVerb.FILE, item, params.token), placement=placement
-        )
-        if (
-            earlier_issue := find_issue_filed_by_same_call(call, title, body, caller.state)
-        ) is not None:
+        call = replace(_build_work_call(caller, WorkCallVerb.FILE, item, params.token), placement=placement)
+        if (earlier_issue := find_issue_filed_by_same_call(call, title, body, caller.state)) is not None:
             message = (
                 f"Already filed as {caller.format_item_name(earlier_issue)}."
                 f"{describe_new_issue_effect(caller, item, placement)}"
             )
-            return {
-                "ok": True,
-                "message": message,
-                "item": str(caller.format_item_name(earlier_issue)),
-            }
+            return {"ok": True, "message": message, "item": str(caller.format_item_name(earlier_issue))}
         items_before = caller.state.items
         cause = await self._submit_call(caller, call, body and validate_text("body", body), title)
         if isinstance(cause, WorkRefused):
@@ -356,11 +285,7 @@ class ClaimTools:
             await asyncio.sleep(FILING_POLL_INTERVAL_SECONDS)
             filing_result = self._calls.find_filing_result(cause)
             if isinstance(filing_result, str):
-                return {
-                    "ok": False,
-                    "reason": "not-filed",
-                    "message": f"Nothing was filed: {filing_result}",
-                }
+                return {"ok": False, "reason": "not-filed", "message": f"Nothing was filed: {filing_result}"}
             if filing_result is not None:
                 new_issue = IssueId(placement.repo if placement else item.repo, filing_result)
                 await self._calls.wait_until_linked(new_issue)
@@ -371,26 +296,17 @@ class ClaimTools:
                 )
                 if new_issue not in caller.state.items:
                     message += " Other tools know it once ecos has read it from GitHub."
-                return {
-                    "ok": True,
-                    "message": message,
-                    "item": str(caller.format_item_name(new_issue)),
-                }
+                return {"ok": True, "message": message, "item": str(caller.format_item_name(new_issue))}
         pending_message = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": pending_message, "item": None}
 
-    async def _submit_and_answer(
-        self, caller: Caller, call: WorkCalled, message: str, note: str = ""
-    ) -> Outcome:
+    async def _submit_and_answer(self, caller: Caller, call: WorkCalled, message: str, note: str = "") -> Outcome:
         """Submit ``call``, and answer with ``message`` or with the refusal. ``{}`` in the message becomes the
         item's name.
         """
         result = await self._submit_call(caller, call, note)
         if not isinstance(result, WorkRefused):
-            return build_success(
-                message.format(caller.format_item_name(call.item)),
-                caller.describe_status(call.item),
-            )
+            return build_success(message.format(caller.format_item_name(call.item)), caller.describe_status(call.item))
         return await self._answer_holder_refusal(caller, call, result, had_note=bool(note))
 
     async def _answer_holder_refusal(
@@ -400,13 +316,8 @@ class ClaimTools:
         result = await self._answer_refusal(caller, refused)
         can_be_claimed = result["work_status"] in (Status.READY, Status.IN_REVIEW)
         if can_be_claimed and find_resumable_claim(call, caller.state):
-            result["message"] += (
-                " It expired: `claim` with your token takes it back. Then call again."
-            )
-        if had_note and refused.reason in (
-            WorkRefusalReason.NOT_HOLDER,
-            WorkRefusalReason.UNFINISHED,
-        ):
+            result["message"] += " It expired: `claim` with your token takes it back. Then call again."
+        if had_note and refused.reason in (WorkRefusalReason.NOT_HOLDER, WorkRefusalReason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result
 
@@ -415,14 +326,9 @@ class ClaimTools:
     ) -> str | WorkRefused:
         """Submit ``call`` with its texts, and return its cause, which is its key in the log, or else its refusal."""
         body_text, title_text = (
-            self._calls.build_text(content, call.item) if content else None
-            for content in (text, title)
+            self._calls.build_text(content, call.item) if content else None for content in (text, title)
         )
-        call = replace(
-            call,
-            text=body_text.id if body_text else None,
-            title=title_text.id if title_text else None,
-        )
+        call = replace(call, text=body_text.id if body_text else None, title=title_text.id if title_text else None)
         refused = await self._predict_refusal(caller, call)
         texts = tuple(filter(None, (body_text, title_text)))
         if call.verb is WorkCallVerb.FILE:
@@ -434,13 +340,9 @@ class ClaimTools:
 
         Such a call is logged at most once, so that repeated calls cannot fill the disk.
         """
-        predicted = evaluate_work_call(
-            call, caller.state, caller.ports.now(), is_maintainer=call.by == TERMINAL_HOLDER
-        )
+        predicted = evaluate_work_call(call, caller.state, caller.ports.now(), is_maintainer=call.by == TERMINAL_HOLDER)
         refused = (
-            predicted
-            if isinstance(predicted, WorkRefused)
-            else find_status_refusal(call, caller.build_work_model())
+            predicted if isinstance(predicted, WorkRefused) else find_status_refusal(call, caller.build_work_model())
         )
         if refused and refused.is_held_by_other_than(str(call.by)):
             await self._calls.record_refusal(refused, call.by)
@@ -460,32 +362,19 @@ class ClaimTools:
         if is_standing_back(caller.state):
             needs_other_work = False
             hint = f" Stop your work, and tell the operator: {STANDING_BACK_MESSAGE}."
-        best = (
-            self.backlog.find_best_issue(caller, None, ItemFilter(caller.works))
-            if needs_other_work
-            else None
-        )
-        if needs_other_work and message.item in list_agent_claims(
-            caller.holder.agent, caller.state
-        ):
-            hint = (
-                SAME_NAME_HINT if message.item in caller.list_own_claims() else OTHER_INSTANCE_HINT
-            )
+        best = self.backlog.find_best_issue(caller, None, ItemFilter(caller.works)) if needs_other_work else None
+        if needs_other_work and message.item in list_agent_claims(caller.holder.agent, caller.state):
+            hint = SAME_NAME_HINT if message.item in caller.list_own_claims() else OTHER_INSTANCE_HINT
         return {
             "ok": False,
             "reason": message.reason.value,
-            "message": str(
-                render_work_refusal(message, caller.build_work_model(), caller.format_item_name)
-            )
-            + hint,
+            "message": str(render_work_refusal(message, caller.build_work_model(), caller.format_item_name)) + hint,
             **caller.describe_status(message.item),
             "next": await describe_ranked_issue(caller, best) if best else None,
         }
 
 
-def _build_work_call(
-    caller: Caller, verb: WorkCallVerb, item: IssueId, token: int | None
-) -> WorkCalled:
+def _build_work_call(caller: Caller, verb: WorkCallVerb, item: IssueId, token: int | None) -> WorkCalled:
     return WorkCalled(item, verb, caller.holder, resolve_claim_token(caller, item, token))
 
 
@@ -504,14 +393,10 @@ def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) 
         ) from None
     named_pull = named_pull and caller.require_workable(named_pull)
     if named_pull is not None and not state.items[named_pull].is_open_pull:
-        raise UserMistake(
-            f"{caller.format_item_name(named_pull)} is no open pull request: check the number"
-        )
+        raise UserMistake(f"{caller.format_item_name(named_pull)} is no open pull request: check the number")
     if named_pull is not None and state.policy.agent_rules.check_pull_request:
         other_closed_issues = [
-            other
-            for other in list_issues_closed_instead(named_pull, item, state)
-            if other.repo in caller.sees
+            other for other in list_issues_closed_instead(named_pull, item, state) if other.repo in caller.sees
         ]
         if other_closed_issues:
             raise UserMistake(
@@ -522,9 +407,7 @@ def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) 
     links = (link for link in state.list_links_in_effect(item) if link.relation is Relation.CLOSES)
     pulls = (named_pull,) if named_pull else (link.source for link in links)
     for pull in pulls:
-        is_open = (
-            pull.repo in caller.sees and pull in state.items and state.items[pull].is_open_pull
-        )
+        is_open = pull.repo in caller.sees and pull in state.items and state.items[pull].is_open_pull
         if is_open and not may_readers_know(state, pull.repo, item.repo):
             raise UserMistake(
                 f"readers of {caller.format_item_name(item)} may not see {caller.format_item_name(pull)}: "

@@ -42,9 +42,7 @@ class WaitingCalls:
         """Wake the waiting calls if this log entry may have made work available."""
         if isinstance(payload, Received | InboxMarkedRead):
             return
-        if isinstance(payload, Decided) and all(
-            isinstance(fact, _FACTS_THAT_FREE_NO_WORK) for fact in payload.facts
-        ):
+        if isinstance(payload, Decided) and all(isinstance(fact, _FACTS_THAT_FREE_NO_WORK) for fact in payload.facts):
             return
         self.note_change()
 
@@ -68,9 +66,7 @@ class WaitingCalls:
         Raises Outage if too many calls are waiting.
         """
         if self._calls_per_agent[agent] >= MAX_WAITING_CALLS_PER_AGENT:
-            raise Outage(
-                f"{MAX_WAITING_CALLS_PER_AGENT} calls of {agent} wait already: try again later"
-            )
+            raise Outage(f"{MAX_WAITING_CALLS_PER_AGENT} calls of {agent} wait already: try again later")
         if len(self._notifiers) >= self._max_calls:
             raise Outage(f"{self._max_calls} calls wait already: try again later")
         notifier = Notifier()

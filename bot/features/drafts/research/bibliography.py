@@ -4,11 +4,7 @@ from collections.abc import Mapping
 
 from bot.features.drafts.research.matcher import CheckedReference, ReferenceVerdict
 from bot.features.drafts.research.paper_search import MAX_CHECKED_REFERENCES, PaperSearch
-from bot.features.drafts.research.references import (
-    PaperReference,
-    find_references,
-    find_unparsed_entries,
-)
+from bot.features.drafts.research.references import PaperReference, find_references, find_unparsed_entries
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.paper_library import Paper, PaperLibrary, PaperService
 from bot.text.escape import quote_as_code
@@ -32,9 +28,7 @@ class Bibliography:
     """
 
 
-async def build_bibliography(
-    text: str, domain: str, library: PaperLibrary, language: Language
-) -> Bibliography:
+async def build_bibliography(text: str, domain: str, library: PaperLibrary, language: Language) -> Bibliography:
     """Check the references in ``text``, suggest papers if there is a ``domain``, and render the result."""
     search = PaperSearch(library.ask)
     parsed_references = find_references(text)
@@ -66,21 +60,13 @@ async def build_bibliography(
         away=[service.value for service in search.failed_services],
         stand_ins=library.settings.uses_stand_ins,
     )
-    has_news = (
-        any(check.verdict is not ReferenceVerdict.NOT_CHECKED for check in checks)
-        if checks
-        else unparsed
-    )
+    has_news = any(check.verdict is not ReferenceVerdict.NOT_CHECKED for check in checks) if checks else unparsed
     return Bibliography(str(section_text), search.failed_services, not (suggestions or has_news))
 
 
 def _format_citation(title: str, authors: tuple[str, ...], year: int | None) -> str:
     names = f"{authors[0]} et al." if len(authors) > 3 else ", ".join(authors)
-    parts = (
-        title and _format_as_code(title, 200),
-        names and _format_as_code(names, 80),
-        year and str(year),
-    )
+    parts = (title and _format_as_code(title, 200), names and _format_as_code(names, 80), year and str(year))
     return ", ".join(str(part) for part in parts if part)
 
 
@@ -92,14 +78,10 @@ def _format_as_code(text: str, limit: int) -> str:
 
 
 def _format_reference(reference: PaperReference) -> Markdown:
-    return Markdown(
-        _format_citation(reference.title or reference.id, reference.authors, reference.year)
-    )
+    return Markdown(_format_citation(reference.title or reference.id, reference.authors, reference.year))
 
 
 def _format_paper(paper: Paper) -> Markdown:
     citation_text = _format_citation(paper.title, paper.authors, next(iter(paper.years), None))
     link = f"[{quote_as_code(paper.id)}]({paper.url})" if paper.url else ""
-    return Markdown(
-        f"{citation_text} ({link})" if citation_text and link else citation_text or link
-    )
+    return Markdown(f"{citation_text} ({link})" if citation_text and link else citation_text or link)

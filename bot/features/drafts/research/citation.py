@@ -20,17 +20,13 @@ _MARKED_TITLE_PATTERNS = (
 """The patterns for a title in quotes, in a link, or with emphasis."""
 _SURROUNDING_PUNCTUATION = " .,;:*_|—–-"
 _LEAD_IN_PHRASE = compile_lazily(r"(?i)^(?:see also|see|voir aussi|voir|cf\.?|read|lire) ")
-_TITLE_END = compile_lazily(
-    rf"(?<!\bvs)\.(?: |$)|(?<=\?) | \(| [—–|-] |, (?:in |[A-Z]{{3}}|(?:\w+ )?{_YEAR})"
-)
+_TITLE_END = compile_lazily(rf"(?<!\bvs)\.(?: |$)|(?<=\?) | \(| [—–|-] |, (?:in |[A-Z]{{3}}|(?:\w+ )?{_YEAR})")
 _AUTHORS_WITH_INITIALS = rf"(?:{_AUTHOR_NAME}, )*(?:{_NAME_PART} )+[A-Z]{{1,2}}"
 _COMMA_SEPARATED_CITATION = compile_lazily(
     rf"(?=[^, ]+ )({_AUTHOR_LIST}), (?!\w\.)(?P<rest>[^,. ]+ [^,.]+), [^,.]+, {_YEAR}"
 )
 """Matches a citation with full names, title, journal and year, separated by commas."""
-_NAMES_THEN_YEAR = compile_lazily(
-    rf"({_AUTHOR_LIST})[ ,.(*]+{_YEAR}[\]).:,* —–-]*(?:\(\)[.:, —–-]*)?(?P<rest>.*)"
-)
+_NAMES_THEN_YEAR = compile_lazily(rf"({_AUTHOR_LIST})[ ,.(*]+{_YEAR}[\]).:,* —–-]*(?:\(\)[.:, —–-]*)?(?P<rest>.*)")
 _INITIALS_THEN_TITLE = compile_lazily(rf"({_AUTHORS_WITH_INITIALS})\. (?P<rest>.*)")
 _NAMES_THEN_TITLE = compile_lazily(rf"({_AUTHOR_LIST})(?:[.:,]|(?<=\.)| [—–|-]) (?P<rest>.*)")
 _MONTH = compile_lazily(
@@ -42,9 +38,7 @@ _VENUE = compile_lazily(
     r"\b(?:Nature|Science|Cell|Lancet|Journal|Proceedings|Transactions|Communications|Review|Letters"
     r"|Computing|Springer|Elsevier)\b"
 )
-_TITLE_FIRST = compile_lazily(
-    rf"(.{{1,200}}?)(?: \(| [—–|-] |,? (?:by|par) |[,.] )((?>{_AUTHOR_LIST}))[ ,.(|]+{_YEAR}"
-)
+_TITLE_FIRST = compile_lazily(rf"(.{{1,200}}?)(?: \(| [—–|-] |,? (?:by|par) |[,.] )((?>{_AUTHOR_LIST}))[ ,.(|]+{_YEAR}")
 
 Citation = tuple[str, tuple[str, ...], int | None]
 
@@ -55,9 +49,7 @@ def parse_citation(line: str) -> Citation:
     ``line`` must have no bullet, ids or URLs.
     """
     line = _MONTH.sub("", _LEAD_IN_PHRASE.sub("", line))
-    title, authors = (
-        _parse_author_year_title(line) or _parse_marked_title(line) or _parse_plain_citation(line)
-    )
+    title, authors = _parse_author_year_title(line) or _parse_marked_title(line) or _parse_plain_citation(line)
     year = re.search(_YEAR, line.replace(title, "", 1))
     return title.strip(_SURROUNDING_PUNCTUATION), authors, int(year[1]) if year else None
 
@@ -72,9 +64,7 @@ def _parse_author_year_title(line: str) -> tuple[str, tuple[str, ...]] | None:
 
 def _extract_leading_title(rest: str) -> str:
     """Return the title at the start of ``rest``, without the journal or whatever else follows it."""
-    marked = next(
-        filter(None, (re.match(pattern, rest) for pattern in _MARKED_TITLE_PATTERNS)), None
-    )
+    marked = next(filter(None, (re.match(pattern, rest) for pattern in _MARKED_TITLE_PATTERNS)), None)
     return marked[1] if marked else _TITLE_END.split(rest)[0].partition("*")[0]
 
 

@@ -139,9 +139,7 @@ def _query_crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[P
     if query.id:
         works = [client.works(ids=quote(query.id))["message"]]
     else:
-        terms = " ".join(
-            split_normalized_words(" ".join((query.domain, query.title, *query.authors)))
-        )
+        terms = " ".join(split_normalized_words(" ".join((query.domain, query.title, *query.authors))))
         works = client.works(
             query_bibliographic=terms,
             limit=RESULTS_PER_PAGE,
@@ -154,11 +152,7 @@ def _query_crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[P
             author.get("name") or f"{author.get('given', '')} {author.get('family', '')}"
             for author in work.get("author", ())[:50]
         )
-        dates = (
-            date
-            for name in _CROSSREF_DATE_FIELDS
-            for date in work.get(name, {}).get("date-parts", ())
-        )
+        dates = (date for name in _CROSSREF_DATE_FIELDS for date in work.get(name, {}).get("date-parts", ()))
         yield Paper(
             work["DOI"].lower(),
             _clean_single_line(_TITLE_MARKUP.sub("", html.unescape(title)), 300),
@@ -169,6 +163,4 @@ def _query_crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[P
 
 def _clean_single_line(text: str, limit: int) -> str:
     """Return ``text`` as one line of visible characters, shortened to ``limit``."""
-    return truncate_line(
-        strip_hidden_characters(" ".join(text.split())).encode(errors="replace").decode(), limit
-    )
+    return truncate_line(strip_hidden_characters(" ".join(text.split())).encode(errors="replace").decode(), limit)

@@ -42,13 +42,10 @@ def compare_with_paper(reference: PaperReference, paper: Paper) -> CheckedRefere
     mismatches = {
         "title": reference.title and paper.title and not is_title_of_paper(reference.title, paper),
         "year": reference.year and paper.years and reference.year not in paper.years,
-        "authors": paper.authors
-        and not all(_is_author_of(name, paper) for name in reference.authors),
+        "authors": paper.authors and not all(_is_author_of(name, paper) for name in reference.authors),
     }
     differs = tuple(name for name, is_mismatch in mismatches.items() if is_mismatch)
-    return CheckedReference(
-        reference, ReferenceVerdict.DIFFERS if differs else ReferenceVerdict.FOUND, paper, differs
-    )
+    return CheckedReference(reference, ReferenceVerdict.DIFFERS if differs else ReferenceVerdict.FOUND, paper, differs)
 
 
 def match_closest_paper(reference: PaperReference, papers: Iterable[Paper]) -> CheckedReference:
@@ -63,17 +60,12 @@ def match_closest_paper(reference: PaperReference, papers: Iterable[Paper]) -> C
 
 def is_title_of_paper(title: str, paper: Paper) -> bool:
     """Return whether ``title`` is the title of ``paper``, with or without its subtitle."""
-    return normalize_title(title) in (
-        normalize_title(paper.title),
-        normalize_title(_get_title_without_subtitle(paper)),
-    )
+    return normalize_title(title) in (normalize_title(paper.title), normalize_title(_get_title_without_subtitle(paper)))
 
 
 def normalize_title(title: str) -> str:
     """Normalize a title: case, accents, hyphens, a leading article, and British or American spelling."""
-    text = re.sub(
-        "^(?:the|an?) ", "", " ".join(split_normalized_words(title.replace("&", " and ")))
-    )
+    text = re.sub("^(?:the|an?) ", "", " ".join(split_normalized_words(title.replace("&", " and "))))
     return text.replace(" ", "").replace("z", "s").replace("our", "or").replace("ll", "l")
 
 
@@ -83,13 +75,9 @@ def _score_match(reference: PaperReference, paper: Paper) -> float:
         return 0
     shares_author = any(_is_author_of(name, paper) for name in reference.authors)
     reference_stems = _extract_word_stems(reference.title)
-    paper_stems = (
-        _extract_word_stems(paper.title),
-        _extract_word_stems(_get_title_without_subtitle(paper)),
-    )
+    paper_stems = (_extract_word_stems(paper.title), _extract_word_stems(_get_title_without_subtitle(paper)))
     similarity = max(
-        2 * len(reference_stems & stems) / (len(reference_stems) + len(stems) or 1)
-        for stems in paper_stems
+        2 * len(reference_stems & stems) / (len(reference_stems) + len(stems) or 1) for stems in paper_stems
     )
     if similarity < (
         MIN_SIMILARITY_WITH_AUTHOR if shares_author else MIN_SIMILARITY_WITHOUT_AUTHOR
@@ -105,14 +93,8 @@ def _get_title_without_subtitle(paper: Paper) -> str:
 
 
 def _extract_word_stems(title: str) -> set[str]:
-    return {
-        word.removesuffix("s")[:6]
-        for word in extract_keywords(re.sub("(?i)(?<=multi)-", "", title))
-    }
+    return {word.removesuffix("s")[:6] for word in extract_keywords(re.sub("(?i)(?<=multi)-", "", title))}
 
 
 def _is_author_of(name: str, paper: Paper) -> bool:
-    return any(
-        {*split_normalized_words(name)} <= {*split_normalized_words(author)}
-        for author in paper.authors
-    )
+    return any({*split_normalized_words(name)} <= {*split_normalized_words(author)} for author in paper.authors)

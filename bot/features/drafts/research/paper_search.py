@@ -39,14 +39,10 @@ class PaperSearch:
         self._preprints: dict[str, Paper | None] = {}
         """The paper that arXiv returned for each id that was asked for, or None if it has none."""
 
-    async def check_references(
-        self, references: Sequence[PaperReference]
-    ) -> list[CheckedReference]:
+    async def check_references(self, references: Sequence[PaperReference]) -> list[CheckedReference]:
         """Check each of ``references``. All their arXiv ids are looked up in one request."""
         ids = dict.fromkeys(
-            reference.id
-            for reference in references
-            if reference.id and not DOI.fullmatch(reference.id)
+            reference.id for reference in references if reference.id and not DOI.fullmatch(reference.id)
         )
         await self._fetch_preprints([*ids])
         return [await self.check_reference(reference) for reference in references]
@@ -69,9 +65,7 @@ class PaperSearch:
                 return CheckedReference(reference, ReferenceVerdict.NOT_FOUND)
         papers: list[Paper] = []
         for service in PaperService:
-            papers += await self._query_unless_failed(
-                PaperQuery(service, "", reference.title, reference.authors[:3])
-            )
+            papers += await self._query_unless_failed(PaperQuery(service, "", reference.title, reference.authors[:3]))
             if (best := match_closest_paper(reference, papers)).verdict is ReferenceVerdict.FOUND:
                 break
         if self.failed_services and best.verdict is not ReferenceVerdict.FOUND:
@@ -88,21 +82,15 @@ class PaperSearch:
         cited_works = [check.paper or check.reference for check in cited]
         ids = {work.id for work in cited_works}
         titles = {normalize_title(work.title) for work in cited_works}
-        unmatched_titles = [
-            check.reference.title for check in cited[:MAX_CHECKED_REFERENCES] if not check.paper
-        ]
+        unmatched_titles = [check.reference.title for check in cited[:MAX_CHECKED_REFERENCES] if not check.paper]
         terms = [normalize_title(word).removesuffix("s") for word in extract_keywords(domain)]
         candidates: dict[str, Paper] = {}
         for service in PaperService:
             for page in range(MAX_SUGGESTION_PAGES):
-                papers = await self._query_unless_failed(
-                    PaperQuery(service, domain=domain, page=page)
-                )
+                papers = await self._query_unless_failed(PaperQuery(service, domain=domain, page=page))
                 for paper in papers:
                     title = normalize_title(paper.title)
-                    is_relevant = service is PaperService.ARXIV or all(
-                        term in title for term in terms
-                    )
+                    is_relevant = service is PaperService.ARXIV or all(term in title for term in terms)
                     if paper.id in ids or any(
                         is_title_of_paper(cited_title, paper) for cited_title in unmatched_titles
                     ):
@@ -123,13 +111,7 @@ class PaperSearch:
             await self._fetch_preprints([] if paper_id in self._preprints else [paper_id])
             return self._preprints.get(paper_id)
         papers = await self._query_unless_failed(PaperQuery(service, paper_id))
-        return next(
-            iter(
-                papers
-                or await self._query_unless_failed(PaperQuery(service, paper_id, agency=True))
-            ),
-            None,
-        )
+        return next(iter(papers or await self._query_unless_failed(PaperQuery(service, paper_id, agency=True))), None)
 
     async def _fetch_preprints(self, ids: Sequence[str]) -> None:
         """Fetch the arXiv papers with these ``ids`` into ``_preprints``.

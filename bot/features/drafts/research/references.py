@@ -39,14 +39,11 @@ _HEADING = compile_lazily(r"(#{1,6})\s.*|\*\*[^*]{1,40}\*\* ?:?|[^\W\d][\w ]{1,3
 _PAPERS_HEADING_WORD = compile_lazily(
     r"\b(?:references?|bibliogra\w+|papers?|articles|publications|litt?erature|reading|lectures|sources|cited)\b"
 )
-_TOOLS_HEADING_WORD = compile_lazily(
-    r"\b(?:implementations?|tools|outils|libraries|bibliotheques|software|api)\b"
-)
+_TOOLS_HEADING_WORD = compile_lazily(r"\b(?:implementations?|tools|outils|libraries|bibliotheques|software|api)\b")
 _ARXIV_SUBJECT_CLASS = r"(?:\.[a-z-]{2,18})?"
 """The subject class of an old arXiv id, as in ``math.GT/0309136``. It is no part of the id that arXiv takes."""
 _ARXIV_ARCHIVES = (
-    "astro-ph|cond-mat|cs|gr-qc|hep-(?:ex|lat|ph|th)|math|"
-    "math-ph|nlin|nucl-(?:ex|th)|physics|q-bio|quant-ph"
+    "astro-ph|cond-mat|cs|gr-qc|hep-(?:ex|lat|ph|th)|math|math-ph|nlin|nucl-(?:ex|th)|physics|q-bio|quant-ph"
 )
 _PAPER_ID = compile_lazily(
     rf"(?:10\.48550/)?arxiv(?:\.org/(?:abs|pdf|html)/|[:. ] ?)"
@@ -74,9 +71,7 @@ def find_references(text: str) -> list[PaperReference]:
     all_references = (
         reference
         for entry, is_under_papers_heading in _classify_entries(text)
-        for reference in _parse_entry(
-            entry.strip(), is_under_papers_heading=is_under_papers_heading
-        )
+        for reference in _parse_entry(entry.strip(), is_under_papers_heading=is_under_papers_heading)
     )
     return [*dict.fromkeys(all_references)]
 
@@ -97,9 +92,7 @@ def find_unparsed_entries(text: str) -> list[str]:
         if is_under_papers_heading and (bullet := _BULLET.match(entry)) and bullet[0].strip("|> "):
             if _parse_entry(entry, is_under_papers_heading=True):
                 reference_indent = indent
-            elif split_normalized_words(
-                rest := entry[bullet.end() :]
-            ) and not _ISSUE_REFERENCE.match(rest):
+            elif split_normalized_words(rest := entry[bullet.end() :]) and not _ISSUE_REFERENCE.match(rest):
                 unparsed.append(rest)
     return [*dict.fromkeys(unparsed)]
 
@@ -130,9 +123,7 @@ def _split_into_entries(text: str) -> Iterator[str]:
     item above.
     """
     indent = entry = ""
-    readable_text = _IGNORED_MARKUP.sub(
-        lambda match: match["code"] or " ", normalize_newlines(text)
-    )
+    readable_text = _IGNORED_MARKUP.sub(lambda match: match["code"] or " ", normalize_newlines(text))
     for row in readable_text.splitlines():
         line = strip_hidden_characters(" ".join(row.split()))
         in_list = _BULLET.match(entry[:20])
@@ -160,19 +151,11 @@ def _extract_paper_ids(entry: str) -> list[str]:
     A publisher's URL may append a view such as ``/pdf`` to the DOI, which is removed. At doi.org, the whole
     path is the DOI.
     """
-    entry = _URL.sub(
-        lambda url: url[0] if "doi.org/" in url[0] else _URL_VIEW_SUFFIX.sub("", url[0]), entry
-    )
+    entry = _URL.sub(lambda url: url[0] if "doi.org/" in url[0] else _URL_VIEW_SUFFIX.sub("", url[0]), entry)
     matches = _PAPER_ID.finditer(_BIORXIV_VERSION.sub(r"\1", entry))
-    ids = (
-        match["doi"] or re.sub(r"\..*/", "/", match["arxiv"] or match["old"]) for match in matches
-    )
+    ids = (match["doi"] or re.sub(r"\..*/", "/", match["arxiv"] or match["old"]) for match in matches)
     distinct_ids = dict.fromkeys(paper_id.lower() for paper_id in ids)
-    return [
-        paper_id
-        for paper_id in distinct_ids
-        if ARXIV_ID.fullmatch(paper_id) or DOI.fullmatch(paper_id)
-    ]
+    return [paper_id for paper_id in distinct_ids if ARXIV_ID.fullmatch(paper_id) or DOI.fullmatch(paper_id)]
 
 
 def _parse_entry(entry: str, *, is_under_papers_heading: bool) -> list[PaperReference]:
@@ -194,9 +177,7 @@ def _parse_entry(entry: str, *, is_under_papers_heading: bool) -> list[PaperRefe
         if not ids:
             return []
         scholarly = authors and _SCHOLARLY_AUTHORS.search(line)
-        if title and not (
-            len(title.split()) > 3 and (quoted or scholarly or _is_title_case(title))
-        ):
+        if title and not (len(title.split()) > 3 and (quoted or scholarly or _is_title_case(title))):
             title = ""
             authors = authors if scholarly else ()  # a label or a remark
     # a preprint is often older than the paper, so the year belongs to the DOI

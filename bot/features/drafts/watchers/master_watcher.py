@@ -9,13 +9,7 @@ from bot.features.drafts.facts import StatusMark
 from bot.features.drafts.inbounds import DraftOutdated, MastersSeen
 from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.stamps import has_outdated_quotation
-from bot.features.drafts.table import (
-    OPEN_DRAFTS,
-    SEEN_MASTERS,
-    Draft,
-    get_seen_marks,
-    list_open_drafts,
-)
+from bot.features.drafts.table import OPEN_DRAFTS, SEEN_MASTERS, Draft, get_seen_marks, list_open_drafts
 from bot.features.drafts.writers import master_progress
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -52,10 +46,7 @@ class MasterWatcher(FeatureWorker):
     @property
     def busy(self) -> bool:
         if self._busy_cache[0] != (applied := self._context.state.applied):
-            self._busy_cache = (
-                applied,
-                any(map(self._try_find_change, self._list_items_to_compare())),
-            )
+            self._busy_cache = (applied, any(map(self._try_find_change, self._list_items_to_compare())))
         return self._busy_cache[1]
 
     async def run(self) -> None:
@@ -72,9 +63,7 @@ class MasterWatcher(FeatureWorker):
             watching = bool(self._list_items_to_compare())
             await changed.wait(due)
             if watching:  # pause, but not through an import: it could begin and end unnoticed
-                await imports.wait(
-                    min(due or FOREVER, self._compute_next_tick(LINK_CHECK_INTERVAL))
-                )
+                await imports.wait(min(due or FOREVER, self._compute_next_tick(LINK_CHECK_INTERVAL)))
 
     def _compute_next_comparison_time(self) -> Instant | None:
         """Return when to compare next: at the next fixed time if anything is new or deferred, or else when a
@@ -82,14 +71,10 @@ class MasterWatcher(FeatureWorker):
         """
         context = self._context
         items = self._list_items_to_compare()
-        if items and (
-            self._deferred_reports or self._compared_versions is not context.state.versions
-        ):
+        if items and (self._deferred_reports or self._compared_versions is not context.state.versions):
             return self._compute_next_tick(context.limits.redraft)
         mute_ends = (get_silence_end(item, context.state) for item in items)
-        return min(
-            (mute_end for mute_end in mute_ends if context.now < mute_end < FOREVER), default=None
-        )
+        return min((mute_end for mute_end in mute_ends if context.now < mute_end < FOREVER), default=None)
 
     def _compute_next_tick(self, interval: Duration) -> Instant:
         """Return the next clock time that is a multiple of ``interval``, or of the redraft delay if that is shorter."""
@@ -117,9 +102,7 @@ class MasterWatcher(FeatureWorker):
             seen_masters = {mark.master for mark in get_seen_marks(item, self._context.state)}
             is_known = item in self._context.state.items
             differs = is_known and seen_masters != {
-                *master_progress.list_watched_masters(
-                    item, build_item_audience(item, self._context)
-                )
+                *master_progress.list_watched_masters(item, build_item_audience(item, self._context))
             }
             if differs and (report := self._try_find_change(item)):
                 await self._log_report(report)
@@ -130,12 +113,7 @@ class MasterWatcher(FeatureWorker):
 
     def _list_items_to_compare(self) -> list[IssueId]:
         master_issues = repo_settings.find_master_issues(self._context.state)
-        return sorted(
-            {
-                *SEEN_MASTERS.of(self._context.state),
-                *(master_issues if len(master_issues) > 1 else ()),
-            }
-        )
+        return sorted({*SEEN_MASTERS.of(self._context.state), *(master_issues if len(master_issues) > 1 else ())})
 
     def _try_find_change(self, item: IssueId) -> ChangeReport | None:
         """Return what to report for ``item``, if anything. An exception is parked, so that the other issues go on."""
@@ -151,9 +129,7 @@ class MasterWatcher(FeatureWorker):
         """
         context = self._context
         state = self._context.state
-        undecided = (
-            inbound for inbound in context.inbounds.values() if isinstance(inbound, ChangeReport)
-        )
+        undecided = (inbound for inbound in context.inbounds.values() if isinstance(inbound, ChangeReport))
         if item not in state.items or any(report.item == item for report in undecided):
             return None
         readers = build_item_audience(item, context)
@@ -163,9 +139,7 @@ class MasterWatcher(FeatureWorker):
             return MastersSeen(item, link_changes)
         if get_silence_end(item, state) > context.now:
             return None
-        drafts = {
-            draft_id: OPEN_DRAFTS.of(state)[draft_id] for draft_id in list_open_drafts(item, state)
-        }
+        drafts = {draft_id: OPEN_DRAFTS.of(state)[draft_id] for draft_id in list_open_drafts(item, state)}
         has_waiting_news = bool(news) and not master_progress.is_first_import_running(readers)
         for draft_id, draft in drafts.items():
             if (
@@ -177,9 +151,7 @@ class MasterWatcher(FeatureWorker):
         return MastersSeen(item, news, news=True) if has_waiting_news and not drafts else None
 
 
-def _is_draft_outdated(
-    draft: Draft, current_marks: tuple[StatusMark, ...], readers: Audience
-) -> bool:
+def _is_draft_outdated(draft: Draft, current_marks: tuple[StatusMark, ...], readers: Audience) -> bool:
     """Return whether ``draft`` can no longer be approved.
 
     An update is also outdated if its issue is closed, or if there is more news.
@@ -193,7 +165,5 @@ def _is_draft_outdated(
     _, later_changes = master_progress.diff_marks(
         master_progress.apply_mark_changes(get_seen_marks(item, state), draft.news), current_marks
     )
-    changed_work = {mark.item for mark in later_changes}.intersection(
-        stamps.list_linked_work(item, state)
-    )
+    changed_work = {mark.item for mark in later_changes}.intersection(stamps.list_linked_work(item, state))
     return draft.is_master_issue_update and (bool(changed_work) or not readers.is_open(item))

@@ -43,15 +43,11 @@ class ProposalWatcher(FeatureWorker):
         changed = self._context.watch_state(OPEN_DRAFTS.of)
         inherited = set(OPEN_DRAFTS.of(self._context.state))
         while True:
-            for draft_id, draft in sorted(
-                OPEN_DRAFTS.of(self._context.state).items(), key=itemgetter(0)
-            ):
+            for draft_id, draft in sorted(OPEN_DRAFTS.of(self._context.state).items(), key=itemgetter(0)):
                 if draft.body is not None and draft_id not in self._wake_signals:
                     self._wake_signals[draft_id] = WakeSignal(self._context.scheduler)
                     watch = partial(self._watch_proposal, draft_id, draft_id in inherited)
-                    self._context.scheduler.start(
-                        run_with_restarts(self._context, "ProposalWatcher", watch)
-                    )
+                    self._context.scheduler.start(run_with_restarts(self._context, "ProposalWatcher", watch))
             await changed.wait()
             for signal in self._wake_signals.values():
                 signal.set()
@@ -70,17 +66,13 @@ class ProposalWatcher(FeatureWorker):
                 is_checked = await self._end_draft_if_closed(draft_id, draft)
                 if draft_id not in OPEN_DRAFTS.of(context.state):
                     break
-            expires_at = Instant(
-                max(draft.at, self._get_posting_time(draft)) + context.limits.expiry
-            )
+            expires_at = Instant(max(draft.at, self._get_posting_time(draft)) + context.limits.expiry)
             call = self._build_reactions_call(draft)
             if expires_at <= context.now:
                 if not context.has_polled_until(expires_at, draft.item.repo):
                     await self._wake_signals[draft_id].wait(context.compute_next_poll_time())
                     continue
-                if (
-                    call is not None and context.contact.is_polling_only
-                ):  # ecos may have been away for days
+                if call is not None and context.contact.is_polling_only:  # ecos may have been away for days
                     await self._poll_reactions(draft_id, call)
                 await self._log_once(f"crew:{draft_id}:lapsed", DraftLapsed(draft_id, draft.item))
                 break
@@ -107,9 +99,7 @@ class ProposalWatcher(FeatureWorker):
         if draft.comment is None or repository is None or repository.installation is None:
             return True
         proposal = Origin(draft.item, draft.comment)
-        outcome = await context.send(
-            build_comment_call(repository.installation, repository.snapshot.name, proposal)
-        )
+        outcome = await context.send(build_comment_call(repository.installation, repository.snapshot.name, proposal))
         try:
             body = read_comment_body(outcome)
         except Outage:
@@ -157,13 +147,9 @@ class ProposalWatcher(FeatureWorker):
 
     def _get_posting_time(self, draft: Draft) -> Instant:
         """Return when the proposal was posted, or when the draft was requested if a clock was ahead at the posting."""
-        return (
-            draft.at if is_beyond_clock_skew(draft.shown_at, self._context.now) else draft.shown_at
-        )
+        return draft.at if is_beyond_clock_skew(draft.shown_at, self._context.now) else draft.shown_at
 
-    async def _log_once(
-        self, cause: str, inbound: DraftJudged | DraftLapsed | ProposalFoundClosed
-    ) -> None:
+    async def _log_once(self, cause: str, inbound: DraftJudged | DraftLapsed | ProposalFoundClosed) -> None:
         """Submit ``inbound`` to the log once per term. The log drops a duplicate from an earlier term by its cause."""
         logged_causes = self._logged_causes.setdefault(inbound.draft, set())
         if cause not in logged_causes:

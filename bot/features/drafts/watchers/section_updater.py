@@ -47,10 +47,7 @@ class SectionUpdater(FeatureWorker):
     @property
     def busy(self) -> bool:
         """Whether a section is due and has no open draft."""
-        return any(
-            not any(list_open_drafts(item, self._context.state, _PURPOSE))
-            for item in self._due_times
-        )
+        return any(not any(list_open_drafts(item, self._context.state, _PURPOSE)) for item in self._due_times)
 
     async def run(self) -> None:
         """Request a new draft for each section that is due."""
@@ -61,10 +58,7 @@ class SectionUpdater(FeatureWorker):
             self._mark_changed_issues_dirty()
             while self._dirty_items:
                 self._schedule_if_outdated(self._dirty_items.pop())
-            due_item = min(
-                (item for item, due_at in self._due_times.items() if due_at <= context.now),
-                default=None,
-            )
+            due_item = min((item for item, due_at in self._due_times.items() if due_at <= context.now), default=None)
             if due_item is None:
                 await self._changed.wait(min(self._due_times.values(), default=None))
             else:
@@ -101,19 +95,13 @@ class SectionUpdater(FeatureWorker):
     def _rebuild_dependency_index(self) -> None:
         """Find the sections to keep up to date, and the items that each depends on."""
         self._indexed_sections = LINK_THEORY_SECTIONS.of(self._context.state)
-        auto_sections = {
-            item: section
-            for item, section in self._indexed_sections.items()
-            if section.auto is not None
-        }
+        auto_sections = {item: section for item, section in self._indexed_sections.items() if section.auto is not None}
         self._dependents = {}
         for item, section in auto_sections.items():
             for cited in section.stands:
                 self._dependents.setdefault(cited.item, set()).add(item)
         self._versions = {item: Index(-1) for item in auto_sections}
-        self._due_times = {
-            item: due for item, due in self._due_times.items() if item in auto_sections
-        }
+        self._due_times = {item: due for item, due in self._due_times.items() if item in auto_sections}
 
     def _schedule_if_outdated(self, item: IssueId) -> None:
         """Schedule a new draft of the section of ``item`` if its facts have changed, and otherwise cancel a
@@ -125,13 +113,8 @@ class SectionUpdater(FeatureWorker):
         section = LINK_THEORY_SECTIONS.of(state).get(item)
         if section is None or section.auto is None:
             return
-        if (
-            is_section_edited_by_person(item, _PURPOSE, state)
-            or stamp_source_items(item, state) != section.stands
-        ):
-            self._due_times.setdefault(
-                item, Instant(self._context.now + self._context.limits.redraft)
-            )
+        if is_section_edited_by_person(item, _PURPOSE, state) or stamp_source_items(item, state) != section.stands:
+            self._due_times.setdefault(item, Instant(self._context.now + self._context.limits.redraft))
         else:
             self._due_times.pop(item, None)
 

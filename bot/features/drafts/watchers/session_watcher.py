@@ -51,9 +51,7 @@ class SessionWatcher(FeatureWorker):
             if (until := get_silence_end(item, state)) > self._context.now:
                 mute_ends.append(until)
             else:
-                due[f"findings:{session_id}:{state.get_version(make_item_key(item))}"] = (
-                    FindingsDue(item)
-                )
+                due[f"findings:{session_id}:{state.get_version(make_item_key(item))}"] = FindingsDue(item)
         return due, min((until for until in mute_ends if until < FOREVER), default=None)
 
     def _find_outdated_drafts(self) -> InboundsByCause:

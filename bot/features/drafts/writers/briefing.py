@@ -7,14 +7,7 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.crews.brief import (
-    MAX_FACT_TEXT_LENGTH,
-    MAX_FACTS_PER_BRIEF,
-    Brief,
-    PlanLineKind,
-    TheoryFact,
-    WorkFact,
-)
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, MAX_FACTS_PER_BRIEF, Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.features.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -57,11 +50,7 @@ def build_brief(
     """
     snapshot = audience.state.items.get(item)
     repository = audience.where
-    words = (
-        audience.words(snapshot.body)
-        if snapshot is not None and snapshot.body is not None
-        else None
-    )
+    words = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
     if snapshot is None or repository is None:
         return None
     grammar = name_lookup.get_thread_grammar(audience.state, app, repository)
@@ -74,22 +63,15 @@ def build_brief(
     if not entries and subjects is None:
         return None
     linked = list_linked_work(item, audience.state) if subjects is None else subjects
-    included = linked[
-        : min(MAX_WORK_ITEMS, MAX_FACTS_PER_BRIEF - min(len(entries), MAX_PLAN_FACTS))
-    ]
-    fact_ids = {
-        work_item: FactId(f"W{number}") for number, work_item in enumerate(included, start=1)
-    }
+    included = linked[: min(MAX_WORK_ITEMS, MAX_FACTS_PER_BRIEF - min(len(entries), MAX_PLAN_FACTS))]
+    fact_ids = {work_item: FactId(f"W{number}") for number, work_item in enumerate(included, start=1)}
     planned = entries[:MAX_PLAN_FACTS]
     if purpose is not DraftPurpose.UPDATES:  # it quotes each statement with its box
         planned = tuple(map(_demote_uncounted_task, planned))
     items_by_line = _map_lines_to_items(item, strip_sections(words or ""), audience)
     plan_facts = (
         _build_plan_fact(
-            number,
-            entry,
-            fact_ids,
-            (*_resolve_mentioned_items(entry, audience), *items_by_line.get(entry.start, ())),
+            number, entry, fact_ids, (*_resolve_mentioned_items(entry, audience), *items_by_line.get(entry.start, ()))
         )
         for number, entry in enumerate(planned, start=1)
     )
@@ -101,10 +83,7 @@ def build_brief(
         visibility=repository.visibility,
         language=audience.language,
         theory=tuple(plan_facts),
-        work=tuple(
-            _build_work_fact(fact_id, work_item, item, audience)
-            for work_item, fact_id in fact_ids.items()
-        ),
+        work=tuple(_build_work_fact(fact_id, work_item, item, audience) for work_item, fact_id in fact_ids.items()),
         omitted=len(entries) - len(planned) + len(linked) - len(included),
     )
 
@@ -117,25 +96,17 @@ def _demote_uncounted_task(entry: OutlineEntry) -> OutlineEntry:
     return replace(entry, kind=OutlineEntryKind.REFERENCE, ticked=None) if is_uncounted else entry
 
 
-def _map_lines_to_items(
-    item: IssueId, text: str, audience: Audience
-) -> dict[int, tuple[IssueId, ...]]:
+def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[int, tuple[IssueId, ...]]:
     """Return the items of each plan entry, by the entry's offset in ``text``, including those that a split created."""
     plan_entries = PLAN_ENTRIES.of(audience.state).get(item)
     if plan_entries is None or audience.words(plan_entries.text) != text:
         return {}
     listing = audience.work.get_plan_entry_listing(item)
     # A draft marks work that was found by its words, so that must not look as if the line named it.
-    return {
-        entry.start: entry.items
-        for entry in listing.entries
-        if listing.matched.isdisjoint(entry.items)
-    }
+    return {entry.start: entry.items for entry in listing.entries if listing.matched.isdisjoint(entry.items)}
 
 
-def _build_plan_fact(
-    number: int, entry: OutlineEntry, fact_ids: FactIdsByItem, items: Sequence[IssueId]
-) -> TheoryFact:
+def _build_plan_fact(number: int, entry: OutlineEntry, fact_ids: FactIdsByItem, items: Sequence[IssueId]) -> TheoryFact:
     parent_id = None if entry.under is None else FactId(f"T{entry.under + 1}")
     return TheoryFact(
         id=FactId(f"T{number}"),
@@ -150,22 +121,14 @@ def _build_plan_fact(
 def _resolve_mentioned_items(entry: OutlineEntry, audience: Audience) -> list[IssueId]:
     state = audience.state
     repository = audience.where
-    results = (
-        name_lookup.look_up_mention(mention, repository, state) for mention in entry.mentions
-    )
+    results = (name_lookup.look_up_mention(mention, repository, state) for mention in entry.mentions)
     return [result[1] for result in results if result is not None]
 
 
-def _build_work_fact(
-    fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience
-) -> WorkFact:
+def _build_work_fact(fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience) -> WorkFact:
     snapshot = audience.state.items.get(work_item)
     link = _find_link_between(work_item, plan_item, audience)
-    body = (
-        audience.words(snapshot.body)
-        if snapshot is not None and snapshot.body is not None
-        else None
-    )
+    body = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
     return WorkFact(
         id=fact_id,
         item=work_item,
@@ -188,10 +151,6 @@ def _find_link_between(work_item: IssueId, plan_item: IssueId, audience: Audienc
     """
     links = audience.state.list_links_in_effect(work_item)
     confirmed_links = (
-        link
-        for link in links
-        if plan_item in (link.source, link.target) and audience.state.links[link].is_confirmed
+        link for link in links if plan_item in (link.source, link.target) and audience.state.links[link].is_confirmed
     )
-    return next(
-        confirmed_links, Link(source=work_item, target=plan_item, relation=Relation.RELATES)
-    )
+    return next(confirmed_links, Link(source=work_item, target=plan_item, relation=Relation.RELATES))

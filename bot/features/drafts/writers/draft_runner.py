@@ -16,13 +16,7 @@ from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.facts import Cited
-from bot.features.drafts.inbounds import (
-    BRIEF_STEP,
-    CrewReported,
-    CrewStepped,
-    MastersSeen,
-    make_step_cause,
-)
+from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen, make_step_cause
 from bot.features.drafts.stamps import list_source_items, stamp_items
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
 from bot.features.drafts.writers import master_progress, plan_comparison
@@ -89,10 +83,7 @@ def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> st
 
 
 FOLD = FactFold(CostBooked, _fold_cost_booking)
-LOG_DESCRIPTIONS = (
-    LogDescription(CrewBooked, _describe_booking),
-    LogDescription(CostBooked, _describe_booking),
-)
+LOG_DESCRIPTIONS = (LogDescription(CrewBooked, _describe_booking), LogDescription(CostBooked, _describe_booking))
 
 
 class DraftRunner(DraftWriter):
@@ -146,9 +137,7 @@ class DraftRunner(DraftWriter):
         )
         await self._log_report(report, (body,))
 
-    def _render_draft(
-        self, draft: Draft, crew_brief: Brief, finished: Finished
-    ) -> tuple[str, tuple[IssueId, ...]]:
+    def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         """Return the text of the draft and the items that it cites. Raise ``NoDraft`` if there is nothing to
         propose.
         """
@@ -192,24 +181,16 @@ class DraftRunner(DraftWriter):
         subjects = None
         if report_class := REPORT_CLASSES.get(draft.purpose):
             subjects = [
-                subject
-                for subject in dict.fromkeys(report_class(draft, audience).list_subjects())
-                if subject != item
+                subject for subject in dict.fromkeys(report_class(draft, audience).list_subjects()) if subject != item
             ]
-        crew_brief = (
-            build_brief(item, draft.purpose, audience, app, subjects) if app is not None else None
-        )
+        crew_brief = build_brief(item, draft.purpose, audience, app, subjects) if app is not None else None
         if crew_brief is None:
             raise NoDraft(CrewFault.NO_PLAN)
         items = (
-            (item, *(fact.item for fact in crew_brief.work))
-            if report_class
-            else list_source_items(item, context.state)
+            (item, *(fact.item for fact in crew_brief.work)) if report_class else list_source_items(item, context.state)
         )
         item_stamps = stamp_items(items, item, context.state)
-        await self._log_own_step(
-            name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps
-        )
+        await self._log_own_step(name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps)
 
     async def _log_own_step(
         self, name: DraftId, item: IssueId, step: str, words: str, stands: tuple[Cited, ...]
@@ -221,22 +202,16 @@ class DraftRunner(DraftWriter):
         await self._context.propose(Received(stepped), cause, (text,))
         await self._context.wait_for_decision(cause)
 
-    async def _run_crew(
-        self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None = None
-    ) -> Finished:
+    async def _run_crew(self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None = None) -> Finished:
         """Run a crew, continuing after the steps that are in the log, and return its result.
 
         ``ask`` answers the crew's tool calls.
         """
         draft, crew_brief = self._require_draft_and_brief(name)
-        if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not (
-            crew_brief.theory and crew_brief.work
-        ):
+        if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not (crew_brief.theory and crew_brief.work):
             return Finished((), DraftAuthorKind.TEMPLATE)
         logged_steps = tuple(
-            Step(step, words)
-            for step, text in draft.steps[1:]
-            if (words := self._context.words(text)) is not None
+            Step(step, words) for step, text in draft.steps[1:] if (words := self._context.words(text)) is not None
         )
         allowance = self._compute_allowance(draft)
         self._reserved_budgets[name] = allowance
@@ -250,9 +225,7 @@ class DraftRunner(DraftWriter):
             booking = CrewBooked(name, draft.item, spent, self._replace_booking(name, spent))
             return self._context.scheduler.start(self._log_booking(booking), persistent=True)
 
-        reservation = Reservation(
-            lambda: self._reserved_budgets.pop(name, None), lambda: self._renew_budget(name)
-        )
+        reservation = Reservation(lambda: self._reserved_budgets.pop(name, None), lambda: self._renew_budget(name))
         job = Job(
             draft=name,
             brief=crew_brief,
@@ -297,13 +270,9 @@ class DraftRunner(DraftWriter):
         draft = self._get_unwritten_draft(name)
         if draft is not None:
             is_brief_valid = self._load_brief(draft) is not None
-            answer = self._make_stored_text(
-                step.answer if is_brief_valid else "", draft.item, CREW_COMMENT_ID
-            )
+            answer = self._make_stored_text(step.answer if is_brief_valid else "", draft.item, CREW_COMMENT_ID)
             stepped = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
-            await self._context.propose(
-                Received(stepped), make_step_cause(name, step.name), (answer,)
-            )
+            await self._context.propose(Received(stepped), make_step_cause(name, step.name), (answer,))
 
     def _require_draft_and_brief(self, name: DraftId) -> tuple[Draft, Brief]:
         """Return the draft and its brief. Raise ``NoDraft`` if the draft has ended or the brief may no longer
@@ -328,8 +297,7 @@ class DraftRunner(DraftWriter):
             return None
         audience = self._build_audience(draft.item)
         is_valid = all(
-            audience.can_see_item(cited.item)
-            and (cited.item in audience.state.items or not cited.stamp)
+            audience.can_see_item(cited.item) and (cited.item in audience.state.items or not cited.stamp)
             for cited in draft.stands
         )
         return crew_brief if is_valid else None
@@ -345,18 +313,12 @@ class DraftRunner(DraftWriter):
             used_today += reserved
         left_today = limits.day.subtract(used_today)
         if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
-            left_today = ModelUsage(
-                left_today.calls, left_today.tokens, left_today.millis, UNBOUNDED
-            )
+            left_today = ModelUsage(left_today.calls, left_today.tokens, left_today.millis, UNBOUNDED)
         run_limit = limits.run
         if draft.purpose is DraftPurpose.SPLIT:
             run_limit = limits.split_run or run_limit
         return run_limit.subtract(draft.spent).cap_at(left_today)
 
-    def _make_stored_text(
-        self, words: str, item: IssueId, comment: CommentId = CommentId(0)
-    ) -> Text:
+    def _make_stored_text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
         """Wrap ``words`` as a salted text for the side table, placed at ``item``."""
-        return make_salted_text(
-            words, self._gather_dependencies.salt(), Place(item.repo, item.number, comment)
-        )
+        return make_salted_text(words, self._gather_dependencies.salt(), Place(item.repo, item.number, comment))

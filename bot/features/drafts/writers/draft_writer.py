@@ -49,9 +49,7 @@ class DraftWriter(FeatureWorker):
             for name in sorted(drafts):
                 draft = self._get_unwritten_draft(name)
                 if draft and name not in self._cancel_callbacks and self._may_begin_draft(draft):
-                    writer = self._context.scheduler.start(
-                        self._write_or_end_draft(name), persistent=self.persistent
-                    )
+                    writer = self._context.scheduler.start(self._write_or_end_draft(name), persistent=self.persistent)
                     self._cancel_callbacks[name] = writer.cancel
             await drafts_changed.wait()
 
@@ -75,9 +73,7 @@ class DraftWriter(FeatureWorker):
         try:
             await self._write_draft(name)
         except NoDraft as no_draft:
-            await self._end_draft_with_fault(
-                name, no_draft.fault, no_draft.trouble, no_draft.issue_count
-            )
+            await self._end_draft_with_fault(name, no_draft.fault, no_draft.trouble, no_draft.issue_count)
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
             await self._end_draft_with_fault(name, CrewFault.BROKEN)
@@ -104,9 +100,7 @@ class DraftWriter(FeatureWorker):
             await self._log_report(failure_report)
 
     async def _log_report(
-        self,
-        report: CrewReported | NotesRead | BibliographyPapersChecked,
-        texts: tuple[Text, ...] = (),
+        self, report: CrewReported | NotesRead | BibliographyPapersChecked, texts: tuple[Text, ...] = ()
     ) -> None:
         """Submit the result of a draft to the log, and wait until it is decided."""
         cause = make_report_cause(report.draft)
@@ -116,9 +110,7 @@ class DraftWriter(FeatureWorker):
     def _get_unwritten_draft(self, name: DraftId) -> Draft | None:
         """Return the draft if it is open, has a purpose that this writer handles, and has no text yet."""
         draft = OPEN_DRAFTS.of(self._context.state).get(name)
-        return (
-            draft if draft and self._handles_purpose(draft.purpose) and draft.body is None else None
-        )
+        return draft if draft and self._handles_purpose(draft.purpose) and draft.body is None else None
 
     def _handles_purpose(self, purpose: DraftPurpose) -> bool:
         return purpose is self.purpose

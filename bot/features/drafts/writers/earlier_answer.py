@@ -46,9 +46,7 @@ async def _find_earlier_answer(asked: GatherRequest, asking: GatherSources) -> G
     name = asked.state.repositories[report.item.repo].snapshot.name
     call = changes.build_issue_comments_call(asked.own, IssueRef(name, report.item.number))
     try:
-        comments = await listing.fetch_all_pages(
-            partial(_send_call, asking), call, listing.read_comments
-        )
+        comments = await listing.fetch_all_pages(partial(_send_call, asking), call, listing.read_comments)
     except reader.NotOffered:
         return (), ()
     action_id = make_action_id(make_report_cause(report.draft), 0)
@@ -58,9 +56,7 @@ async def _find_earlier_answer(asked: GatherRequest, asking: GatherSources) -> G
             return (AnsweredBefore(comment.id, is_open=False, edited=False),), ()
         if asked.is_reply_of_action(action_id, comment.author.id, body):
             edited = comment.updated_at != comment.created_at
-            return (
-                AnsweredBefore(comment.id, is_asking_for_approval(report.draft, body), edited),
-            ), ()
+            return (AnsweredBefore(comment.id, is_asking_for_approval(report.draft, body), edited),), ()
     return (), ()
 
 

@@ -43,9 +43,7 @@ def find_session_part(section: str, session: SessionId) -> re.Match[str] | None:
 
     Notes are escaped, so none of them looks like a heading.
     """
-    return re.search(
-        rf"^### [^`\n]*`{session}`.*?(?=\n\n?#{{1,3}} |\Z)", section, re.MULTILINE | re.DOTALL
-    )
+    return re.search(rf"^### [^`\n]*`{session}`.*?(?=\n\n?#{{1,3}} |\Z)", section, re.MULTILINE | re.DOTALL)
 
 
 def update_session_part(
@@ -97,9 +95,7 @@ def _render_note_row(note: Note, room: int, say: TemplateMacros) -> str | None:
     """
     if len(note.by) + len(note.text) > room:
         return None
-    words = _COMMIT_HASH.sub(
-        r"`\g<0>`", escape_for_github(strip_hidden_characters(" ".join(note.text.split())))
-    )
+    words = _COMMIT_HASH.sub(r"`\g<0>`", escape_for_github(strip_hidden_characters(" ".join(note.text.split()))))
     row = f"- {say.note_row(by=note.by, text=Markdown(words))}"
     return row if len(row) < room else None
 
@@ -116,26 +112,18 @@ class FindingsWriter(DraftWriter):
             try:
                 report, texts = await self._build_notes_report(name, draft)
             except Outage as outage:
-                await context.wait_for_retry(
-                    context.postpone_work(f"draft {name}", str(outage), next(failures))
-                )
+                await context.wait_for_retry(context.postpone_work(f"draft {name}", str(outage), next(failures)))
             else:
                 await self._log_report(report, texts)
                 return
 
-    async def _build_notes_report(
-        self, name: DraftId, draft: Draft
-    ) -> tuple[NotesRead, tuple[Text, ...]]:
+    async def _build_notes_report(self, name: DraftId, draft: Draft) -> tuple[NotesRead, tuple[Text, ...]]:
         """Add the notes of the draft's sessions to the section. Return the report for the log, and the new
         text to store.
         """
         item = draft.item
         section = SECTION_TABLES[self.purpose].of(self._context.state).get(item)
-        earlier = (
-            await fetch_current_section_text(item, self.purpose, section, self._context)
-            if section
-            else ""
-        )
+        earlier = await fetch_current_section_text(item, self.purpose, section, self._context) if section else ""
         words = earlier
         say = TEXTS[self._build_audience(item).language]
         quotes = []
@@ -144,30 +132,17 @@ class FindingsWriter(DraftWriter):
             contents, text_ids = await self._read_session_notes(session_id, session)
             unheard = max(unheard, contents.unheard)
             words, shown_notes = update_session_part(words, session_id, contents, say)
-            texts = tuple(
-                sorted({text_ids[note.key] for note in shown_notes if note.key in text_ids})
-            )
-            quotes.append(
-                QuotedSession(session_id, session.closed is not None, len(session.erasures), texts)
-            )
+            texts = tuple(sorted({text_ids[note.key] for note in shown_notes if note.key in text_ids}))
+            quotes.append(QuotedSession(session_id, session.closed is not None, len(session.erasures), texts))
         if words == earlier:
             return NotesRead(name, item, None, unheard=unheard), ()
-        body = make_salted_text(
-            words, self._gather_dependencies.salt(), make_notes_place(name, item)
-        )
+        body = make_salted_text(words, self._gather_dependencies.salt(), make_notes_place(name, item))
         extends = section.draft if section else None
-        return NotesRead(
-            draft=name,
-            item=item,
-            body=body.id,
-            quotes=tuple(quotes),
-            extends=extends,
-            unheard=unheard,
-        ), (body,)
+        return NotesRead(draft=name, item=item, body=body.id, quotes=tuple(quotes), extends=extends, unheard=unheard), (
+            body,
+        )
 
-    def _select_sessions(
-        self, draft: Draft, section_text: str
-    ) -> list[tuple[SessionId, SessionRecord]]:
+    def _select_sessions(self, draft: Draft, section_text: str) -> list[tuple[SessionId, SessionRecord]]:
         """Return the sessions to include, oldest first: those that wait for this draft.
 
         If a person asked for the draft, the current session and all that have no part in the section yet are
@@ -178,15 +153,9 @@ class FindingsWriter(DraftWriter):
         if not draft.unasked:
             selected_ids.update(session_id for session_id, _ in all_sessions[:1])
             selected_ids.update(
-                session_id
-                for session_id, _ in all_sessions
-                if not find_session_part(section_text, session_id)
+                session_id for session_id, _ in all_sessions if not find_session_part(section_text, session_id)
             )
-        return [
-            (session_id, session)
-            for session_id, session in reversed(all_sessions)
-            if session_id in selected_ids
-        ]
+        return [(session_id, session) for session_id, session in reversed(all_sessions) if session_id in selected_ids]
 
     async def _read_session_notes(
         self, session_id: SessionId, session: SessionRecord
@@ -198,18 +167,11 @@ class FindingsWriter(DraftWriter):
         read_session = self._context.session
         words = self._context.words
         text_ids = {
-            note.key: logged_note.words.text
-            for logged_note in session.logged
-            if (note := logged_note.load_note(words))
+            note.key: logged_note.words.text for logged_note in session.logged if (note := logged_note.load_note(words))
         }
         if read_session is None:
             return SessionContents(load_logged_notes(session.logged, words)), text_ids
         contents = await read_session(session_id)
         current_session = SESSIONS.of(self._context.state).get(session_id) or session
-        late_keys = {
-            note.key
-            for note in load_logged_notes(current_session.logged[len(session.logged) :], words)
-        }
-        return replace(
-            contents, notes=tuple(note for note in contents.notes if note.key not in late_keys)
-        ), text_ids
+        late_keys = {note.key for note in load_logged_notes(current_session.logged[len(session.logged) :], words)}
+        return replace(contents, notes=tuple(note for note in contents.notes if note.key not in late_keys)), text_ids

@@ -49,9 +49,7 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     total = plan_progress.total
     left = tuple(sorted(filter(audience.is_open, work)))
     tasks = tuple(
-        audience.get_entry_texts(
-            item, [task for task in plan_progress.tasks_without_issue if not task.ticked]
-        )
+        audience.get_entry_texts(item, [task for task in plan_progress.tasks_without_issue if not task.ticked])
     )
     blockers = tuple(blocker.item for blocker in audience.work.find_blockers(item))
     if not audience.is_open(item):
@@ -62,18 +60,12 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
         status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN
     newest_first = sorted(work, key=lambda part: (-audience.get_state_change_time(part), part))
     finished = tuple(part for part in newest_first if is_done(part, state))
-    dropped = tuple(
-        part for part in newest_first if get_end_reason(part, state) is ReasonKind.NOT_PLANNED
-    )
+    dropped = tuple(part for part in newest_first if get_end_reason(part, state) is ReasonKind.NOT_PLANNED)
     needed = (
-        dependency.item
-        for dependency in audience.work.find_direct_dependencies(item)
-        if dependency.item not in work
+        dependency.item for dependency in audience.work.find_direct_dependencies(item) if dependency.item not in work
     )
     ended_dependencies = (
-        needed_item
-        for needed_item in needed
-        if get_end_reason(needed_item, state) not in (None, ReasonKind.UNMERGED)
+        needed_item for needed_item in needed if get_end_reason(needed_item, state) not in (None, ReasonKind.UNMERGED)
     )
     ended = (*finished, *dropped, *ended_dependencies)
     return MasterProgress(
@@ -137,11 +129,7 @@ def list_watched_masters(item: IssueId, audience: Audience) -> Iterable[IssueId]
     if not is_first_import_running(audience):
         return linked
     seen_marks = get_seen_marks(item, state)
-    return [
-        master
-        for master in linked
-        if diff_marks(seen_marks, _list_marks_of_master(master, audience))[1]
-    ]
+    return [master for master in linked if diff_marks(seen_marks, _list_marks_of_master(master, audience))[1]]
 
 
 def diff_marks(
@@ -152,22 +140,16 @@ def diff_marks(
     The first group is for the master issues that only one side has, because they were linked or unlinked. The
     second group is the news: the changed marks of the other master issues.
     """
-    old, new = (
-        {(mark.master, mark.item): mark.status for mark in side} for side in (before, after)
-    )
+    old, new = ({(mark.master, mark.item): mark.status for mark in side} for side in (before, after))
     masters_in_both = {master for master, item in old.keys() & new.keys() if master == item}
-    changed = [
-        StatusMark(*key, new.get(key)) for key in sorted(old | new) if old.get(key) != new.get(key)
-    ]
+    changed = [StatusMark(*key, new.get(key)) for key in sorted(old | new) if old.get(key) != new.get(key)]
     return (
         tuple(mark for mark in changed if mark.master not in masters_in_both),
         tuple(mark for mark in changed if mark.master in masters_in_both),
     )
 
 
-def apply_mark_changes(
-    before: Iterable[StatusMark], changes: Iterable[StatusMark]
-) -> tuple[StatusMark, ...]:
+def apply_mark_changes(before: Iterable[StatusMark], changes: Iterable[StatusMark]) -> tuple[StatusMark, ...]:
     """Return the marks ``before`` with ``changes`` applied. A change without a status removes its mark."""
     latest = {(mark.master, mark.item): mark for mark in (*before, *changes)}
     return tuple(latest[key] for key in sorted(latest) if latest[key].status is not None)

@@ -9,18 +9,8 @@ from bot.features.drafts.research.bibliography import Bibliography, build_biblio
 from bot.features.drafts.stamps import compute_item_stamp, has_cited_item_changed
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, list_open_drafts
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
-from bot.orchestrator.runtime.paper_library import (
-    Paper,
-    PaperQuery,
-    ServiceUnavailable,
-    split_normalized_words,
-)
-from bot.record.draft import (
-    BibliographyCheckOutcome,
-    BibliographyPapersChecked,
-    CrewFault,
-    DraftPurpose,
-)
+from bot.orchestrator.runtime.paper_library import Paper, PaperQuery, ServiceUnavailable, split_normalized_words
+from bot.record.draft import BibliographyCheckOutcome, BibliographyPapersChecked, CrewFault, DraftPurpose
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import strip_sections
@@ -50,23 +40,14 @@ class PapersWriter(DraftWriter):
         language = self._build_audience(item).language
         result = await build_bibliography(text, self._read_domain_slug(draft), library, language)
         if not self._may_query_outside_services(item):
-            await self._log_report(
-                BibliographyPapersChecked(name, item, BibliographyCheckOutcome.PRIVATE)
-            )
+            await self._log_report(BibliographyPapersChecked(name, item, BibliographyCheckOutcome.PRIVATE))
             return
         for service, reason in result.away.items():
             context.warn(f"draft {name}: {service} is away: {reason}")
         outcome = await self._classify_outcome(item, result)
-        body = make_salted_text(
-            result.text, self._gather_dependencies.salt(), Place(item.repo, item.number)
-        )
+        body = make_salted_text(result.text, self._gather_dependencies.salt(), Place(item.repo, item.number))
         report = BibliographyPapersChecked(
-            draft=name,
-            item=item,
-            outcome=outcome,
-            body=body.id,
-            stamp=item_stamp,
-            complete=not result.away,
+            draft=name, item=item, outcome=outcome, body=body.id, stamp=item_stamp, complete=not result.away
         )
         await self._log_report(report, (body,))
 
@@ -84,9 +65,7 @@ class PapersWriter(DraftWriter):
             typed = (self._context.words(typed.text) or "")[typed.start : typed.end]
         return "-".join(split_normalized_words(typed))[:60]
 
-    async def _classify_outcome(
-        self, item: IssueId, result: Bibliography
-    ) -> BibliographyCheckOutcome:
+    async def _classify_outcome(self, item: IssueId, result: Bibliography) -> BibliographyCheckOutcome:
         """Decide what becomes of a new bibliography, for example that it is unchanged or is to be proposed.
 
         An incomplete result never replaces an earlier one.
@@ -94,8 +73,7 @@ class PapersWriter(DraftWriter):
         context = self._context
         existing_texts = await self._fetch_existing_texts(item)
         drafts = (
-            OPEN_DRAFTS.of(context.state)[draft_id]
-            for draft_id in list_open_drafts(item, context.state, self.purpose)
+            OPEN_DRAFTS.of(context.state)[draft_id] for draft_id in list_open_drafts(item, context.state, self.purpose)
         )
         proposed_texts = [
             context.words(draft.body)

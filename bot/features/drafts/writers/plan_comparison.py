@@ -66,9 +66,7 @@ def render_comparison_section(
     parts = [f"## {say.theory_title()}"]
     omitted_count = 0
     for finding in FINDING_ORDER:
-        rows = [
-            f"- {writer.render_sentence(found)}" for found in findings if found.finding is finding
-        ]
+        rows = [f"- {writer.render_sentence(found)}" for found in findings if found.finding is finding]
         shown_rows = []
         for row in rows:
             room -= len(row)
@@ -108,20 +106,12 @@ class _FindingRenderer:
         Each item is named only once, so names in the plan's own words are left out of the quotation.
         """
         entry_quote = (
-            _quote_without_names(finding.item.words, finding.works, finding.item.refers)
-            if finding.item
-            else ""
+            _quote_without_names(finding.item.words, finding.works, finding.item.refers) if finding.item else ""
         )
         ticked = bool(finding.item and finding.item.ticked)
         if finding.item and not finding.works:
-            entry_quote = (
-                quote_as_code(finding.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
-            )
-            return (
-                self.say.ticked_alone(item=_trust_as_markdown(entry_quote))
-                if ticked
-                else entry_quote
-            )
+            entry_quote = quote_as_code(finding.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
+            return self.say.ticked_alone(item=_trust_as_markdown(entry_quote)) if ticked else entry_quote
         return self.say.planned(
             item=_trust_as_markdown(entry_quote),
             states=[*self._render_work_by_state(finding, with_titles=not entry_quote)],
@@ -141,13 +131,8 @@ class _FindingRenderer:
             ([work for work in dropped if not work.not_planned], "unmerged"),
         ):
             if group:
-                named_work = (
-                    group if len(group) <= MAX_NAMES_PER_STATE + 1 else group[:MAX_NAMES_PER_STATE]
-                )
-                names = [
-                    self._render_work_name(work, finding, with_title=with_titles)
-                    for work in named_work
-                ]
+                named_work = group if len(group) <= MAX_NAMES_PER_STATE + 1 else group[:MAX_NAMES_PER_STATE]
+                names = [self._render_work_name(work, finding, with_title=with_titles) for work in named_work]
                 if len(named_work) < len(group):
                     names.append(self.say.other_work(count=len(group) - len(named_work)))
                 *first, last = names
@@ -161,11 +146,7 @@ class _FindingRenderer:
         The item is marked as inferred if the plan does not name it.
         """
         is_inferred = finding.item is not None and work.id not in finding.item.refers
-        title = (
-            _quote_without_names(work.title, finding.works, (work.id,))
-            if with_title or is_inferred
-            else ""
-        )
+        title = _quote_without_names(work.title, finding.works, (work.id,)) if with_title or is_inferred else ""
         remarks = [title] if title else []
         if is_inferred:
             remarks.append(self.say.found_by(engine=self.engine.value))
@@ -195,19 +176,11 @@ def _quote_without_names(words: str, works: Sequence[WorkFact], refers: Collecti
             return _REMOVED_NAME
         if repo and not name["gap"]:
             return name[0]
-        return (
-            f"{repo}{name['gap']}{_REMOVED_NAME}"
-            if int(number.lstrip("#GHgh-")) in bare_numbers
-            else name[0]
-        )
+        return f"{repo}{name['gap']}{_REMOVED_NAME}" if int(number.lstrip("#GHgh-")) in bare_numbers else name[0]
 
     remainder = _ISSUE_REFERENCE.sub(remove_work_name, words)
     for pattern, replacement in _REMOVED_NAME_REPAIRS:
         remainder = pattern.sub(replacement, remainder)
     if works and not remainder.strip(" …"):
         return ""
-    return (
-        f"“{escape_for_github(sanitize_quotation(remainder))}”"
-        if sanitize_quotation(remainder)
-        else _EMPTY_QUOTE
-    )
+    return f"“{escape_for_github(sanitize_quotation(remainder))}”" if sanitize_quotation(remainder) else _EMPTY_QUOTE

@@ -13,11 +13,7 @@ from bot.crews.port import Finished
 from bot.features.drafts.facts import Status
 from bot.features.drafts.table import SECTION_TABLES, Draft, get_seen_marks
 from bot.features.drafts.texts import TEXTS
-from bot.features.drafts.writers.master_progress import (
-    MasterProgress,
-    compute_progress,
-    find_linked_masters,
-)
+from bot.features.drafts.writers.master_progress import MasterProgress, compute_progress, find_linked_masters
 from bot.features.drafts.writers.plan_comparison import render_signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
@@ -70,9 +66,7 @@ class WorkReport:
         paired = set(finished.pairs)
         self._engine = finished.engine
         for work in brief.work:
-            naming_statements = [
-                statement for statement in brief.theory if work.id in statement.refers
-            ]
+            naming_statements = [statement for statement in brief.theory if work.id in statement.refers]
             matched_statements = [
                 statement
                 for statement in brief.theory
@@ -83,8 +77,7 @@ class WorkReport:
         lines = [*self._render_lines()]
         shown_lines = take_rows_that_fit(lines, MAX_SECTION_CHARS)
         footer = self._render_omitted_count(
-            self._omitted_count
-            + sum(line.lstrip(" ").startswith("- ") for line in lines[len(shown_lines) :])
+            self._omitted_count + sum(line.lstrip(" ").startswith("- ") for line in lines[len(shown_lines) :])
         )
         date = f"\n{self._say.as_of(day=format_day(now))}"
         if self._has_inferred_marker:
@@ -93,9 +86,7 @@ class WorkReport:
 
     def _keep_briefed_items(self, items: Iterable[IssueId]) -> list[IssueId]:
         """Return those of ``items`` that the report may name: the work in the brief, and the issue itself."""
-        return [
-            item for item in items if item in self._statements_by_item or item == self._draft.item
-        ]
+        return [item for item in items if item in self._statements_by_item or item == self._draft.item]
 
     def _cite_item(self, item: IssueId) -> Markdown:
         """Render the name and title of ``item``, and add it to ``cited_items``."""
@@ -104,10 +95,7 @@ class WorkReport:
         return Markdown(f"{self._audience.render_item_link(item)} {title}")
 
     def _render_blockers(self, items: Sequence[IssueId]) -> Markdown:
-        names = [
-            self._cite_item(blocker)
-            for blocker in self._keep_briefed_items(items[:MAX_SHORT_LIST_ROWS])
-        ]
+        names = [self._cite_item(blocker) for blocker in self._keep_briefed_items(items[:MAX_SHORT_LIST_ROWS])]
         if 0 < len(names) < len(items):
             names.append(self._say.other_work(count=len(items) - len(names)))
         return Markdown(", ").join(names)
@@ -117,18 +105,12 @@ class WorkReport:
             status=self._refine_state_name(item, item_progress.status.value),
             done=item_progress.done,
             total=item_progress.total,
-            blockers=self._render_blockers(
-                item_progress.blockers if item_progress.status is Status.BLOCKED else ()
-            ),
+            blockers=self._render_blockers(item_progress.blockers if item_progress.status is Status.BLOCKED else ()),
         )
 
     def _refine_state_name(self, item: IssueId, state: str) -> str:
         """Return "not-planned" if ``item`` was closed as not planned, and otherwise ``state``."""
-        return (
-            "not-planned"
-            if get_end_reason(item, self._audience.state) is ReasonKind.NOT_PLANNED
-            else state
-        )
+        return "not-planned" if get_end_reason(item, self._audience.state) is ReasonKind.NOT_PLANNED else state
 
     def _list_blockers(self, item: IssueId) -> list[IssueId]:
         return [blocker.item for blocker in self._audience.work.find_blockers(item)]
@@ -162,8 +144,7 @@ class WorkReport:
                 head = self._say.for_entry(entry=self._quote_entry(key.words))
                 yield f"- {head}\n  {self._render_work_row(first, self._render_inferred_marker(first, key))}"
                 yield from (
-                    f"  {self._render_work_row(other, self._render_inferred_marker(other, key))}"
-                    for other in others
+                    f"  {self._render_work_row(other, self._render_inferred_marker(other, key))}" for other in others
                 )
 
     def _render_work_row(self, item: IssueId, marker: str = "", entry: str = "") -> str:
@@ -213,9 +194,7 @@ class UpdatesReport(WorkReport):
         """
         linked_progress = self._progress[master]
         reopened = dict.fromkeys(
-            item
-            for item in (*linked_progress.left, *linked_progress.blockers)
-            if item in self._changed_items
+            item for item in (*linked_progress.left, *linked_progress.blockers) if item in self._changed_items
         )
         work = dict.fromkeys((*reopened, *linked_progress.ended))
         return [item for item in work if item not in self._links]
@@ -267,15 +246,11 @@ class UpdatesReport(WorkReport):
         linked_progress = self._progress[master]
         item = self._draft.item
         seen_marks = get_seen_marks(item, self._audience.state)
-        previous_status = next(
-            (mark.status for mark in seen_marks if mark.master == mark.item == master), None
-        )
+        previous_status = next((mark.status for mark in seen_marks if mark.master == mark.item == master), None)
         return self._say.linked_master(
             name=self._cite_item(master),
             status=self._render_status(master, linked_progress),
-            was=previous_status.value
-            if previous_status and previous_status is not linked_progress.status
-            else "",
+            was=previous_status.value if previous_status and previous_status is not linked_progress.status else "",
         )
 
     def _render_statement_row(self, item: IssueId, statement: TheoryFact) -> str:
@@ -320,14 +295,10 @@ class SummaryReport(WorkReport):
         yield f"\n{self._say.own_status(status=self._render_status(self._draft.item, own))}"
         for name, items in self._items_by_status.items():
             yield from self._render_titled_list(
-                name,
-                [*self._render_work_rows(self._keep_briefed_items(items[:MAX_SHORT_LIST_ROWS]))],
-                len(items),
+                name, [*self._render_work_rows(self._keep_briefed_items(items[:MAX_SHORT_LIST_ROWS]))], len(items)
             )
         yield from self._render_titled_list(
-            "tasks",
-            [f"- {_quote_text(task)}" for task in own.tasks[:MAX_SHORT_LIST_ROWS]],
-            len(own.tasks),
+            "tasks", [f"- {_quote_text(task)}" for task in own.tasks[:MAX_SHORT_LIST_ROWS]], len(own.tasks)
         )
         masters = [*map(self._render_master_row, self._keep_briefed_items(self._links))]
         yield from self._render_titled_list("masters", masters, len(self._links))
@@ -347,11 +318,7 @@ class ChangelogReport(WorkReport):
 
     def list_subjects(self) -> list[IssueId]:
         finished = compute_progress(self._draft.item, self._audience).finished
-        return [
-            item
-            for item in finished
-            if self._audience.get_state_change_time(item) >= self._draft.since
-        ]
+        return [item for item in finished if self._audience.get_state_change_time(item) >= self._draft.since]
 
     def _render_lines(self) -> Iterator[str]:
         finished = self.list_subjects()

@@ -11,12 +11,7 @@ from bot.vocabulary import Language, PinStage
 
 TEXTS = MessageTemplates(__file__)
 
-_TEST_CAUSES = (
-    MergeCause.TEST_DUE,
-    MergeCause.TEST_FAULT,
-    MergeCause.TEST_FAILED,
-    MergeCause.TEST_CONFLICT,
-)
+_TEST_CAUSES = (MergeCause.TEST_DUE, MergeCause.TEST_FAULT, MergeCause.TEST_FAILED, MergeCause.TEST_CONFLICT)
 _CHECK_CAUSES = (
     MergeCause.CHECKS_FAILED,
     MergeCause.CHECKS_UNFINISHED,
@@ -100,9 +95,7 @@ class _StepFinder:
     def find_pin_state(self) -> MergeStepState | None:
         pinned = self._pinned
         if self._pin_stage is None:
-            if any(
-                result.moved_pins for result in get_pull_tests(pinned.pull, self._state).results
-            ):
+            if any(result.moved_pins for result in get_pull_tests(pinned.pull, self._state).results):
                 return MergeStepState.PASSED
             return MergeStepState.SKIPPED if pinned.pins else None
         if self._is_merged:

@@ -45,11 +45,7 @@ def summarize_merge(item: IssueId, audience: Audience) -> MergeSummary | None:
     if not merged:
         return None
     unmerged = [pull for pull in pulls if audience.is_open(pull) and pull not in merged]
-    is_open_plan = (
-        audience.is_open(item)
-        and not is_pull(item, audience)
-        and bool(compute_progress(item, work).items)
-    )
+    is_open_plan = audience.is_open(item) and not is_pull(item, audience) and bool(compute_progress(item, work).items)
     return MergeSummary(
         merged=tuple(_describe_merged_pull(pull, audience) for pull in merged),
         unmerged_count=len(unmerged),
@@ -72,9 +68,7 @@ def _describe_merged_pull(pull: IssueId, audience: Audience) -> MergedPull:
     )
 
 
-def _list_open_entries(
-    plan: IssueId, merged: Collection[IssueId], audience: Audience
-) -> Iterator[OpenEntry]:
+def _list_open_entries(plan: IssueId, merged: Collection[IssueId], audience: Audience) -> Iterator[OpenEntry]:
     """Yield the open issues, tasks and criteria of ``plan``, without the issues that a merge has just closed."""
     work = audience.work
     landings = LANDINGS.of(audience.state)

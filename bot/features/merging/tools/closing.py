@@ -36,13 +36,7 @@ async def close_plan_for_terminal(calls: Calls, caller: Caller, arguments: Close
 
 
 async def close_plan(
-    calls: Calls,
-    person: Actor,
-    plan: IssueId,
-    audience: Audience,
-    *,
-    shown_open_count: int,
-    language: Language,
+    calls: Calls, person: Actor, plan: IssueId, audience: Audience, *, shown_open_count: int, language: Language
 ) -> bool:
     """Close ``plan`` on GitHub, and return whether it was open.
 

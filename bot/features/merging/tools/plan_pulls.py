@@ -2,12 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.features.merging.arguments import ListPlanPulls, PlanPull, PlanPulls
-from bot.features.merging.selection import (
-    find_open_pulls,
-    find_parts,
-    is_by_outsider,
-    sort_for_merging,
-)
+from bot.features.merging.selection import find_open_pulls, find_parts, is_by_outsider, sort_for_merging
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.joint_runs import has_state
@@ -26,10 +21,7 @@ async def list_plan_pulls(caller: Caller, params: ListPlanPulls) -> PlanPulls:
     parts = find_parts(plan, audience, FOREVER)
     pulls = sorted(part for part in parts if has_state(part, ItemState.MERGED, state))
     pulls += sort_for_merging(find_open_pulls(plan, audience), audience)
-    return PlanPulls(
-        item=str(get_issue_ref(state, plan)),
-        pulls=tuple(_describe_pull(pull, state) for pull in pulls),
-    )
+    return PlanPulls(item=str(get_issue_ref(state, plan)), pulls=tuple(_describe_pull(pull, state) for pull in pulls))
 
 
 def _describe_pull(pull: IssueId, state: State) -> PlanPull:

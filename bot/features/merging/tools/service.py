@@ -34,13 +34,7 @@ from bot.features.merging.reading_ahead import read_ahead_for_listing
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.tested_texts import announce_test, announce_update
-from bot.features.merging.texts import (
-    PLAN_COMMAND,
-    TEXTS,
-    describe_stage,
-    explain_caveat,
-    explain_omission,
-)
+from bot.features.merging.texts import PLAN_COMMAND, TEXTS, describe_stage, explain_caveat, explain_omission
 from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.github.read_round import ReadRound
@@ -50,11 +44,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.ci_runs import (
-    CheckFailureCause,
-    blame_failure,
-    list_failed_head_runs,
-)
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -63,9 +53,7 @@ from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, IssueRef, Language
 
 MAX_PULLS_JUDGED_AT_ONCE = 4
-STANDS_BACK_MESSAGE = (
-    "This installation stands back for another one. Merge there, or run `ecos takeover`."
-)
+STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
 NOTHING_TO_MERGE_MESSAGE = "No open pull request here can be merged."
 
@@ -151,24 +139,14 @@ def describe_merge(
     request = MERGE_REQUESTS.of(state).get(item)
     requested = _describe_request(request, audience, language, command) if request else ()
     is_running = (
-        bool(request and request.waiting_pulls)
-        or is_merge_under_way(item, state)
-        or has_unread_landing(item, state)
+        bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or has_unread_landing(item, state)
     )
     left_out = [
-        _make_row(
-            PinnedPull(row.pull, "", ""),
-            audience,
-            note=explain_omission(row, audience, language, command),
-        )
+        _make_row(PinnedPull(row.pull, "", ""), audience, note=explain_omission(row, audience, language, command))
         for row in listing.left_out
     ]
     warnings = [
-        _make_row(
-            PinnedPull(caveat.item, "", ""),
-            audience,
-            note=explain_caveat(caveat, audience, language),
-        )
+        _make_row(PinnedPull(caveat.item, "", ""), audience, note=explain_caveat(caveat, audience, language))
         for caveat in listing.caveats
         if audience.can_see_item(caveat.item)
     ]
@@ -179,9 +157,7 @@ def describe_merge(
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, language)),
         )
-        for pinned in apply_named_releases(
-            waive_checks(listing.pin_pulls(state, offers), waived), releases, state
-        )
+        for pinned in apply_named_releases(waive_checks(listing.pin_pulls(state, offers), waived), releases, state)
     ]
     return MergeList(
         item=str(get_issue_ref(state, item)),
@@ -233,9 +209,7 @@ async def request_merge(
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
-        for pinned in apply_named_releases(
-            listing.pin_pulls(state, offers), arguments.releases, state
-        )
+        for pinned in apply_named_releases(listing.pin_pulls(state, offers), arguments.releases, state)
     }
     if changed := [shown.item for shown in arguments.pulls if shown not in current]:
         raise ListOutdated(changed)
@@ -247,9 +221,7 @@ async def request_merge(
     _refuse_stray_waivers(waived, listing, audience)
     pulls = waive_checks(pulls, waived)
     listed_at = Instant(max(0, min(arguments.listed_at, requested_at)))
-    request = MergeRequest(
-        requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at
-    )
+    request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at)
     await calls.submit_and_await_decision(MergeCalled(item, request))
 
 
@@ -270,9 +242,7 @@ async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
     return True
 
 
-def _refuse_stray_waivers(
-    waived: Sequence[IssueId], listing: MergeListing, audience: Audience
-) -> None:
+def _refuse_stray_waivers(waived: Sequence[IssueId], listing: MergeListing, audience: Audience) -> None:
     """Raise UserMistake if ``--despite-checks-of`` names something that the merge does not take."""
     state = audience.state
     if stray := list_stray_waivers(waived, listing.pulls, state):
@@ -295,9 +265,7 @@ def make_audience(caller: Caller) -> Audience:
     return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
 
 
-def _make_row(
-    pinned: PinnedPull, audience: Audience, stage: str = "", note: str = ""
-) -> MergeListRow:
+def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> MergeListRow:
     repository = audience.state.repositories[pinned.pull.repo].snapshot.name
     ref = IssueRef(repository, pinned.pull.number)
     title = audience.get_title_text(pinned.pull) or ""

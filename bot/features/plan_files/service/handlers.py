@@ -28,9 +28,7 @@ async def write_confirmed_file(calls: Calls, caller: Caller, confirmed: FileConf
     file = await _load_plan_file(caller, confirmed.file)
     if _build_preview(caller, file) != confirmed.preview:
         raise FileRefused(
-            file.path,
-            FileRefusalReason.CHANGED,
-            "the file or its issue has changed meanwhile. Ask again",
+            file.path, FileRefusalReason.CHANGED, "the file or its issue has changed meanwhile. Ask again"
         )
     return str(caller.format_item_name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
 
@@ -39,9 +37,7 @@ async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     """Return the plan file that the request names. Raises UserMistake if ecos cannot split it, or Outage."""
     file = await _read_named_file(caller, file_named)
     if find_master_issue(file, caller.state, caller.get_stored_text) is None:
-        await asyncio.to_thread(
-            require_work, file, has_planner=has_planner(caller.ports, file_named.agent)
-        )
+        await asyncio.to_thread(require_work, file, has_planner=has_planner(caller.ports, file_named.agent))
     return file
 
 
@@ -50,24 +46,14 @@ async def _read_named_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     access = caller.access
     state = caller.state
     require_not_standing_back(state)
-    target = await access.resolve_repository(
-        caller.grant, file_named.repository or file_named.home or ""
-    )
+    target = await access.resolve_repository(caller.grant, file_named.repository or file_named.home or "")
     if file_named.local is not None:
-        return PlanFile(
-            file_named.local, *_identify_local_file(file_named, target, state), commit=None
-        )
-    source_repo = state.repositories[
-        await access.resolve_repository(caller.grant, file_named.home or "")
-    ]
-    return await read_plan_file(
-        caller.ports.github, source_repo, file_named.path, target, has_ref=file_named.has_ref
-    )
+        return PlanFile(file_named.local, *_identify_local_file(file_named, target, state), commit=None)
+    source_repo = state.repositories[await access.resolve_repository(caller.grant, file_named.home or "")]
+    return await read_plan_file(caller.ports.github, source_repo, file_named.path, target, has_ref=file_named.has_ref)
 
 
-def _identify_local_file(
-    file_named: FileNamed, target: RepoId, state: State
-) -> tuple[str, RepoId, RepoId | None]:
+def _identify_local_file(file_named: FileNamed, target: RepoId, state: State) -> tuple[str, RepoId, RepoId | None]:
     """Return the path, the target repository and the source repository that identify a local plan file.
 
     A file in a checkout counts as the same file as its copy on GitHub.

@@ -30,29 +30,19 @@ async def read_plan_file(
         raise FileRefused(path, FileRefusalReason.NOT_FOUND, f"ecos is not installed in {name}")
     if {"", ".", ".."}.intersection(path.split("/")):
         raise FileRefused(
-            path,
-            FileRefusalReason.NOT_FOUND,
-            "write the path from the repository's root, such as plans/cards.md",
+            path, FileRefusalReason.NOT_FOUND, "write the path from the repository's root, such as plans/cards.md"
         )
     candidates = _list_ref_and_path_splits(path) if has_ref else ((None, path),)
     for ref, file_path in candidates:
-        commit = read_newest_commit(
-            await github.send(build_newest_commit_call(installation, name, ref))
-        )
+        commit = read_newest_commit(await github.send(build_newest_commit_call(installation, name, ref)))
         if commit is None:
             continue
-        data = read_contents(
-            await github.send(build_contents_call(installation, name, file_path, commit))
-        )
+        data = read_contents(await github.send(build_contents_call(installation, name, file_path, commit)))
         if data is not None:
-            plan = await asyncio.to_thread(
-                build_plan_text, file_path, _decode_file(file_path, data)
-            )
+            plan = await asyncio.to_thread(build_plan_text, file_path, _decode_file(file_path, data))
             return PlanFile(plan, file_path, target, source_repo.snapshot.id, commit)
     raise FileRefused(
-        path,
-        FileRefusalReason.NOT_FOUND,
-        f"{name} has no such file. Check upper and lower case, and that it is pushed",
+        path, FileRefusalReason.NOT_FOUND, f"{name} has no such file. Check upper and lower case, and that it is pushed"
     )
 
 
@@ -69,9 +59,7 @@ def _list_ref_and_path_splits(path: str) -> Iterator[tuple[str, str]]:
 def _decode_file(path: str, data: bytes) -> str:
     """Decode a file's bytes as text. Raises FileRefused if the file is too large or is not text."""
     if len(data) > MAX_CONTENT_BYTES or data == bytes(MAX_CONTENT_BYTES):
-        raise FileRefused(
-            path, FileRefusalReason.TOO_LARGE, f"it is larger than {MAX_CONTENT_BYTES:,} bytes"
-        )
+        raise FileRefused(path, FileRefusalReason.TOO_LARGE, f"it is larger than {MAX_CONTENT_BYTES:,} bytes")
     try:
         return decode_text(data)
     except NotTextError as error:

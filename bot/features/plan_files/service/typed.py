@@ -8,12 +8,7 @@ from itertools import count
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.drafts.table import list_open_drafts
-from bot.features.plan_files.arguments import (
-    TypedPlan,
-    TypedPlanAnswer,
-    TypedPlanConfirmed,
-    TypedPlanPreview,
-)
+from bot.features.plan_files.arguments import TypedPlan, TypedPlanAnswer, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.placement import place_typed_plan
@@ -46,9 +41,7 @@ async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanCon
     """Open the master issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
     file, preview = await prepare_typed_plan(calls, confirmed.plan, caller.state.repositories)
     if preview.terms != confirmed.preview.terms:
-        raise FileRefused(
-            "", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again"
-        )
+        raise FileRefused("", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again")
     return str(caller.format_item_name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
 
 
@@ -97,9 +90,7 @@ def _identify_plan(file: PlanFile, calls: Calls) -> tuple[PlanFile, IssueId | No
     """
     state = calls.replica.state
     issues = list_master_issues(state, calls.ports.history.get_text)
-    item_by_key = {
-        issue.mark.key: issue.item for issue in issues if issue.mark.version == file.plan.version
-    }
+    item_by_key = {issue.mark.key: issue.item for issue in issues if issue.mark.version == file.plan.version}
     for repetition in count():
         file = replace(file, repetition=repetition)
         item = item_by_key.get(file.key)

@@ -40,9 +40,7 @@ REQUIRED_PERMISSION = Permission.WRITE
 PermissionLookup = Callable[[RepoId], Awaitable[Permission]]
 
 
-async def split_file(
-    calls: Calls, by: Actor, get_permission: PermissionLookup, repo: RepoId, path: str
-) -> IssueId:
+async def split_file(calls: Calls, by: Actor, get_permission: PermissionLookup, repo: RepoId, path: str) -> IssueId:
     """Make, update or find the master issue of ``path`` in ``repo``, and request its split if the file is new
     or changed.
 
@@ -50,9 +48,7 @@ async def split_file(
     Outage.
     """
     if not (await get_permission(repo)).is_at_least(REQUIRED_PERMISSION):
-        raise FileRefused(
-            path, FileRefusalReason.NO_RIGHT, "that needs write rights in its repository"
-        )
+        raise FileRefused(path, FileRefusalReason.NO_RIGHT, "that needs write rights in its repository")
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.get_text)
@@ -60,9 +56,7 @@ async def split_file(
         await asyncio.to_thread(require_work, file, has_planner=has_planner(calls.ports))
     elif issue.item.repo != repo:
         raise FileRefused(
-            path,
-            FileRefusalReason.ISSUE_MOVED,
-            "its issue has moved to another repository. Use `ecos split`",
+            path, FileRefusalReason.ISSUE_MOVED, "its issue has moved to another repository. Use `ecos split`"
         )
     if issue is not None and is_up_to_date(issue, file, state, calls.ports.history.get_text):
         return issue.item
@@ -79,9 +73,7 @@ async def write_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
     try:
         return await wait_for(_sync_master_issue(calls, by, file), WRITE_TIMEOUT_SECONDS)
     except TimeoutError:
-        raise Outage(
-            "GitHub has not confirmed the master issue yet, and ecos keeps trying. Ask again later"
-        ) from None
+        raise Outage("GitHub has not confirmed the master issue yet, and ecos keeps trying. Ask again later") from None
 
 
 def require_open_issue(issue: MasterIssue, file: PlanFile, state: State) -> None:
@@ -102,9 +94,7 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
         return find_master_issue(file, calls.replica.state, calls.ports.history.get_text)
 
     existing_issue = find_issue()
-    listed_before = (
-        _list_named_work(existing_issue.item, calls.replica.state) if existing_issue else set()
-    )
+    listed_before = _list_named_work(existing_issue.item, calls.replica.state) if existing_issue else set()
     if existing_issue is None:
         await _open_issue(calls, by, file)
     if (issue := find_issue()) is None:
@@ -115,9 +105,7 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
         if receipt.text is None:
             name = get_issue_ref(calls.replica.state, issue.item)
             raise FileRefused(
-                file.path,
-                FileRefusalReason.CHANGED,
-                f"somebody has just edited {name}. Ask again in a minute",
+                file.path, FileRefusalReason.CHANGED, f"somebody has just edited {name}. Ask again in a minute"
             )
         await calls.replica.wait_until(lambda: _has_file_version(find_issue(), file))
     if file.plan.file_text:
@@ -128,28 +116,20 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
     # These check rights and readers as usual.
     for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
         link_command = ("link", str(get_issue_ref(calls.replica.state, part)), "as", "contains")
-        await calls.submit_and_await_decision(
-            DashboardCommandSubmitted(issue.item, by, link_command)
-        )
+        await calls.submit_and_await_decision(DashboardCommandSubmitted(issue.item, by, link_command))
     return issue.item
 
 
 async def _store_file_text(calls: Calls, file: PlanFile, item: IssueId) -> None:
     plan = file.plan
     text = calls.build_text(encode_file_text(plan.file_text, {*plan.omitted_lines}), item)
-    await calls.submit_and_await_decision(
-        PlanTextSent(item, StoredFile(plan.version, text.id)), text
-    )
+    await calls.submit_and_await_decision(PlanTextSent(item, StoredFile(plan.version, text.id)), text)
 
 
 def _list_named_work(plan: IssueId, state: State) -> set[IssueId]:
     """List the items that lines of ``plan`` stand for."""
     stored_entries = PLAN_ENTRIES.of(state).get(plan)
-    return (
-        {item for entry in stored_entries.entries for item in entry.items}
-        if stored_entries
-        else set()
-    )
+    return {item for entry in stored_entries.entries for item in entry.items} if stored_entries else set()
 
 
 def _has_file_version(issue: MasterIssue | None, file: PlanFile) -> bool:
@@ -163,9 +143,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     item = IssueId(file.target, filed.number)
     repository = calls.replica.state.repositories[file.target]
     assert repository.installation is not None, "ecos has just written there"
-    call = reader.build_item_call(
-        repository.installation, IssueRef(repository.snapshot.name, item.number)
-    )
+    call = reader.build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
     fetched_issue = reader.read_item(await calls.ports.github.send(call))
     if fetched_issue is None or item in calls.replica.state.items:
         return
@@ -179,22 +157,16 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
         marks=fetched_issue.marks,
     )
     cause = f"call:{calls.salt().hex()}"
-    await append_with_retry(
-        calls.ports.log, codec.encode_as_proposal(Received(written), cause, (title, body))
-    )
+    await append_with_retry(calls.ports.log, codec.encode_as_proposal(Received(written), cause, (title, body)))
     await calls.replica.wait_until(lambda: item in calls.replica.state.items)
 
 
-async def _submit_write_request(
-    calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | None
-) -> Done:
+async def _submit_write_request(calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | None) -> Done:
     """Log the request to open or update the master issue, wait for its write, and return the receipt."""
     description = render_description(file, issue, calls.replica.state, calls.ports.pages)
     if len(description) > MAX_BODY_CODE_POINTS:
         raise FileRefused(
-            file.path,
-            FileRefusalReason.ISSUE_TOO_LONG,
-            "its issue would get too long. Shorten what was added there",
+            file.path, FileRefusalReason.ISSUE_TOO_LONG, "its issue would get too long. Shorten what was added there"
         )
     item = issue.item if issue else IssueId(file.target, 0)
     title = calls.build_text(file.plan.title, item)

@@ -58,9 +58,7 @@ class PreflightService:
         listing = await self._run_service.list_runs(caller, runs.List())
         state = caller.state
         repos = list_work_repositories(caller, plan)
-        profiles = [
-            row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}
-        ]
+        profiles = [row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}]
         connected_names = self._find_connected_profiles(caller, plan)
         connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
@@ -70,8 +68,7 @@ class PreflightService:
         preflight = Preflight(
             repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in repos),
             agents=tuple(
-                PlannedAgent(row.name, row.limits, is_connected=row in connected)
-                for row in connected or profiles
+                PlannedAgent(row.name, row.limits, is_connected=row in connected) for row in connected or profiles
             ),
             findings=(
                 *_check_agents(connected, repos, caller),
@@ -92,10 +89,7 @@ class PreflightService:
         profiles = set()
         for runner in self._run_service.collect_live_facts().runners:
             only_item = runner.plan or runner.issue
-            if not (plan and only_item) or plan in (
-                only_item,
-                *find_contained_work(only_item, work),
-            ):
+            if not (plan and only_item) or plan in (only_item, *find_contained_work(only_item, work)):
                 profiles.add(runner.profile)
         return profiles
 

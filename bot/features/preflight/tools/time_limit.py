@@ -9,9 +9,7 @@ from bot.system.tasks import wait_for
 QUICK_CHECK_SECONDS = 15
 
 
-async def run_quick_check(
-    subject: str, check: Awaitable[list[PreflightFinding]]
-) -> list[PreflightFinding]:
+async def run_quick_check(subject: str, check: Awaitable[list[PreflightFinding]]) -> list[PreflightFinding]:
     """Return the findings of ``check``. If it fails or takes too long, say that ``subject`` was not checked."""
     try:
         return await wait_for(check, QUICK_CHECK_SECONDS)

@@ -8,18 +8,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.github.limits import MINUTE
-from bot.github.writes.maintained_comment import (
-    settle_maintained_comment,
-    update_maintained_comment,
-)
+from bot.github.writes.maintained_comment import settle_maintained_comment, update_maintained_comment
 from bot.github.writes.marker import hash_text
 from bot.github.writes.task import WritePerformed, WriteTask
-from bot.orchestrator.act.write_kind import (
-    LateWriteHarm,
-    WriteKind,
-    WritePriority,
-    make_item_target,
-)
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -82,9 +74,7 @@ def _format_time(milliseconds: int) -> str:
     return f"{minutes} min" if minutes else f"{seconds} s"
 
 
-def _list_due_refreshes(
-    inbound: Inbound, situation: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def _list_due_refreshes(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an action to refresh each run comment that a decision may have made outdated.
 
     A sweep leaves the comments of closed issues as they are, unless they must be deleted, because there may
@@ -97,20 +87,14 @@ def _list_due_refreshes(
         must_be_deleted = (item, RUN_COMMENT) in state.own and not is_adopted(item.repo, state)
         if must_be_deleted or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
-    yield from (
-        RefreshItemAspect(item, RUN_COMMENT) for item in sorted(items) if item in state.items
-    )
+    yield from (RefreshItemAspect(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
 
 
-def _attach_comment_text(
-    task: WriteTask, action: RefreshItemAspect, audience: Audience
-) -> WriteTask:
+def _attach_comment_text(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the text that the run comment should have, and with the id of the existing comment."""
     own_comment = audience.state.own.get((action.item, RUN_COMMENT))
     return replace(
-        task,
-        text=render_run_comment(action.item, audience),
-        comment=own_comment.comment if own_comment else None,
+        task, text=render_run_comment(action.item, audience), comment=own_comment.comment if own_comment else None
     )
 
 
@@ -131,10 +115,7 @@ def _compute_earliest_write_time(action: RefreshItemAspect, context: WorkerConte
         elif last_attempt.ending is not AgentAttemptEnding.PULL_REQUEST and run.need is None:
             waits.append((last_attempt.ended, gap))
     return Instant(
-        max(
-            (start + wait for start, wait in waits if not is_beyond_clock_skew(start, context.now)),
-            default=0,
-        )
+        max((start + wait for start, wait in waits if not is_beyond_clock_skew(start, context.now)), default=0)
     )
 
 
@@ -146,9 +127,7 @@ def _skip_if_unchanged(task: WriteTask, state: State) -> WritePerformed | None:
     text_digest = None if task.text is None else hash_text(task.text)
     if task.tries.uncertain or text_digest != (own_comment.text if own_comment else None):
         return None
-    return WritePerformed(
-        status=0, comment=task.comment, text=text_digest, as_of=task.as_of, already=True
-    )
+    return WritePerformed(status=0, comment=task.comment, text=text_digest, as_of=task.as_of, already=True)
 
 
 RUN_COMMENT_FEATURE = Feature(
@@ -161,17 +140,13 @@ RUN_COMMENT_FEATURE = Feature(
             late_duplicate=LateWriteHarm.TWIN,
             perform=update_maintained_comment,
             settle=settle_maintained_comment,
-            describe=lambda action, log: (
-                f"update the comment on the run of {log.format_item(action.item)}"
-            ),
+            describe=lambda action, log: f"update the comment on the run of {log.format_item(action.item)}",
             worded=_attach_comment_text,
             shown=lambda action, audience: render_run_comment(action.item, audience),
             rested=_compute_earliest_write_time,
             idle=_skip_if_unchanged,
         ),
     ),
-    maintained_aspects=(
-        MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),
-    ),
+    maintained_aspects=(MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),),
     final_rules=(_list_due_refreshes,),
 )

@@ -27,9 +27,7 @@ class CloseDropped(Action):
     issue: IssueId
 
 
-def close_dropped_items(
-    inbound: Inbound, situation: Situation, changes: DecisionChanges
-) -> Iterator[Action]:
+def close_dropped_items(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield the actions that close what a decision has made due."""
     before = changes.before
     after = changes.after

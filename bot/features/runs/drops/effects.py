@@ -11,12 +11,7 @@ from bot.github.pulls import Send
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.drops import DROPS, list_pending_drops
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    JOINT_RUNS,
-    find_joined_pull,
-    list_pull_members,
-)
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -83,9 +78,7 @@ def _has_no_other_work(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
     return list_stated_issues(pull, work.state) <= {issue, *plans}
 
 
-async def _needs_revert_job(
-    issue: IssueId, pull: IssueId, head: str, state: State, send: Send
-) -> bool:
+async def _needs_revert_job(issue: IssueId, pull: IssueId, head: str, state: State, send: Send) -> bool:
     """Return whether the joint ``pull`` has the work of ``issue`` or its section, or may be about to get them."""
     drop = DROPS.of(state).get(issue)
     if drop is None and (issue in PENDING_PUSHES.of(state) or is_work_removed(issue, pull, state)):

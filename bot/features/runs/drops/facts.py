@@ -95,22 +95,13 @@ def _fold_basis_dropped(branch: State, fact: BasisDropped, index: Index, now: In
 
 FOLDS = (FactFold(DropChanged, _fold_drop_changed), FactFold(BasisDropped, _fold_basis_dropped))
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        DropCalled, lambda call, log: f"{call.by.login} dropped {log.format_item(call.item)}"
-    ),
-    LogDescription(
-        RevertCalled, lambda call, log: f"a runner tried to revert {log.format_item(call.item)}"
-    ),
+    LogDescription(DropCalled, lambda call, log: f"{call.by.login} dropped {log.format_item(call.item)}"),
+    LogDescription(RevertCalled, lambda call, log: f"a runner tried to revert {log.format_item(call.item)}"),
     LogDescription(
         DropChanged,
-        lambda fact, log: (
-            f"the drop of {log.format_item(fact.item)}: {fact.drop.stage if fact.drop else 'reopened'}"
-        ),
+        lambda fact, log: f"the drop of {log.format_item(fact.item)}: {fact.drop.stage if fact.drop else 'reopened'}",
     ),
     LogDescription(
-        BasisDropped,
-        lambda fact, log: (
-            f"{log.format_item(fact.item)} goes on without {log.format_item(fact.basis)}"
-        ),
+        BasisDropped, lambda fact, log: f"{log.format_item(fact.item)} goes on without {log.format_item(fact.basis)}"
     ),
 )

@@ -5,13 +5,7 @@ from collections.abc import Iterable, Iterator
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.facts import MergeEnded
-from bot.features.runs.drops.facts import (
-    BasisDropped,
-    DropCalled,
-    DropChanged,
-    DropEffects,
-    RevertCalled,
-)
+from bot.features.runs.drops.facts import BasisDropped, DropCalled, DropChanged, DropEffects, RevertCalled
 from bot.features.runs.joint_facts import MemberChanged, MemberLeft
 from bot.features.runs.joint_rules import build_retest_request, list_joint_run_items
 from bot.features.runs.pin_facts import CommitTested
@@ -119,9 +113,7 @@ def _decide_revert(call: RevertCalled, situation: Situation) -> Iterator[Fact]:
     # A runner's word alone must not close a pull request with the work of others.
     is_empty = call.is_empty and list_pull_members(pull, state).keys() <= {issue}
     pulls_to_close = (*drop.pulls_to_close, pull) if is_empty else drop.pulls_to_close
-    yield DropChanged(
-        issue, replace(drop, stage=call.stage, head=call.head, pulls_to_close=pulls_to_close)
-    )
+    yield DropChanged(issue, replace(drop, stage=call.stage, head=call.head, pulls_to_close=pulls_to_close))
     if call.stage is DropStage.CONFLICT:
         yield build_retest_request(pull, situation.cause, state, situation.now)
     if call.stage is not DropStage.OUT:
@@ -147,9 +139,7 @@ def _list_pulls_built_on(basis: IssueId, state: State) -> list[IssueId]:
     return sorted(pull for pull in pulls if has_state(pull, ItemState.OPEN, state))
 
 
-def _bypass_empty_pull(
-    last_issue: IssueId, pull: IssueId, drop: IssueDrop, state: State
-) -> Iterator[Fact]:
+def _bypass_empty_pull(last_issue: IssueId, pull: IssueId, drop: IssueDrop, state: State) -> Iterator[Fact]:
     """Yield the facts with which the work that was built on ``pull`` builds on what that needed."""
     removed = REMOVED_WORK.of(state).get(last_issue)
     last_member = removed.member if removed else JOINT_RUN_MEMBERS.of(state).get(last_issue)

@@ -40,9 +40,7 @@ def describe_effects(effects: DropEffects, audience: Audience, language: Languag
         yield say.built_on_it(issue=issue, names=names)
     if names := name_items(effects.waiting_for_it):
         waiting = filter(audience.can_see_item, effects.waiting_for_it)
-        unlinks = list_unlink_commands(
-            waiting, audience.work, audience.render_short_name, effects.item
-        )
+        unlinks = list_unlink_commands(waiting, audience.work, audience.render_short_name, effects.item)
         yield say.waiting_for_it(issue=issue, names=names, unlinks=unlinks)
     yield say.closes_issue(issue=issue, is_closed=is_dropped(effects.item, audience.state))
     if pull:

@@ -77,9 +77,7 @@ def is_outdated(plan: IssueId, review: PlanReview, state: State, get_text: TextL
     return False
 
 
-def _list_heads_with_same_work(
-    pull: IssueId, head: str, state: State, get_text: TextLookup
-) -> list[str]:
+def _list_heads_with_same_work(pull: IssueId, head: str, state: State, get_text: TextLookup) -> list[str]:
     """List ``head``, and the earlier heads since which runners have only merged the base or moved pins."""
     proofs = read_pull_proofs(pull, state, get_text)
     parents = {commit: proof.merged_onto for commit, proof in proofs.items()}

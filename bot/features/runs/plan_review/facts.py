@@ -90,22 +90,14 @@ FOLDS = (
 )
 LOG_DESCRIPTIONS = (
     LogDescription(
-        PlanReviewCalled,
-        lambda call, log: f"a runner asked to review the plan {log.format_item(call.item)}",
+        PlanReviewCalled, lambda call, log: f"a runner asked to review the plan {log.format_item(call.item)}"
     ),
     LogDescription(
-        PlanReviewReported,
-        lambda call, log: f"{call.profile} has reviewed a plan for {call.time // 1000} s",
+        PlanReviewReported, lambda call, log: f"{call.profile} has reviewed a plan for {call.time // 1000} s"
     ),
     LogDescription(
-        PlanReviewChanged,
-        lambda fact, log: f"the review of {log.format_item(fact.item)}: {fact.review.stage}",
+        PlanReviewChanged, lambda fact, log: f"the review of {log.format_item(fact.item)}: {fact.review.stage}"
     ),
-    LogDescription(
-        PlanReviewBooked, lambda fact, log: f"{fact.booking.review.profile} reviews a plan"
-    ),
-    LogDescription(
-        PlanReviewCharged,
-        lambda fact, log: f"the review of a plan is charged to {fact.charge.profile}",
-    ),
+    LogDescription(PlanReviewBooked, lambda fact, log: f"{fact.booking.review.profile} reviews a plan"),
+    LogDescription(PlanReviewCharged, lambda fact, log: f"the review of a plan is charged to {fact.charge.profile}"),
 )

@@ -44,9 +44,7 @@ class PlanReviewReport:
     """Their cost, if any was reported or assumed."""
 
 
-def describe_plan_review(
-    plan: IssueId, audience: Audience, language: Language
-) -> PlanReviewReport | None:
+def describe_plan_review(plan: IssueId, audience: Audience, language: Language) -> PlanReviewReport | None:
     """Describe the newest review of ``plan``, or return None if it has none that the audience may see."""
     state = audience.state
     review = PLAN_REVIEWS.of(state).get(plan)
@@ -57,17 +55,9 @@ def describe_plan_review(
     if stored is None:
         return None
     findings = from_plain(tuple[ReviewFinding, ...], json.loads(stored))
-    visible = {
-        pull: head
-        for pull, head in review.heads
-        if pull in state.items and audience.can_see_item(pull)
-    }
-    left_out = [
-        str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos
-    ]
-    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(
-        plan, review, state, audience.words
-    )
+    visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
+    left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
+    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state, audience.words)
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,

@@ -28,12 +28,7 @@ from bot.state.feature_tables.attempts import (
     Usage,
     get_profile_account,
 )
-from bot.state.feature_tables.plan_reviews import (
-    PLAN_REVIEWS,
-    PlanReview,
-    PlanReviewStage,
-    PullHeads,
-)
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant
@@ -85,11 +80,7 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
     earlier = PLAN_REVIEWS.of(state).get(call.item)
     review = replace(call.review, total=earlier.total if earlier else Usage())
     budget = build_budget(review.profile, state, now, call.declared)
-    if (
-        call.item not in state.items
-        or budget.account.plan_review
-        or not may_review_follow(earlier, review.heads, now)
-    ):
+    if call.item not in state.items or budget.account.plan_review or not may_review_follow(earlier, review.heads, now):
         return ()
     begun_count = count_begun_reviews(earlier, review.heads)
     is_paused = budget.pause is not None and budget.pause.only is None
@@ -118,20 +109,14 @@ def _decide_report(call: PlanReviewReported, state: State, now: Instant) -> tupl
     booking = get_profile_account(call.profile, state).plan_review
     if booking is None or booking.review.name != call.name:
         return ()
-    use = replace(
-        booking.review, seen=now, time=max(call.time, booking.review.time), cost=call.cost
-    )
+    use = replace(booking.review, seen=now, time=max(call.time, booking.review.time), cost=call.cost)
     if call.stage is PlanReviewStage.RUNNING:
         return (PlanReviewBooked(replace(booking, review=use)),)
     charged = PlanReviewCharged(booking.plan, build_review_charge(use))
     if (review := PLAN_REVIEWS.of(state).get(booking.plan)) is None:
         return (charged,)
     review = replace(
-        review,
-        stage=call.stage,
-        ended=now,
-        findings=call.findings,
-        total=review.total + charged.charge.usage,
+        review, stage=call.stage, ended=now, findings=call.findings, total=review.total + charged.charge.usage
     )
     return charged, PlanReviewChanged(booking.plan, review)
 

@@ -34,7 +34,5 @@ class LostPlanReviewWatcher(FeatureWorker):
 
     async def _end_review(self, review: ReviewBooking) -> None:
         time = build_lost_review_charge(review, self._context.now).time
-        call = PlanReviewReported(
-            review.profile, review.name, PlanReviewStage.FAILED, time, review.cost
-        )
+        call = PlanReviewReported(review.profile, review.name, PlanReviewStage.FAILED, time, review.cost)
         await self._context.propose(Received(call), f"plan-review:{review.name}@{review.seen}")

@@ -119,17 +119,9 @@ def _store_booking(branch: State, fact: ReadingBooked, index: Index, now: Instan
 NEEDS = DecisionNeeds(_list_read_keys)
 FOLD = FactFold(ReadingBooked, _store_booking)
 LOG_DESCRIPTIONS = (
+    LogDescription(ReadingStartCalled, lambda call, log: f"a runner asked to let {call.profile} read code"),
+    LogDescription(ReadingUseCalled, lambda call, log: f"{call.profile} has read code for {call.time // 1000} s"),
     LogDescription(
-        ReadingStartCalled, lambda call, log: f"a runner asked to let {call.profile} read code"
-    ),
-    LogDescription(
-        ReadingUseCalled,
-        lambda call, log: f"{call.profile} has read code for {call.time // 1000} s",
-    ),
-    LogDescription(
-        ReadingBooked,
-        lambda fact, log: (
-            f"the reading of {fact.profile} {'runs' if fact.booking else 'is charged'}"
-        ),
+        ReadingBooked, lambda fact, log: f"the reading of {fact.profile} {'runs' if fact.booking else 'is charged'}"
     ),
 )

@@ -74,9 +74,7 @@ class ReviewerLimitsDeclared(Fact):
     declared: LimitSettings
 
 
-def _fold_limits_declared(
-    branch: State, fact: ReviewerLimitsDeclared, index: Index, now: Instant
-) -> None:
+def _fold_limits_declared(branch: State, fact: ReviewerLimitsDeclared, index: Index, now: Instant) -> None:
     account = replace(get_profile_account(fact.profile, branch), declared=fact.declared)
     PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
 
@@ -108,9 +106,7 @@ def _fold_review_charged(branch: State, fact: ReviewCharged, index: Index, now: 
     PROFILE_ACCOUNTS.put(branch, charge.profile, account, index)
     if run := AGENT_RUNS.of(branch).get(fact.item):
         attempts = tuple(
-            replace(attempt, reviews=(*attempt.reviews, charge))
-            if attempt.token == fact.token
-            else attempt
+            replace(attempt, reviews=(*attempt.reviews, charge)) if attempt.token == fact.token else attempt
             for attempt in run.attempts
         )
         run = replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
@@ -123,28 +119,17 @@ FOLDS = (
     FactFold(ReviewCharged, _fold_review_charged),
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        ReviewerLimitsDeclared, lambda fact, log: f"the file of {fact.profile} has new limits"
-    ),
+    LogDescription(ReviewerLimitsDeclared, lambda fact, log: f"the file of {fact.profile} has new limits"),
     LogDescription(
         ReviewStartCalled,
-        lambda call, log: (
-            f"a runner asked to let {call.reviewer} review {log.format_item(call.item)}"
-        ),
+        lambda call, log: f"a runner asked to let {call.reviewer} review {log.format_item(call.item)}",
     ),
     LogDescription(
-        ReviewUseCalled,
-        lambda call, log: (
-            f"the review of {log.format_item(call.item)} has taken {call.time // 1000} s"
-        ),
+        ReviewUseCalled, lambda call, log: f"the review of {log.format_item(call.item)} has taken {call.time // 1000} s"
     ),
-    LogDescription(
-        ReviewBooked, lambda fact, log: f"the review of {log.format_item(fact.item)} runs"
-    ),
+    LogDescription(ReviewBooked, lambda fact, log: f"the review of {log.format_item(fact.item)} runs"),
     LogDescription(
         ReviewCharged,
-        lambda fact, log: (
-            f"the review of {log.format_item(fact.item)} is charged to {fact.charge.profile}"
-        ),
+        lambda fact, log: f"the review of {log.format_item(fact.item)} is charged to {fact.charge.profile}",
     ),
 )

@@ -75,9 +75,7 @@ def _decide_start(call: ReviewStartCalled, situation: Situation) -> tuple[Fact, 
     return *facts, ReviewBooked(booking.item, call.profile, booked)
 
 
-def record_reviewer_limits(
-    author: str, reviewer: str, declared: LimitSettings, state: State
-) -> tuple[Fact, ...]:
+def record_reviewer_limits(author: str, reviewer: str, declared: LimitSettings, state: State) -> tuple[Fact, ...]:
     """Return the fact that stores the limits of the reviewer's file, if they are new."""
     if reviewer == author or get_profile_account(reviewer, state).declared == declared:
         return ()
@@ -89,19 +87,13 @@ def book_review(
 ) -> AttemptBooking | ReviewRefusal:
     """Return ``booking`` with the review that ``call`` asks for, or the reason why it gets none."""
     author = build_budget(call.profile, state, now, booking.declared)
-    reviewer = (
-        author
-        if call.reviewer == call.profile
-        else build_budget(call.reviewer, state, now, call.declared)
-    )
+    reviewer = author if call.reviewer == call.profile else build_budget(call.reviewer, state, now, call.declared)
     if reviewer.pause and reviewer.pause.only is None:
         return ReviewRefusal.PAUSED
     attempt = find_attempt(AGENT_RUNS.of(state).get(booking.item), call.profile, call.token)
     if attempt and len(attempt.reviews) >= MAX_REVIEWS_PER_ATTEMPT:
         return ReviewRefusal.TOO_MANY
-    booking = replace(
-        booking, time=max(call.time, booking.time), cost=pick_larger_cost(call.cost, booking.cost)
-    )
+    booking = replace(booking, time=max(call.time, booking.time), cost=pick_larger_cost(call.cost, booking.cost))
     time_left = reviewer.compute_left_for_review("minutes", author, booking)
     cost_left = reviewer.compute_left_for_review("dollars", author, booking)
     review = ReviewBooking(
@@ -120,9 +112,7 @@ def _decide_use(call: ReviewUseCalled, situation: Situation) -> tuple[Fact, ...]
     booking = find_booking(call.profile, call.token, situation.known)
     if booking is None or booking.review is None or booking.review.name != call.name:
         return ()
-    review = replace(
-        booking.review, seen=situation.now, time=max(call.time, booking.review.time), cost=call.cost
-    )
+    review = replace(booking.review, seen=situation.now, time=max(call.time, booking.review.time), cost=call.cost)
     if call.has_ended:
         return (ReviewCharged(booking.item, call.profile, call.token, build_review_charge(review)),)
     return (ReviewBooked(booking.item, call.profile, replace(booking, review=review)),)
@@ -132,9 +122,7 @@ def charge_lost_review(profile: str, booking: AttemptBooking, now: Instant) -> t
     """Return the fact that ends the review of ``booking``, if it has one."""
     if (review := booking.review) is None:
         return ()
-    return (
-        ReviewCharged(booking.item, profile, booking.token, build_lost_review_charge(review, now)),
-    )
+    return (ReviewCharged(booking.item, profile, booking.token, build_lost_review_charge(review, now)),)
 
 
 def build_lost_review_charge(review: ReviewBooking, now: Instant) -> ReviewCharge:

@@ -65,17 +65,9 @@ FOLDS = (
     FactFold(WorkRestored, _fold_work_restored),
 )
 LOG_DESCRIPTIONS = (
-    LogDescription(
-        BranchWorkSeen,
-        lambda seen, log: f"ecos looked at the commits of {log.format_item(seen.item)}",
-    ),
-    LogDescription(
-        ReopeningDue, lambda due, log: f"{log.format_item(due.item)} was closed without its work"
-    ),
-    LogDescription(
-        BranchRead,
-        lambda fact, log: f"{log.format_item(fact.item)} is read up to {fact.reading.head[:7]}",
-    ),
+    LogDescription(BranchWorkSeen, lambda seen, log: f"ecos looked at the commits of {log.format_item(seen.item)}"),
+    LogDescription(ReopeningDue, lambda due, log: f"{log.format_item(due.item)} was closed without its work"),
+    LogDescription(BranchRead, lambda fact, log: f"{log.format_item(fact.item)} is read up to {fact.reading.head[:7]}"),
     LogDescription(
         WorkRemoved,
         lambda fact, log: (
@@ -84,8 +76,6 @@ LOG_DESCRIPTIONS = (
     ),
     LogDescription(
         WorkRestored,
-        lambda fact, log: (
-            f"{log.format_item(fact.pull)} has the work on {log.format_item(fact.item)} again"
-        ),
+        lambda fact, log: f"{log.format_item(fact.pull)} has the work on {log.format_item(fact.item)} again",
     ),
 )

@@ -89,9 +89,7 @@ def _build_reopen_call(task: WriteTask) -> Call:
 
 MESSAGE_RENDERER = MessageRenderer(
     ReopenedWithoutWork,
-    lambda message, audience: TEXTS[audience.language].reopened(
-        pull=audience.render_item_link(message.pull)
-    ),
+    lambda message, audience: TEXTS[audience.language].reopened(pull=audience.render_item_link(message.pull)),
 )
 WRITE_KIND = define_state_write(
     ReopenUnfinished,

@@ -6,12 +6,7 @@ from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.runs import joint_rules
 from bot.features.runs.joint_facts import MemberChanged, MemberLeft, WorkRestored
-from bot.features.runs.removals.facts import (
-    BranchRead,
-    BranchWorkSeen,
-    ReopeningDue,
-    WorkRemoved,
-)
+from bot.features.runs.removals.facts import BranchRead, BranchWorkSeen, ReopeningDue, WorkRemoved
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -108,9 +103,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, BranchWorkSeen):
         for work in (*inbound.work.delivered, *list_delivered_work(inbound.item, state)):
             items |= list_items_for_removal(work.issue, inbound.item, state)
-    elif isinstance(inbound, ReopeningDue) and (
-        removed := REMOVED_WORK.of(state).get(inbound.item)
-    ):
+    elif isinstance(inbound, ReopeningDue) and (removed := REMOVED_WORK.of(state).get(inbound.item)):
         items = {inbound.item, removed.pull, *find_closing_items(inbound.item, state)}
     return map(make_item_key, sorted(items))
 

@@ -94,9 +94,7 @@ class BranchWatcher(FeatureWorker):
 def _list_looks(state: State, now: Instant) -> list[_Look]:
     # A request to merge knows of a push before a poll does.
     requested_heads = {
-        pinned.pull: pinned.head
-        for request in MERGE_REQUESTS.of(state).values()
-        for pinned in request.waiting_pulls
+        pinned.pull: pinned.head for request in MERGE_REQUESTS.of(state).values() for pinned in request.waiting_pulls
     }
     looks = []
     for pull, delivered in map_delivered_work(state).items():

@@ -7,13 +7,7 @@ from dataclasses import dataclass
 from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.strict_json import MalformedJson
 from bot.frozen import replace
-from bot.record.proof import (
-    MAX_PROOF_ROWS,
-    CriterionAnswer,
-    CriterionStatus,
-    ModelReview,
-    ReviewFinding,
-)
+from bot.record.proof import MAX_PROOF_ROWS, CriterionAnswer, CriterionStatus, ModelReview, ReviewFinding
 
 LineCounts = Mapping[str, int]
 """The number of lines in files of the reviewed commit, by path. A file that the change deletes has 0."""
@@ -55,11 +49,7 @@ def read_review_answer(text: str, criteria: Sequence[str], profile: str) -> Mode
         CriterionAnswer(criterion, _read_status(row), row.place or "", row.reason or "")
         for criterion, row in zip(criteria, rows, strict=True)
     )
-    findings = [
-        ReviewFinding(row.problem.strip(), row.place or "")
-        for row in answer.findings
-        if row.problem.strip()
-    ]
+    findings = [ReviewFinding(row.problem.strip(), row.place or "") for row in answer.findings if row.problem.strip()]
     return ModelReview(profile, criteria=tuple(answers), findings=tuple(findings[:MAX_PROOF_ROWS]))
 
 
@@ -101,9 +91,7 @@ def verify_places(review: ModelReview, line_counts: LineCounts) -> ModelReview:
         )
         for number, row in enumerate(review.criteria, 1)
     )
-    findings = (
-        replace(row, place=_verify_place(row.place, line_counts)) for row in review.findings
-    )
+    findings = (replace(row, place=_verify_place(row.place, line_counts)) for row in review.findings)
     return replace(review, criteria=tuple(criteria), findings=tuple(findings))
 
 

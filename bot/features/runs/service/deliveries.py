@@ -17,33 +17,19 @@ from bot.vocabulary import IssueId, RepoId
 
 
 def build_delivery(
-    calls: Calls,
-    caller: Caller,
-    booking: AttemptBooking,
-    work: PushedWork,
-    *,
-    pull: IssueId,
-    broke_off: bool,
+    calls: Calls, caller: Caller, booking: AttemptBooking, work: PushedWork, *, pull: IssueId, broke_off: bool
 ) -> tuple[Delivery, list[Text]]:
     """Return the record of ``work``, and the texts that must be stored with it."""
     issue = booking.item
-    proof = (
-        clean_proof(work.proof) if work.proof else _find_announced_proof(issue, work.commit, caller)
-    )
+    proof = clean_proof(work.proof) if work.proof else _find_announced_proof(issue, work.commit, caller)
     summary, tests, proof_text = (
         calls.build_text(words, issue) if words else None
-        for words in (
-            work.summary,
-            "\n".join(work.tests),
-            encode_document(proof).decode() if proof else "",
-        )
+        for words in (work.summary, "\n".join(work.tests), encode_document(proof).decode() if proof else "")
     )
     restored = proof.earlier_tests.restored_commits if proof and proof.earlier_tests else ()
     # Only known commits go into the log, from which nothing can be erased.
     known = (row.commit for rows in RUNNER_DELIVERIES.of(caller.state).values() for row in rows)
-    attempt = find_attempt(
-        AGENT_RUNS.of(caller.state).get(issue), caller.holder.agent, booking.token
-    )
+    attempt = find_attempt(AGENT_RUNS.of(caller.state).get(issue), caller.holder.agent, booking.token)
     delivery = Delivery(
         pull=pull,
         commit=work.commit,
@@ -63,9 +49,7 @@ def build_delivery(
     return delivery, [text for text in (summary, tests, proof_text) if text]
 
 
-def list_commits_to_judge(
-    job: RunnerJob, issue: IssueId, caller: Caller
-) -> tuple[JudgedCommit, ...]:
+def list_commits_to_judge(job: RunnerJob, issue: IssueId, caller: Caller) -> tuple[JudgedCommit, ...]:
     """List the earlier commits that the runner of ``job`` needs to reach the same verdicts as the bot."""
     if job.pull_request is None:
         return ()

@@ -91,9 +91,7 @@ def list_revert_jobs(caller: Caller, profile: str) -> Iterator[types.RevertJob]:
     state = caller.state
     listed_pulls = set[IssueId]()
     # A revert that keeps failing must not hold up the others.
-    drops = sorted(
-        DROPS.of(state).items(), key=lambda row: (row[1].stage is not DropStage.DUE, row[0])
-    )
+    drops = sorted(DROPS.of(state).items(), key=lambda row: (row[1].stage is not DropStage.DUE, row[0]))
     for issue, drop in drops:
         pull = drop.pull
         if pull is None or pull in listed_pulls or not _may_revert(caller, profile, issue):

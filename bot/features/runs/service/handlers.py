@@ -22,11 +22,7 @@ from bot.features.runs.chore_arguments import Chores, ListChores
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
-from bot.features.runs.plan_review.arguments import (
-    PlanReviewOffer,
-    ReportPlanReview,
-    TakePlanReview,
-)
+from bot.features.runs.plan_review.arguments import PlanReviewOffer, ReportPlanReview, TakePlanReview
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
 from bot.features.runs.service import drops, listing, merge_tests, pins, requesting, reviews
@@ -45,11 +41,7 @@ from bot.features.runs.service.reports import Report, ReportStore
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.runs.service.starting import AttemptStarter, build_question_texts
 from bot.features.runs.service.transcript_chunks import receive_chunk
-from bot.features.runs.service.units import (
-    compute_remaining,
-    convert_dollars_to_cost,
-    convert_limits_to_settings,
-)
+from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.progress import ProgressCache
 from bot.frozen import replace
@@ -84,9 +76,7 @@ COST_STEPS_PER_ALLOWANCE = 20
 class RunService:
     """The handlers of the ``runs.*`` operations, with which runners get work and report on their attempts."""
 
-    def __init__(
-        self, calls: Calls, tools: ClaimTools, tokens: GrantIndex, group: ReplicaGroup
-    ) -> None:
+    def __init__(self, calls: Calls, tools: ClaimTools, tokens: GrantIndex, group: ReplicaGroup) -> None:
         self._calls = calls
         self._starter = AttemptStarter(calls, tools.backlog, tokens)
         self._runner_calls = self._starter.runner_calls
@@ -114,14 +104,10 @@ class RunService:
             dashboard_url=self.dashboard_url,
         )
 
-    async def drop_issue(
-        self, caller: Caller, params: drop_types.DropIssue
-    ) -> drop_types.DropPreview:
+    async def drop_issue(self, caller: Caller, params: drop_types.DropIssue) -> drop_types.DropPreview:
         return await drops.drop_issue(self._calls, caller, params)
 
-    async def follow_drop(
-        self, caller: Caller, params: drop_types.FollowDrop
-    ) -> drop_types.DropProgress:
+    async def follow_drop(self, caller: Caller, params: drop_types.FollowDrop) -> drop_types.DropProgress:
         return drops.describe_progress(caller, params)
 
     async def record_revert(self, caller: Caller, params: drop_types.ReportRevert) -> bool:
@@ -131,9 +117,7 @@ class RunService:
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
         """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
         if find_agent_by_name(_validate_profile_name(params.profile), caller.state) is None:
-            await self._calls.submit_and_await_decision(
-                AgentChanged(params.profile, Agent(params.profile))
-            )
+            await self._calls.submit_and_await_decision(AgentChanged(params.profile, Agent(params.profile)))
         return params.profile
 
     async def is_plan(self, caller: Caller, params: types.IsPlan) -> bool:
@@ -163,9 +147,7 @@ class RunService:
             except UserMistake:
                 return self._stale_work.check_plan(caller, None)
 
-        staleness = await self._stale_work.wait_until_fresh(
-            check_staleness, SLOW_OPERATION_WAIT_SECONDS
-        )
+        staleness = await self._stale_work.wait_until_fresh(check_staleness, SLOW_OPERATION_WAIT_SECONDS)
         if staleness and not staleness.is_lasting:
             raise Outage(f"{staleness.message} Try again in a minute")
         return caller.resolve_item(reference)
@@ -175,10 +157,7 @@ class RunService:
         call this.
         """
         item = caller.resolve_item(params.item)
-        request = RunRequest(
-            DASHBOARD_OPERATOR,
-            params.profile and _require_registered_profile(caller, params.profile),
-        )
+        request = RunRequest(DASHBOARD_OPERATOR, params.profile and _require_registered_profile(caller, params.profile))
         await requesting.request_run(self._calls, caller, item, request, params.approved)
         return str(caller.format_item_name(item))
 
@@ -187,9 +166,7 @@ class RunService:
         call this.
         """
         plan = caller.resolve_item(params.plan)
-        await requesting.set_run_together(
-            self._calls, caller, plan, DASHBOARD_OPERATOR, params.together
-        )
+        await requesting.set_run_together(self._calls, caller, plan, DASHBOARD_OPERATOR, params.together)
         return str(caller.format_item_name(plan))
 
     async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
@@ -202,15 +179,12 @@ class RunService:
         is started.
         """
         caller = await _build_agent_caller_for_dry_run(caller, params.profile)
-        await self._stale_work.wait_until_fresh(
-            partial(self._starter.find_staleness, caller, params)
-        )
+        await self._stale_work.wait_until_fresh(partial(self._starter.find_staleness, caller, params))
         preview = await self._starter.preview_jobs(caller, params)
         contexts = [
             {
                 **await self._build_issue_context(
-                    _build_issue_scoped_caller(caller, job),
-                    Context(job.item, types.MAX_CONTEXT_CHARS),
+                    _build_issue_scoped_caller(caller, job), Context(job.item, types.MAX_CONTEXT_CHARS)
                 )
             }
             for job in preview.jobs
@@ -218,24 +192,16 @@ class RunService:
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
     async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
-        can_go_on = self._progress.can_work_go_on(
-            caller.build_work_model(), self.collect_live_facts()
-        )
+        can_go_on = self._progress.can_work_go_on(caller.build_work_model(), self.collect_live_facts())
         return listing.build_listing(caller, params, self._starter.known_runners, can_go_on)
 
-    async def list_sibling_repositories(
-        self, caller: Caller, params: types.ListSiblings
-    ) -> types.SiblingRepositories:
-        return await list_siblings(
-            await _build_agent_caller_for_dry_run(caller, params.profile), params
-        )
+    async def list_sibling_repositories(self, caller: Caller, params: types.ListSiblings) -> types.SiblingRepositories:
+        return await list_siblings(await _build_agent_caller_for_dry_run(caller, params.profile), params)
 
     async def list_private_dependencies(
         self, caller: Caller, params: pin_arguments.ListPrivateDependencies
     ) -> tuple[pin_arguments.PrivateDependency, ...]:
-        return await list_private_dependencies(
-            await _build_agent_caller_for_dry_run(caller, params.profile), params
-        )
+        return await list_private_dependencies(await _build_agent_caller_for_dry_run(caller, params.profile), params)
 
     async def list_chores(self, caller: Caller, params: ListChores) -> Chores:
         if caller.grant == OPERATOR_GRANT and not params.profile:
@@ -259,9 +225,7 @@ class RunService:
 
     async def begin_review(self, caller: Caller, params: BeginReview) -> ReviewAllowance:
         caller = await _build_agent_caller(caller, params.profile)
-        if (
-            caller.for_terminal
-        ):  # So that the operator can pause and limit a reviewer without a runner.
+        if caller.for_terminal:  # So that the operator can pause and limit a reviewer without a runner.
             await self.enroll_profile(caller, types.Enroll(params.reviewer))
         return await reviews.begin_review(self._runner_calls, caller, params)
 
@@ -293,9 +257,7 @@ class RunService:
         profile = caller.holder.agent
         time = round(params.seconds * 1000)
         if booking := find_booking(profile, token, caller.state):
-            call = BeatCalled(
-                booking.item, profile, token, time, convert_dollars_to_cost(params.dollars)
-            )
+            call = BeatCalled(booking.item, profile, token, time, convert_dollars_to_cost(params.dollars))
             new_booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
             self._broadcast_report(
                 Report(
@@ -307,52 +269,35 @@ class RunService:
                     fingerprints=params.fingerprints,
                 )
             )
-            if _should_log_heartbeat(booking, new_booking) and not find_interruption(
-                caller, booking
-            ):
+            if _should_log_heartbeat(booking, new_booking) and not find_interruption(caller, booking):
                 await self._runner_calls.submit(call)
             if params.pushing:
                 await self._record_push(caller, booking, params.pushing, params)
             elif params.passed:
-                await pins.record_announced_push(
-                    self._runner_calls, caller, booking.item, params.passed
-                )
+                await pins.record_announced_push(self._runner_calls, caller, booking.item, params.passed)
             if not params.text_digest:
                 # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
-                await self._stale_work.wait_until_fresh(
-                    partial(self._stale_work.check_item, caller, booking.item)
-                )
+                await self._stale_work.wait_until_fresh(partial(self._stale_work.check_item, caller, booking.item))
             external_stop = await self._find_stop_for_competing_pull(caller, booking)
             staleness = self._stale_work.check_item(caller, booking.item)
             digest = "" if staleness else params.text_digest
-            change_stop = await self._starter.issue_changes.find_stop_for_change(
-                caller, booking, digest
-            )
+            change_stop = await self._starter.issue_changes.find_stop_for_change(caller, booking, digest)
             # The machine may have slept while GitHub was asked.
             staleness = staleness or self._stale_work.check_item(caller, booking.item)
             booking = find_booking(profile, token, caller.state)
         account = build_budget(profile, caller.state, caller.ports.now()).account
         slots = dict(account.chosen).get("slots")
         if booking is None:
-            return types.BeatResult(
-                slots=slots, stop=AgentAttemptEnding.STOPPED, message="the attempt has ended"
-            )
+            return types.BeatResult(slots=slots, stop=AgentAttemptEnding.STOPPED, message="the attempt has ended")
         booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
         seconds_left = compute_remaining(booking.most_time, booking.time, 1000)
         dollars_left = compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
         external_stop = external_stop or find_stop_for_pending_merge(caller, booking)
-        stop, message = (
-            find_interruption(caller, booking) or external_stop or change_stop or (None, "")
-        )
+        stop, message = find_interruption(caller, booking) or external_stop or change_stop or (None, "")
         if stop is None and 0 in (seconds_left, dollars_left):
             stop = AgentAttemptEnding.LIMIT
             message = f"its {'time' if seconds_left == 0 else 'money'} is used up"
-        if (
-            staleness
-            and staleness.is_lasting
-            and params.text_digest
-            and stop in (None, AgentAttemptEnding.LIMIT)
-        ):
+        if staleness and staleness.is_lasting and params.text_digest and stop in (None, AgentAttemptEnding.LIMIT):
             stop = AgentAttemptEnding.PUSH_FAILED
             message = staleness.message.rstrip(".")
         return types.BeatResult(
@@ -410,9 +355,7 @@ class RunService:
         self._starter.known_runners.note_sign_of_life(profile, booking.runner, caller.ports.now())
         item = booking.item
         if ending not in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
-            stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
-                caller, booking
-            )
+            stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(caller, booking)
             ending = stop[0] if stop else ending
         call = EndCalled(
             item=item,
@@ -433,10 +376,7 @@ class RunService:
         need = rules.find_need_after_attempt(ended, booking, caller.state, caller.ports.now())
         texts = build_question_texts(self._calls, caller, item, need)
         await self._runner_calls.submit(
-            replace(call, need=need, question=texts[0].id if texts else None),
-            *texts,
-            *delivered_texts,
-            *fault_texts,
+            replace(call, need=need, question=texts[0].id if texts else None), *texts, *delivered_texts, *fault_texts
         )
         assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):
@@ -460,21 +400,13 @@ class RunService:
         return replace(call, set_up_fault=fault), [command, unreadable]
 
     def _add_delivery(
-        self,
-        caller: Caller,
-        call: EndCalled,
-        booking: AttemptBooking,
-        delivered: types.PushedWork | None,
+        self, caller: Caller, call: EndCalled, booking: AttemptBooking, delivered: types.PushedWork | None
     ) -> tuple[EndCalled, list[Text]]:
         """Return ``call`` extended by what the runner pushed, and the texts that must be stored with it.
 
         These texts are erased together with the issue.
         """
-        if (
-            delivered is None
-            or call.pull is None
-            or call.ending is not AgentAttemptEnding.PULL_REQUEST
-        ):
+        if delivered is None or call.pull is None or call.ending is not AgentAttemptEnding.PULL_REQUEST:
             return call, []
         delivery, texts = build_delivery(
             self._calls, caller, booking, delivered, pull=call.pull, broke_off=call.broke_off
@@ -490,9 +422,7 @@ class RunService:
         caller = await _build_agent_caller(caller, params.profile)
         repo = await caller.access.resolve_repository(caller.grant, params.repository)
         failure = AgentAttemptEnding(params.failure) if params.failure else None
-        await self._runner_calls.submit(
-            BaseCalled(caller.holder.agent, params.runner, repo, failure)
-        )
+        await self._runner_calls.submit(BaseCalled(caller.holder.agent, params.runner, repo, failure))
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
         return budget.find_backoff(params.runner, repo) is not None
 
@@ -505,9 +435,7 @@ class RunService:
         token = Index(params.token)
         runs = AGENT_RUNS.of(caller.state).items()
         if item := next((item for item, run in runs if find_attempt(run, profile, token)), None):
-            call = EndCalled(
-                item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars)
-            )
+            call = EndCalled(item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars))
             if rules.decide_late_charge(call, caller.state):
                 # A parked call keeps the cost for a retry, and the runner's slot must get free.
                 with suppress(RequestParked):
@@ -516,16 +444,8 @@ class RunService:
     async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""
         by_agent = caller.grant != OPERATOR_GRANT
-        profile = (
-            caller.holder.agent if by_agent else _require_registered_profile(caller, params.profile)
-        )
-        call = LimitsCalled(
-            profile,
-            convert_limits_to_settings(params.limits),
-            params.unset,
-            params.paused,
-            by_agent,
-        )
+        profile = caller.holder.agent if by_agent else _require_registered_profile(caller, params.profile)
+        call = LimitsCalled(profile, convert_limits_to_settings(params.limits), params.unset, params.paused, by_agent)
         if not rules.decide_limits_change(call, caller.state, caller.ports.now()):
             raise UserMistake(
                 "an agent's token can only lower limits and pause: "
@@ -535,9 +455,7 @@ class RunService:
         return listing.build_profile_row(caller, profile, self._starter.known_runners)
 
 
-def _find_attempts_by_token(
-    caller: Caller, tokens: tuple[int, ...]
-) -> tuple[tuple[IssueId, Index], ...]:
+def _find_attempts_by_token(caller: Caller, tokens: tuple[int, ...]) -> tuple[tuple[IssueId, Index], ...]:
     """Return the issue and the token of each of the caller's attempts that has one of ``tokens``."""
     runs = AGENT_RUNS.of(caller.state).items() if tokens else ()
     attempts = (
@@ -559,9 +477,7 @@ def _validate_profile_name(profile: str) -> str:
 
 def _require_registered_profile(caller: Caller, profile: str) -> str:
     if find_agent_by_name(profile, caller.state) is None:
-        raise UserMistake(
-            f"there is no agent {quote_for_error(profile)}; `ecos run --agent NAME` adds one"
-        )
+        raise UserMistake(f"there is no agent {quote_for_error(profile)}; `ecos run --agent NAME` adds one")
     return profile
 
 
@@ -572,9 +488,7 @@ async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> C
     """
     is_terminal = caller.grant == OPERATOR_GRANT
     name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
-    agent = await build_caller(
-        ApiTokenGrant(name, agent=True, instance=slot), caller.access, caller.ports
-    )
+    agent = await build_caller(ApiTokenGrant(name, agent=True, instance=slot), caller.access, caller.ports)
     return replace_fields(agent, for_terminal=is_terminal)
 
 
@@ -584,9 +498,7 @@ async def _build_agent_caller_for_dry_run(caller: Caller, profile: str) -> Calle
     This is for the operations that a dry run calls too, since a dry run does not register its profile.
     """
     if caller.grant == OPERATOR_GRANT and find_agent_by_name(profile, caller.state) is None:
-        return replace_fields(
-            caller, holder=ClaimHolder(_validate_profile_name(profile)), for_terminal=True
-        )
+        return replace_fields(caller, holder=ClaimHolder(_validate_profile_name(profile)), for_terminal=True)
     return await _build_agent_caller(caller, profile)
 
 

@@ -4,16 +4,10 @@ from bot.api.caller import Caller
 from bot.features.runs import rules
 from bot.features.runs.joint_rules import find_closed_pull
 from bot.features.runs.limits import build_budget
-from bot.features.runs.merge_hold import (
-    WAITS_TO_MERGE_MESSAGE,
-    would_push_to_held_pull,
-)
+from bot.features.runs.merge_hold import WAITS_TO_MERGE_MESSAGE, would_push_to_held_pull
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.attempts import (
-    AttemptBooking,
-    ProfilePause,
-)
+from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -22,9 +16,7 @@ from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.stops import find_stopped_plan, has_own_stop
 
 
-def find_interruption(
-    caller: Caller, booking: AttemptBooking
-) -> tuple[AgentAttemptEnding, str] | None:
+def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAttemptEnding, str] | None:
     """Return an ending and a message if the attempt cannot go on for a reason that is not its agent's failure."""
     item = booking.item
     state = caller.state
@@ -52,9 +44,7 @@ def find_interruption(
     return None
 
 
-def find_stop_for_pending_merge(
-    caller: Caller, booking: AttemptBooking
-) -> tuple[AgentAttemptEnding, str] | None:
+def find_stop_for_pending_merge(caller: Caller, booking: AttemptBooking) -> tuple[AgentAttemptEnding, str] | None:
     """Return an ending and a message if the attempt would push to a pull request that waits to be merged.
 
     An attempt in a joint run is not stopped: it waits instead.
@@ -65,14 +55,8 @@ def find_stop_for_pending_merge(
     return AgentAttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 
 
-def explain_publishing_delay(
-    caller: Caller, booking: AttemptBooking, staleness: StalenessSummary | None
-) -> str:
+def explain_publishing_delay(caller: Caller, booking: AttemptBooking, staleness: StalenessSummary | None) -> str:
     """Return why the attempt must not publish anything for now, or an empty string if it may publish."""
     if staleness and not staleness.is_lasting:
         return staleness.message
-    return (
-        WAITS_TO_MERGE_MESSAGE
-        if would_push_to_held_pull(booking.item, caller.build_work_model())
-        else ""
-    )
+    return WAITS_TO_MERGE_MESSAGE if would_push_to_held_pull(booking.item, caller.build_work_model()) else ""

@@ -11,9 +11,7 @@ from bot.features.claims.tools.screening import HIDDEN_RIGHTS_TEXT
 from bot.features.runs import arguments as types
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import map_needed_repositories
-from bot.features.runs.limits import (
-    list_running_bookings,
-)
+from bot.features.runs.limits import list_running_bookings
 from bot.features.runs.service.joint_selection import build_preview_state
 from bot.features.runs.service.known_runners import describe_runner
 from bot.features.runs.service.obstacle_texts import explain_runner_obstacle
@@ -24,10 +22,7 @@ from bot.frozen import replace
 from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    AgentAttempt,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
@@ -82,14 +77,7 @@ class IssueSelector:
     A selector is valid for one state only, so use it before the next ``await``.
     """
 
-    def __init__(
-        self,
-        caller: Caller,
-        params: types.Next,
-        backlog: RankedBacklog,
-        *,
-        is_preview: bool = False,
-    ) -> None:
+    def __init__(self, caller: Caller, params: types.Next, backlog: RankedBacklog, *, is_preview: bool = False) -> None:
         self.presumed_outsiders = dict[RepoId, Actor]()
         """For each repository, an author whom :meth:`explain_no_work` assumed to have no rights."""
         self.passed_over = list[IssueId]()
@@ -140,19 +128,13 @@ class IssueSelector:
         best = self._backlog.find_best_issue(
             self._caller, self.plan, selection, should_skip, self.checker.eligibility.barriers
         )
-        return (
-            best.item if best else min(faulty_issues, key=faulty_issues.__getitem__, default=None)
-        )
+        return best.item if best else min(faulty_issues, key=faulty_issues.__getitem__, default=None)
 
     def _has_shown_fault(self, last_two: Sequence[AgentAttempt]) -> bool:
         """Return whether an issue's last attempt hit a fault of the paused profile, or its last two a fault
         of the machine.
         """
-        if (
-            self.budget.account.pause
-            and last_two
-            and last_two[-1].ending is AgentAttemptEnding.AGENT_FAILED
-        ):
+        if self.budget.account.pause and last_two and last_two[-1].ending is AgentAttemptEnding.AGENT_FAILED:
             return True
         return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
 
@@ -162,9 +144,7 @@ class IssueSelector:
         if not self.joint_runs.startable_blocked_issues:
             return []
         selected_issues = self._backlog.sort_items(self._caller, self.plan, self._selection).others
-        return [
-            issue for issue in self.joint_runs.startable_blocked_issues if issue in selected_issues
-        ]
+        return [issue for issue in self.joint_runs.startable_blocked_issues if issue in selected_issues]
 
     def _should_delay_retest(self, item: IssueId, plan: IssueId) -> bool:
         """Return whether the repair of ``item`` would only run the tests again, while more commits are about
@@ -184,11 +164,7 @@ class IssueSelector:
         earlier_repairs = (issue for issue in self._issues_to_repair if issue.repo != item.repo)
         return any(
             not self.find_skip_reason(issue)
-            for issue in (
-                *(rank.item for rank in ready),
-                *self._startable_blocked_issues,
-                *earlier_repairs,
-            )
+            for issue in (*(rank.item for rank in ready), *self._startable_blocked_issues, *earlier_repairs)
             if issue.repo in repos and self.joint_runs.find_plan(issue) == plan
         )
 
@@ -220,13 +196,9 @@ class IssueSelector:
         """Return the time at which the runner's first backoff in ``repos`` ends, as text, or an empty string
         if it has none.
         """
-        own_backoffs = (
-            backoff for backoff in self.budget.account.backoffs if backoff.runner == self._runner
-        )
+        own_backoffs = (backoff for backoff in self.budget.account.backoffs if backoff.runner == self._runner)
         end_times = [
-            backoff.until
-            for backoff in own_backoffs
-            if backoff.repo in repos and self.budget.now < backoff.until
+            backoff.until for backoff in own_backoffs if backoff.repo in repos and self.budget.now < backoff.until
         ]
         return f"{format_timestamp(min(end_times))[:19]}Z" if end_times else ""
 
@@ -237,25 +209,15 @@ class IssueSelector:
         if obstacle := self.checker.find_runner_obstacle():
             return obstacle.value, explain_runner_obstacle(obstacle, self.budget, self._runner)
         sorted_items = backlog.sort_items(caller, self.plan, self._selection)
-        if (
-            self.issue
-            and self.issue in sorted_items.others
-            and is_manual_step(self.issue, self._state)
-        ):
+        if self.issue and self.issue in sorted_items.others and is_manual_step(self.issue, self._state):
             return MANUAL_STEP_REASON, explain_manual_step(caller, self.issue)
-        items = (
-            *self._issues_to_repair,
-            *(rank.item for rank in sorted_items.ready),
-            *self._startable_blocked_issues,
-        )
+        items = (*self._issues_to_repair, *(rank.item for rank in sorted_items.ready), *self._startable_blocked_issues)
         reasons = defaultdict[str, list[IssueId]](list)
         for item in items:
             if (cause := self._find_reason_to_report(item)) in SKIP_REASON_TEXTS:
                 reasons[SKIP_REASON_TEXTS[cause]].append(item)
         if any(self.find_skip_reason(item) is TurnCause.PAUSED for item in items):
-            return TurnCause.PAUSED.value, explain_runner_obstacle(
-                TurnCause.PAUSED, self.budget, self._runner
-            )
+            return TurnCause.PAUSED.value, explain_runner_obstacle(TurnCause.PAUSED, self.budget, self._runner)
         on_hold = []
         work = backlog.get_work_view(caller)
         for item in sorted_items.list_with_status(Status.ON_HOLD):
@@ -272,28 +234,17 @@ class IssueSelector:
             if sorted_items.others[item] is Status.IN_REVIEW or find_taken_reason(item, self._state)
         ]
         reasons["blocked"] = [
-            item
-            for item in sorted_items.list_with_status(Status.BLOCKED)
-            if item not in self._startable_blocked_issues
+            item for item in sorted_items.list_with_status(Status.BLOCKED) if item not in self._startable_blocked_issues
         ]
         reasons["on hold"] = on_hold
-        placeholders = {
-            "label": self._state.policy.agent_rules.label,
-            "profile": self.budget.profile,
-        }
+        placeholders = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
         placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
-        parts = [
-            self._describe_issues(issues, text, placeholders)
-            for text, issues in reasons.items()
-            if issues
-        ]
+        parts = [self._describe_issues(issues, text, placeholders) for text, issues in reasons.items() if issues]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if sorted_items.others and not self.plan:
             fallback_text = "no open issue is work for an agent"
         if self.issue:
-            fallback_text = (
-                f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
-            )
+            fallback_text = f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
         fault_advice = [
             advice.format_map(placeholders)
             for fault, advice in _ADVICE_BY_FAULT.items()
@@ -307,9 +258,7 @@ class IssueSelector:
         summary = f"Nothing can start: {', '.join(parts) or fallback_text}."
         return reason, " ".join([summary, *fault_advice])
 
-    def _describe_issues(
-        self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str | None]
-    ) -> str:
+    def _describe_issues(self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str | None]) -> str:
         """Return the number of ``issues`` and their reason ``text``. A dry run also names the first of them.
 
         A runner prints its message only once, so names in that message would soon be out of date.

@@ -33,9 +33,7 @@ def hash_issue_text(title: str, body: str) -> str:
 
     What remains is what the agent must know of the issue.
     """
-    lines = [
-        _TICKED_BOX.sub(r"\1[ ]", line.rstrip()) for line in strip_hidden_text(body).splitlines()
-    ]
+    lines = [_TICKED_BOX.sub(r"\1[ ]", line.rstrip()) for line in strip_hidden_text(body).splitlines()]
     text = "\n".join([title.strip(), *filter(None, lines)])
     return sha256(text.encode("utf-8", "surrogatepass")).hexdigest()
 
@@ -82,8 +80,7 @@ class IssueChangeDetector:
         self._unread_changes = {
             item: change
             for item, change in self._unread_changes.items()
-            if caller.ports.now() < change.until
-            and change.version == _get_stored_version(caller, item)
+            if caller.ports.now() < change.until and change.version == _get_stored_version(caller, item)
         }
         return sorted(item for item in self._unread_changes if item.repo in caller.works)
 
@@ -102,30 +99,18 @@ class IssueChangeDetector:
         state = caller.state
         if item not in state.items or (find_closing_pull(item, state) and not booking.turn):
             return None  # Nothing is left to hold back.
-        if lacks_required_label(item, state) and not is_run_requested(
-            item, caller.holder.agent, state
-        ):
+        if lacks_required_label(item, state) and not is_run_requested(item, caller.holder.agent, state):
             return AgentAttemptEnding.STOPPED, _LABEL_REMOVED_MESSAGE
         try:
             if item in EDITS.of(state) and not await is_text_trusted(caller, item):
                 advice = "`/ecos approve-text` vouches for the new text"
                 return AgentAttemptEnding.STOPPED, f"{_EDITED_MESSAGE}: {advice}"
-            change = (
-                await self._find_change(caller, item, agent_text_digest)
-                if agent_text_digest
-                else None
-            )
+            change = await self._find_change(caller, item, agent_text_digest) if agent_text_digest else None
         except Outage as outage:
-            return (
-                (AgentAttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}")
-                if agent_text_digest
-                else None
-            )
+            return (AgentAttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}") if agent_text_digest else None
         return (AgentAttemptEnding.STOPPED, change) if change else None
 
-    async def _find_change(
-        self, caller: Caller, item: IssueId, agent_text_digest: str
-    ) -> str | None:
+    async def _find_change(self, caller: Caller, item: IssueId, agent_text_digest: str) -> str | None:
         """Describe how the issue has changed since its agent was given the text, or return None if it has not.
 
         This asks GitHub too, since a poll or a webhook may still be on its way. Raises Outage.
@@ -134,11 +119,7 @@ class IssueChangeDetector:
             return _EDITED_MESSAGE
         version = _get_stored_version(caller, item)
         # An issue that ecos knows without the label runs because the operator asked for it.
-        label = (
-            None
-            if lacks_required_label(item, caller.state)
-            else caller.state.policy.agent_rules.label
-        )
+        label = None if lacks_required_label(item, caller.state) else caller.state.policy.agent_rules.label
         change = _describe_change(await _fetch_issue(caller, item), label, agent_text_digest)
         # If ecos knows that the issue is closed, it has nothing more to read.
         if change and has_state(item, ItemState.OPEN, caller.state):
@@ -158,25 +139,14 @@ async def _fetch_issue(caller: Caller, item: IssueId) -> FetchedItem | None:
     repository = caller.state.repositories.get(item.repo)
     if repository is None or repository.installation is None:
         return None
-    call = reader.build_item_call(
-        repository.installation, IssueRef(repository.snapshot.name, item.number)
-    )
+    call = reader.build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
     return reader.read_item(await caller.access.github.send(call))
 
 
-def _describe_change(
-    issue: FetchedItem | None, required_label: str | None, agent_text_digest: str
-) -> str | None:
+def _describe_change(issue: FetchedItem | None, required_label: str | None, agent_text_digest: str) -> str | None:
     """Say whether the fetched issue is closed, has lost its label or was edited. Return None if it is unchanged."""
     if issue is None or issue.state is not ItemState.OPEN:
         return "the issue is closed or gone"
-    if required_label and hash_label_as_skill(required_label) not in (
-        *issue.marks.labels,
-        *issue.marks.skills,
-    ):
+    if required_label and hash_label_as_skill(required_label) not in (*issue.marks.labels, *issue.marks.skills):
         return _LABEL_REMOVED_MESSAGE
-    return (
-        None
-        if hash_issue_text(issue.title, issue.body or "") == agent_text_digest
-        else _EDITED_MESSAGE
-    )
+    return None if hash_issue_text(issue.title, issue.body or "") == agent_text_digest else _EDITED_MESSAGE

@@ -29,13 +29,9 @@ def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.J
     pull = find_open_pull(plan, issue.repo, caller.state)
     number = pull.number if pull else None
     branch = build_joint_branch_name(plan)
-    removals = (
-        row for row in REMOVED_WORK.of(caller.state).values() if row.pull.repo == issue.repo
-    )
+    removals = (row for row in REMOVED_WORK.of(caller.state).values() if row.pull.repo == issue.repo)
     removed_commits = tuple(sorted(commit for row in removals for commit in row.commits))
-    build_target = partial(
-        types.JointBranchTarget, branch=branch, pull_request=number, removed_commits=removed_commits
-    )
+    build_target = partial(types.JointBranchTarget, branch=branch, pull_request=number, removed_commits=removed_commits)
     plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:

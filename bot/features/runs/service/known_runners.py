@@ -91,8 +91,7 @@ class KnownRunners:
     def is_asking(self, profile: str, now: Instant) -> bool:
         """Return whether a runner of ``profile`` has just called."""
         return any(
-            connection.runner.profile == profile and now < connection.until
-            for connection in self._connections.values()
+            connection.runner.profile == profile and now < connection.until for connection in self._connections.values()
         )
 
     def list_connected(self, state: State, now: Instant) -> tuple[Runner, ...]:

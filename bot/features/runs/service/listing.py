@@ -37,9 +37,7 @@ Older runners cannot read a listing that has an ending that they do not know.
 """
 
 
-def build_listing(
-    caller: Caller, params: types.List, runners: KnownRunners, can_go_on: bool
-) -> types.RunListing:
+def build_listing(caller: Caller, params: types.List, runners: KnownRunners, can_go_on: bool) -> types.RunListing:
     """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
 
     An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
@@ -56,11 +54,7 @@ def build_listing(
         _build_run_row(caller, item, run)
         for item in sorted(item for item in agent_runs if is_open_issue_in_served_repo(item, state))
         if item.repo in caller.sees and (run := agent_runs[item])
-        if (
-            run.attempts[-1].profile in profile_names
-            if run.attempts
-            else find_intervention_reason(item, state)
-        )
+        if (run.attempts[-1].profile in profile_names if run.attempts else find_intervention_reason(item, state))
     )
     ended_workspaces = (name for name in params.workspaces if _has_issue_ended(caller, name))
     profile_rows = tuple(build_profile_row(caller, name, runners) for name in profile_names)
@@ -119,11 +113,7 @@ def _sum_assumed_dollars(attempts: Iterable[AgentAttempt], use: Usage) -> float:
 def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
     last_attempt = run.attempts[-1] if run.attempts else None
     need = find_intervention_reason(item, caller.state)
-    booking = (
-        find_booking(last_attempt.profile, last_attempt.token, caller.state)
-        if last_attempt
-        else None
-    )
+    booking = find_booking(last_attempt.profile, last_attempt.token, caller.state) if last_attempt else None
     total = run.total + booking.usage if booking else run.total
     if booking and booking.review:
         total += booking.review.usage

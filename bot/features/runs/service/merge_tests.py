@@ -42,9 +42,7 @@ def _is_remote(caller: Caller) -> bool:
     return not caller.for_terminal and caller.grant != OPERATOR_GRANT
 
 
-def _build_job(
-    request: MergeRequest, pinned: PinnedPull, order: MergeTestOrder, caller: Caller
-) -> types.MergeTestJob:
+def _build_job(request: MergeRequest, pinned: PinnedPull, order: MergeTestOrder, caller: Caller) -> types.MergeTestJob:
     state = caller.state
     pull = pinned.pull
     repository = state.repositories[pull.repo].snapshot.name
@@ -58,16 +56,12 @@ def _build_job(
         profile=pinned.test_plan.profile,
         base=pinned.base,
         heads=tuple(
-            types.PullHead(other.repo, other.number, head)
-            for other, head in order.heads
-            if other.repo in caller.sees
+            types.PullHead(other.repo, other.number, head) for other, head in order.heads if other.repo in caller.sees
         ),
         issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
         order=max(request.entry, order.after),
-        commits_before_plan=tuple(
-            row for row in order.commits_before_plan if row[0] in caller.sees
-        ),
+        commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
     )
 
 
@@ -99,11 +93,7 @@ async def record_offer(calls: Calls, caller: Caller, params: types.OfferMergeTes
     # An agent's token must not replace or withdraw the offer of the operator's runner.
     runner = f"{profile}/{params.runner}" + (" (remote)" if is_remote else "")
     has_wrapper = params.has_wrapper or is_remote  # Only the operator can say that code needs none.
-    offer = (
-        MergeTestOffer(profile, params.patterns, is_remote, has_wrapper)
-        if params.patterns
-        else None
-    )
+    offer = MergeTestOffer(profile, params.patterns, is_remote, has_wrapper) if params.patterns else None
     if MERGE_TEST_OFFERS.of(caller.state).get(runner) == offer:
         return False
     await calls.submit_and_await_decision(MergeTestOfferCalled(runner, offer))

@@ -20,10 +20,7 @@ def explain_runner_obstacle(obstacle: TurnCause, budget: ProfileBudget, runner: 
         return "Nothing starts, since the runner's disk is nearly full. It goes on once you have freed some space."
     reserved = ", with what running attempts may still use" if budget.is_busy else ""
     option = obstacle.value.replace("_", "-")
-    return (
-        f"{name} is at its limit {option} for today (UTC){reserved}. "
-        f"`ecos run set {name} --{option} N` raises it."
-    )
+    return f"{name} is at its limit {option} for today (UTC){reserved}. `ecos run set {name} --{option} N` raises it."
 
 
 def explain_pause_or_fault(budget: ProfileBudget, work: WorkModel) -> str:

@@ -53,9 +53,7 @@ def _build_stand_in(sibling: types.SiblingCommit) -> UsedStandIn | None:
     return UsedStandIn(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))
 
 
-async def record_announced_push(
-    calls: RunnerCalls, caller: Caller, issue: IssueId, passed: types.PassedTests
-) -> None:
+async def record_announced_push(calls: RunnerCalls, caller: Caller, issue: IssueId, passed: types.PassedTests) -> None:
     """Record the result of a commit before its runner pushes it. Raises Outage."""
     result = build_commit_result(passed, caller)
     if UNDELIVERED_RESULTS.of(caller.state).get(issue) != result:
@@ -90,15 +88,11 @@ def _find_newest_head(pull: IssueId, state: State) -> str:
 
 def _is_under_repair(pull: IssueId, state: State) -> bool:
     """Return whether an agent is about to push to ``pull``. None may while a request waits to merge it."""
-    is_claimed = any(
-        claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values()
-    )
+    is_claimed = any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values())
     return is_claimed and not is_awaiting_merge(pull, state)
 
 
-def _build_job(
-    pull: IssueId, head: str, stage: PinStage, result: CommitResult, caller: Caller
-) -> types.PinJob:
+def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, caller: Caller) -> types.PinJob:
     state = caller.state
     repository = state.repositories[pull.repo].snapshot.name
     merge = find_merge_request(pull, state)

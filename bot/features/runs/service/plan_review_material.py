@@ -40,10 +40,7 @@ async def read_vouched_text(caller: Caller, plan: IssueId) -> PlanText | None:
     if caller.state.items.get(plan) != snapshot:
         raise Outage("the plan has just changed")
     whole = read_plan_version(get_plan_version(plan, caller.state), caller.get_stored_text)
-    return PlanText(
-        strip_invisible_characters(caller.get_stored_text(snapshot.title) or ""),
-        whole.text_for_agents,
-    )
+    return PlanText(strip_invisible_characters(caller.get_stored_text(snapshot.title) or ""), whole.text_for_agents)
 
 
 def _is_copy_of_plan_file(caller: Caller, plan: IssueId) -> bool:
@@ -58,10 +55,7 @@ def _is_copy_of_plan_file(caller: Caller, plan: IssueId) -> bool:
 
 def list_shareable_repos(caller: Caller, plan: IssueId) -> tuple[RepoId, ...]:
     """List the repositories of the plan's work whose code its reviewer may get."""
-    items = (
-        *list_run_members(plan, caller.state),
-        *find_contained_work(plan, caller.build_work_model()),
-    )
+    items = (*list_run_members(plan, caller.state), *find_contained_work(plan, caller.build_work_model()))
     repos = {item.repo for item in items} & caller.sees
     return tuple(repo for repo in sorted(repos) if may_show_code(caller.state, repo, plan.repo))
 
@@ -70,8 +64,7 @@ def list_checkouts(review: PlanReview, state: State) -> tuple[ReadingCheckout, .
     """List each repository at the head of its pull request, or else at its default branch."""
     heads = {pull.repo: head for pull, head in review.heads}
     return tuple(
-        replace(checkout, commit=heads.get(RepoId(checkout.id), ""))
-        for checkout in name_checkouts(review.repos, state)
+        replace(checkout, commit=heads.get(RepoId(checkout.id), "")) for checkout in name_checkouts(review.repos, state)
     )
 
 
@@ -83,11 +76,7 @@ async def list_issues(caller: Caller, plan: IssueId, review: PlanReview) -> tupl
         if item in caller.state.items and may_readers_know(work.state, item.repo, plan.repo):
             title, _ = await caller.attribute_title_and_body(item)
             standing = _describe_standing(item, review, work)
-            issues.append(
-                PlanIssue(
-                    str(get_issue_ref(work.state, item)), title.get_readable_text() or "", standing
-                )
-            )
+            issues.append(PlanIssue(str(get_issue_ref(work.state, item)), title.get_readable_text() or "", standing))
     return tuple(issues)
 
 

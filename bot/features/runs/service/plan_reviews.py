@@ -8,22 +8,13 @@ from bot.api.calls import Calls
 from bot.errors import Outage
 from bot.features.runs.limits import build_budget
 from bot.features.runs.plan_review import completion, rules
-from bot.features.runs.plan_review.arguments import (
-    PlanReviewJob,
-    PlanReviewOffer,
-    ReportPlanReview,
-    TakePlanReview,
-)
+from bot.features.runs.plan_review.arguments import PlanReviewJob, PlanReviewOffer, ReportPlanReview, TakePlanReview
 from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.readings.facts import LOG_INTERVAL
 from bot.features.runs.service import plan_review_material as material
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.starting import get_item_language
-from bot.features.runs.service.units import (
-    compute_remaining,
-    convert_dollars_to_cost,
-    convert_limits_to_settings,
-)
+from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.verdicts.stored import read_pull_proofs
 from bot.frozen import replace
 from bot.record.plain import to_plain
@@ -38,12 +29,7 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.branch_readings import is_head_unread
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, has_state, list_pull_members
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
-from bot.state.feature_tables.plan_reviews import (
-    PLAN_REVIEWS,
-    PlanReview,
-    PlanReviewStage,
-    PullHeads,
-)
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemState
@@ -66,11 +52,7 @@ class PlanReviewService:
     async def take_review(self, caller: Caller, params: TakePlanReview) -> PlanReviewOffer:
         """Book the first review that is due, and return its job."""
         is_coming = False
-        plans = (
-            [caller.resolve_item(params.plan)]
-            if params.plan
-            else sorted(JOINT_RUNS.of(caller.state))
-        )
+        plans = [caller.resolve_item(params.plan)] if params.plan else sorted(JOINT_RUNS.of(caller.state))
         for plan in plans:
             if _find_booking(caller, params.name) or is_standing_back(caller.state):
                 break
@@ -79,9 +61,7 @@ class PlanReviewService:
                 continue
             heads = completion.list_open_heads(plan, state)
             is_unread = any(not head or is_head_unread(pull, head, state) for pull, head in heads)
-            if not (is_unread or _lacks_review(caller, plan, heads)) or not _may_review(
-                caller, params, heads
-            ):
+            if not (is_unread or _lacks_review(caller, plan, heads)) or not _may_review(caller, params, heads):
                 continue
             work = caller.build_work_model()
             if not completion.is_run_complete(plan, work):
@@ -89,17 +69,14 @@ class PlanReviewService:
             if is_unread:
                 is_coming = True
             elif not any(
-                completion.is_about_to_change(pull, work, waits_for_checks=params.waits_for_checks)
-                for pull, _ in heads
+                completion.is_about_to_change(pull, work, waits_for_checks=params.waits_for_checks) for pull, _ in heads
             ):
                 with suppress(Outage):  # The runner asks again, and other plans need not wait.
                     await self._begin_review(caller, params, plan, heads)
         booking = _find_booking(caller, params.name)
         return PlanReviewOffer(await _build_job(caller, booking) if booking else None, is_coming)
 
-    async def _begin_review(
-        self, caller: Caller, params: TakePlanReview, plan: IssueId, heads: PullHeads
-    ) -> None:
+    async def _begin_review(self, caller: Caller, params: TakePlanReview, plan: IssueId, heads: PullHeads) -> None:
         """Book the review, or record why it cannot begin."""
         author = caller.holder.agent
         review = PlanReview(
@@ -140,10 +117,7 @@ class PlanReviewService:
         if has_news or not 0 <= caller.ports.now() - logged.seen < LOG_INTERVAL:
             await self._runner_calls.submit(call)
         state = caller.state
-        pauses = [
-            build_budget(name, state, caller.ports.now()).pause
-            for name in (logged.profile, booking.author)
-        ]
+        pauses = [build_budget(name, state, caller.ports.now()).pause for name in (logged.profile, booking.author)]
         is_wanted = has_state(booking.plan, ItemState.OPEN, state) and bool(
             completion.list_open_heads(booking.plan, state)
         )
@@ -156,18 +130,12 @@ class PlanReviewService:
         if review.failure or not review.findings or plan not in caller.state.items:
             await self._runner_calls.submit(call)
             return
-        text = self._calls.build_text(
-            json.dumps(to_plain(clean_record(review.findings, str))), plan
-        )
+        text = self._calls.build_text(json.dumps(to_plain(clean_record(review.findings, str))), plan)
         await self._runner_calls.submit(replace(call, findings=text.id), text)
 
 
 def _find_booking(caller: Caller, name: str) -> PlanReviewBooking | None:
-    own = (
-        booking
-        for booking in rules.list_bookings(caller.state)
-        if booking.author == caller.holder.agent
-    )
+    own = (booking for booking in rules.list_bookings(caller.state) if booking.author == caller.holder.agent)
     return next((booking for booking in own if booking.review.name == name), None)
 
 
@@ -196,11 +164,7 @@ def _may_review(caller: Caller, params: TakePlanReview, heads: PullHeads) -> boo
     author = caller.holder.agent
     if build_budget(author, state, caller.ports.now()).pause == ProfilePause():
         return False
-    runs = (
-        AGENT_RUNS.of(state).get(issue)
-        for pull, _ in heads
-        for issue in list_pull_members(pull, state)
-    )
+    runs = (AGENT_RUNS.of(state).get(issue) for pull, _ in heads for issue in list_pull_members(pull, state))
     attempts = [attempt for run in runs if run for attempt in run.attempts]
     own_attempts = [attempt for attempt in attempts if attempt.profile == author]
     if not own_attempts:

@@ -13,12 +13,7 @@ from bot.features.runs.branches import get_head_branch_name
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.repairs import (
-    REPAIRS,
-    find_issue_for_repair,
-    get_repair_state,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, get_repair_state, list_repair_causes
 from bot.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
 
 MIN_CONFLICT_POLL_INTERVAL = Duration(2_000)
@@ -51,9 +46,7 @@ def _needs_conflict_polling(caller: Caller, pull: IssueId) -> bool:
     state = caller.state
     if get_repair_state(pull, state).maker != caller.holder.agent or pull.repo not in caller.works:
         return False
-    return not list_repair_causes(pull, state) and find_issue_for_repair(
-        pull, state
-    ) in AGENT_RUNS.of(state)
+    return not list_repair_causes(pull, state) and find_issue_for_repair(pull, state) in AGENT_RUNS.of(state)
 
 
 class ConflictPoller:
@@ -78,21 +71,13 @@ class ConflictPoller:
             return
         for fact in payload.facts:
             if isinstance(fact, ItemObserved) and fact.item.state is ItemState.MERGED:
-                self._merge_counts[fact.item.id.repo] = (
-                    self._merge_counts.get(fact.item.id.repo, 0) + 1
-                )
+                self._merge_counts[fact.item.id.repo] = self._merge_counts.get(fact.item.id.repo, 0) + 1
 
     def find_next_poll_time(self, caller: Caller) -> Instant | None:
         """Return when GitHub is next asked about a pull request whose mergeability it is still computing, or None."""
-        polls = (
-            poll for pull, poll in self._polls.items() if _needs_conflict_polling(caller, pull)
-        )
+        polls = (poll for pull, poll in self._polls.items() if _needs_conflict_polling(caller, pull))
         return min(
-            (
-                due_at
-                for _, due_at, unanswered_count in polls
-                if 0 < unanswered_count <= MAX_AWAITED_CONFLICT_POLLS
-            ),
+            (due_at for _, due_at, unanswered_count in polls if 0 < unanswered_count <= MAX_AWAITED_CONFLICT_POLLS),
             default=None,
         )
 
@@ -113,9 +98,7 @@ class ConflictPoller:
             polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
             if polled_version != version or due_at <= now:
                 unanswered_count = unanswered_count if polled_version == version else 0
-                wait = compute_backoff(
-                    MIN_CONFLICT_POLL_INTERVAL, unanswered_count, MAX_CONFLICT_POLL_INTERVAL
-                )
+                wait = compute_backoff(MIN_CONFLICT_POLL_INTERVAL, unanswered_count, MAX_CONFLICT_POLL_INTERVAL)
                 self._polls[pull] = version, Instant(now + wait), unanswered_count + 1
                 requests.append(self._poll_pull(caller, pull, version))
         await asyncio.gather(*requests)
@@ -127,12 +110,6 @@ class ConflictPoller:
         # A later poll asks again. A parked report must not fail the runner's request for work.
         with suppress(Outage, RequestParked):
             if not github_pull.mergeable:
-                await self._calls.submit_and_await_decision(
-                    ConflictSeen(pull, github_pull.head.sha)
-                )
+                await self._calls.submit_and_await_decision(ConflictSeen(pull, github_pull.head.sha))
             if self._polls.get(pull, (None,))[0] == version:
-                self._polls[pull] = (
-                    version,
-                    Instant(caller.ports.now() + MAX_CONFLICT_POLL_INTERVAL),
-                    0,
-                )
+                self._polls[pull] = (version, Instant(caller.ports.now() + MAX_CONFLICT_POLL_INTERVAL), 0)

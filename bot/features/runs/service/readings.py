@@ -3,29 +3,13 @@
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.runs.limits import build_budget
-from bot.features.runs.reading_arguments import (
-    ReadingGrant,
-    ReportReading,
-    ReportResult,
-    TakeReading,
-    TakeResult,
-)
-from bot.features.runs.readings.facts import (
-    LOG_INTERVAL,
-    ReadingStartCalled,
-    ReadingUseCalled,
-    build_lost_reading_call,
-)
+from bot.features.runs.reading_arguments import ReadingGrant, ReportReading, ReportResult, TakeReading, TakeResult
+from bot.features.runs.readings.facts import LOG_INTERVAL, ReadingStartCalled, ReadingUseCalled, build_lost_reading_call
 from bot.features.runs.readings.review_facts import ReviewUseCalled
 from bot.features.runs.service.units import convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.turn import TurnCause
 from bot.record.draft import CrewFault
-from bot.state.feature_tables.attempts import (
-    MICROS_PER_DOLLAR,
-    ReadingBooking,
-    ReviewBooking,
-    get_profile_account,
-)
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ReadingBooking, ReviewBooking, get_profile_account
 
 
 class ReadingService:
@@ -83,9 +67,7 @@ class ReadingService:
         return ReportResult(reading.order)
 
 
-def is_worth_logging(
-    call: ReadingUseCalled | ReviewUseCalled, booking: ReadingBooking | ReviewBooking
-) -> bool:
+def is_worth_logging(call: ReadingUseCalled | ReviewUseCalled, booking: ReadingBooking | ReviewBooking) -> bool:
     """Return whether a runner that is lost after ``call`` would be charged too little without it."""
     has_begun = call.time > 0 and not booking.time
     is_due = call.time - booking.time >= LOG_INTERVAL

@@ -86,9 +86,7 @@ async def request_run(
 
     ``approved_digest`` is the digest of the text that the operator has read. Raises UserMistake or Outage.
     """
-    no_work_error = UserMistake(
-        f"{caller.format_item_name(item)} is closed, or is no work for an agent"
-    )
+    no_work_error = UserMistake(f"{caller.format_item_name(item)} is closed, or is no work for an agent")
     not_approved_error = TextNotApproved(
         f"the text of {caller.format_item_name(item)} is not approved as it is now: read it again"
     )
@@ -104,11 +102,7 @@ async def request_run(
         shown_text = ShownText(issue.title, issue.body)
     _, refusals = await calls.submit_and_await_decision(RunCalled(item, request, shown_text))
     if refusals:
-        raise (
-            not_approved_error
-            if is_open_issue_in_served_repo(item, caller.state)
-            else no_work_error
-        )
+        raise (not_approved_error if is_open_issue_in_served_repo(item, caller.state) else no_work_error)
 
 
 def _can_run_together(item: IssueId, work: WorkModel) -> bool:
@@ -147,9 +141,7 @@ def validate_joint_run(caller: Caller, plan: IssueId) -> None:
             )
 
 
-async def set_run_together(
-    calls: Calls, caller: Caller, plan: IssueId, by: Actor, together: bool
-) -> None:
+async def set_run_together(calls: Calls, caller: Caller, plan: IssueId, by: Actor, together: bool) -> None:
     """Record whether the issues of ``plan`` run together. Raises UserMistake or Outage."""
     if together:
         validate_joint_run(caller, plan)

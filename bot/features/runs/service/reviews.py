@@ -7,18 +7,9 @@ from bot.features.runs.readings.review_facts import ReviewStartCalled, ReviewUse
 from bot.features.runs.readings.review_rules import ReviewRefusal, book_review
 from bot.features.runs.service.readings import is_worth_logging
 from bot.features.runs.service.runner_calls import RunnerCalls
-from bot.features.runs.service.units import (
-    compute_remaining,
-    convert_dollars_to_cost,
-    convert_limits_to_settings,
-)
+from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.record.draft import CrewFault
-from bot.state.feature_tables.attempts import (
-    MICROS_PER_DOLLAR,
-    AttemptBooking,
-    ProfilePause,
-    find_booking,
-)
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, AttemptBooking, ProfilePause, find_booking
 from bot.vocabulary import Index
 
 _ATTEMPT_ENDED = ReviewAllowance(fault=CrewFault.AGENT_STOPPED, detail="the attempt has ended")
@@ -46,19 +37,14 @@ async def begin_review(calls: RunnerCalls, caller: Caller, params: BeginReview) 
     if (review := booking.review) is None:
         return _explain_refusal(caller, call, booking)
     return ReviewAllowance(
-        seconds=review.most_time / 1000,
-        dollars=compute_remaining(review.most_cost, 0, MICROS_PER_DOLLAR),
+        seconds=review.most_time / 1000, dollars=compute_remaining(review.most_cost, 0, MICROS_PER_DOLLAR)
     )
 
 
-def _explain_refusal(
-    caller: Caller, call: ReviewStartCalled, booking: AttemptBooking
-) -> ReviewAllowance:
+def _explain_refusal(caller: Caller, call: ReviewStartCalled, booking: AttemptBooking) -> ReviewAllowance:
     match book_review(call, booking, caller.state, caller.ports.now()):
         case ReviewRefusal.PAUSED:
-            return ReviewAllowance(
-                fault=CrewFault.AGENT_PAUSED, detail=f"{call.reviewer} is paused"
-            )
+            return ReviewAllowance(fault=CrewFault.AGENT_PAUSED, detail=f"{call.reviewer} is paused")
         case ReviewRefusal.TOO_MANY:
             detail = "this attempt has begun too many reviews"
         case ReviewRefusal.MONEY if call.cost is None and booking.largest_allowance:

@@ -65,6 +65,4 @@ class RunnerCalls:
 
     def _forget_settled_calls(self) -> None:
         waiting = self._calls.replica.state.waiting
-        self._parked = {
-            key: parked for key, parked in self._parked.items() if parked.cause in waiting
-        }
+        self._parked = {key: parked for key, parked in self._parked.items() if parked.cause in waiting}

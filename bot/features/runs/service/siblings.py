@@ -5,19 +5,10 @@ from collections.abc import Callable, Iterable
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
-from bot.features.runs.pin_arguments import (
-    MAX_PULLS_PER_SIBLING,
-    ListPrivateDependencies,
-    PrivateDependency,
-)
+from bot.features.runs.pin_arguments import MAX_PULLS_PER_SIBLING, ListPrivateDependencies, PrivateDependency
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    has_state,
-    list_needed_pulls,
-    list_pull_members,
-)
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_needed_pulls, list_pull_members
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, ItemState, RepoId, RepoName, Visibility
@@ -44,8 +35,7 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
             needed_pulls.add(pull)
     work = caller.build_work_model()
     needed_issues = _list_reachable_items(
-        issues,
-        lambda issue: (dependency.item for dependency in work.find_direct_dependencies(issue)),
+        issues, lambda issue: (dependency.item for dependency in work.find_direct_dependencies(issue))
     )
     needed_pulls.update(_list_merged_pulls(needed_issues, state))
     repos_by_name = {name: await _find_repository(caller, name) for name in params.named}
@@ -69,9 +59,7 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
     return types.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
 
 
-async def list_private_dependencies(
-    caller: Caller, params: ListPrivateDependencies
-) -> tuple[PrivateDependency, ...]:
+async def list_private_dependencies(caller: Caller, params: ListPrivateDependencies) -> tuple[PrivateDependency, ...]:
     """Return the named repositories that need a token, and whose code may go to a workspace. Raises UserMistake."""
     state = caller.state
     own_repo = await _resolve_own_repository(caller, params.repository)
@@ -100,9 +88,7 @@ def _list_merged_pulls(items: Iterable[IssueId], state: State) -> list[IssueId]:
     return [pull for pull in candidates if has_state(pull, ItemState.MERGED, state)]
 
 
-def _list_workspace_issues(
-    own_repo: RepoId, params: types.ListSiblings, state: State
-) -> list[IssueId]:
+def _list_workspace_issues(own_repo: RepoId, params: types.ListSiblings, state: State) -> list[IssueId]:
     """Return the issues that the request names, or else all issues of the repository that have an agent run."""
     if params.issues:
         return [IssueId(own_repo, number) for number in params.issues]
@@ -120,9 +106,7 @@ def _list_reachable_items(
     start_items: Iterable[IssueId], list_next: Callable[[IssueId], Iterable[IssueId]]
 ) -> list[IssueId]:
     """Return ``start_items`` and all items that can be reached from them through ``list_next``, sorted."""
-    return sorted(
-        {item for start in start_items for item in (start, *find_reachable(start, list_next))}
-    )
+    return sorted({item for start in start_items for item in (start, *find_reachable(start, list_next))})
 
 
 async def _find_repository(caller: Caller, name: str) -> RepoId | None:

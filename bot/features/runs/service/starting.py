@@ -23,29 +23,13 @@ from bot.features.runs.facts import BeatCalled, StartCalled
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
-from bot.features.runs.rules import (
-    decide_attempt_start,
-    estimate_time_of_lost_attempt,
-    find_booking_claim,
-    prepare_run,
-)
+from bot.features.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim, prepare_run
 from bot.features.runs.service.deliveries import list_commits_to_judge
 from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
-from bot.features.runs.service.issue_text import (
-    IssueChangeDetector,
-    hash_stored_issue_text,
-    is_text_trusted,
-)
-from bot.features.runs.service.joint_selection import (
-    build_preview_state,
-    describe_joint_run,
-)
+from bot.features.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
+from bot.features.runs.service.joint_selection import build_preview_state, describe_joint_run
 from bot.features.runs.service.known_runners import KnownRunners
-from bot.features.runs.service.pull_lookups import (
-    ConflictPoller,
-    fetch_pull_branch,
-    was_closed_unmerged,
-)
+from bot.features.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch, was_closed_unmerged
 from bot.features.runs.service.requesting import validate_joint_run
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.units import compute_remaining
@@ -93,11 +77,7 @@ def build_question_texts(
     calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
 ) -> tuple[Text, ...]:
     """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
-    return (
-        (calls.build_text(render_question(need, get_item_language(caller, item)), item),)
-        if need
-        else ()
-    )
+    return (calls.build_text(render_question(need, get_item_language(caller, item)), item),) if need else ()
 
 
 class AttemptStarter:
@@ -118,9 +98,7 @@ class AttemptStarter:
         self._postponed_starts: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """For each profile and issue, until when the issue is skipped, and why."""
 
-    def _build_selector(
-        self, caller: Caller, params: types.Next, *, is_preview: bool = False
-    ) -> IssueSelector:
+    def _build_selector(self, caller: Caller, params: types.Next, *, is_preview: bool = False) -> IssueSelector:
         return IssueSelector(caller, params, self._backlog, is_preview=is_preview)
 
     async def _explain_no_work(
@@ -136,12 +114,8 @@ class AttemptStarter:
         for repo, author in selector.presumed_outsiders.items():
             await self._backlog.screening.cache_author_rights(caller, author, repo)
         if selector.presumed_outsiders:
-            explanation = self._build_selector(
-                caller, params, is_preview=is_preview
-            ).explain_no_work()
-        if explanation[0] in NOTHING_READY_REASONS and (
-            staleness := self.find_staleness(caller, params)
-        ):
+            explanation = self._build_selector(caller, params, is_preview=is_preview).explain_no_work()
+        if explanation[0] in NOTHING_READY_REASONS and (staleness := self.find_staleness(caller, params)):
             return STALE_REASON, f"Work waits, since {staleness.message}"
         return explanation
 
@@ -151,9 +125,7 @@ class AttemptStarter:
         """
         reference = params.issue or params.plan
         repos = None if caller.works == caller.sees else caller.works
-        return self._backlog.stale_work.check_plan(
-            caller, caller.resolve_item(reference) if reference else None, repos
-        )
+        return self._backlog.stale_work.check_plan(caller, caller.resolve_item(reference) if reference else None, repos)
 
     async def wait_for_job(self, caller: Caller, params: types.Next) -> types.NextResult:
         """Resume or start an attempt in the caller's slot, waiting up to ``params.wait`` seconds for work.
@@ -173,25 +145,15 @@ class AttemptStarter:
                 # Read this before checking for work, since ecos may catch up just after that check.
                 staleness = self.find_staleness(caller, params) if is_last_check else None
                 if not self._must_wait_to_resume(caller, params):
-                    job = await self._resume_attempt(caller) or await self._start_best_issue(
-                        caller, params
-                    )
+                    job = await self._resume_attempt(caller) or await self._start_best_issue(caller, params)
                 if job is not None or is_last_check:
                     return await self._build_next_result(caller, params, job, staleness)
-                next_poll_time = self._may_slot_start(
-                    caller, params
-                ) and self.conflict_poller.find_next_poll_time(caller)
-                pause = (
-                    (next_poll_time - caller.ports.now()) / 1000
-                    if next_poll_time
-                    else RECHECK_INTERVAL_SECONDS
+                next_poll_time = self._may_slot_start(caller, params) and self.conflict_poller.find_next_poll_time(
+                    caller
                 )
+                pause = (next_poll_time - caller.ports.now()) / 1000 if next_poll_time else RECHECK_INTERVAL_SECONDS
                 await notifier.wait(
-                    ring_count,
-                    max(
-                        MIN_WAKE_INTERVAL_SECONDS,
-                        min(deadline - clock(), pause, RECHECK_INTERVAL_SECONDS),
-                    ),
+                    ring_count, max(MIN_WAKE_INTERVAL_SECONDS, min(deadline - clock(), pause, RECHECK_INTERVAL_SECONDS))
                 )
                 refreshed_caller = await build_caller(caller.grant, caller.access, caller.ports)
                 caller = replace_fields(refreshed_caller, for_terminal=caller.for_terminal)
@@ -212,20 +174,14 @@ class AttemptStarter:
     def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
         """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
         chosen_limits = dict(get_profile_account(caller.holder.agent, caller.state).chosen)
-        return (
-            0 if params.limits.slots == 0 else chosen_limits.get("slots", params.limits.slots or 1)
-        )
+        return 0 if params.limits.slots == 0 else chosen_limits.get("slots", params.limits.slots or 1)
 
     def _may_slot_start(self, caller: Caller, params: types.Next) -> bool:
         """Return whether the number of the asking slot is within the runner's allowed number of slots."""
         return params.slot <= self._count_allowed_slots(caller, params)
 
     async def _build_next_result(
-        self,
-        caller: Caller,
-        params: types.Next,
-        job: types.RunnerJob | None,
-        staleness: StalenessSummary | None,
+        self, caller: Caller, params: types.Next, job: types.RunnerJob | None, staleness: StalenessSummary | None
     ) -> types.NextResult:
         """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
         slots = self._count_allowed_slots(caller, params)
@@ -234,20 +190,13 @@ class AttemptStarter:
             self.known_runners.note_passed_over(caller, params.runner, ())
             waiting_repositories = _list_waiting_repositories(caller, params.runner)
             return types.NextResult(
-                slots=slots,
-                job=job,
-                waiting=waiting_repositories,
-                takes_can_join=True,
-                takes_disk_space=True,
+                slots=slots, job=job, waiting=waiting_repositories, takes_can_join=True, takes_disk_space=True
             )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
         if self._may_slot_start(caller, params):
             reason, message = await self._explain_no_work(caller, params)
-        busy = (
-            build_budget(profile, caller.state, caller.ports.now()).is_busy
-            or self._starts_in_progress[profile]
-        )
+        busy = build_budget(profile, caller.state, caller.ports.now()).is_busy or self._starts_in_progress[profile]
         is_looking_for_work = self._is_looking_for_work(caller, params, reason)
         is_catching_up = staleness is not None and not staleness.is_lasting
         may_find_work_soon = is_looking_for_work and bool(
@@ -271,8 +220,7 @@ class AttemptStarter:
     def _is_looking_for_work(self, caller: Caller, params: types.Next, reason: str) -> bool:
         """Return whether the slot could start an issue, although it got none for this ``reason``."""
         return reason in (*NOTHING_READY_REASONS, STALE_REASON) or (
-            reason in ("backoff", "paused")
-            and not self._build_selector(caller, params).checker.find_runner_obstacle()
+            reason in ("backoff", "paused") and not self._build_selector(caller, params).checker.find_runner_obstacle()
         )
 
     def _explain_postponed_issues(self, caller: Caller, message: str) -> str:
@@ -292,14 +240,8 @@ class AttemptStarter:
         """Return the issues that the caller's profile skips for now, each with the reason."""
         now = caller.ports.now()
         profile = caller.holder.agent
-        self._postponed_starts = {
-            key: entry for key, entry in self._postponed_starts.items() if now < entry[0]
-        }
-        return {
-            item: reason
-            for (name, item), (_, reason) in self._postponed_starts.items()
-            if name == profile
-        }
+        self._postponed_starts = {key: entry for key, entry in self._postponed_starts.items() if now < entry[0]}
+        return {item: reason for (name, item), (_, reason) in self._postponed_starts.items() if name == profile}
 
     def _list_postponed_issues(self, caller: Caller) -> set[IssueId]:
         """Return the issues to skip for now, since their start is postponed, a call about them is parked, or
@@ -311,9 +253,7 @@ class AttemptStarter:
             *self.issue_changes.list_issues_with_unread_changes(caller),
         }
 
-    async def _prepare_job(
-        self, caller: Caller, item: IssueId, pull: IssueId | None
-    ) -> types.RunnerJob | None:
+    async def _prepare_job(self, caller: Caller, item: IssueId, pull: IssueId | None) -> types.RunnerJob | None:
         """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
 
         If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
@@ -339,9 +279,7 @@ class AttemptStarter:
     def _find_slot_booking(self, caller: Caller) -> AttemptBooking | None:
         """Return the attempt that is running in the caller's slot, or None."""
         running = get_profile_account(caller.holder.agent, caller.state).running
-        return next(
-            (booking for booking in running if booking.slot == caller.holder.instance), None
-        )
+        return next((booking for booking in running if booking.slot == caller.holder.instance), None)
 
     async def _resume_attempt(self, caller: Caller) -> types.RunnerJob | None:
         """Return the job of the slot's running attempt with a new access token, or None if there is none to resume.
@@ -361,21 +299,12 @@ class AttemptStarter:
         if is_held and ((pull and not booking.turn) or await self._is_text_trusted(caller, item)):
             branch = await fetch_pull_branch(caller, pull.id) if pull else None
             job = await self._describe_job(caller, item, pull.id if pull else None, branch)
-            if (
-                booking.turn
-                or pull is None
-                or is_runner_branch(job.branch or "", item, caller.state)
-            ):
+            if booking.turn or pull is None or is_runner_branch(job.branch or "", item, caller.state):
                 secret = generate_token()
                 time = estimate_time_of_lost_attempt(booking, now)
                 await self.runner_calls.submit(
                     BeatCalled(
-                        item=item,
-                        profile=profile,
-                        token=booking.token,
-                        time=time,
-                        cost=None,
-                        digest=hash_token(secret),
+                        item=item, profile=profile, token=booking.token, time=time, cost=None, digest=hash_token(secret)
                     )
                 )
                 if resumed_job := self._complete_job(caller, job, secret):
@@ -416,9 +345,7 @@ class AttemptStarter:
         await self._backlog.screening.cache_author_rights(caller, author, item.repo)
         return False
 
-    async def _try_start_attempt(
-        self, caller: Caller, params: types.Next, item: IssueId
-    ) -> types.RunnerJob | None:
+    async def _try_start_attempt(self, caller: Caller, params: types.Next, item: IssueId) -> types.RunnerJob | None:
         """Try to start an attempt at ``item``, and return its job or None.
 
         A start that the current state already refuses is not written to the log.
@@ -442,13 +369,7 @@ class AttemptStarter:
         return self._complete_job(caller, job, secret)
 
     def _build_start_call(
-        self,
-        caller: Caller,
-        params: types.Next,
-        item: IssueId,
-        pull: IssueId | None,
-        *,
-        is_preview: bool = False,
+        self, caller: Caller, params: types.Next, item: IssueId, pull: IssueId | None, *, is_preview: bool = False
     ) -> tuple[StartCalled, tuple[Text, ...]]:
         """Return the call that starts an attempt at ``item``, and the text of the question if a person is needed."""
         selector = self._build_selector(caller, params, is_preview=is_preview)
@@ -472,11 +393,7 @@ class AttemptStarter:
             skills=selector.checker.runner.skills,
         )
         if pull is None and (plan := selector.joint_runs.find_plan(item)):
-            call = replace(
-                call,
-                joint=plan,
-                basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())),
-            )
+            call = replace(call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())))
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
     async def _describe_job(
@@ -518,9 +435,7 @@ class AttemptStarter:
             depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
         )
 
-    def _complete_job(
-        self, caller: Caller, job: types.RunnerJob, secret: str
-    ) -> types.RunnerJob | None:
+    def _complete_job(self, caller: Caller, job: types.RunnerJob, secret: str) -> types.RunnerJob | None:
         """Return ``job`` completed with its access token and its attempt.
 
         The result is None if the log refused the call that had this ``secret``.
@@ -596,12 +511,8 @@ async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId
 def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts that the log would add for ``call``, or no facts if it would refuse the call."""
     claim_call = WorkCalled(call.item, WorkCallVerb.CLAIM, call.by, pull=call.pull)
-    is_unblocked = call.joint and can_begin_in_joint_run(
-        call.item, call.joint, caller.build_work_model()
-    )
-    if not is_unblocked and find_status_refusal(
-        claim_call, caller.build_work_model(), is_runner=True
-    ):
+    is_unblocked = call.joint and can_begin_in_joint_run(call.item, call.joint, caller.build_work_model())
+    if not is_unblocked and find_status_refusal(claim_call, caller.build_work_model(), is_runner=True):
         return ()
     return decide_attempt_start(call, state, caller.ports.now()).facts
 
@@ -612,9 +523,7 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
     now = caller.ports.now()
     return tuple(
         types.WaitingRepository(
-            name=str(state.repositories[backoff.repo].snapshot.name),
-            faults=backoff.faults,
-            is_due=backoff.until <= now,
+            name=str(state.repositories[backoff.repo].snapshot.name), faults=backoff.faults, is_due=backoff.until <= now
         )
         for backoff in get_profile_account(caller.holder.agent, state).backoffs
         if backoff.runner == runner and backoff.cause in BASE_FAULTS and backoff.is_in_force(now)
@@ -649,10 +558,7 @@ def _find_issue_to_revert(issue: IssueId, state: State) -> int | None:
     """Return the number of a dropped issue whose revert conflicts in the joint pull request of ``issue``."""
     pull = find_joined_pull(issue, state)
     drops = list_pending_drops(pull, state) if pull else {}
-    return next(
-        (dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT),
-        None,
-    )
+    return next((dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT), None)
 
 
 def _add_attempt_to_job(
@@ -686,9 +592,7 @@ def _add_attempt_to_job(
         turn=run.total.turns + 1 if booking.turn else 0,
         token=booking.token,
         seconds=booking.time / 1000,
-        dollars=None
-        if booking.time and booking.cost is None
-        else (booking.cost or 0) / MICROS_PER_DOLLAR,
+        dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / MICROS_PER_DOLLAR,
         seconds_left=compute_remaining(booking.most_time, booking.time, 1000),
         dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
         needs_repair=attempt.repairs,

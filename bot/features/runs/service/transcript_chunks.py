@@ -20,10 +20,7 @@ def receive_chunk(store: TranscriptStore, caller: Caller, chunk: AppendTranscrip
     if run is None or attempt is None:
         return False
     empty = AttemptTranscript(
-        issue=issue,
-        token=attempt.token,
-        attempt=attempt.number,
-        repaired_pull=run.pull if attempt.repairs else None,
+        issue=issue, token=attempt.token, attempt=attempt.number, repaired_pull=run.pull if attempt.repairs else None
     )
     try:
         store.append_chunk(empty, chunk, caller.ports.now())

@@ -73,9 +73,7 @@ class TranscriptStore:
 
     def list_transcripts(self, issue: IssueId) -> list[AttemptTranscript]:
         """List the transcripts of ``issue``, the oldest first."""
-        return sorted(
-            self._read_records(f"{issue.repo}/{issue.number}/*"), key=lambda row: row.token
-        )
+        return sorted(self._read_records(f"{issue.repo}/{issue.number}/*"), key=lambda row: row.token)
 
     def get_text_path(self, transcript: AttemptTranscript) -> Path:
         return self._get_folder(transcript) / _TEXT_FILE

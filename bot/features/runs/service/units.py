@@ -21,9 +21,7 @@ def convert_limits_to_settings(limits: ProfileLimits) -> LimitSettings:
 def convert_settings_to_limits(settings: dict[str, int]) -> ProfileLimits:
     """Convert the whole numbers that the log stores to limits in minutes and dollars."""
     values: dict[str, Any] = {
-        name: value / scale
-        if (scale := _LOG_UNITS_PER_USER_UNIT.get(name.removeprefix("daily_")))
-        else value
+        name: value / scale if (scale := _LOG_UNITS_PER_USER_UNIT.get(name.removeprefix("daily_"))) else value
         for name, value in settings.items()
     }
     return ProfileLimits(**values)

@@ -46,9 +46,7 @@ def _list_given_issues(work: WorkModel) -> Iterator[IssueId]:
         yield from (issue for issue in MARKS.of(state) if not lacks_required_label(issue, state))
 
 
-def _list_given_plans(
-    given_issues: set[IssueId], work: WorkModel, runners: Sequence[Runner]
-) -> Iterator[IssueId]:
+def _list_given_plans(given_issues: set[IssueId], work: WorkModel, runners: Sequence[Runner]) -> Iterator[IssueId]:
     """Yield the plans that run together, that a runner works on, or of which agents got at least half."""
     state = work.state
     yield from (plan for plan, run in JOINT_RUNS.of(state).items() if not run.is_ended)

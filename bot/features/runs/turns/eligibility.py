@@ -2,11 +2,7 @@
 
 from collections.abc import Callable, Mapping
 
-from bot.features.claims.barriers import (
-    RunnerBarrierChecker,
-    collect_required_skills,
-    collect_roster_skills,
-)
+from bot.features.claims.barriers import RunnerBarrierChecker, collect_required_skills, collect_roster_skills
 from bot.features.claims.trust import are_rights_hidden, is_known_untrusted
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.live_facts import Runner
@@ -32,9 +28,7 @@ class Eligibility:
         self._find_text_obstacle = find_text_obstacle
         self._known_skills = {*collect_roster_skills(state), *runner.skills}
         granted_skills = runner.skills if runner.is_operators else ()
-        self.barriers = RunnerBarrierChecker(
-            ClaimHolder(runner.profile), state, granted_skills, issue_to_request
-        )
+        self.barriers = RunnerBarrierChecker(ClaimHolder(runner.profile), state, granted_skills, issue_to_request)
 
     def find_obstacle(self, issue: IssueId) -> TurnCause | None:
         """Return why ``issue`` is not for this runner, or None if it is."""
@@ -51,9 +45,7 @@ class Eligibility:
         return TurnCause.DECLINED if was_given_back else None
 
 
-def find_text_obstacle(
-    state: State, rights: Mapping[RepoId, PermissionCache], issue: IssueId
-) -> TurnCause | None:
+def find_text_obstacle(state: State, rights: Mapping[RepoId, PermissionCache], issue: IssueId) -> TurnCause | None:
     """Return why no agent may read the text of ``issue``, as far as the known ``rights`` tell, or None."""
     repository_rights = rights.get(issue.repo)
     if not is_known_untrusted(issue, state, repository_rights, trust_agents=False):

@@ -15,12 +15,7 @@ from bot.frozen import replace
 from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    TERMINAL_HOLDER,
-    ClaimStage,
-    get_stored_marks,
-)
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merges import is_awaiting_merge
@@ -104,9 +99,7 @@ class TurnFinder:
         match reasons[0].why:
             case ReasonKind.MANUAL_STEP if self.work.is_manual_step_due(item):
                 return Turn(item, TurnCause.MANUAL_STEP)
-            case (
-                ReasonKind.WAITS | ReasonKind.ORDER | ReasonKind.OPEN_PARTS | ReasonKind.MANUAL_STEP
-            ):
+            case ReasonKind.WAITS | ReasonKind.ORDER | ReasonKind.OPEN_PARTS | ReasonKind.MANUAL_STEP:
                 return self._find_waiting_turn(item, kinds)
             case ReasonKind.QUESTION if find_unconfirmed_no_change(item, self._state):
                 return Turn(item, TurnCause.NO_CHANGE)
@@ -157,9 +150,7 @@ class TurnFinder:
         """The plans and issues of the splits whose issues ecos is still filing, or has yet to read back."""
         items = set()
         for plan, split in SPLITS.of(self._state).items():
-            issues = [
-                part.item for part in split.parts if part.item and self.work.sees(part.item.repo)
-            ]
+            issues = [part.item for part in split.parts if part.item and self.work.sees(part.item.repo)]
             has_unread_issue = any(issue not in self._state.items for issue in issues)
             if split.underway or (has_unread_issue and self.work.now - split.at < TIME_TO_READ):
                 items |= {plan, *issues}

@@ -16,13 +16,7 @@ from bot.work.stops import find_stopped_plan
 class StartGuard:
     """Finds the limit, fault or stop that forbids one runner to start an issue, in one state."""
 
-    def __init__(
-        self,
-        budget: ProfileBudget,
-        runner: str,
-        closed_pull_count: int,
-        named_issue: IssueId | None,
-    ) -> None:
+    def __init__(self, budget: ProfileBudget, runner: str, closed_pull_count: int, named_issue: IssueId | None) -> None:
         self._budget = budget
         self._runner = runner
         self._closed_pull_count = closed_pull_count
@@ -34,12 +28,7 @@ class StartGuard:
         self._find_repository_obstacle = cache(budget.find_repository_obstacle)
 
     def find_obstacle(
-        self,
-        issue: IssueId,
-        joint_plan: IssueId | None,
-        basis: Collection[IssueId],
-        *,
-        is_repair: bool,
+        self, issue: IssueId, joint_plan: IssueId | None, basis: Collection[IssueId], *, is_repair: bool
     ) -> TurnCause | None:
         """Return what forbids the start of ``issue``, or None.
 
@@ -50,11 +39,7 @@ class StartGuard:
         closed_pull_count = self._closed_pull_count if opens_pull else None
         if limit := self._find_repository_obstacle(issue.repo, closed_pull_count):
             return limit
-        if (
-            joint_plan
-            and not is_repair
-            and (wait := find_joint_wait_reason(issue, joint_plan, basis, state))
-        ):
+        if joint_plan and not is_repair and (wait := find_joint_wait_reason(issue, joint_plan, basis, state)):
             return wait
         is_named = issue == self._named_issue
         if fault := self._budget.find_issue_obstacle(self._runner, issue, is_named=is_named):

@@ -7,10 +7,7 @@ from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.joint_runs import list_needed_pulls
-from bot.state.feature_tables.merges import (
-    MERGE_REQUESTS,
-    MergeRequest,
-)
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest
 from bot.vocabulary import Duration, IssueId
 from bot.work.status import WorkModel
 
@@ -36,10 +33,7 @@ class ProgressCache:
 
 def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
     """Return whether a run, a planner, a review or a merge can make progress without a person."""
-    if any(
-        account.reading or account.plan_review
-        for account in PROFILE_ACCOUNTS.of(work.state).values()
-    ):
+    if any(account.reading or account.plan_review for account in PROFILE_ACCOUNTS.of(work.state).values()):
         return True
     if any(work.sees(booking.item.repo) for booking in list_running_bookings(work.state)):
         return True

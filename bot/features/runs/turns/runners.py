@@ -9,12 +9,7 @@ from bot.features.runs.turns.live_facts import LiveFacts, Runner
 from bot.features.runs.turns.start import StartChecker
 from bot.frozen import replace
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
-from bot.state.feature_tables.claims import (
-    CLAIMS,
-    TERMINAL_HOLDER,
-    Claim,
-    ClaimHolder,
-)
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
 from bot.state.feature_tables.repairs import find_pull_to_repair
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -52,10 +47,7 @@ class StartTurnFinder:
         """Return the turn at an issue on which an agent could begin. ``pull`` is the pull request to repair."""
         if is_standing_back(self._state):
             return Turn(issue, TurnCause.STANDS_BACK, pull)
-        turns = [
-            self._find_connected_turn(issue, pull, runner)
-            for runner in self._list_runners_for(issue)
-        ]
+        turns = [self._find_connected_turn(issue, pull, runner) for runner in self._list_runners_for(issue)]
         if turns:
             return min(turns, key=lambda turn: [*Mover].index(turn.mover))
         runner = self._imagine_runner(issue)
@@ -72,18 +64,10 @@ class StartTurnFinder:
         turn = Turn(issue, self._find_start_cause(issue, pull, runner), pull, runner.profile)
         if turn.cause in (TurnCause.BACKOFF, TurnCause.BASE):
             budget = self._get_checker(runner).budget
-            waits = (
-                budget.pause,
-                budget.find_backoff(runner.name, None),
-                budget.find_backoff(runner.name, issue.repo),
-            )
+            waits = (budget.pause, budget.find_backoff(runner.name, None), budget.find_backoff(runner.name, issue.repo))
             if all(wait.faults < FAULTS_IN_A_NIGHT for wait in waits if wait):
                 return replace(turn, is_retried=True)
-            return (
-                turn
-                if turn.cause is TurnCause.BASE
-                else replace(turn, cause=TurnCause.LASTING_FAULT)
-            )
+            return turn if turn.cause is TurnCause.BASE else replace(turn, cause=TurnCause.LASTING_FAULT)
         if turn.cause in DAILY_LIMITS:
             time_to_midnight = DAY - self._work.now % DAY
             return replace(turn, is_retried=time_to_midnight <= MAX_WAIT_FOR_MIDNIGHT)

@@ -32,9 +32,7 @@ class StartChecker:
         self.runner = runner
         self.budget = build_budget(runner.profile, state, now, runner.declared_limits)
         self.closed_pull_count = count_closed_pulls(self.budget)
-        self.eligibility = Eligibility(
-            state, runner, partial(find_text_obstacle, state, rights), issue_to_request
-        )
+        self.eligibility = Eligibility(state, runner, partial(find_text_obstacle, state, rights), issue_to_request)
         self._guard = StartGuard(self.budget, runner.name, self.closed_pull_count, runner.issue)
 
     def find_runner_obstacle(self) -> TurnCause | None:
@@ -43,9 +41,7 @@ class StartChecker:
             return obstacle
         return TurnCause.DISK if self.runner.lacks_disk_space else None
 
-    def find_issue_obstacle(
-        self, issue: IssueId, joint_plan: IssueId | None, pull: IssueId | None
-    ) -> TurnCause | None:
+    def find_issue_obstacle(self, issue: IssueId, joint_plan: IssueId | None, pull: IssueId | None) -> TurnCause | None:
         """Return why the runner does not start ``issue``, or None. ``pull`` is the pull request to repair."""
         if obstacle := self.eligibility.find_obstacle(issue):
             return obstacle

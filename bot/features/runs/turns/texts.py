@@ -54,9 +54,7 @@ class TurnDescription(TypedDict):
     words: str
 
 
-def describe_turn(
-    item: IssueId, finder: TurnFinder, audience: Audience, language: Language
-) -> TurnDescription | None:
+def describe_turn(item: IssueId, finder: TurnFinder, audience: Audience, language: Language) -> TurnDescription | None:
     """Describe the turn at ``item`` for a place that shows its title and its status already.
 
     The result is None if agents were not asked to do the item, or it only waits for other work.

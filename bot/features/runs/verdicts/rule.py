@@ -67,17 +67,8 @@ _DOUBTS = (
     VerdictCause.REVIEWER_OBJECTS,
     VerdictCause.BROKE_OFF,
 )
-_REMARKS = (
-    VerdictCause.TESTS_HOLD,
-    VerdictCause.ADDS_NO_TEST,
-    VerdictCause.REVIEWER_AGREES,
-    VerdictCause.NO_REVIEWER,
-)
-_KNOWN_OUTCOMES = (
-    EarlierTestsOutcome.NOT_NEEDED,
-    EarlierTestsOutcome.PASS,
-    EarlierTestsOutcome.FAIL,
-)
+_REMARKS = (VerdictCause.TESTS_HOLD, VerdictCause.ADDS_NO_TEST, VerdictCause.REVIEWER_AGREES, VerdictCause.NO_REVIEWER)
+_KNOWN_OUTCOMES = (EarlierTestsOutcome.NOT_NEEDED, EarlierTestsOutcome.PASS, EarlierTestsOutcome.FAIL)
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,9 +111,7 @@ class IssueVerdict:
     """The most doubtful comes first."""
 
 
-def judge_issue(
-    commits: Sequence[JudgedCommit], *, has_untested_commits: bool = False
-) -> IssueVerdict:
+def judge_issue(commits: Sequence[JudgedCommit], *, has_untested_commits: bool = False) -> IssueVerdict:
     """Return the verdict on an issue whose work is ``commits``, oldest first. No summary has a part in it."""
     reasons = list_test_reasons(commits)
     if any(has_untested_commits or row.precedes_foreign_commit for row in commits):
@@ -137,9 +126,7 @@ def judge_issue(
 def add_commit(commits: Sequence[JudgedCommit], new: JudgedCommit) -> list[JudgedCommit]:
     """Return the commits of a pull request as they stand once ``new`` is pushed."""
     restored = new.check.restored_commits if new.check else ()
-    earlier = (
-        replace(row, weakens_tests=False) if row.commit in restored else row for row in commits
-    )
+    earlier = (replace(row, weakens_tests=False) if row.commit in restored else row for row in commits)
     return [*earlier, new]
 
 
@@ -157,9 +144,7 @@ def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
         causes.append(VerdictCause.ONLY_IN_WORKSPACE)
     # A commit that was reported twice gives each reason once.
     of_commits = {
-        (row.commit, cause): VerdictReason(cause, row)
-        for row in commits
-        if (cause := _judge_earlier_tests(row, last))
+        (row.commit, cause): VerdictReason(cause, row) for row in commits if (cause := _judge_earlier_tests(row, last))
     }
     reasons = [*of_commits.values(), *map(VerdictReason, causes)]
     if last.proof and last.proof.ignores_failures:

@@ -33,9 +33,7 @@ def read_pull_proofs(pull: IssueId, state: State, get_text: TextLookup) -> dict[
     }
 
 
-def read_judged_commit(
-    issue: IssueId, delivery: Delivery, state: State, get_text: TextLookup
-) -> JudgedCommit:
+def read_judged_commit(issue: IssueId, delivery: Delivery, state: State, get_text: TextLookup) -> JudgedCommit:
     """Return what was known about ``delivery`` when it was pushed."""
     proof = read_proof(delivery, get_text)
     result = find_commit_result(delivery.pull, delivery.commit, state)
@@ -52,9 +50,7 @@ def read_judged_commit(
     )
 
 
-def list_judged_commits(
-    issue: IssueId, pull: IssueId, state: State, get_text: TextLookup
-) -> list[JudgedCommit]:
+def list_judged_commits(issue: IssueId, pull: IssueId, state: State, get_text: TextLookup) -> list[JudgedCommit]:
     """List the commits that make up the work on ``issue`` in ``pull`` now, oldest first."""
     weakening = map_weakening_commits(pull, state)
     # A weakening whose own issue has left the pull request counts for all others.
@@ -66,9 +62,7 @@ def list_judged_commits(
     has_foreign_commit = _has_later_foreign_commit(issue, pull, state)
     return [
         replace(
-            row,
-            weakens_tests=row.weakens_tests and row.commit in weakening,
-            precedes_foreign_commit=has_foreign_commit,
+            row, weakens_tests=row.weakens_tests and row.commit in weakening, precedes_foreign_commit=has_foreign_commit
         )
         for row in commits
     ]

@@ -26,11 +26,7 @@ from bot.vocabulary import Language
 
 TEXTS = MessageTemplates(__file__)
 _SHORT_COMMIT_CHARS = 7
-_CAUSES_WITH_FILES = (
-    VerdictCause.EARLIER_TESTS_FAIL,
-    VerdictCause.FEWER_TESTS,
-    VerdictCause.EARLIER_TESTS_UNKNOWN,
-)
+_CAUSES_WITH_FILES = (VerdictCause.EARLIER_TESTS_FAIL, VerdictCause.FEWER_TESTS, VerdictCause.EARLIER_TESTS_UNKNOWN)
 
 
 @dataclass(frozen=True, slots=True)

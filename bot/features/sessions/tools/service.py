@@ -18,11 +18,7 @@ from bot.features.sessions.texts import render_refusal
 from bot.features.sessions.tools import arguments as tools
 from bot.features.sessions.tools import view
 from bot.features.sessions.yjs.service import SessionService
-from bot.features.sessions.yjs.warnings import (
-    DOCUMENT_MISSING_MESSAGE,
-    SESSION_CLOSED_MESSAGE,
-    list_limit_warnings,
-)
+from bot.features.sessions.yjs.warnings import DOCUMENT_MISSING_MESSAGE, SESSION_CLOSED_MESSAGE, list_limit_warnings
 from bot.frozen import replace
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.group import ReplicaGroup, append_with_retry
@@ -64,16 +60,10 @@ class SessionTools:
         new_id = self._generate_session_id()
         replica_count = 1 + len(self._sessions.list_replica_standings(new_id))
         too_few = f"{request.replicas} replicas were asked for, and this ecos has {replica_count}"
-        has_open_session = any(
-            existing.closed is None for _, existing in list_item_sessions(item, caller.state)
-        )
+        has_open_session = any(existing.closed is None for _, existing in list_item_sessions(item, caller.state))
         if request.replicas > replica_count and not has_open_session:
-            raise UserMistake(
-                f"{too_few}: leave the number out, or start a group with `ecos orchestrate`"
-            )
-        strategy = NoteConsistencyStrategy(
-            request.sync_strategy or NoteConsistencyStrategy.EVENTUAL
-        )
+            raise UserMistake(f"{too_few}: leave the number out, or start a group with `ecos orchestrate`")
+        strategy = NoteConsistencyStrategy(request.sync_strategy or NoteConsistencyStrategy.EVENTUAL)
         await commit_session_call(
             self._calls,
             SessionCalled(
@@ -97,9 +87,7 @@ class SessionTools:
         return await self._build_report(caller, session_id, {"message": message})
 
     async def join(self, caller: Caller, request: tools.SessionJoin) -> tools.SessionReport:
-        await commit_session_call(
-            self._calls, call := _build_session_call(caller, request.session, SessionVerb.JOIN)
-        )
+        await commit_session_call(self._calls, call := _build_session_call(caller, request.session, SessionVerb.JOIN))
         self._sessions.mark_present(call.session, str(caller.holder))
         message = f"You joined session {call.session} of {caller.format_item_name(call.item)}."
         return await self._build_report(caller, call.session, {"message": message}, request.size)
@@ -114,9 +102,7 @@ class SessionTools:
         if session.closed is not None:
             raise UserMistake(SESSION_CLOSED_MESSAGE)
         task_remark = (
-            view.describe_previous_task_status(
-                words, await self._sessions.read_local_notes(session_id)
-            )
+            view.describe_previous_task_status(words, await self._sessions.read_local_notes(session_id))
             if kind in TASK_KINDS
             else ""
         )
@@ -138,23 +124,17 @@ class SessionTools:
         if request.timestamp is None:
             message = f"Session {session_id} of {caller.format_item_name(session.item)}."
             return await self._build_report(caller, session_id, {"message": message}, request.size)
-        session_id, session, as_of = _resolve_session_at_time(
-            caller, request.session, request.timestamp
-        )
+        session_id, session, as_of = _resolve_session_at_time(caller, request.session, request.timestamp)
         past_contents = await self._sessions.read_contents(session_id, as_of)
         current_contents = await self._sessions.read_contents(session_id)
-        participant_names = [
-            participant.name for participant in session.participants if participant.since <= as_of
-        ]
+        participant_names = [participant.name for participant in session.participants if participant.since <= as_of]
         message = f"Session {session_id} of {caller.format_item_name(session.item)} as of {format_timestamp(as_of)}."
         past = {
             "as_of": format_timestamp(as_of),
             "since": view.describe_changes_since(session, as_of, past_contents, current_contents),
         }
         body = view.format_session_contents(past_contents, participant_names, set(), request.size)
-        return _fit_report(
-            {**self._build_outcome(caller, session_id, message), **past, **body}, request.size
-        )
+        return _fit_report({**self._build_outcome(caller, session_id, message), **past, **body}, request.size)
 
     async def list_sessions(self, caller: Caller, request: tools.SessionList) -> tools.SessionRows:
         """List the sessions that the caller may see: open before closed, and then the newest first."""
@@ -176,17 +156,11 @@ class SessionTools:
             if visible_sessions[MAX_LISTED_SESSIONS:]
             else ""
         )
-        return {
-            "ok": True,
-            "message": f"Sessions: {len(visible_sessions)}{more}.",
-            "sessions": rows,
-        }
+        return {"ok": True, "message": f"Sessions: {len(visible_sessions)}{more}.", "sessions": rows}
 
     async def restore(self, caller: Caller, request: tools.SessionRestore) -> tools.SessionReport:
         """Copy a session as it was at the requested time into a new session, and return the contents of the copy."""
-        (session_id, session, as_of) = _resolve_session_at_time(
-            caller, request.session, request.timestamp
-        )
+        (session_id, session, as_of) = _resolve_session_at_time(caller, request.session, request.timestamp)
         new_id = self._generate_session_id()
         call = replace(
             _build_session_call(caller, session_id, SessionVerb.OPEN),
@@ -223,34 +197,24 @@ class SessionTools:
         return self._build_outcome(caller, call.session, message)
 
     async def close(self, caller: Caller, request: tools.SessionClose) -> tools.SessionOutcome:
-        await commit_session_call(
-            self._calls, call := _build_session_call(caller, request.session, SessionVerb.CLOSE)
-        )
+        await commit_session_call(self._calls, call := _build_session_call(caller, request.session, SessionVerb.CLOSE))
         notes = (await self._sessions.read_contents(call.session)).notes
         result = "It has no findings or decisions to propose."
         if any(note.kind in (NoteKind.FINDING, NoteKind.DECISION) for note in notes):
             result = f"Its findings and decisions will be proposed in {caller.format_item_name(call.item)}."
         other_id, session = _resolve_session(caller, str(caller.format_item_name(call.item)))
         if session.closed is None:
-            result += (
-                f" {caller.format_item_name(call.item)} now means {other_id}, which is still open."
-            )
-        return self._build_outcome(
-            caller, call.session, f"Session {call.session} is closed. {result}"
-        )
+            result += f" {caller.format_item_name(call.item)} now means {other_id}, which is still open."
+        return self._build_outcome(caller, call.session, f"Session {call.session} is closed. {result}")
 
-    async def _resolve_with_catch_up(
-        self, caller: Caller, reference: str
-    ) -> tuple[SessionId, SessionRecord]:
+    async def _resolve_with_catch_up(self, caller: Caller, reference: str) -> tuple[SessionId, SessionRecord]:
         """Resolve a reference to a session, first catching up with the group unless it is a known eventual session.
 
         This is for the tools that a replica also answers while it is cut off. All but eventual sessions need
         the group.
         """
         try:
-            if (resolved := _resolve_session(caller, reference))[
-                1
-            ].strategy is NoteConsistencyStrategy.EVENTUAL:
+            if (resolved := _resolve_session(caller, reference))[1].strategy is NoteConsistencyStrategy.EVENTUAL:
                 return resolved
         except UserMistake:
             pass  # it may be new
@@ -258,11 +222,7 @@ class SessionTools:
         return _resolve_session(caller, reference)
 
     async def _build_report(
-        self,
-        caller: Caller,
-        session_id: SessionId,
-        extra_fields: JsonObject,
-        size: int = tools.DEFAULT_REPORT_SIZE,
+        self, caller: Caller, session_id: SessionId, extra_fields: JsonObject, size: int = tools.DEFAULT_REPORT_SIZE
     ) -> tools.SessionReport:
         """Build the report with a session's current contents and ``extra_fields``, cut to ``size`` characters."""
         contents = await self._sessions.read_contents(session_id)
@@ -277,19 +237,13 @@ class SessionTools:
         )
         return _fit_report(result, size)
 
-    def _build_outcome(
-        self, caller: Caller, session_id: SessionId, message: str
-    ) -> tools.SessionOutcome:
+    def _build_outcome(self, caller: Caller, session_id: SessionId, message: str) -> tools.SessionOutcome:
         """Build the result of a successful call, with ``message``, the session's basic fields and its warnings."""
         session = _resolve_session(caller, session_id)[1]
         all_warnings = [
-            *list_limit_warnings(
-                session, self._sessions.get_used_size_share(session_id), caller.ports.now()
-            )
+            *list_limit_warnings(session, self._sessions.get_used_size_share(session_id), caller.ports.now())
         ]
-        all_warnings += (
-            [DOCUMENT_MISSING_MESSAGE] if self._sessions.is_document_missing(session_id) else []
-        )
+        all_warnings += [DOCUMENT_MISSING_MESSAGE] if self._sessions.is_document_missing(session_id) else []
         return {
             "ok": True,
             "message": message,
@@ -303,9 +257,7 @@ class SessionTools:
 
 def _fit_report(result: JsonObject, size: int) -> tools.SessionReport:
     """Shorten the lists and the pad of a report so that it fits into ``size`` characters."""
-    return cast(
-        "tools.SessionReport", truncate_result(result, size, view.REPORT_LIST_FIELDS, ("pad",))
-    )
+    return cast("tools.SessionReport", truncate_result(result, size, view.REPORT_LIST_FIELDS, ("pad",)))
 
 
 async def commit_session_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
@@ -315,25 +267,19 @@ async def commit_session_call(calls: Calls, call: SessionCalled, *texts: Text) -
     """
     dry_run = evaluate_session_call(call, calls.replica.state, calls.ports.now())
     has_effect = dry_run and isinstance(dry_run, tuple)
-    messages = (
-        (await calls.submit_and_await_decision(call, *texts))[1] if has_effect else (dry_run,)
-    )
+    messages = (await calls.submit_and_await_decision(call, *texts))[1] if has_effect else (dry_run,)
     for message in messages:
         if isinstance(message, SessionRefused):
             raise UserMistake(str(render_refusal(message)))
 
 
-def _find_referenced_sessions(
-    caller: Caller, reference: str
-) -> list[tuple[SessionId, SessionRecord]]:
+def _find_referenced_sessions(caller: Caller, reference: str) -> list[tuple[SessionId, SessionRecord]]:
     """Return the session with the id ``reference``, or all sessions of the issue that it names. There is at least one.
 
     Raises UserMistake, which is the same for a hidden session as for one that does not exist.
     """
     if re.search("[#/]", reference):
-        if item_sessions := list_item_sessions(
-            item := caller.resolve_item(reference), caller.state
-        ):
+        if item_sessions := list_item_sessions(item := caller.resolve_item(reference), caller.state):
             return item_sessions
         raise UserMistake(f"{caller.format_item_name(item)} has no session: create one first")
     session = SESSIONS.of(caller.state).get(session_id := SessionId(reference.strip().lower()))
@@ -349,9 +295,7 @@ def _resolve_session(caller: Caller, reference: str) -> tuple[SessionId, Session
     return _find_referenced_sessions(caller, reference)[0]
 
 
-def _resolve_session_at_time(
-    caller: Caller, reference: str, time: str
-) -> tuple[SessionId, SessionRecord, Instant]:
+def _resolve_session_at_time(caller: Caller, reference: str, time: str) -> tuple[SessionId, SessionRecord, Instant]:
     """Return the session that ``reference`` meant at ``time``, with its id and the parsed time.
 
     Of the sessions of an issue, that is the last one that had been opened by then. A time in the future means
@@ -361,9 +305,7 @@ def _resolve_session_at_time(
     instant = parse_iso_time(time)
     if instant is None:
         raise UserMistake(f"{quote_for_error(time)} is no time: write 2025-11-05T20:00:00Z")
-    if session_at_time := find_last_opened_session(
-        candidates, as_of := min(instant, caller.ports.now())
-    ):
+    if session_at_time := find_last_opened_session(candidates, as_of := min(instant, caller.ports.now())):
         return *session_at_time, as_of
     first_opened = format_timestamp(min(session.opened for _, session in candidates))
     raise UserMistake(f"the session was opened at {first_opened}: give a later time")
@@ -388,26 +330,18 @@ async def _erase_from_sessions(
     contents = await sessions.read_contents(call.session)
     notes = {note for note in contents.notes if target in ("all", note.id)}
     tasks = {normalize_task_name(note.text) for note in notes if note.kind in TASK_KINDS}
-    notes |= {
-        note
-        for note in contents.notes
-        if note.kind in TASK_KINDS and normalize_task_name(note.text) in tasks
-    }
+    notes |= {note for note in contents.notes if note.kind in TASK_KINDS and normalize_task_name(note.text) in tasks}
     item_sessions = dict(list_item_sessions(call.item, caller.state))
     await _validate_erasure(caller, call, target, notes, item_sessions)
     affected_ids = (
-        _collect_session_and_copies(call.session, item_sessions)
-        if target in BULK_ERASURE_TARGETS
-        else {*item_sessions}
+        _collect_session_and_copies(call.session, item_sessions) if target in BULK_ERASURE_TARGETS else {*item_sessions}
     )
     kept_texts = {
         logged_note.words.text
         for session_id in item_sessions.keys() - affected_ids
         for logged_note in item_sessions[session_id].logged
     }
-    pad_erasures = await sessions.build_erasures(
-        call.session, (), pad=target in BULK_ERASURE_TARGETS
-    )
+    pad_erasures = await sessions.build_erasures(call.session, (), pad=target in BULK_ERASURE_TARGETS)
     changed_copies = []
     has_shared_notes = False
     texts = {
@@ -419,15 +353,10 @@ async def _erase_from_sessions(
         for session_id in affected_ids
     }
     for session_id in sorted(affected_ids):
-        if erasures := (
-            *await sessions.build_erasures(session_id, notes, pad=False),
-            *pad_erasures,
-        ):
+        if erasures := (*await sessions.build_erasures(session_id, notes, pad=False), *pad_erasures):
             await commit_session_call(calls, replace(call, session=session_id, erasures=erasures))
         if erasable_texts := texts[session_id] - kept_texts:
-            await _erase_texts(
-                calls, sorted(erasable_texts), f"{call.by} erased it in session {session_id}"
-            )
+            await _erase_texts(calls, sorted(erasable_texts), f"{call.by} erased it in session {session_id}")
         if (erasures or erasable_texts) and session_id != call.session:
             changed_copies.append(session_id)
         has_shared_notes = has_shared_notes or erasable_texts != texts[session_id]
@@ -436,8 +365,7 @@ async def _erase_from_sessions(
         f"{BULK_ERASURE_TARGETS.get(target, f'Note {target}')} of session {call.session} is erased.",
         changed_copies and f"So is its copy in {', '.join(changed_copies)}.",
         notes and "If a reply or an approved section on GitHub shows it, remove it there.",
-        has_shared_notes
-        and "Some notes stay, since the original session shares them: erase them there.",
+        has_shared_notes and "Some notes stay, since the original session shares them: erase them there.",
         contents.unheard
         and "Unreachable replicas erase it when they return. Edits that only they have are not erased.",
     )
@@ -446,19 +374,13 @@ async def _erase_from_sessions(
 
 async def _erase_texts(calls: Calls, texts: list[TextId], reason: str) -> None:
     """Log the erasure of ``texts``, and return when this replica has erased them."""
-    entry = codec.encode_as_proposal(
-        TextsErased(tuple(texts), reason), f"call:{calls.salt().hex()}"
-    )
+    entry = codec.encode_as_proposal(TextsErased(tuple(texts), reason), f"call:{calls.salt().hex()}")
     index = await append_with_retry(calls.ports.log, entry)
     await calls.replica.wait_until(lambda: calls.replica.state.applied >= index)
 
 
 async def _validate_erasure(
-    caller: Caller,
-    call: SessionCalled,
-    target: str,
-    notes: set[Note],
-    item_sessions: dict[SessionId, SessionRecord],
+    caller: Caller, call: SessionCalled, target: str, notes: set[Note], item_sessions: dict[SessionId, SessionRecord]
 ) -> None:
     """Raise UserMistake if ``target`` does not exist, was written in a comment, or is not the caller's to erase.
 
@@ -467,15 +389,10 @@ async def _validate_erasure(
     """
     if target not in BULK_ERASURE_TARGETS:
         if not notes:
-            raise UserMistake(
-                f"session {call.session} has no note {quote_for_error(target)}: give a note's id"
-            )
-        logged = (
-            logged_note for session in item_sessions.values() for logged_note in session.logged
-        )
+            raise UserMistake(f"session {call.session} has no note {quote_for_error(target)}: give a note's id")
+        logged = (logged_note for session in item_sessions.values() for logged_note in session.logged)
         if any(
-            logged_note.words.start and logged_note.load_note(caller.get_stored_text) in notes
-            for logged_note in logged
+            logged_note.words.start and logged_note.load_note(caller.get_stored_text) in notes for logged_note in logged
         ):
             raise UserMistake(
                 "this note was written on GitHub: delete its comment, or give the comment's address to "
@@ -486,14 +403,10 @@ async def _validate_erasure(
     ):
         roles = await caller.access.fetch_agent_roles(caller.grant, [call.item.repo])
         if not roles[call.item.repo].is_at_least(Permission.MAINTAIN):
-            raise UserMistake(
-                "to erase what others wrote, you need maintain rights or the terminal"
-            )
+            raise UserMistake("to erase what others wrote, you need maintain rights or the terminal")
 
 
-def _collect_session_and_copies(
-    session_id: SessionId, item_sessions: dict[SessionId, SessionRecord]
-) -> set[SessionId]:
+def _collect_session_and_copies(session_id: SessionId, item_sessions: dict[SessionId, SessionRecord]) -> set[SessionId]:
     """Return the id of a session together with the ids of all its copies, including the copies of copies."""
     copies = (
         other_id

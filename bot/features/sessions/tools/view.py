@@ -26,9 +26,7 @@ MAX_CONTEXT_SESSIONS = 3
 """The most sessions that are shown in the context of an issue."""
 
 
-def format_session_head(
-    caller: Caller, session_id: SessionId, session: SessionRecord
-) -> SessionHead:
+def format_session_head(caller: Caller, session_id: SessionId, session: SessionRecord) -> SessionHead:
     """Return the fields that identify a session and give its status and lifetime."""
     return {
         "session": session_id,
@@ -45,9 +43,7 @@ def format_note(note: Note) -> JsonObject:
 
     Only agents, and people with triage rights, can write in a session.
     """
-    passage = AttributedText(
-        note.text, note.by, "maintainer" if note.by[:1] == "@" else "agent", True
-    )
+    passage = AttributedText(note.text, note.by, "maintainer" if note.by[:1] == "@" else "agent", True)
     return {"id": note.id, **passage.to_row(), "at": format_timestamp(note.at)}
 
 
@@ -59,9 +55,7 @@ def format_session_contents(
     In each list, what matters least comes last. What cannot fit into ``size`` is left out already.
     """
     tasks = sorted(build_task_board(contents.notes), key=lambda task: task.kind is NoteKind.DONE)
-    names = dict.fromkeys(
-        (*participant_names, *(note.by for note in contents.notes), *sorted(present))
-    )
+    names = dict.fromkeys((*participant_names, *(note.by for note in contents.notes), *sorted(present)))
     notes = {
         f"{kind}s": [note for note in reversed(contents.notes) if note.kind is kind]
         for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
@@ -69,14 +63,9 @@ def format_session_contents(
     counts = {name: len(listed_notes) for name, listed_notes in {"tasks": tasks, **notes}.items()}
     max_rows = size // 20
     return {
-        "participants": [
-            {"name": participant, "present": participant in present} for participant in names
-        ],
+        "participants": [{"name": participant, "present": participant in present} for participant in names],
         "tasks": [{"status": task.kind.value} | format_note(task) for task in tasks[:max_rows]],
-        **{
-            name: [*map(format_note, listed_notes[:max_rows])]
-            for name, listed_notes in notes.items()
-        },
+        **{name: [*map(format_note, listed_notes[:max_rows])] for name, listed_notes in notes.items()},
         "pad": AttributedText(contents.pad[:size], "", "agent", readable=True).get_readable_text(),
         "pad_origin": "agent",
         "counts": {"participants": len(names), **counts},
@@ -85,11 +74,7 @@ def format_session_contents(
 
 
 async def format_context_sessions(
-    sessions: SessionService,
-    caller: Caller,
-    items: list[IssueId],
-    size: int,
-    left_out: dict[str, int | str],
+    sessions: SessionService, caller: Caller, items: list[IssueId], size: int, left_out: dict[str, int | str]
 ) -> JsonObject:
     """Return the sessions of the first few ``items`` that have one, with their notes, for the context of an issue.
 
@@ -97,18 +82,13 @@ async def format_context_sessions(
     ``left_out``.
     """
     items_with_sessions = {session.item for session in SESSIONS.of(caller.state).values()}
-    item_sessions = [
-        list_item_sessions(item, caller.state)[0] for item in items if item in items_with_sessions
-    ]
+    item_sessions = [list_item_sessions(item, caller.state)[0] for item in items if item in items_with_sessions]
     all_notes = list[tuple[str, Note]]()
     left_out["sessions"] = len(item_sessions[MAX_CONTEXT_SESSIONS:])
     try:
         for session_id, _ in item_sessions[:MAX_CONTEXT_SESSIONS]:
             notes = (await sessions.read_contents(session_id)).notes
-            shown_notes = (
-                *build_task_board(notes),
-                *(note for note in notes[::-1] if note.kind not in TASK_KINDS),
-            )
+            shown_notes = (*build_task_board(notes), *(note for note in notes[::-1] if note.kind not in TASK_KINDS))
             all_notes += ((session_id, note) for note in shown_notes)
     except Outage:
         left_out["session_documents"] = "ecos cannot read them at present"
@@ -119,9 +99,7 @@ async def format_context_sessions(
     ]
     left_out["session_notes"] = len(all_notes) - len(entries)
     return {
-        "sessions": [
-            format_session_head(caller, *pair) for pair in item_sessions[:MAX_CONTEXT_SESSIONS]
-        ],
+        "sessions": [format_session_head(caller, *pair) for pair in item_sessions[:MAX_CONTEXT_SESSIONS]],
         "session_notes": entries,
     }
 
@@ -132,35 +110,24 @@ def describe_previous_task_status(text: str, notes: Iterable[Note]) -> str:
     This lets the writer notice a mistyped task, or one that somebody else works on.
     """
     name = normalize_task_name(text)
-    task_notes = [
-        note for note in notes if note.kind in TASK_KINDS and normalize_task_name(note.text) == name
-    ]
-    return (
-        f" The task was {max(task_notes).kind}, by {max(task_notes).by}."
-        if task_notes
-        else " This is a new task."
-    )
+    task_notes = [note for note in notes if note.kind in TASK_KINDS and normalize_task_name(note.text) == name]
+    return f" The task was {max(task_notes).kind}, by {max(task_notes).by}." if task_notes else " This is a new task."
 
 
-def describe_sync_status(
-    session_id: SessionId, session: SessionRecord, sessions: SessionService
-) -> JsonObject:
+def describe_sync_status(session_id: SessionId, session: SessionRecord, sessions: SessionService) -> JsonObject:
     """Describe how far this replica's copy of a session agrees with those of the other replicas."""
     if session.strategy is NoteConsistencyStrategy.STRONG:
         meaning = "Notes go through the log, so this has every note that was confirmed anywhere."
         return {"meaning": meaning, "replicas": []}
     other_replicas = sessions.list_replica_standings(session_id)
     in_sync = [
-        replica
-        for replica in other_replicas
-        if is_recently_heard(replica) and not replica.ahead and not replica.behind
+        replica for replica in other_replicas if is_recently_heard(replica) and not replica.ahead and not replica.behind
     ]
     if not other_replicas:
         meaning = "This is the only replica, so it has all that was sent."
     elif in_sync == other_replicas:
         meaning = (
-            "Each replica takes notes by itself. "
-            f"All {len(other_replicas) + 1}, with this one, have the same now."
+            f"Each replica takes notes by itself. All {len(other_replicas) + 1}, with this one, have the same now."
         )
     else:
         meaning = (
@@ -178,10 +145,7 @@ def describe_sync_status(
 
 
 def describe_changes_since(
-    session: SessionRecord,
-    as_of: Instant,
-    past_contents: SessionContents,
-    current_contents: SessionContents,
+    session: SessionRecord, as_of: Instant, past_contents: SessionContents, current_contents: SessionContents
 ) -> str:
     """Return a sentence that sums up what has happened in a session since ``as_of``."""
     new_notes = sorted({*current_contents.notes}.difference(past_contents.notes))
@@ -189,8 +153,7 @@ def describe_changes_since(
     counts = (f"{count:,} {kind}{'s' * (count > 1)}" for kind, count in kinds.items())
     joined = [participant.name for participant in session.participants if participant.since > as_of]
     parts = (
-        new_notes
-        and f"{', '.join(counts)} by {_abbreviate_names([*dict.fromkeys(note.by for note in new_notes)])}",
+        new_notes and f"{', '.join(counts)} by {_abbreviate_names([*dict.fromkeys(note.by for note in new_notes)])}",
         joined and f"{_abbreviate_names(joined)} joined",
         past_contents.pad != current_contents.pad and "the pad was edited",
         session.closed is not None and session.closed > as_of and "the session was closed",
@@ -200,8 +163,4 @@ def describe_changes_since(
 
 def _abbreviate_names(names: list[str]) -> str:
     """Join up to four names with commas. Of more names, give three and the number of the others."""
-    return (
-        ", ".join(names)
-        if len(names) <= 4
-        else f"{', '.join(names[:3])} and {len(names) - 3} others"
-    )
+    return ", ".join(names) if len(names) <= 4 else f"{', '.join(names[:3])} and {len(names) - 3} others"

@@ -37,26 +37,16 @@ class CheckedUpdate:
 
 
 def check_update(
-    update: YjsUpdate,
-    document: SessionDocument,
-    agent_name: str,
-    own_clients: Collection[int],
-    now: Instant,
+    update: YjsUpdate, document: SessionDocument, agent_name: str, own_clients: Collection[int], now: Instant
 ) -> CheckedUpdate:
     """Validate a client's update against ``document``, and return the part that is accepted. Raises UserMistake.
 
     ``own_clients`` holds the Yjs client ids under which the agent may write.
     """
     clocks = defaultdict(int, document.clocks)
-    new_insertions = [
-        insertion for insertion in update.insertions if insertion.end > clocks[insertion.client]
-    ]
+    new_insertions = [insertion for insertion in update.insertions if insertion.end > clocks[insertion.client]]
     own_insertions = [insertion for insertion in new_insertions if insertion.client in own_clients]
-    note_ids = {
-        (insertion.client, insertion.clock)
-        for insertion in own_insertions
-        if insertion.key is not None
-    }
+    note_ids = {(insertion.client, insertion.clock) for insertion in own_insertions if insertion.key is not None}
     for insertion in own_insertions:
         _validate_note(insertion, agent_name, now)
         if any(
@@ -68,9 +58,7 @@ def check_update(
     insertions = tuple(_order_by_dependencies(own_insertions, clocks))
     deletions = document.deleted_ids.subtract_from(IdRangeSet(sorted(update.deletions)))
     inserted_as_deleted = IdRangeSet(
-        (insertion.client, insertion.clock, insertion.end)
-        for insertion in insertions
-        if not insertion.content
+        (insertion.client, insertion.clock, insertion.end) for insertion in insertions if not insertion.content
     )
     known_deletions = inserted_as_deleted.subtract_from(
         (client, start, min(end, clocks[client])) for client, start, end in deletions
@@ -79,9 +67,7 @@ def check_update(
     pad_deletions = new_note_ranges.subtract_from(document.note_ids.subtract_from(known_deletions))
     accepted = YjsUpdate(insertions, tuple(pad_deletions))
     _reject_split_surrogates(accepted, document)
-    has_early_insertions = any(
-        insertion.end > clocks[insertion.client] for insertion in own_insertions
-    )
+    has_early_insertions = any(insertion.end > clocks[insertion.client] for insertion in own_insertions)
     return CheckedUpdate(
         accepted=accepted,
         early=has_early_insertions or any(end > clocks[client] for client, _, end in deletions),
@@ -97,13 +83,9 @@ def _validate_note(insertion: YjsInsertion, agent_name: str, now: Instant) -> No
     owner, _, key_suffix = insertion.key.partition("/")
     note = insertion.content if isinstance(insertion.content, Note) else None
     if owner != agent_name or (note and note.by != agent_name):
-        raise UserMistake(
-            f"write in your own name: `by` is {agent_name}, and keys begin with {agent_name}/"
-        )
+        raise UserMistake(f"write in your own name: `by` is {agent_name}, and keys begin with {agent_name}/")
     if not _NOTE_KEY_PATTERN.fullmatch(key_suffix):
-        raise UserMistake(
-            f"a key is {agent_name}/ and up to 64 letters, digits, '.', ':', '-' and '_'"
-        )
+        raise UserMistake(f"a key is {agent_name}/ and up to 64 letters, digits, '.', ':', '-' and '_'")
     if note and (not note.text.strip() or len(note.text) > MAX_NOTE_CHARACTERS):
         raise UserMistake(f"a note has 1 to {MAX_NOTE_CHARACTERS:,} characters")
     if note and note.at > now + MAX_CLOCK_SKEW:
@@ -114,19 +96,13 @@ def _reject_split_surrogates(update: YjsUpdate, document: SessionDocument) -> No
     """Raise UserMistake if an edit splits a surrogate pair, since Yjs and pycrdt would then get different texts."""
     cuts = {(client, edge) for client, *edges in update.deletions for edge in edges}
     cuts.update(insertion.right for insertion in update.insertions if insertion.right)
-    cuts.update(
-        (insertion.left[0], insertion.left[1] + 1)
-        for insertion in update.insertions
-        if insertion.left
-    )
+    cuts.update((insertion.left[0], insertion.left[1] + 1) for insertion in update.insertions if insertion.left)
     new_halves = (half for insertion in update.insertions for half in insertion.low_surrogate_ids)
     if cuts & document.low_surrogate_ids or not cuts.isdisjoint(new_halves):
         raise UserMistake("an edit splits an emoji in the pad: insert and delete whole characters")
 
 
-def _order_by_dependencies(
-    insertions: Sequence[YjsInsertion], clocks: defaultdict[int, int]
-) -> Iterator[YjsInsertion]:
+def _order_by_dependencies(insertions: Sequence[YjsInsertion], clocks: defaultdict[int, int]) -> Iterator[YjsInsertion]:
     """Yield the insertions in dependency order, leaving out those whose predecessors are missing.
 
     ``clocks`` is advanced past each insertion that is yielded.
@@ -139,9 +115,7 @@ def _order_by_dependencies(
     while ready_clients:
         queue = queues[client := ready_clients.pop()]
         while queue:
-            if missing := [
-                other for other, clock in queue[0].dependencies if clock >= clocks[other]
-            ]:
+            if missing := [other for other, clock in queue[0].dependencies if clock >= clocks[other]]:
                 blocked_clients[missing[0]].append(client)
                 break
             if (insertion := queue.popleft()).end > clocks[client]:

@@ -59,9 +59,7 @@ class BinaryReader:
             magnitude = first_byte & 63 | (self.read_varint() << 6 if first_byte & 128 else 0)
             return -magnitude if first_byte & 64 else magnitude
         if struct_format := _STRUCT_FORMATS_BY_TAG.get(tag):
-            return float(
-                struct.unpack(struct_format, self._read_exactly(struct.calcsize(struct_format)))[0]
-            )
+            return float(struct.unpack(struct_format, self._read_exactly(struct.calcsize(struct_format)))[0])
         return self.read_string() if tag == STRING_TAG else None
 
     def _read_exactly(self, size: int) -> bytes:

@@ -72,21 +72,16 @@ class SessionDocument:
     def encode_missing_update(self, state_vector: bytes) -> bytes:
         """Return the update with all that a client with this state vector lacks. Raises UserMistake."""
         reader = BinaryReader(state_vector)
-        client_clocks = {
-            reader.read_varint(): reader.read_varint() for _ in range(reader.read_varint())
-        }
+        client_clocks = {reader.read_varint(): reader.read_varint() for _ in range(reader.read_varint())}
         common_clocks = (
-            pack_values(client, min(end, client_clocks.get(client, 0)))
-            for client, end in self.clocks.items()
+            pack_values(client, min(end, client_clocks.get(client, 0))) for client, end in self.clocks.items()
         )
         try:
             return self._doc.get_update(pack_values(len(self.clocks)) + b"".join(common_clocks))
         except BaseException as error:
             if type(error).__name__ != "PanicException":  # pycrdt does not export it
                 raise
-            raise UserMistake(
-                "a client has damaged the pad: `ecos session --erase pad` repairs it"
-            ) from error
+            raise UserMistake("a client has damaged the pad: `ecos session --erase pad` repairs it") from error
 
     def add_update(self, update: bytes) -> None:
         """Merge an encoded update and all that waited for it, or keep it until the edits that it depends on
@@ -103,40 +98,25 @@ class SessionDocument:
                 heappush(self._waiting_updates[missing[0]], (missing[1], data))
                 continue
             self._merge_update(decoded, data)
-            for client in self._waiting_updates.keys() & {
-                insertion.client for insertion in decoded.insertions
-            }:
+            for client in self._waiting_updates.keys() & {insertion.client for insertion in decoded.insertions}:
                 waiting = self._waiting_updates[client]
                 while waiting and waiting[0][0] < self.clocks[client]:
                     ready_updates.append(heappop(waiting)[1])
 
-    def add_logged_notes(
-        self, logged: Sequence[LoggedNote], words: Callable[[TextId], str | None]
-    ) -> None:
+    def add_logged_notes(self, logged: Sequence[LoggedNote], words: Callable[[TextId], str | None]) -> None:
         """Add those notes from the log that the document does not have yet."""
         for clock in range(self.clocks.get(LOG_CLIENT_ID, 0), len(logged)):
             note = logged[clock].load_note(words)
             key = note.key if note else f"/{clock}"
-            self.add_update(
-                encode_update(YjsUpdate((YjsInsertion(LOG_CLIENT_ID, clock, 1, note, key),)))
-            )
+            self.add_update(encode_update(YjsUpdate((YjsInsertion(LOG_CLIENT_ID, clock, 1, note, key),))))
 
     def build_erasures(self, notes: Collection[Note], *, pad: bool) -> tuple[YjsRangeErasure, ...]:
         """Return the erasures that remove ``notes``, except logged ones, and with ``pad`` all that was ever
         in the pad.
         """
-        ids = (
-            note_id
-            for note in notes
-            for note_id in self.notes.get(note, ())
-            if note_id[0] != LOG_CLIENT_ID
-        )
+        ids = (note_id for note in notes for note_id in self.notes.get(note, ()) if note_id[0] != LOG_CLIENT_ID)
         note_ranges = IdRangeSet((client, clock, clock + 1) for client, clock in ids)
-        pad_ranges = (
-            id_range
-            for id_range in self.inserted_ids
-            if pad and self.note_ids.subtract_from([id_range])
-        )
+        pad_ranges = (id_range for id_range in self.inserted_ids if pad and self.note_ids.subtract_from([id_range]))
         return (
             *(YjsRangeErasure(*id_range) for id_range in note_ranges),
             *(YjsRangeErasure(*id_range, pad=True) for id_range in pad_ranges),
@@ -144,14 +124,10 @@ class SessionDocument:
 
     def _find_missing_dependency(self, update: YjsUpdate) -> YjsId | None:
         """Return an id that ``update`` depends on and that neither it nor the document contains, or ``None``."""
-        own_ids = IdRangeSet(
-            (insertion.client, insertion.clock, insertion.end) for insertion in update.insertions
-        )
+        own_ids = IdRangeSet((insertion.client, insertion.clock, insertion.end) for insertion in update.insertions)
         needed = [need for insertion in update.insertions for need in insertion.dependencies]
         needed += ((client, end - 1) for client, _, end in update.deletions)
-        unknown = (
-            needed_id for needed_id in needed if needed_id[1] >= self.clocks.get(needed_id[0], 0)
-        )
+        unknown = (needed_id for needed_id in needed if needed_id[1] >= self.clocks.get(needed_id[0], 0))
         return next((needed_id for needed_id in unknown if needed_id not in own_ids), None)
 
     def _merge_update(self, update: YjsUpdate, data: bytes) -> None:
@@ -165,9 +141,7 @@ class SessionDocument:
             if not insertion.content
         ]
         deletions = IdRangeSet((*update.deletions, *contentless_ranges))
-        with_merged_clocks = (
-            (insertion, self.clocks.get(insertion.client, 0)) for insertion in update.insertions
-        )
+        with_merged_clocks = ((insertion, self.clocks.get(insertion.client, 0)) for insertion in update.insertions)
         new_insertions = tuple(
             insertion.slice_by_clock(max(insertion.clock, merged_clock), insertion.end)
             for insertion, merged_clock in with_merged_clocks

@@ -26,9 +26,7 @@ class SessionDocuments:
     It implements gossip's ``Streams``. Its methods raise Outage if the store fails.
     """
 
-    def __init__(
-        self, store: EditStore, state: Callable[[], State], words: Callable[[TextId], str | None]
-    ) -> None:
+    def __init__(self, store: EditStore, state: Callable[[], State], words: Callable[[TextId], str | None]) -> None:
         self.store = store
         self.rooms: dict[str, SessionRoom] = {}
         self.missing_at_start: set[str] = set()
@@ -45,9 +43,7 @@ class SessionDocuments:
         """Return the number of stored edits by session and origin, for the sessions that have a document."""
         return self._lengths
 
-    def extend(
-        self, topic: str, origin: str, updates: Sequence[bytes], *, own: bool = False
-    ) -> None:
+    def extend(self, topic: str, origin: str, updates: Sequence[bytes], *, own: bool = False) -> None:
         """Store new edits of the session ``topic``, and merge them into its document if that is loaded.
 
         Edits that arrive after their erasure are stored without their content. With ``own``, the edits are
@@ -85,9 +81,7 @@ class SessionDocuments:
     def unload_rooms_with_texts(self, texts: Sequence[TextId]) -> None:
         """Unload the documents that contain one of these texts of the log, which have been erased."""
         for session_id in self.rooms.keys() & self._eventual_sessions:
-            if {
-                note.words.text for note in self._eventual_sessions[session_id].logged
-            }.intersection(texts):
+            if {note.words.text for note in self._eventual_sessions[session_id].logged}.intersection(texts):
                 self._unload_room(session_id)
 
     def clean_up(self) -> None:
@@ -117,9 +111,7 @@ class SessionDocuments:
         self._eventual_sessions = eventual_sessions
         self._lengths = {session_id: store.lengths[session_id] for session_id in eventual_sessions}
         for session_id in store.sessions.keys() - eventual_sessions:
-            if (
-                store.sessions[session_id][0] <= state.applied
-            ):  # else this replica still copies the log
+            if store.sessions[session_id][0] <= state.applied:  # else this replica still copies the log
                 self._unload_room(session_id)
                 store.delete_session(session_id)
         for session_id, session in eventual_sessions.items():

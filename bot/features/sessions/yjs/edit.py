@@ -4,13 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from bot.features.sessions.yjs.binary import BinaryReader, pack_values
 from bot.features.sessions.yjs.ranges import IdRangeSet
-from bot.features.sessions.yjs.update import (
-    YjsInsertion,
-    YjsUpdate,
-    count_utf16_units,
-    decode_update,
-    encode_update,
-)
+from bot.features.sessions.yjs.update import YjsInsertion, YjsUpdate, count_utf16_units, decode_update, encode_update
 from bot.frozen import dataclass, replace
 from bot.record.session import YjsRangeErasure
 from bot.vocabulary import Instant
@@ -45,11 +39,7 @@ def split_update(update: YjsUpdate) -> Iterator[YjsUpdate]:
     size = 0
     for insertion in (part for whole in update.insertions for part in _split_insertion(whole)):
         piece.append(insertion)
-        text = (
-            insertion.content
-            if isinstance(insertion.content, str | None)
-            else insertion.content.text
-        )
+        text = insertion.content if isinstance(insertion.content, str | None) else insertion.content.text
         size += len(text or "") + len(insertion.key or "") + 40
         if size >= SPLIT_AFTER_CHARACTERS:
             yield YjsUpdate(tuple(piece))
@@ -72,11 +62,7 @@ def _split_insertion(insertion: YjsInsertion) -> Iterator[YjsInsertion]:
     left = insertion.left
     for start in range(0, len(insertion.content), SPLIT_AFTER_CHARACTERS):
         text = insertion.content[start : start + SPLIT_AFTER_CHARACTERS]
-        yield (
-            part := replace(
-                insertion, clock=clock, length=count_utf16_units(text), content=text, left=left
-            )
-        )
+        yield (part := replace(insertion, clock=clock, length=count_utf16_units(text), content=text, left=left))
         clock = part.end
         left = (insertion.client, part.end - 1)
 
@@ -101,22 +87,14 @@ class EditContentEraser:
             return packed
         edit = unpack_edit(packed)
         update = decode_update(edit.update)
-        remaining = tuple(
-            part
-            for insertion in update.insertions
-            for part in self._erase_from_insertion(insertion)
-        )
-        return replace(
-            edit, update=encode_update(YjsUpdate(remaining, update.deletions))
-        ).to_bytes()
+        remaining = tuple(part for insertion in update.insertions for part in self._erase_from_insertion(insertion))
+        return replace(edit, update=encode_update(YjsUpdate(remaining, update.deletions))).to_bytes()
 
     def _erase_from_insertion(self, insertion: YjsInsertion) -> Iterator[YjsInsertion]:
         """Split ``insertion`` at the edges of the erasures, and yield its parts, the erased ones without
         their content.
         """
         ranges = self._pad_ranges if insertion.key is None else self._note_ranges
-        for start, end, is_erased in ranges.split_by_membership(
-            insertion.client, insertion.clock, insertion.end
-        ):
+        for start, end, is_erased in ranges.split_by_membership(insertion.client, insertion.clock, insertion.end):
             part = insertion.slice_by_clock(start, end)
             yield replace(part, content=None) if is_erased else part

@@ -11,17 +11,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.sessions.yjs.authorship import check_update
 from bot.features.sessions.yjs.binary import BinaryReader, Malformed, pack_values
 from bot.features.sessions.yjs.document import RESERVED_CLIENT_IDS
-from bot.features.sessions.yjs.room import (
-    AUTH,
-    AWARENESS,
-    QUERY,
-    STEP_1,
-    STEP_2,
-    SYNC,
-    UPDATE,
-    Cursor,
-    SessionRoom,
-)
+from bot.features.sessions.yjs.room import AUTH, AWARENESS, QUERY, STEP_1, STEP_2, SYNC, UPDATE, Cursor, SessionRoom
 from bot.features.sessions.yjs.service import MAX_SESSION_BYTES, SessionService
 from bot.features.sessions.yjs.update import IMMUTABLE_NOTE_MESSAGE, decode_update
 from bot.features.sessions.yjs.warnings import list_limit_warnings
@@ -59,11 +49,7 @@ class EditorConnection:
     """The server's side of the y-websocket protocol for one connected client."""
 
     def __init__(
-        self,
-        sessions: SessionService,
-        session_id: SessionId,
-        room: SessionRoom,
-        rights: EditorRights,
+        self, sessions: SessionService, session_id: SessionId, room: SessionRoom, rights: EditorRights
     ) -> None:
         self._sessions = sessions
         self._session_id = session_id
@@ -84,9 +70,7 @@ class EditorConnection:
         """The cursors that are held back until their client ids are registered."""
         self._sent_notices: set[str] = set()
 
-    async def run(
-        self, receive: Callable[[], Awaitable[bytes]], send: Callable[[bytes], Awaitable[None]]
-    ) -> None:
+    async def run(self, receive: Callable[[], Awaitable[bytes]], send: Callable[[bytes], Awaitable[None]]) -> None:
         """Exchange messages with the client until the connection ends.
 
         Raises UserMistake if the client should not reconnect, and Outage if it should.
@@ -120,18 +104,14 @@ class EditorConnection:
             step = reader.read_varint() if message_type == SYNC else None
             if step == STEP_1:
                 self._queue_message(
-                    pack_values(
-                        SYNC, STEP_2, self._room.document.encode_missing_update(reader.read_block())
-                    )
+                    pack_values(SYNC, STEP_2, self._room.document.encode_missing_update(reader.read_block()))
                 )
             elif step in (STEP_2, UPDATE):
                 is_large = len(data := reader.read_block()) > LARGE_UPDATE_BYTES
                 async with self._sessions.large_update_lock if is_large else nullcontext():
                     await self._handle_update(data, fresh=step == UPDATE, large=is_large)
             elif message_type == AWARENESS:
-                await self._publish_cursors(
-                    _parse_cursors(BinaryReader(reader.read_block()), self._rights.name)
-                )
+                await self._publish_cursors(_parse_cursors(BinaryReader(reader.read_block()), self._rights.name))
             elif message_type == QUERY:
                 self._queue_message(self._room.encode_cursors())
             else:
@@ -154,14 +134,10 @@ class EditorConnection:
         document = self._room.document
         now = max(self._sessions.now(), wall_clock())
         document = document.copy_for_validation() if large else document
-        run_check = partial(
-            check_update, update, document, agent_name, self._get_own_client_ids(session), now
-        )
+        run_check = partial(check_update, update, document, agent_name, self._get_own_client_ids(session), now)
         checked = await asyncio.to_thread(run_check) if large else run_check()
         unregistered = find_unowned_client_ids(checked.foreign, session)
-        if write_refusal and (
-            checked.accepted.insertions or (fresh and (checked.accepted or unregistered))
-        ):
+        if write_refusal and (checked.accepted.insertions or (fresh and (checked.accepted or unregistered))):
             raise UserMistake(write_refusal)
         if write_refusal:
             self._send_notice_once(write_refusal if checked.accepted or unregistered else None)
@@ -174,9 +150,7 @@ class EditorConnection:
         if checked.deletes_notes:
             self._send_notice_once(IMMUTABLE_NOTE_MESSAGE)
         if fresh and checked.foreign - unregistered:
-            self._send_notice_once(
-                "edits under the client id of another were left out: use a new Y.Doc"
-            )
+            self._send_notice_once("edits under the client id of another were left out: use a new Y.Doc")
         if checked.early:
             if self._clocks_at_early_edit is None:
                 self._clocks_at_early_edit = dict(document.clocks)
@@ -184,9 +158,7 @@ class EditorConnection:
 
     async def _publish_cursors(self, cursors: Collection[Cursor]) -> None:
         """Publish the client's own cursors. Clients also repeat those of others, which are dropped."""
-        session, write_refusal = await self._check_access_and_register(
-            [cursor[0] for cursor in cursors]
-        )
+        session, write_refusal = await self._check_access_and_register([cursor[0] for cursor in cursors])
         if write_refusal:
             return
         own_clients = self._get_own_client_ids(session)
@@ -198,22 +170,16 @@ class EditorConnection:
                 self._cursors[cursor[0]] = cursor
                 self._sessions.publish_cursor(self._session_id, cursor)
 
-    async def _check_access_and_register(
-        self, clients: Collection[int]
-    ) -> tuple[SessionRecord, str | None]:
+    async def _check_access_and_register(self, clients: Collection[int]) -> tuple[SessionRecord, str | None]:
         """Try once to register the new ids among ``clients``, and return the session and any reason not to write in it.
 
         That attempt is made at once, since the client may be gone before a second one.
         """
         session, write_refusal = await self._rights.check_access()
-        if write_refusal or not (
-            new_clients := find_unowned_client_ids(clients, session) - self._unregistered_clients
-        ):
+        if write_refusal or not (new_clients := find_unowned_client_ids(clients, session) - self._unregistered_clients):
             return session, write_refusal
         if len(self._unregistered_clients | new_clients) > MAX_EDITORS_PER_PARTICIPANT:
-            raise UserMistake(
-                f"an agent has at most {MAX_EDITORS_PER_PARTICIPANT:,} client ids in a session"
-            )
+            raise UserMistake(f"an agent has at most {MAX_EDITORS_PER_PARTICIPANT:,} client ids in a session")
         try:
             await self._rights.register_client_ids(new_clients)
         except Outage:
@@ -232,10 +198,7 @@ class EditorConnection:
                     self._unregistered_clients -= unregistered
                     self._request_missing_edits()
                     await self._publish_cursors(
-                        [
-                            self._pending_cursors.pop(client)
-                            for client in unregistered & self._pending_cursors.keys()
-                        ]
+                        [self._pending_cursors.pop(client) for client in unregistered & self._pending_cursors.keys()]
                     )
             if self._clocks_at_early_edit not in (None, self._room.document.clocks):
                 self._clocks_at_early_edit = None
@@ -285,9 +248,7 @@ class EditorConnection:
 
     def _get_own_client_ids(self, session: SessionRecord) -> frozenset[int]:
         client_ids = (
-            participant.editors
-            for participant in session.participants
-            if participant.name == self._rights.name
+            participant.editors for participant in session.participants if participant.name == self._rights.name
         )
         return frozenset(next(client_ids, ()))
 
@@ -300,9 +261,7 @@ def encode_notice(text: str) -> bytes:
 def find_unowned_client_ids(clients: Collection[int], session: SessionRecord) -> set[int]:
     """Return those of ``clients`` that are neither reserved for replicas nor registered to a participant."""
     unreserved = {client for client in clients if client not in RESERVED_CLIENT_IDS}
-    return unreserved and unreserved.difference(
-        *(participant.editors for participant in session.participants)
-    )
+    return unreserved and unreserved.difference(*(participant.editors for participant in session.participants))
 
 
 def _parse_cursors(reader: BinaryReader, agent_name: str) -> list[Cursor]:
@@ -319,9 +278,7 @@ def _parse_cursors(reader: BinaryReader, agent_name: str) -> list[Cursor]:
         except (ValueError, TypeError, RecursionError):
             raise Malformed from None
         if size > MAX_AWARENESS_CHARACTERS:
-            raise UserMistake(
-                f"an awareness state has at most {MAX_AWARENESS_CHARACTERS:,} characters"
-            )
+            raise UserMistake(f"an awareness state has at most {MAX_AWARENESS_CHARACTERS:,} characters")
         cursors.append((client, counter, text))
     return cursors
 

@@ -35,16 +35,12 @@ class IdRangeSet:
             last = bisect_right(edges, end)
             edges[first:last] = ([] if first % 2 else [start]) + ([] if last % 2 else [end])
 
-    def split_by_membership(
-        self, client: int, start: int, end: int
-    ) -> Iterator[tuple[int, int, bool]]:
+    def split_by_membership(self, client: int, start: int, end: int) -> Iterator[tuple[int, int, bool]]:
         """Split a client's range at the edges of this set, and yield each part with whether it is in the set."""
         edges = self._edges.get(client, [])
         first = bisect_right(edges, start)
         last = bisect_left(edges, end)
-        for edge_index, (begin, stop) in enumerate(
-            pairwise((start, *edges[first:last], end)), first
-        ):
+        for edge_index, (begin, stop) in enumerate(pairwise((start, *edges[first:last], end)), first):
             if begin < stop:
                 yield begin, stop, edge_index % 2 == 1
 

@@ -54,9 +54,7 @@ class SessionRoom:
         """Drop the expired cursors, and return an awareness message with all the others."""
         oldest = monotonic() - CURSOR_LIFETIME_SECONDS
         self._cursors = {
-            client: timed_cursor
-            for client, timed_cursor in self._cursors.items()
-            if timed_cursor[0] > oldest
+            client: timed_cursor for client, timed_cursor in self._cursors.items() if timed_cursor[0] > oldest
         }
         fields = (field for _, cursor in self._cursors.values() for field in cursor)
         return pack_values(AWARENESS, pack_values(len(self._cursors), *fields))

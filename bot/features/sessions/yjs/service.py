@@ -18,20 +18,8 @@ from bot.features.sessions.yjs.store import EDIT_OVERHEAD_BYTES, EDITS_PER_PAGE,
 from bot.features.sessions.yjs.update import YjsInsertion, YjsUpdate, encode_update
 from bot.messaging.peers import Peers
 from bot.record.payload import Payload, TextsErased
-from bot.record.session import (
-    TASK_KINDS,
-    Note,
-    NoteConsistencyStrategy,
-    NoteKind,
-    SessionId,
-    YjsRangeErasure,
-)
-from bot.state.feature_tables.sessions import (
-    SESSIONS,
-    SessionContents,
-    load_logged_notes,
-    normalize_task_name,
-)
+from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
+from bot.state.feature_tables.sessions import SESSIONS, SessionContents, load_logged_notes, normalize_task_name
 from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Instant, TextId
@@ -107,9 +95,7 @@ class SessionService:
             self.fault = None
             await self._changed.wait(seen_rings, 5.0)
 
-    async def read_contents(
-        self, session_id: SessionId, until: Instant | None = None
-    ) -> SessionContents:
+    async def read_contents(self, session_id: SessionId, until: Instant | None = None) -> SessionContents:
         """Return the contents of a session, including the edits of other replicas if they answer at once.
 
         With ``until``, return the contents as they were at that time.
@@ -124,8 +110,7 @@ class SessionService:
         if self.gossip is not None:
             await self.gossip.wait_for_convergence(session_id)
         unheard = sum(
-            not is_recently_heard(replica) or replica.ahead > 0
-            for replica in self.list_replica_standings(session_id)
+            not is_recently_heard(replica) or replica.ahead > 0 for replica in self.list_replica_standings(session_id)
         )
         if until is None:
             document = (await self.documents.get_or_load_room(session_id)).document
@@ -137,9 +122,7 @@ class SessionService:
                 if count % EDITS_PER_PAGE == 0 or len(edit.update) > 1_000:
                     await asyncio.sleep(0)
         notes = sorted(document.notes, key=attrgetter(*Note.__match_args__))
-        return SessionContents(
-            tuple(notes), document.pad, self.get_used_size_share(session_id), unheard
-        )
+        return SessionContents(tuple(notes), document.pad, self.get_used_size_share(session_id), unheard)
 
     async def read_local_notes(self, session_id: SessionId) -> Collection[Note]:
         """Return the notes of a session that this replica has, in any order."""
@@ -150,17 +133,11 @@ class SessionService:
 
     def is_document_missing(self, session_id: SessionId) -> bool:
         """Return whether the ledger was restored without this session's document, and no other replica has sent it."""
-        return session_id in self.documents.missing_at_start and not (
-            self.gossip and self._store.sizes[session_id]
-        )
+        return session_id in self.documents.missing_at_start and not (self.gossip and self._store.sizes[session_id])
 
     async def read_edits(self, session_id: SessionId, until: Instant) -> list[AcceptedEdit]:
         """Return the stored edits of a session that were accepted up to the time ``until``."""
-        edits = [
-            unpack_edit(packed)
-            async for *_, page in self._store.read_pages(session_id)
-            for packed in page
-        ]
+        edits = [unpack_edit(packed) async for *_, page in self._store.read_pages(session_id) for packed in page]
         return [edit for edit in edits if edit.at <= until]
 
     async def build_erasures(
@@ -172,9 +149,7 @@ class SessionService:
         await self.documents.sync_with_log()
         if session_id not in self.documents.lengths():
             return ()
-        return (await self.documents.get_or_load_room(session_id)).document.build_erasures(
-            notes, pad=pad
-        )
+        return (await self.documents.get_or_load_room(session_id)).document.build_erasures(notes, pad=pad)
 
     def get_used_size_share(self, session_id: SessionId) -> float:
         """Return the share of ``MAX_SESSION_BYTES`` that the session's edits use."""
@@ -190,28 +165,18 @@ class SessionService:
         Raises UserMistake if the session is full.
         """
         document = (await self.documents.get_or_load_room(session_id)).document
-        client = RESERVED_CLIENT_IDS[
-            1 + self._hash_with_origin(session_id) % (len(RESERVED_CLIENT_IDS) - 1)
-        ]
+        client = RESERVED_CLIENT_IDS[1 + self._hash_with_origin(session_id) % (len(RESERVED_CLIENT_IDS) - 1)]
         clock = document.clocks.get(client, 0)
         note_time = self.now()
         # The new status of a task must win over the known ones, even over one from a clock that is ahead.
         if kind in TASK_KINDS:
-            later_tasks = (
-                other
-                for other in document.notes
-                if other.at >= note_time and other.kind in TASK_KINDS
-            )
+            later_tasks = (other for other in document.notes if other.at >= note_time and other.kind in TASK_KINDS)
             times = (
-                other.at + 1
-                for other in later_tasks
-                if normalize_task_name(other.text) == normalize_task_name(text)
+                other.at + 1 for other in later_tasks if normalize_task_name(other.text) == normalize_task_name(text)
             )
             note_time = Instant(max(times, default=note_time))
         note = Note(note_time, f"{author}/{client:x}-{clock:06}", author, kind, text)
-        self.write_update(
-            session_id, author, YjsUpdate((YjsInsertion(client, clock, 1, note, note.key),))
-        )
+        self.write_update(session_id, author, YjsUpdate((YjsInsertion(client, clock, 1, note, note.key),)))
         await self._store.flush()
         return note
 
@@ -221,9 +186,7 @@ class SessionService:
         self._check_size_limit(session_id, edits)
         self._store_and_spread(session_id, edits)
 
-    async def write_large_update(
-        self, session_id: SessionId, author: str, update: YjsUpdate
-    ) -> None:
+    async def write_large_update(self, session_id: SessionId, author: str, update: YjsUpdate) -> None:
         """Store and spread an update like ``write_update``, but let other coroutines run in between.
 
         The caller must hold ``large_update_lock``.
@@ -237,10 +200,7 @@ class SessionService:
 
     def _check_size_limit(self, session_id: SessionId, edits: Sequence[bytes]) -> None:
         """Raise UserMistake if ``edits`` would make the session larger than ``MAX_SESSION_BYTES``."""
-        if (
-            self._store.sizes[session_id] + sum(len(edit) + EDIT_OVERHEAD_BYTES for edit in edits)
-            > MAX_SESSION_BYTES
-        ):
+        if self._store.sizes[session_id] + sum(len(edit) + EDIT_OVERHEAD_BYTES for edit in edits) > MAX_SESSION_BYTES:
             raise UserMistake(
                 f"nothing was stored: a session takes {MAX_SESSION_BYTES / 1e6:g} MB; close this one and create another"
             )
@@ -269,17 +229,8 @@ class SessionService:
     def list_present_participants(self, session_id: SessionId) -> set[str]:
         """Return the names of those who are present in the session, on any replica."""
         others = self.gossip.get_presences().values() if self.gossip else ()
-        lists = (
-            json.loads(announcement)
-            for announcement in (self._announced_presence, *others)
-            if announcement
-        )
-        return {
-            participant
-            for pairs in lists
-            for session, participant in pairs
-            if session == session_id
-        }
+        lists = (json.loads(announcement) for announcement in (self._announced_presence, *others) if announcement)
+        return {participant for pairs in lists for session, participant in pairs if session == session_id}
 
     def announce_presence(self) -> None:
         """Tell the other replicas who is present here."""
@@ -291,11 +242,7 @@ class SessionService:
         rooms = self.documents.rooms.items()
         pairs = {
             *self._last_call_times,
-            *(
-                (session_id, participant)
-                for session_id, room in rooms
-                for participant in room.editors.values()
-            ),
+            *((session_id, participant) for session_id, room in rooms for participant in room.editors.values()),
         }
         body = json.dumps(sorted(pairs)[:MAX_ANNOUNCED_PARTICIPANTS]).encode()
         if body != self._announced_presence and self.gossip is not None:
@@ -319,15 +266,9 @@ class SessionService:
 
 def _pack_update_as_edits(at: Instant, author: str, update: YjsUpdate) -> list[bytes]:
     """Split ``update`` into parts that gossip can carry, and pack each with its time and author."""
-    return [
-        AcceptedEdit(at, author, encode_update(part)).to_bytes() for part in split_update(update)
-    ]
+    return [AcceptedEdit(at, author, encode_update(part)).to_bytes() for part in split_update(update)]
 
 
 def is_recently_heard(replica: Standing) -> bool:
     """Return whether another replica is alive and was heard within ``RECENTLY_HEARD_MS``."""
-    return (
-        replica.health is Health.ALIVE
-        and replica.heard is not None
-        and replica.heard < RECENTLY_HEARD_MS
-    )
+    return replica.health is Health.ALIVE and replica.heard is not None and replica.heard < RECENTLY_HEARD_MS

@@ -24,9 +24,7 @@ CREATE TABLE IF NOT EXISTS edits (
   session TEXT, origin TEXT, nth INTEGER, edit BLOB NOT NULL, PRIMARY KEY (session, origin, nth)
 );
 """
-_REPAIR_ADVICE = (
-    "restore it from a backup, or delete it; a member of a group gets it from the others"
-)
+_REPAIR_ADVICE = "restore it from a backup, or delete it; a member of a group gets it from the others"
 
 
 class EditStore:
@@ -60,17 +58,13 @@ class EditStore:
 
     def register_session(self, session: str, opened_index: int, erasure_count: int) -> None:
         """Store the index of the log entry that opened a session, and how many of its erasures are carried out."""
-        self._db.execute(
-            "REPLACE INTO sessions VALUES (?, ?, ?)", session, opened_index, erasure_count
-        )
+        self._db.execute("REPLACE INTO sessions VALUES (?, ?, ?)", session, opened_index, erasure_count)
         self.sessions[session] = opened_index, erasure_count
 
     def append_edits(self, session: str, origin: str, edits: Sequence[bytes]) -> None:
         with self._db.transaction():
             for position, edit in enumerate(edits, self.lengths[session].get(origin, 0)):
-                self._db.execute(
-                    "INSERT INTO edits VALUES (?, ?, ?, ?)", session, origin, position, edit
-                )
+                self._db.execute("INSERT INTO edits VALUES (?, ?, ?, ?)", session, origin, position, edit)
         self._add_to_totals(session, origin, len(edits), sum(map(len, edits)))
 
     def read_edits(self, session: str, origin: str, start: int, size: int) -> list[bytes]:
@@ -79,9 +73,7 @@ class EditStore:
         """
         page_query = "FROM edits WHERE session = ? AND origin = ? AND nth >= ? ORDER BY nth LIMIT ?"
         count = 0
-        for (length,) in self._db.execute(
-            f"SELECT length(edit) {page_query}", session, origin, start, EDITS_PER_PAGE
-        ):
+        for (length,) in self._db.execute(f"SELECT length(edit) {page_query}", session, origin, start, EDITS_PER_PAGE):
             size -= length
             count += size >= 0
         rows = self._db.execute(f"SELECT edit {page_query}", session, origin, start, max(count, 1))
@@ -106,9 +98,7 @@ class EditStore:
             with self._db.transaction():
                 for position, (old, new) in enumerate(zip(edits, changed, strict=True), start):
                     if old != new:
-                        self._db.execute(
-                            "REPLACE INTO edits VALUES (?, ?, ?, ?)", session, origin, position, new
-                        )
+                        self._db.execute("REPLACE INTO edits VALUES (?, ?, ?, ?)", session, origin, position, new)
             self.sizes[session] += sum(map(len, changed)) - sum(map(len, edits))
 
     def delete_session(self, session: str) -> None:

@@ -8,14 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from bot.errors import UserMistake
-from bot.features.sessions.yjs.binary import (
-    DOUBLE_TAG,
-    OBJECT_TAG,
-    STRING_TAG,
-    BinaryReader,
-    Malformed,
-    pack_values,
-)
+from bot.features.sessions.yjs.binary import DOUBLE_TAG, OBJECT_TAG, STRING_TAG, BinaryReader, Malformed, pack_values
 from bot.frozen import dataclass, replace
 from bot.record.session import Note, NoteKind
 from bot.vocabulary import Instant
@@ -24,15 +17,9 @@ NOTES_MAP_NAME = "notes"
 PAD_TEXT_NAME = "pad"
 MAX_UPDATE_PARTS = 200_000
 """The most insertions and deletions in one update."""
-BAD_DOCUMENT_SHAPE_MESSAGE = (
-    "a session has the Y.Map `notes` and the Y.Text `pad`, without formats or nested types"
-)
-BAD_NOTE_SHAPE_MESSAGE = (
-    f"a note is {{by, kind, text, at: Date.now()}}; kind is one of {', '.join(NoteKind)}"
-)
-IMMUTABLE_NOTE_MESSAGE = (
-    "a note cannot be changed or deleted: add one with a new key, or erase it with ecos"
-)
+BAD_DOCUMENT_SHAPE_MESSAGE = "a session has the Y.Map `notes` and the Y.Text `pad`, without formats or nested types"
+BAD_NOTE_SHAPE_MESSAGE = f"a note is {{by, kind, text, at: Date.now()}}; kind is one of {', '.join(NoteKind)}"
+IMMUTABLE_NOTE_MESSAGE = "a note cannot be changed or deleted: add one with a new key, or erase it with ecos"
 _CONTENT_DELETED = 1
 _CONTENT_TEXT = 4
 _CONTENT_VALUE = 8
@@ -80,10 +67,7 @@ class YjsInsertion:
         if not isinstance(text, str) or len(text) == self.length:
             return []
         wide_offsets = (offset for offset, character in enumerate(text) if character > "\uffff")
-        return [
-            (self.client, self.clock + offset + wide_count)
-            for wide_count, offset in enumerate(wide_offsets, 1)
-        ]
+        return [(self.client, self.clock + offset + wide_count) for wide_count, offset in enumerate(wide_offsets, 1)]
 
     def slice_by_clock(self, start: int, end: int) -> "YjsInsertion":
         """Return the part of this insertion within a range of the clock. Half a surrogate pair becomes
@@ -126,15 +110,11 @@ def decode_update(data: bytes) -> YjsUpdate:
         nonlocal remaining_parts
         count = reader.read_varint()
         if (remaining_parts := remaining_parts - count) < 0:
-            raise UserMistake(
-                f"an update has at most {MAX_UPDATE_PARTS:,} insertions and deletions"
-            )
+            raise UserMistake(f"an update has at most {MAX_UPDATE_PARTS:,} insertions and deletions")
         return range(count)
 
     insertions = tuple(
-        insertion
-        for _ in read_repeat_range()
-        for insertion in _read_client_insertions(reader, read_repeat_range())
+        insertion for _ in read_repeat_range() for insertion in _read_client_insertions(reader, read_repeat_range())
     )
     deletions = []
     for _ in read_repeat_range():
@@ -168,26 +148,17 @@ def _read_insertion(reader: BinaryReader, flags: int, client: int, clock: int) -
     left = (reader.read_varint(), reader.read_varint()) if flags & _HAS_LEFT_FLAG else None
     right = (reader.read_varint(), reader.read_varint()) if flags & _HAS_RIGHT_FLAG else None
     if not (left or right) and (
-        reader.read_varint() != 1
-        or reader.read_string() != (NOTES_MAP_NAME if has_key else PAD_TEXT_NAME)
+        reader.read_varint() != 1 or reader.read_string() != (NOTES_MAP_NAME if has_key else PAD_TEXT_NAME)
     ):
         raise UserMistake(BAD_DOCUMENT_SHAPE_MESSAGE)
     if has_key:
         key = None if left or right else reader.read_string()
         if key is None or reader.read_varint() != 1:
             raise UserMistake(IMMUTABLE_NOTE_MESSAGE)
-        return YjsInsertion(
-            client,
-            clock,
-            1,
-            _read_note(reader, key) if content_type == _CONTENT_VALUE else None,
-            key,
-        )
+        return YjsInsertion(client, clock, 1, _read_note(reader, key) if content_type == _CONTENT_VALUE else None, key)
     text = reader.read_string() if content_type == _CONTENT_TEXT else None
     length = reader.read_varint() if text is None else count_utf16_units(text)
-    return YjsInsertion(
-        client=client, clock=clock, length=length, content=text, key=None, left=left, right=right
-    )
+    return YjsInsertion(client=client, clock=clock, length=length, content=text, key=None, left=left, right=right)
 
 
 def _read_note(reader: BinaryReader, key: str) -> Note:
@@ -234,19 +205,7 @@ def encode_update(update: YjsUpdate) -> bytes:
 def _encode_insertion(insertion: YjsInsertion) -> bytes:
     match insertion.content:
         case Note(at, _, by, kind, text):
-            fields = (
-                "by",
-                STRING_TAG,
-                by,
-                "kind",
-                STRING_TAG,
-                kind,
-                "text",
-                STRING_TAG,
-                text,
-                "at",
-                DOUBLE_TAG,
-            )
+            fields = ("by", STRING_TAG, by, "kind", STRING_TAG, kind, "text", STRING_TAG, text, "at", DOUBLE_TAG)
             content_type = _CONTENT_VALUE
             content = pack_values(1, OBJECT_TAG, 4, *fields) + struct.pack(">d", at)
         case str(text):
@@ -257,16 +216,9 @@ def _encode_insertion(insertion: YjsInsertion) -> bytes:
             content = pack_values(insertion.length)
     if insertion.key is not None:
         return pack_values(content_type | _HAS_KEY_FLAG, 1, NOTES_MAP_NAME, insertion.key) + content
-    flags = (
-        content_type
-        | (_HAS_LEFT_FLAG if insertion.left else 0)
-        | (_HAS_RIGHT_FLAG if insertion.right else 0)
-    )
+    flags = content_type | (_HAS_LEFT_FLAG if insertion.left else 0) | (_HAS_RIGHT_FLAG if insertion.right else 0)
     return (
         bytes([flags])
-        + (
-            pack_values(*insertion.left or (), *insertion.right or ())
-            or pack_values(1, PAD_TEXT_NAME)
-        )
+        + (pack_values(*insertion.left or (), *insertion.right or ()) or pack_values(1, PAD_TEXT_NAME))
         + content
     )

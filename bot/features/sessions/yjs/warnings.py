@@ -7,18 +7,14 @@ from bot.state.feature_tables import sessions as limits
 from bot.state.feature_tables.sessions import SessionRecord
 from bot.vocabulary import Instant
 
-SESSION_CLOSED_MESSAGE = (
-    "nothing was stored: the session is closed; create another, or restore this one as a new one"
-)
+SESSION_CLOSED_MESSAGE = "nothing was stored: the session is closed; create another, or restore this one as a new one"
 DOCUMENT_MISSING_MESSAGE = (
     "sessions.db lacked this session when ecos started, so notes may be missing. "
     "If you restored a backup, also restore its FILE.sessions."
 )
 
 
-def list_limit_warnings(
-    session: SessionRecord, used_size_share: float, now: Instant
-) -> Iterator[str]:
+def list_limit_warnings(session: SessionRecord, used_size_share: float, now: Instant) -> Iterator[str]:
     """Yield a warning if the session ends soon, and one for each limit that an open session has nearly reached."""
     if now >= session.ends_at - limits.SESSION_WARNING_LEAD_TIME:
         end = "closes" if session.closed is None else "is deleted"
@@ -26,10 +22,8 @@ def list_limit_warnings(
     editors = max((len(participant.editors) for participant in session.participants), default=0)
     shares = {
         "its size": used_size_share,
-        f"{limits.MAX_LOGGED_NOTES:,} notes in the log": len(session.logged)
-        / limits.MAX_LOGGED_NOTES,
-        f"{limits.MAX_SESSION_PARTICIPANTS} participants": len(session.participants)
-        / limits.MAX_SESSION_PARTICIPANTS,
+        f"{limits.MAX_LOGGED_NOTES:,} notes in the log": len(session.logged) / limits.MAX_LOGGED_NOTES,
+        f"{limits.MAX_SESSION_PARTICIPANTS} participants": len(session.participants) / limits.MAX_SESSION_PARTICIPANTS,
         f"{limits.MAX_EDITORS_PER_PARTICIPANT:,} Yjs clients for one agent": editors
         / limits.MAX_EDITORS_PER_PARTICIPANT,
     }

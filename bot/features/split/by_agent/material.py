@@ -72,21 +72,15 @@ def name_checkouts(repos: Sequence[RepoId], state: State) -> tuple[ReadingChecko
     return tuple(checkouts)
 
 
-async def fetch_neighbours(
-    source: SourceFile, plan_text: str, context: WorkerContext
-) -> list[InputFile]:
+async def fetch_neighbours(source: SourceFile, plan_text: str, context: WorkerContext) -> list[InputFile]:
     """Fetch the neighbours of the plan's file at its commit, which the default branch may lack. Raises Outage."""
     repository = context.state.repositories[source.repo]
     if repository.installation is None:
         return []
     fetcher = CodeFetcher(context)
-    files = await fetcher.check_out(
-        source.repo, repository.installation, repository.snapshot.name, source.commit
-    )
+    files = await fetcher.check_out(source.repo, repository.installation, repository.snapshot.name, source.commit)
     paths = map(PurePosixPath, files.tree.sizes)
-    names = (
-        path.name for path in paths if path.parent == source.path.parent and path != source.path
-    )
+    names = (path.name for path in paths if path.parent == source.path.parent and path != source.path)
     neighbours = []
     for name in select_neighbours(names, plan_text):
         text = await fetcher.fetch_text(files, str(source.path.with_name(name)))

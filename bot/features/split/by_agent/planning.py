@@ -54,17 +54,13 @@ class AgentPlanning:
         repos = self.lookups.code_tools.admit_checkouts(wanted)
         job = await self._build_job(repos)
         surroundings = {
-            "open_lines": await self.context.run_in_thread(
-                partial(_number_open_lines, self.brief, self._audience)
-            ),
+            "open_lines": await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience)),
             "checkouts": self._describe_checkouts(job),
             **await self.lookups.describe_surroundings(self.brief, repos),
         }
         await self.log_step(DraftStage.AGENT_WAITING, self.profile)
         on_taken = partial(self.log_step, DraftStage.AGENT_READING, self.profile)
-        reading = Reading(
-            job, WakeSignal(self.context.scheduler), on_taken, is_reserved=is_from_terminal
-        )
+        reading = Reading(job, WakeSignal(self.context.scheduler), on_taken, is_reserved=is_from_terminal)
         with self.context.reading_board.post(reading):
             proposal, result = await self._ask_and_correct(reading, surroundings)
         trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
@@ -88,9 +84,7 @@ class AgentPlanning:
             item=str(get_issue_ref(state, self.brief.target)),
             checkouts=material.name_checkouts(repos, state),
             files=(plan_file, *await self._fetch_neighbours()),
-            shareable_repositories=tuple(
-                str(state.repositories[repo].snapshot.name) for repo in shareable
-            ),
+            shareable_repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in shareable),
         )
 
     async def _fetch_neighbours(self) -> list[InputFile]:
@@ -132,25 +126,15 @@ class AgentPlanning:
         return second or first, result
 
     async def _ask(
-        self,
-        reading: Reading,
-        surroundings: Mapping[str, object],
-        last: Proposal | None,
-        correction: str,
+        self, reading: Reading, surroundings: Mapping[str, object], last: Proposal | None, correction: str
     ) -> tuple[Proposal | None, ReadingResult]:
         """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
-        order_step = partial(
-            self.context.reading_board.order_step, reading, lambda: self.context.now
-        )
-        result = await order_step(
-            prompt=prompt.render_agent_prompt(self.brief, surroundings, last, correction)
-        )
+        order_step = partial(self.context.reading_board.order_step, reading, lambda: self.context.now)
+        result = await order_step(prompt=prompt.render_agent_prompt(self.brief, surroundings, last, correction))
         if result.fault:
             return None, result
         try:
-            proposal = await self.context.run_in_thread(
-                partial(parse_planner_answer, result.answer, last)
-            )
+            proposal = await self.context.run_in_thread(partial(parse_planner_answer, result.answer, last))
         except MalformedJson as error:
             return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
         if self._may_reach_other_readers(proposal):

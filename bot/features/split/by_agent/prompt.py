@@ -21,10 +21,7 @@ MAX_INLINE_PLAN_CHARS = 60_000
 
 
 def render_agent_prompt(
-    brief: Brief,
-    surroundings: Mapping[str, object],
-    last_proposal: Proposal | None,
-    correction: str,
+    brief: Brief, surroundings: Mapping[str, object], last_proposal: Proposal | None, correction: str
 ) -> str:
     """Return the whole prompt. Each run of an agent starts without memory, so a ``correction`` comes with the task.
 

@@ -65,12 +65,8 @@ class CodeFetcher:
                 commit = tree.read_newest_commit(newest)
             whole_tree = FileTree({})
             if commit is not None:
-                whole_tree = tree.read_tree(
-                    await send(tree.build_tree_call(installation, name, commit))
-                )
-            safe_tree = await self._context.run_in_thread(
-                lambda: _drop_credential_files(whole_tree)
-            )
+                whole_tree = tree.read_tree(await send(tree.build_tree_call(installation, name, commit)))
+            safe_tree = await self._context.run_in_thread(lambda: _drop_credential_files(whole_tree))
             checkout = RepositoryFiles(installation, name, commit or "", whole_tree, safe_tree)
             self._checkouts.setdefault(repo, checkout)
         return self._checkouts[repo]
@@ -88,16 +84,12 @@ class CodeFetcher:
         batches = list(_split_into_batches(missing, checkout.tree.sizes))
         for batch in batches[: min(MAX_REQUESTS_PER_SEARCH, self._requests_left)]:
             self._requests_left -= 1
-            call = tree.build_file_texts_call(
-                checkout.installation, checkout.name, checkout.commit, batch
-            )
+            call = tree.build_file_texts_call(checkout.installation, checkout.name, checkout.commit, batch)
             checkout.texts.update(tree.read_file_texts(await self._context.send(call), batch))
 
 
 def _drop_credential_files(whole_tree: FileTree) -> FileTree:
-    sizes = {
-        path: size for path, size in whole_tree.sizes.items() if not is_likely_credential_path(path)
-    }
+    sizes = {path: size for path, size in whole_tree.sizes.items() if not is_likely_credential_path(path)}
     return FileTree(sizes, whole_tree.is_complete)
 
 

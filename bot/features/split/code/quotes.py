@@ -41,9 +41,7 @@ class PrivateCodeDetector:
         if any(map(self._is_private, _list_quotable_phrases(text))):
             return True
         words = _normalize_words(text)
-        return any(
-            line in words and self._is_private(line) for line in _list_statements(self._private)
-        )
+        return any(line in words and self._is_private(line) for line in _list_statements(self._private))
 
     def _is_private(self, words: str) -> bool:
         return words in self._private_words and words not in self._public_words
@@ -54,25 +52,17 @@ def find_shared_phrases(texts: Sequence[str], files: Iterable[str]) -> tuple[str
 
     For these texts, the result can stand in for the files in a ``PrivateCodeDetector``.
     """
-    sought = {
-        phrase: {*phrase.split()} for text in texts for phrase in _list_quotable_phrases(text)
-    }
+    sought = {phrase: {*phrase.split()} for text in texts for phrase in _list_quotable_phrases(text)}
     text_words = _normalize_words("\n".join(texts))
     vocabulary = {*text_words.split()}
     found = set[str]()
     for file in files:
         file_words = _normalize_words(file)
         shared_words = vocabulary.intersection(file_words.split())
-        found.update(
-            phrase
-            for phrase, words in sought.items()
-            if words <= shared_words and phrase in file_words
-        )
+        found.update(phrase for phrase, words in sought.items() if words <= shared_words and phrase in file_words)
         # With the bracket, the detector takes the line for a statement again.
         found.update(
-            f"{line}("
-            for line in _list_statements(file)
-            if vocabulary.issuperset(line.split()) and line in text_words
+            f"{line}(" for line in _list_statements(file) if vocabulary.issuperset(line.split()) and line in text_words
         )
     return tuple(sorted(found))
 
@@ -99,11 +89,7 @@ def find_code_blocks(markdown: str) -> tuple[str, ...]:
 
 def find_code_fragments(markdown: str) -> tuple[str, ...]:
     """Return the code blocks and code spans of ``markdown``, and the identifiers and paths in its prose."""
-    pieces = (
-        piece
-        for pattern in (_CODE_SPAN, _IDENTIFIER, _FILE_PATH)
-        for piece in pattern.findall(markdown)
-    )
+    pieces = (piece for pattern in (_CODE_SPAN, _IDENTIFIER, _FILE_PATH) for piece in pattern.findall(markdown))
     return (*find_code_blocks(markdown), *pieces)
 
 
@@ -113,9 +99,7 @@ def _find_word_sequences(text: str) -> Iterator[str]:
     for start in range(len(words) - MIN_QUOTE_WORDS + 1):
         yield " ".join(words[start : start + MIN_QUOTE_WORDS])
     for span in _CODE_SPAN.findall(text):
-        if len(_WORD.findall(span)) >= (
-            2 if _CODE_PUNCTUATION.search(span) else MIN_CODE_QUOTE_WORDS
-        ):
+        if len(_WORD.findall(span)) >= (2 if _CODE_PUNCTUATION.search(span) else MIN_CODE_QUOTE_WORDS):
             yield span
 
 

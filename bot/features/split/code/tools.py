@@ -10,12 +10,7 @@ from bot.crews.proposal import FileQuestion, LookupKind
 from bot.errors import Outage
 from bot.features.split.code import views
 from bot.features.split.code.files import CodeFetcher, RepositoryFiles
-from bot.features.split.code.quotes import (
-    PrivateCodeDetector,
-    drop_code_blocks,
-    find_code_blocks,
-    find_code_fragments,
-)
+from bot.features.split.code.quotes import PrivateCodeDetector, drop_code_blocks, find_code_blocks, find_code_fragments
 from bot.features.split.code.readings import FileLookupRecord
 from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.github.writes.marker import hash_text
@@ -34,9 +29,7 @@ MAX_REPOS_IN_WARNING = 20
 _README_NAMES = ("README.md", "readme.md", "README.rst", "README")
 _LINE_NUMBER_SUFFIX = re.compile(r"(?::|#L)([0-9]{1,7})(?:-L?[0-9]*)?$")
 _NO_REPOSITORY_ERROR = {"error": f"There is no such repository. Call {LookupKind.REPOSITORIES}."}
-_NO_PATH_ERROR = {
-    "error": f"There is nothing at this path that you may read. Call {LookupKind.FILES}."
-}
+_NO_PATH_ERROR = {"error": f"There is nothing at this path that you may read. Call {LookupKind.FILES}."}
 _NOT_SHARED_ERROR = {"error": "You may not see the files of this repository. Go on without them."}
 _WITHHELD_ERROR = {"error": "This file exists, but it is too large, no text, or holds credentials."}
 
@@ -46,9 +39,7 @@ ToolAnswer = dict[str, object]
 class CodeTools:
     """Answers the planner's calls to list, search and read files, during one split of ``plan``."""
 
-    def __init__(
-        self, plan: IssueId, context: WorkerContext, audience: Callable[[], Audience]
-    ) -> None:
+    def __init__(self, plan: IssueId, context: WorkerContext, audience: Callable[[], Audience]) -> None:
         self._plan = plan
         self._context = context
         self._audience = audience
@@ -87,9 +78,7 @@ class CodeTools:
         repository = state.repositories[repo]
         if repository.installation is None or not may_show_code(state, repo, self._plan.repo):
             return None
-        return await self._files.check_out(
-            repo, repository.installation, repository.snapshot.name, commit
-        )
+        return await self._files.check_out(repo, repository.installation, repository.snapshot.name, commit)
 
     async def answer_tool_call(self, lookup: LookupKind, question: FileQuestion) -> ToolAnswer:
         """Answer one of the planner's tool calls about files, and record what it was shown. Raises Outage."""
@@ -110,14 +99,8 @@ class CodeTools:
             return answer
         texts = _list_revealed_texts(lookup, answer)
         self.seen_texts[repo] += texts
-        self.readings.append(
-            FileLookupRecord(repo, checkout.commit, lookup, question, hash_text(repr(texts)))
-        )
-        return {
-            "repository": self._audience().render_repo_name(repo),
-            **self.build_privacy_warning(repo),
-            **answer,
-        }
+        self.readings.append(FileLookupRecord(repo, checkout.commit, lookup, question, hash_text(repr(texts))))
+        return {"repository": self._audience().render_repo_name(repo), **self.build_privacy_warning(repo), **answer}
 
     async def replay_readings(self, readings: Iterable[FileLookupRecord]) -> bool:
         """Repeat the tool calls from before a restart, to restore ``seen_texts``.
@@ -140,9 +123,7 @@ class CodeTools:
             self.seen_texts[reading.repo] += texts
         return True
 
-    def make_leak_check(
-        self, brief: Brief, *, is_record_complete: bool
-    ) -> Callable[[str, RepoId], bool]:
+    def make_leak_check(self, brief: Brief, *, is_record_complete: bool) -> Callable[[str, RepoId], bool]:
         """Return a function that tests whether a text quotes code that the crew saw and a repository's
         readers may not see.
 
@@ -183,19 +164,13 @@ class CodeTools:
             return not all(may_show_code(state, repo, target_repo) for repo in readable)
 
         def leaks_code(text: str, target_repo: RepoId) -> bool:
-            if (
-                not is_record_complete
-                and brief.reads_code
-                and sees_less_code_than_plan(target_repo)
-            ):
+            if not is_record_complete and brief.reads_code and sees_less_code_than_plan(target_repo):
                 return True
             return build_detector(target_repo).is_quoted_in(text)
 
         return leaks_code
 
-    async def _run_tool(
-        self, checkout: RepositoryFiles, lookup: LookupKind, question: FileQuestion
-    ) -> ToolAnswer:
+    async def _run_tool(self, checkout: RepositoryFiles, lookup: LookupKind, question: FileQuestion) -> ToolAnswer:
         tools = {
             LookupKind.README: self._read_readme,
             LookupKind.FILES: self._list_files,
@@ -209,9 +184,7 @@ class CodeTools:
         audience = self._audience()
         destinations = list_destination_repos(self._plan, audience)
         forbidden_repos = [
-            destination
-            for destination in destinations
-            if not may_show_code(audience.state, repo, destination)
+            destination for destination in destinations if not may_show_code(audience.state, repo, destination)
         ]
         names = sorted(map(audience.render_repo_name, forbidden_repos))[:MAX_REPOS_IN_WARNING]
         return {"private_so_never_quote_or_describe_in": names} if names else {}
@@ -219,11 +192,7 @@ class CodeTools:
     async def _read_readme(self, checkout: RepositoryFiles, _: FileQuestion) -> ToolAnswer:
         path = next((name for name in _README_NAMES if name in checkout.tree.sizes), None)
         text = await self._files.fetch_text(checkout, path) if path else None
-        screened = (
-            await self._context.run_in_thread(partial(redact_file_for_model, text))
-            if text
-            else None
-        )
+        screened = await self._context.run_in_thread(partial(redact_file_for_model, text)) if text else None
         if screened is None:
             return {"readme": None}
         visible = strip_hidden_text(screened[: 10 * MAX_README_CHARS])
@@ -250,12 +219,7 @@ class CodeTools:
         await self._files.fetch_texts(checkout, paths)
         searching = partial(views.search_texts, paths, dict(checkout.texts), query)
         matches = await self._context.run_in_thread(searching)
-        return {
-            "words": question.words,
-            "in": folder,
-            **matches,
-            **_describe_incompleteness(checkout, paths),
-        }
+        return {"words": question.words, "in": folder, **matches, **_describe_incompleteness(checkout, paths)}
 
     async def _read_file(self, checkout: RepositoryFiles, question: FileQuestion) -> ToolAnswer:
         path = _normalize_path(question.path)
@@ -268,9 +232,7 @@ class CodeTools:
         text = await self._files.fetch_text(checkout, path)
         if text is None:
             return {**_WITHHELD_ERROR}
-        excerpt = await self._context.run_in_thread(
-            partial(views.render_file_excerpt, text, first_line)
-        )
+        excerpt = await self._context.run_in_thread(partial(views.render_file_excerpt, text, first_line))
         return {"path": path, **excerpt} if excerpt else {**_WITHHELD_ERROR}
 
 

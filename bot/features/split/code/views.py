@@ -69,23 +69,13 @@ def render_file_list(paths: Sequence[str], folder: str) -> dict[str, object]:
     rows = _group_paths_by_folder(paths, first_depth)
     for depth in range(first_depth + 1, max(path.count("/") for path in paths) + 2):
         deeper = _group_paths_by_folder(paths, depth)
-        if (
-            sum(len(parent) + len(" ".join(names)) for parent, names in deeper.items())
-            > MAX_FILE_LIST_CHARS
-        ):
+        if sum(len(parent) + len(" ".join(names)) for parent, names in deeper.items()) > MAX_FILE_LIST_CHARS:
             break
         rows = deeper
     lines = [f"{parent}/: {', '.join(names)}" for parent, names in rows.items()]
     text = "\n".join(lines)
-    truncation_note = (
-        {"cut": "The list goes on. Search for a name."}
-        if len(text) > 2 * MAX_FILE_LIST_CHARS
-        else {}
-    )
-    return {
-        "untrusted_text": strip_invisible_characters(text[: 2 * MAX_FILE_LIST_CHARS]),
-        **truncation_note,
-    }
+    truncation_note = {"cut": "The list goes on. Search for a name."} if len(text) > 2 * MAX_FILE_LIST_CHARS else {}
+    return {"untrusted_text": strip_invisible_characters(text[: 2 * MAX_FILE_LIST_CHARS]), **truncation_note}
 
 
 def parse_file_list(listing: str) -> list[str]:
@@ -107,18 +97,14 @@ def _group_paths_by_folder(paths: Sequence[str], depth: int) -> dict[str, list[s
     return rows
 
 
-def rank_files_for_search(
-    paths: Sequence[str], sizes: Mapping[str, int], query: SearchQuery
-) -> list[str]:
+def rank_files_for_search(paths: Sequence[str], sizes: Mapping[str, int], query: SearchQuery) -> list[str]:
     """Return the files that are worth searching, the most promising first."""
     small = (path for path in paths if sizes[path] <= MAX_SEARCHED_FILE_BYTES)
     searchable = (path for path in small if not _UNSEARCHED_PATH.search(path))
     return sorted(searchable, key=lambda path: (not query.matches(path), _is_non_code_file(path)))
 
 
-def search_texts(
-    paths: Sequence[str], texts: Mapping[str, str | None], query: SearchQuery
-) -> dict[str, object]:
+def search_texts(paths: Sequence[str], texts: Mapping[str, str | None], query: SearchQuery) -> dict[str, object]:
     """Search the files, and return the matching lines as ``path:number: line`` and the matching file names.
 
     No lines are returned from a file that holds credentials.
@@ -133,18 +119,11 @@ def search_texts(
     is_cut = len(ranked) > MAX_MATCHING_FILES
     for _, path in sorted(ranked)[:MAX_MATCHING_FILES]:
         lines = _find_matching_lines(_screen_for_credentials(texts[path] or "") or "", query)
-        rows += (
-            f"{path}:{number}: {_truncate_line(line)}"
-            for number, line in lines[:MAX_MATCHES_PER_FILE]
-        )
+        rows += (f"{path}:{number}: {_truncate_line(line)}" for number, line in lines[:MAX_MATCHES_PER_FILE])
         if further_lines := lines[MAX_MATCHES_PER_FILE:]:
-            rows.append(
-                f"{path}: {len(further_lines)} more matching, from line {min(further_lines)[0]} on"
-            )
+            rows.append(f"{path}: {len(further_lines)} more matching, from line {min(further_lines)[0]} on")
     shown_rows = _take_lines_that_fit(rows, MAX_SEARCH_RESULT_CHARS)
-    result: dict[str, object] = {
-        "untrusted_text": strip_invisible_characters("\n".join(shown_rows))
-    }
+    result: dict[str, object] = {"untrusted_text": strip_invisible_characters("\n".join(shown_rows))}
     if is_cut or len(shown_rows) < len(rows):
         result["cut"] = "More files match. Use rarer words, or name a folder."
     return result
@@ -178,15 +157,9 @@ def render_file_excerpt(text: str, first_line: int) -> dict[str, object] | None:
         "untrusted_text": "\n".join(shown_lines),
     }
     later = enumerate(lines[last_line:], start=last_line + 1)
-    outline = [
-        f"{number}: {_truncate_line(line, 60)}"
-        for number, line in later
-        if _DEFINITION_LINE.match(line)
-    ]
+    outline = [f"{number}: {_truncate_line(line, 60)}" for number, line in later if _DEFINITION_LINE.match(line)]
     if outline:
-        result["untrusted_later_lines"] = "\n".join(
-            _take_lines_that_fit(outline, MAX_OUTLINE_CHARS)
-        )
+        result["untrusted_later_lines"] = "\n".join(_take_lines_that_fit(outline, MAX_OUTLINE_CHARS))
     return result
 
 

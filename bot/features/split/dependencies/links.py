@@ -9,9 +9,7 @@ from bot.state.model import State
 from bot.state.visibility import may_link_items, may_readers_know
 
 
-def sync_dependency_links(
-    split: Split, situation: Situation
-) -> Iterator[LinkAddedByCommand | LinkDeclinedByCommand]:
+def sync_dependency_links(split: Split, situation: Situation) -> Iterator[LinkAddedByCommand | LinkDeclinedByCommand]:
     """Yield the facts that link the dependencies of ``split``, or unlink them if it is undone."""
     state = situation.known
     for link in split.list_new_links():
@@ -27,9 +25,7 @@ def _may_declare_link(split: Split, link: Link, state: State) -> bool:
     just created.
     """
     if any(part.item == link.target for part in split.parts):
-        return link.source in state.items and may_readers_know(
-            state, link.target.repo, link.source.repo
-        )
+        return link.source in state.items and may_readers_know(state, link.target.repo, link.source.repo)
     return may_link_items(state, link.source, link.target)
 
 

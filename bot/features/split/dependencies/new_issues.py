@@ -28,10 +28,7 @@ def accept_dependencies_on_new_issues(
     source = audience.words(plan_entries.text) if plan_entries else None
     if plan_entries is None or source is None:
         return
-    starts = {
-        str(find_line_number(source, entry.start) + 1): entry.start
-        for entry in plan_entries.entries
-    }
+    starts = {str(find_line_number(source, entry.start) + 1): entry.start for entry in plan_entries.entries}
     issues = {
         tuple(starts[line] for line in issue.lines if line in starts): issue
         for issue in (*written.issues, *written.unticked_issues)
@@ -58,9 +55,7 @@ def list_missing_dependency_links(plan: IssueId, audience: Audience) -> Iterator
             yield Link(item, Relation.DEPENDS_ON, blocker), words
 
 
-def list_existing_blockers(
-    key: str, written: comment.Read, audience: Audience
-) -> Iterator[IssueId]:
+def list_existing_blockers(key: str, written: comment.Read, audience: Audience) -> Iterator[IssueId]:
     """List the existing items that the proposed issue ``key`` waits for, also through other proposed ones."""
     needs = written.unticked_needs | {issue.key: issue.needs for issue in written.issues}
     names = [key]

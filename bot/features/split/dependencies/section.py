@@ -8,10 +8,7 @@ from bot.features.drafts.proposal_check import find_placement_flaw, find_text_fl
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.split import comment
-from bot.features.split.dependencies.new_issues import (
-    accept_dependencies_on_new_issues,
-    list_missing_dependency_links,
-)
+from bot.features.split.dependencies.new_issues import accept_dependencies_on_new_issues, list_missing_dependency_links
 from bot.features.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.split.left_out import render_as_code
 from bot.features.split.names import resolve_item_name
@@ -56,9 +53,9 @@ def add_dependency_section(
     rows = [*_list_rows_for_new_issues(proposal.text or "", draft.item, check, audience)]
     rows += (_build_link_row(link, reasons[link], audience) for link in check.accepted)
     unticked = _find_unticked_dependencies(draft, audience)
-    before, heading, after = (
-        proposal.text or render_intro_without_issues(proposal, audience)
-    ).partition(_HEADING_START)
+    before, heading, after = (proposal.text or render_intro_without_issues(proposal, audience)).partition(
+        _HEADING_START
+    )
     for count in range(min(len(rows), MAX_PROPOSED_DEPENDENCIES), 0, -1):
         boxes = "\n".join(_render_dependency_rows(rows[:count], unticked, audience))
         note = say.how_to_link(is_full=count < len(rows) or count == MAX_PROPOSED_DEPENDENCIES)
@@ -82,10 +79,7 @@ def describe_refused_dependencies(
 
 
 def _accept_missing_links(
-    check: DependencyCheck,
-    plan: IssueId,
-    proposed: Sequence[ProposedDependency],
-    audience: Audience,
+    check: DependencyCheck, plan: IssueId, proposed: Sequence[ProposedDependency], audience: Audience
 ) -> dict[Link, str]:
     """Offer ``check`` the links that the plan's order implies, then the model's. Return the reason for each link."""
     say = TEXTS[audience.language]
@@ -112,9 +106,7 @@ def _list_rows_for_new_issues(
     """Yield a row for each existing issue that should wait for a proposed one."""
     say = TEXTS[audience.language]
     for item, issue in accept_dependencies_on_new_issues(proposal, plan, check, audience):
-        details = say.in_order(
-            earlier=render_as_code(issue.title), later=_render_title(item, audience)
-        )
+        details = say.in_order(earlier=render_as_code(issue.title), later=_render_title(item, audience))
         yield _DependencyRow(str(audience.render_short_name(item)), issue.key, details, (item,))
 
 
@@ -146,16 +138,8 @@ def _find_unticked_dependencies(draft: Draft, audience: Audience) -> set[tuple[s
 def render_intro_without_issues(proposal: RenderedProposal, audience: Audience) -> str:
     """Render the title and first paragraphs of a proposal that has no new issues."""
     say = TEXTS[audience.language]
-    failure_reason = (
-        DRAFT_TEXTS[audience.language].why_failed(fault=proposal.fault.value)
-        if proposal.fault
-        else ""
-    )
-    paragraphs = (
-        f"## {say.title()}",
-        proposal.signature,
-        say.only_dependencies(why=failure_reason),
-    )
+    failure_reason = DRAFT_TEXTS[audience.language].why_failed(fault=proposal.fault.value) if proposal.fault else ""
+    paragraphs = (f"## {say.title()}", proposal.signature, say.only_dependencies(why=failure_reason))
     return "\n\n".join(filter(None, paragraphs))
 
 

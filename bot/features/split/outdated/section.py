@@ -23,10 +23,7 @@ from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
 from bot.text.plan.details import TaskDetailsReader
-from bot.text.plan.line_hierarchy import (
-    build_line_hierarchy,
-    list_lines_except_front_matter_and_html,
-)
+from bot.text.plan.line_hierarchy import build_line_hierarchy, list_lines_except_front_matter_and_html
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.text.plan.steps import is_cancelled_or_struck_through, is_postponed
 from bot.text.relations import build_grammar_settings
@@ -34,9 +31,7 @@ from bot.vocabulary import IssueId
 from bot.work.listing import build_plan_entry_listing
 
 
-def add_outdated_section(
-    proposal: RenderedProposal, plan: IssueId, audience: Audience
-) -> RenderedProposal:
+def add_outdated_section(proposal: RenderedProposal, plan: IssueId, audience: Audience) -> RenderedProposal:
     """Return the proposal with a list of as many outdated issues as fit, each with advice on what to do.
 
     The list is added only for a plan that comes from a file, since whoever edits the file does not see the
@@ -47,10 +42,7 @@ def add_outdated_section(
         return proposal
     say = TEXTS[audience.language]
     rows = dict(_OutdatedIssueFinder(plan, audience).list_outdated_rows())
-    text_above = (
-        proposal.text
-        or f"{render_intro_without_issues(proposal, audience)} {say.nothing_to_approve()}"
-    )
+    text_above = proposal.text or f"{render_intro_without_issues(proposal, audience)} {say.nothing_to_approve()}"
     start = f"{text_above}\n\n### {say.outdated()}\n\n"
     for count in range(len(rows), 0, -1):
         lines = [*rows.values()][:count]
@@ -74,20 +66,12 @@ class _OutdatedIssueFinder:
         entries = read_outline_entries(document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
         places = build_line_hierarchy(list_lines_except_front_matter_and_html(document), source)
         self._details = TaskDetailsReader(entries, places, source)
-        dropped = {
-            place.line.start
-            for place in places
-            if is_cancelled_or_struck_through(place) or is_postponed(place)
-        }
+        dropped = {place.line.start for place in places if is_cancelled_or_struck_through(place) or is_postponed(place)}
         goals = {entry.start for entry in entries if entry.goal} - dropped
-        self._issues_with_goals = {
-            item for start, item in find_filed_lines(plan, audience).items() if start in goals
-        }
+        self._issues_with_goals = {item for start, item in find_filed_lines(plan, audience).items() if start in goals}
         """The issues that were filed for plain entries which the plan still asks for."""
         # A cancelled row is no step any more, but its issue may still be paired with it by its title.
-        work_entries = (
-            entry for entry in entries if entry.step or entry.stands or entry.ticked is not None
-        )
+        work_entries = (entry for entry in entries if entry.step or entry.stands or entry.ticked is not None)
         entry_at = {entry.start: entry for entry in work_entries}
         self._lines_by_issue = defaultdict[IssueId, list[OutlineEntry]](list)
         for listed in build_plan_entry_listing(plan, audience.work, as_master=True).entries:
@@ -112,9 +96,7 @@ class _OutdatedIssueFinder:
             change_kind, new_words = change
             name = str(audience.render_short_name(item))
             title = render_as_code(audience.get_title_text(item) or "…")
-            row = say.outdated_issue(
-                name=name, title=title, what=change_kind, words=render_as_code(new_words)
-            )
+            row = say.outdated_issue(name=name, title=title, what=change_kind, words=render_as_code(new_words))
             if find_text_flaw(row) is not None:  # It would make each edit of the proposal invalid.
                 row = say.outdated_issue(name=name, title="", what=change_kind, words="…")
             yield item, f"- {row}"

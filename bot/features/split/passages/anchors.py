@@ -70,9 +70,7 @@ def match_anchors(old: Sequence[Anchor], new: Sequence[Anchor]) -> dict[int, int
     return places
 
 
-def _match_siblings(
-    old: Sequence[Anchor], new: Sequence[Anchor], places: Mapping[int, int]
-) -> dict[int, int]:
+def _match_siblings(old: Sequence[Anchor], new: Sequence[Anchor], places: Mapping[int, int]) -> dict[int, int]:
     """Pair the anchors that ``places`` lacks, most similar first, if they have the same place or similar words."""
     new_gaps = _locate_unmatched(new, {*places.values()})
     candidates = list[tuple[float, int, int]]()

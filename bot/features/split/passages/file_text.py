@@ -27,8 +27,7 @@ class _ShownLine:
 def encode_file_text(text: str, omitted_indices: Container[int]) -> str:
     """Return a file's ``text`` as it is stored: a sign before each line says whether the master issue shows it."""
     return "\n".join(
-        (_OMITTED if index in omitted_indices else _SHOWN) + line
-        for index, line in enumerate(text.split("\n"))
+        (_OMITTED if index in omitted_indices else _SHOWN) + line for index, line in enumerate(text.split("\n"))
     )
 
 
@@ -49,18 +48,14 @@ def restore_file_lines(issue_lines: Sequence[str], stored_text: str) -> Iterator
     yield from numbered[text_end:]
 
 
-def _assign_sections(
-    issue_lines: Sequence[str], stored: Sequence[str]
-) -> tuple[dict[int, list[str]], Sequence[str]]:
+def _assign_sections(issue_lines: Sequence[str], stored: Sequence[str]) -> tuple[dict[int, list[str]], Sequence[str]]:
     """Return the stored lines by the index at which their section begins in the issue, and those beyond a cut outline.
 
     What stands before the first section has the index -1.
     """
     anchors = list_anchors([line[1:] for line in stored])
     shown = {anchor.index: anchor for anchor in anchors if stored[anchor.index][0] == _SHOWN}
-    cut_headings = (
-        anchor.index for anchor in anchors if anchor.is_heading and anchor.index not in shown
-    )
+    cut_headings = (anchor.index for anchor in anchors if anchor.is_heading and anchor.index not in shown)
     last_shown = max(index for index, line in enumerate(stored) if line[0] == _SHOWN)
     end = next((index for index in cut_headings if index > last_shown), len(stored))
     places = match_anchors([*shown.values()], list_anchors(issue_lines))
@@ -81,9 +76,7 @@ def _assign_sections(
     return sections, stored[end:]
 
 
-def _restore_section(
-    numbered: Sequence[NumberedLine], stored: Sequence[str]
-) -> Iterator[NumberedLine]:
+def _restore_section(numbered: Sequence[NumberedLine], stored: Sequence[str]) -> Iterator[NumberedLine]:
     """Yield the issue's lines, unescaped where nobody changed them, with all omitted lines of ``stored``."""
     shown = list[_ShownLine]()
     for line in stored:

@@ -46,9 +46,7 @@ def find_filed_passages(plan: IssueId, whole: WholePlan, audience: Audience) -> 
     }
 
 
-def find_changed_passages(
-    plan: IssueId, whole: WholePlan, audience: Audience
-) -> dict[IssueId, str]:
+def find_changed_passages(plan: IssueId, whole: WholePlan, audience: Audience) -> dict[IssueId, str]:
     """Map each open issue whose passage has changed to the first line in which issue and plan now differ.
 
     The plan's entries do not count, since their ticks and states change without changing the work. Nor
@@ -68,9 +66,7 @@ def find_changed_passages(
     return changes
 
 
-def _list_differences(
-    issue: _FollowedIssue, body: str, whole: WholePlan, ignored: Container[int]
-) -> Iterator[str]:
+def _list_differences(issue: _FollowedIssue, body: str, whole: WholePlan, ignored: Container[int]) -> Iterator[str]:
     """Yield the new lines of the issue's passages that its ``body`` lacks, and the removed ones that it has."""
     body_lines = {line.strip() for line in body.splitlines()}
     known_lines = {"", *body_lines, *map(str.strip, issue.old_lines)}
@@ -127,9 +123,7 @@ def _pair_lines(old: Sequence[str], new: Sequence[str]) -> dict[int, int]:
     """
     old_counts = Counter(old)
     new_counts = Counter(new)
-    unique = {
-        line: index for index, line in enumerate(new) if old_counts[line] == new_counts[line] == 1
-    }
+    unique = {line: index for index, line in enumerate(new) if old_counts[line] == new_counts[line] == 1}
     pairs = {index: unique[line] for index, line in enumerate(old) if line in unique}
     free = {*range(len(new))} - {*pairs.values()}
     for step in (1, -1):

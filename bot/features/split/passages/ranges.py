@@ -45,9 +45,7 @@ class PlanBlocks:
                 self.heading_levels[block.first] = len(token.markup)
             elif token.type == "fence":
                 self._code_blocks.append(block)
-            elif token.type == "list_item_open" or (
-                token.type == "paragraph_open" and not token.level
-            ):
+            elif token.type == "list_item_open" or (token.type == "paragraph_open" and not token.level):
                 self._blocks.append(block)
 
     def find_passage_around(self, number: int) -> Passage:
@@ -62,15 +60,9 @@ class PlanBlocks:
         else:
             blocks = (block for block in self._blocks if number in block.numbers)
             passage = max(blocks, default=Passage(number, number))
-        with_words = (
-            other for other in reversed(passage.numbers) if self._lines[other - 1].strip()
-        )
+        with_words = (other for other in reversed(passage.numbers) if self._lines[other - 1].strip())
         return Passage(passage.first, next(with_words, number))
 
     def list_code_at_ends(self, passage: Passage) -> list[Passage]:
         """List the blocks of code in which ``passage`` begins or ends."""
-        return [
-            block
-            for block in self._code_blocks
-            if passage.first in block.numbers or passage.last in block.numbers
-        ]
+        return [block for block in self._code_blocks if passage.first in block.numbers or passage.last in block.numbers]

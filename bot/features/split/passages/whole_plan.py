@@ -80,9 +80,7 @@ def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
     return WholePlan(
         text="\n".join(line for _, line in numbered).rstrip(),
         description=description,
-        line_by_description_line={
-            origin: number for number, (origin, _) in enumerate(numbered, start=1) if origin
-        },
+        line_by_description_line={origin: number for number, (origin, _) in enumerate(numbered, start=1) if origin},
         is_outline=is_outline,
         lacks_file=is_outline and stored_text is None,
     )

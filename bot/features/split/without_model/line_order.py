@@ -35,9 +35,7 @@ class LineOrder:
         for group in {*all_groups}.difference(likely_done):
             for start in group:
                 self._groups_by_line[start].add(group)
-        self._predecessors = {
-            group: self._find_open_predecessors(group, order.stated) for group in all_groups
-        }
+        self._predecessors = {group: self._find_open_predecessors(group, order.stated) for group in all_groups}
         for group in groups:
             # The nearest come first, since they mostly wait for the others.
             reached = self.collect_with_dependencies(self._predecessors[group])
@@ -65,11 +63,7 @@ class LineOrder:
     def list_groups_waiting_for(self, groups: Collection[LineGroup]) -> list[LineGroup]:
         """List the other groups that wait for any of ``groups``, at any depth."""
         others = (group for group in self._groups if groups and group not in groups)
-        return [
-            group
-            for group in others
-            if not self.collect_with_dependencies([group]).isdisjoint(groups)
-        ]
+        return [group for group in others if not self.collect_with_dependencies([group]).isdisjoint(groups)]
 
     def list_groups_before(self, group: LineGroup) -> list[LineGroup]:
         """List the groups that ``group`` waits for directly."""
@@ -80,9 +74,7 @@ class LineOrder:
         starts = (earlier[0] for earlier in self.list_groups_before(group))
         return [item for start in starts for item in self._items.get(start, ())]
 
-    def _find_open_predecessors(
-        self, group: LineGroup, before: Mapping[int, set[int]]
-    ) -> set[LineGroup]:
+    def _find_open_predecessors(self, group: LineGroup, before: Mapping[int, set[int]]) -> set[LineGroup]:
         """Find the open groups that come directly before ``group``, looking through lines that are done."""
         predecessors: set[LineGroup] = set()
         seen = set(group)

@@ -6,11 +6,7 @@ from itertools import product
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, ProposedIssue
 from bot.features.split.left_out import render_as_code
-from bot.features.split.names import (
-    list_destination_repos,
-    resolve_item_name,
-    resolve_repository_name,
-)
+from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.texts import TEXTS
 from bot.features.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.split.without_model.titles import render_inert_line, render_title
@@ -23,21 +19,9 @@ from bot.text.order.implied_order import infer_task_order
 from bot.text.outline import read_outline, read_outline_entries
 from bot.text.plan.columns import choose_title_cells
 from bot.text.plan.details import RepositoryHint, SourceExcerpt, TaskDetailsReader
-from bot.text.plan.line_hierarchy import (
-    build_line_hierarchy,
-    list_lines_except_front_matter_and_html,
-)
-from bot.text.plan.numbering import (
-    TASK_ID,
-    find_numbers_of_issue_numbered_headings,
-)
-from bot.text.plan.steps import (
-    is_cancelled_work_row,
-    is_manual_task,
-    is_open_question,
-    is_postponed,
-    names_human_owner,
-)
+from bot.text.plan.line_hierarchy import build_line_hierarchy, list_lines_except_front_matter_and_html
+from bot.text.plan.numbering import TASK_ID, find_numbers_of_issue_numbered_headings
+from bot.text.plan.steps import is_cancelled_work_row, is_manual_task, is_open_question, is_postponed, names_human_owner
 from bot.text.relations import build_grammar_settings
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
@@ -56,26 +40,17 @@ class PlanLines:
         self._audience = audience
         self._say = TEXTS[audience.language]
         document = parse_markdown(source)
-        self._entries = read_outline_entries(
-            document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH
-        )
+        self._entries = read_outline_entries(document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
         self._entry_at = {entry.start: entry for entry in self._entries}
         seal = find_seal(source)
         signature = seal.note_span if seal else range(0)
-        body_lines = [
-            line
-            for line in list_lines_except_front_matter_and_html(document)
-            if line.start not in signature
-        ]
+        body_lines = [line for line in list_lines_except_front_matter_and_html(document) if line.start not in signature]
         self._section_numbers = find_numbers_of_issue_numbered_headings(body_lines)
         places = build_line_hierarchy(body_lines, source)
         self._place_at = {place.line.start: place for place in places}
         self._details = TaskDetailsReader(self._entries, places, source)
         self.order = infer_task_order(
-            document,
-            build_grammar_settings(),
-            read_outline(document, build_grammar_settings()),
-            places,
+            document, build_grammar_settings(), read_outline(document, build_grammar_settings()), places
         )
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
@@ -88,9 +63,7 @@ class PlanLines:
         items: dict[str, IssueId | None] = {}
         for name in self.order.items.get(start, ()):
             item = resolve_item_name(name, self._audience)
-            is_visible = item is not None and may_readers_know(
-                self._audience.state, item.repo, repo
-            )
+            is_visible = item is not None and may_readers_know(self._audience.state, item.repo, repo)
             items[name] = item if is_visible and item != self._plan else None
         return items
 
@@ -125,21 +98,14 @@ class PlanLines:
         line waits for.
         """
         items = self._map_lines_to_open_items()
-        for line in build_plan_entry_listing(
-            self._plan, self._audience.work, as_master=True
-        ).entries:
+        for line in build_plan_entry_listing(self._plan, self._audience.work, as_master=True).entries:
             rows = self.order.in_cells.get(line.start, [])
-            blockers = [
-                *line.requires,
-                *(item for row in rows[::-1] for item in items.get(row, ())),
-            ]
+            blockers = [*line.requires, *(item for row in rows[::-1] for item in items.get(row, ()))]
             if not line.ticked and (entry := self._entry_at.get(line.start)):
                 for item, blocker in product(items[line.start], blockers):
                     yield item, blocker, entry.words
 
-    def list_issues_waiting_for(
-        self, groups: Sequence[LineGroup]
-    ) -> list[tuple[IssueId, LineGroup]]:
+    def list_issues_waiting_for(self, groups: Sequence[LineGroup]) -> list[tuple[IssueId, LineGroup]]:
         """List the pairs of an open issue and one of ``groups`` that the issue's unfinished line says it waits for."""
         items = self._map_lines_to_open_items()
         order = LineOrder(groups, self.order, items)
@@ -161,9 +127,7 @@ class PlanLines:
         entries = build_plan_entry_listing(self._plan, work, as_master=True).entries
         return {entry.start: [*filter(work.is_open, entry.items)] for entry in entries}
 
-    def choose_repository(
-        self, hints: Sequence[RepositoryHint]
-    ) -> tuple[RepoId, RepositoryHint | None]:
+    def choose_repository(self, hints: Sequence[RepositoryHint]) -> tuple[RepoId, RepositoryHint | None]:
         """Return the first repository of ``hints`` that can take an issue, with its hint, or else the plan's."""
         for hint in hints:
             repo = resolve_repository_name(hint.name, self._audience)
@@ -268,9 +232,7 @@ def render_first_names(names: Sequence[str]) -> Markdown:
     return Markdown(", ").join(shown)
 
 
-def join_rows_that_fit(
-    rows: Sequence[str], truncation_note: str, ending: Sequence[str] = ()
-) -> str:
+def join_rows_that_fit(rows: Sequence[str], truncation_note: str, ending: Sequence[str] = ()) -> str:
     """Join as much of ``rows`` and ``ending`` as fits into an issue's body, with ``truncation_note`` if not all.
 
     The longer of the two is shortened first.

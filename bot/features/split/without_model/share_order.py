@@ -23,9 +23,7 @@ def renumber_order(order: TaskOrder, find_line_at: Callable[[int], int]) -> Task
     return renumbered
 
 
-def order_shares(
-    shares: list[Share], line_order: TaskOrder, items: Mapping[int, Sequence[IssueId]]
-) -> LineOrder:
+def order_shares(shares: list[Share], line_order: TaskOrder, items: Mapping[int, Sequence[IssueId]]) -> LineOrder:
     """Build the order among ``shares`` and the lines that have open ``items``.
 
     Shares whose tasks wait for each other are joined in place, since neither could be finished first.
@@ -36,11 +34,7 @@ def order_shares(
             [share.group for share in shares],
             _apply_order_of_units(shares, line_order, anchors),
             items,
-            likely_done=[
-                share.group
-                for share in shares
-                if share.destination.exists and not share.is_whole_unit
-            ],
+            likely_done=[share.group for share in shares if share.destination.exists and not share.is_whole_unit],
         )
         pair = _find_entangled_pair(shares, order)
         if pair is None:
@@ -52,9 +46,7 @@ def order_shares(
         shares.remove(second)
 
 
-def _apply_order_of_units(
-    shares: Sequence[Share], line_order: TaskOrder, anchors: Collection[int]
-) -> TaskOrder:
+def _apply_order_of_units(shares: Sequence[Share], line_order: TaskOrder, anchors: Collection[int]) -> TaskOrder:
     """Return ``line_order`` with the order of the units in place of what it implies between them."""
     order = TaskOrder(stated=line_order.stated, usual=defaultdict(set, line_order.usual))
     for share in shares:
@@ -69,9 +61,7 @@ def _apply_order_of_units(
             earlier = _collect_lines_before(share.unit, anchors)
             order.usual[share.group[0]] = order.usual[share.group[0]] | earlier
         for other in share.unit.always_after:
-            order.usual[share.group[0]] = order.usual[share.group[0]] | other.lines.intersection(
-                anchors
-            )
+            order.usual[share.group[0]] = order.usual[share.group[0]] | other.lines.intersection(anchors)
     for first, second in combinations(shares, 2):
         if first.unit is second.unit and _follows_in_other_repo(second, first):
             order.usual[second.group[0]] = order.usual[second.group[0]] | {first.group[0]}

@@ -17,12 +17,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed
 from bot.text.units.order import runs_beside
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
-from bot.text.units.wording import (
-    asks_for_change,
-    find_named_files,
-    is_only_check,
-    list_created_paths,
-)
+from bot.text.units.wording import asks_for_change, find_named_files, is_only_check, list_created_paths
 from bot.vocabulary import IssueId, RepoId
 from bot.work.listing import build_plan_entry_listing
 
@@ -70,29 +65,22 @@ class Share:
 class ShareFinder:
     """Compares the units of ``plan`` with the work that it has already."""
 
-    def __init__(
-        self, plan: IssueId, whole: WholePlan, units: PlanUnits, audience: Audience
-    ) -> None:
+    def __init__(self, plan: IssueId, whole: WholePlan, units: PlanUnits, audience: Audience) -> None:
         self._units = units
         self._layout = units.layout
         self.plan_lines = PlanLines(plan, whole.description, audience)
         self.start_by_task = {
-            whole.find_line_at(entry.start): entry.start
-            for entry in list_lines_without_work(plan, audience)
+            whole.find_line_at(entry.start): entry.start for entry in list_lines_without_work(plan, audience)
         }
         """The offset in the description of each task that has no work yet."""
         listing = build_plan_entry_listing(plan, audience.work, as_master=True)
-        self.items_by_line = {
-            whole.find_line_at(entry.start): entry.items for entry in listing.entries
-        }
+        self.items_by_line = {whole.find_line_at(entry.start): entry.items for entry in listing.entries}
         """The items of each task, and of each filed unit that has no tasks."""
         filed = find_filed_passages(plan, whole, audience)
         neighbours = audience.work.get_neighbours(plan)
         work = {*neighbours.parts, *neighbours.served_by}
         self._has_work = bool(work)
-        self._is_tracked_by_people = bool(work) and not any(
-            item in SPLIT_ISSUES.of(audience.state) for item in work
-        )
+        self._is_tracked_by_people = bool(work) and not any(item in SPLIT_ISSUES.of(audience.state) for item in work)
         for unit in units.units:
             if unit.first in filed and (unit.lines - unit.attached).isdisjoint(self.items_by_line):
                 self.items_by_line[unit.first] = (filed[unit.first],)
@@ -136,17 +124,11 @@ class ShareFinder:
         named = find_named_files(self._layout.join_lines(other_changes))
         return all(any(path.endswith(name) for path in created) for name in named)
 
-    def _is_done_part_of_group(
-        self, task: int, unit: Unit, repo: RepoId, files: FilesByRepo
-    ) -> bool:
+    def _is_done_part_of_group(self, task: int, unit: Unit, repo: RepoId, files: FilesByRepo) -> bool:
         """Return whether ``task`` creates a file that exists. One that lists the file's contents may ask for more."""
         block = self._layout.block_at.get(task)
         has_details = block is not None and len(block.below) > _MAX_REMARKS_ON_NEW_FILE
-        return (
-            unit.kind is UnitKind.GROUP
-            and not has_details
-            and self._do_files_exist([task], repo, files)
-        )
+        return unit.kind is UnitKind.GROUP and not has_details and self._do_files_exist([task], repo, files)
 
     def _is_new_prose(self, unit: Unit) -> bool:
         """Return whether ``unit`` has no checkbox or step, and no issue may be its work already."""
@@ -166,9 +148,7 @@ class ShareFinder:
             return Destination(repo)
         return Destination(repo, is_manual_task(block.place), is_postponed(block.place))
 
-    def _divide_unit(
-        self, unit: Unit, files: FilesByRepo, possible_duplicates: Collection[int]
-    ) -> Iterator[Share]:
+    def _divide_unit(self, unit: Unit, files: FilesByRepo, possible_duplicates: Collection[int]) -> Iterator[Share]:
         """Yield the shares of a unit's open tasks. A manual step parts the tasks before it from those after it."""
         tasks_by_destination = defaultdict[Destination, list[int]](list)
         followers: list[int] = []
@@ -177,9 +157,7 @@ class ShareFinder:
             start = self.start_by_task[task]
             repo, title = self.plan_lines.read_repo_and_title(start)
             is_manual = self.plan_lines.is_manual(start)
-            if not is_manual and (
-                task in unit.attached or is_only_check(title) or self._is_parent(task)
-            ):
+            if not is_manual and (task in unit.attached or is_only_check(title) or self._is_parent(task)):
                 followers.append(task)
                 continue
             last_step = max(last_step, self._find_awaited_turn(task, repo, tasks_by_destination))
@@ -205,34 +183,24 @@ class ShareFinder:
             host.tasks = sorted((*host.tasks, task))
         yield from shares
 
-    def _find_awaited_turn(
-        self, task: int, repo: RepoId, earlier: Mapping[Destination, list[int]]
-    ) -> int:
+    def _find_awaited_turn(self, task: int, repo: RepoId, earlier: Mapping[Destination, list[int]]) -> int:
         """Find the last task of another repository that ``task`` waits for amid the work in ``repo``, or 0."""
         awaited = self.plan_lines.order.stated.get(self.start_by_task[task], ())
-        first = min(
-            (tasks[0] for place, tasks in earlier.items() if place.repo == repo), default=task
-        )
+        first = min((tasks[0] for place, tasks in earlier.items() if place.repo == repo), default=task)
         others = (line for place, tasks in earlier.items() if place.repo != repo for line in tasks)
-        return max(
-            (line for line in others if line > first and self.start_by_task[line] in awaited),
-            default=0,
-        )
+        return max((line for line in others if line > first and self.start_by_task[line] in awaited), default=0)
 
     def is_leftover_check(self, share: Share) -> bool:
         """Return whether ``share`` only checks or commits, while the work before it is done."""
         tasks = self._layout.list_blocks_at(share.tasks)
         if not tasks or share.destination.is_manual:
             return False
-        before = [
-            block for block in self._layout.blocks if block.is_task and block.first < tasks[0].first
-        ]
+        before = [block for block in self._layout.blocks if block.is_task and block.first < tasks[0].first]
         return (
             bool(before)
             and not before[-1].is_open_task
             and all(
-                is_only_check(task.words)
-                and not any(asks_for_change(inner.words) for inner in task.below)
+                is_only_check(task.words) and not any(asks_for_change(inner.words) for inner in task.below)
                 for task in tasks
             )
         )
@@ -262,8 +230,6 @@ def _choose_host(shares: list[Share], line: int) -> Share:
     hosts = [
         share
         for share in shares
-        if not (
-            share.destination.apart or share.destination.is_postponed or share.destination.exists
-        )
+        if not (share.destination.apart or share.destination.is_postponed or share.destination.exists)
     ] or shares
     return next((share for share in reversed(hosts) if share.group[0] <= line), hosts[0])

@@ -51,11 +51,7 @@ def render_attached_parts(share: Share, layout: PlanLayout) -> list[str]:
     blocks = layout.list_blocks_at(attached)
     checks = layout.list_blocks_at(share.lines & share.unit.summaries)
     lines = {block.first for block in keep_outermost(blocks)} | attached.intersection(share.tasks)
-    lines.update(
-        block.first
-        for block in checks
-        if block.place.has_box and block.is_open_task and not block.name
-    )
+    lines.update(block.first for block in checks if block.place.has_box and block.is_open_task and not block.name)
     return rows + _render_blocks(_shorten_list(layout.list_blocks_at(lines)), layout)
 
 
@@ -69,16 +65,10 @@ def _render_opening(blocks: Sequence[Block], layout: PlanLayout) -> list[str]:
             break
         if is_text:
             opening.append(block)
-    if opening and not any(
-        block.place.is_list_entry or _LABEL.match(block.words) for block in opening
-    ):
+    if opening and not any(block.place.is_list_entry or _LABEL.match(block.words) for block in opening):
         words = " ".join(block.words for block in opening)
         start, end = opening[0].place.line.start, opening[-1].place.line.end
-        return [
-            _render_row(
-                SourceExcerpt(truncate_line(words, _MAX_PARAGRAPH_CHARS), start, end), layout
-            )
-        ]
+        return [_render_row(SourceExcerpt(truncate_line(words, _MAX_PARAGRAPH_CHARS), start, end), layout)]
     return _render_blocks(_shorten_list(opening), layout)
 
 
@@ -93,9 +83,7 @@ def _render_blocks(blocks: Sequence[Block], layout: PlanLayout) -> list[str]:
         end = place.cells[-1].line.end if place.cells else place.line.end
         indent = "  " * sum(outer in blocks for outer in block.above)
         if block.words:
-            rows.append(
-                indent + _render_row(SourceExcerpt(block.words, place.line.start, end), layout)
-            )
+            rows.append(indent + _render_row(SourceExcerpt(block.words, place.line.start, end), layout))
     return rows
 
 

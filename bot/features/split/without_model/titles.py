@@ -21,9 +21,7 @@ _LOOSE_END = compile_lazily(
 """Matches a final full stop, or the words that announce a list, but not the last dot of an ellipsis."""
 _CLAUSE_ENDS = (
     compile_lazily(r"(?<!\.\w)[.;:] | [—–-] | \(|[。；（]"),
-    compile_lazily(
-        r",? (?:so|with|using|via|including|that|which|while|following|by|for|avec|pour|afin) "
-    ),
+    compile_lazily(r",? (?:so|with|using|via|including|that|which|while|following|by|for|avec|pour|afin) "),
 )
 """The places at which a title may end, the best first."""
 _MIN_CLAUSE_CHARS = 30
@@ -31,9 +29,7 @@ _MARKUP = compile_lazily(r"(?<![A-Za-z0-9])@\w|<[\w/!?]|`|\][(:]|://|\bwww\.")
 _ISSUE_REFERENCE = compile_lazily(r"#[0-9]|\bGH-[0-9]")
 _MARKUP_OR_REFERENCE = compile_lazily(f"{_MARKUP.pattern}|{_ISSUE_REFERENCE.pattern}")
 """Matches markup and issue references, for places where ``#12`` would mean something other than in the plan."""
-_MARKUP_IN_BODY = compile_lazily(
-    rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?\w+;|\b_|^[>#\[]"
-)
+_MARKUP_IN_BODY = compile_lazily(rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?\w+;|\b_|^[>#\[]")
 """Matches the words to escape in a body, where a word could also be a command or Markdown, or create a link."""
 
 
@@ -44,23 +40,15 @@ class _CodeSpan:
     """How often the prose since the previous span has the same words."""
 
 
-def render_title(
-    line: SourceExcerpt, parent: SourceExcerpt | None, source: str, *, may_cite: bool = False
-) -> str:
+def render_title(line: SourceExcerpt, parent: SourceExcerpt | None, source: str, *, may_cite: bool = False) -> str:
     """Render a plan line as the title of an issue, prefixed with its ``parent`` line if that is given.
 
     Code stays code. A word that would be a mention or markup becomes code, and a person's name loses its
     ``@``. A final full stop is dropped.
     """
     markup = _MARKUP if may_cite else _MARKUP_OR_REFERENCE
-    prefix = (
-        f"{_shorten_title_to_fit(parent, source, MAX_TITLE_PREFIX_CHARS, markup)}: "
-        if parent
-        else ""
-    )
-    return prefix + _shorten_title_to_fit(
-        line, source, MAX_PROPOSED_TITLE_LENGTH - len(prefix), markup
-    )
+    prefix = f"{_shorten_title_to_fit(parent, source, MAX_TITLE_PREFIX_CHARS, markup)}: " if parent else ""
+    return prefix + _shorten_title_to_fit(line, source, MAX_PROPOSED_TITLE_LENGTH - len(prefix), markup)
 
 
 def append_number(title: str, number: int) -> str:
@@ -78,14 +66,10 @@ def render_inert_line(line: SourceExcerpt, source: str) -> str:
     return _restore_code_spans(line.words, _find_code_spans(line, source), _MARKUP_IN_BODY)
 
 
-def _shorten_title_to_fit(
-    line: SourceExcerpt, source: str, limit: int, markup: re.Pattern[str]
-) -> str:
+def _shorten_title_to_fit(line: SourceExcerpt, source: str, limit: int, markup: re.Pattern[str]) -> str:
     spans = _find_code_spans(line, source)
     titles = (
-        _LOOSE_END.sub(
-            "", _restore_code_spans(_cut_at_clause(line.words, size, spans), spans, markup)
-        )
+        _LOOSE_END.sub("", _restore_code_spans(_cut_at_clause(line.words, size, spans), spans, markup))
         for size in range(limit, 0, -1)
     )
     return next(title for title in titles if len(title) <= limit)
@@ -99,9 +83,7 @@ def _cut_at_clause(words: str, limit: int, spans: list[_CodeSpan]) -> str:
     for span in spans:
         prose = prose.replace(span.code, "x" * len(span.code))
     for pattern in _CLAUSE_ENDS:
-        for end in reversed(
-            [match.start() for match in pattern.finditer(prose, _MIN_CLAUSE_CHARS, limit)]
-        ):
+        for end in reversed([match.start() for match in pattern.finditer(prose, _MIN_CLAUSE_CHARS, limit)]):
             if prose.count("(", 0, end) <= prose.count(")", 0, end):
                 return words[:end].rstrip()
     end = prose.rfind(" ", _MIN_CLAUSE_CHARS, limit)
@@ -142,7 +124,4 @@ def _restore_code_spans(words: str, spans: list[_CodeSpan], markup: re.Pattern[s
 def _escape_prose(words: str, markup: re.Pattern[str]) -> str:
     """Drop the ``@`` before people's names, and format each word that matches ``markup`` as code."""
     without_mentions = _MENTION_SIGN.sub("", words)
-    return _WORD.sub(
-        lambda word: format_inline_code(word[0]) if markup.search(word[0]) else word[0],
-        without_mentions,
-    )
+    return _WORD.sub(lambda word: format_inline_code(word[0]) if markup.search(word[0]) else word[0], without_mentions)

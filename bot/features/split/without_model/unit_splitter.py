@@ -57,61 +57,37 @@ class UnitSplitter:
         self._finder = ShareFinder(self._plan, self._whole, self._units, audience)
         self._plan_lines = self._finder.plan_lines
         self._line_by_id = {
-            line: self._whole.find_line_at(start)
-            for line, start in map_open_lines_to_starts(brief, audience).items()
+            line: self._whole.find_line_at(start) for line, start in map_open_lines_to_starts(brief, audience).items()
         }
 
     def list_repos_with_new_files(self) -> list[RepoId]:
         """List the repositories in which the open work creates files."""
         shares = self._finder.list_shares({}, ())
-        return sorted(
-            {
-                share.destination.repo
-                for share in shares
-                if self._finder.list_created_paths(share.lines)
-            }
-        )
+        return sorted({share.destination.repo for share in shares if self._finder.list_created_paths(share.lines)})
 
     def split(self, similar_work: Mapping[FactId, IssueId], files: FilesByRepo) -> UnitIssues:
         """Propose an issue for each share. The lines that resemble ``similar_work`` are listed last."""
-        similar = {
-            number: similar_work[line]
-            for line, number in self._line_by_id.items()
-            if line in similar_work
-        }
+        similar = {number: similar_work[line] for line, number in self._line_by_id.items() if line in similar_work}
         shares = self._finder.list_shares(files, similar)
         order = self._build_order(shares)
         cycles = order.break_cycles()
         shares.sort(key=lambda share: share.destination.apart in similar)
         keys = {share.group: f"N{number}" for number, share in enumerate(shares, start=1)}
-        titles = Counter(
-            map(self._plan_lines.read_repo_and_title, self._finder.start_by_task.values())
-        )
+        titles = Counter(map(self._plan_lines.read_repo_and_title, self._finder.start_by_task.values()))
         issues = _number_equal_titles(
-            replace(
-                self._make_issue(keys[share.group], share, titles),
-                needs=self._list_needs(share, order, keys),
-            )
+            replace(self._make_issue(keys[share.group], share, titles), needs=self._list_needs(share, order, keys))
             for share in shares
         )
         held = [share.group for share in shares if self._is_held_back(share)]
         held += (group for group, _ in cycles)
         waiting = order.list_groups_waiting_for(held)
         needless = [
-            share.group
-            for share in shares
-            if share.destination.exists or self._finder.is_leftover_check(share)
+            share.group for share in shares if share.destination.exists or self._finder.is_leftover_check(share)
         ]
-        remarks = [
-            remark for share in shares for remark in self._explain(keys[share.group], share, files)
-        ]
-        remarks += (
-            self._say.mutual_wait(key=keys[group], other=keys[other]) for group, other in cycles
-        )
+        remarks = [remark for share in shares for remark in self._explain(keys[share.group], share, files)]
+        remarks += (self._say.mutual_wait(key=keys[group], other=keys[other]) for group, other in cycles)
         if waiting:
-            remarks.append(
-                self._say.waits_for_unticked(names=", ".join(keys[group] for group in waiting))
-            )
+            remarks.append(self._say.waits_for_unticked(names=", ".join(keys[group] for group in waiting)))
         return UnitIssues(
             issues=issues,
             remarks=(*remarks, *self._plan_lines.list_remarks_on_plan()),
@@ -125,13 +101,10 @@ class UnitSplitter:
 
     def _build_order(self, shares: list[Share]) -> LineOrder:
         open_items = {
-            line: [*filter(self._audience.work.is_open, items)]
-            for line, items in self._finder.items_by_line.items()
+            line: [*filter(self._audience.work.is_open, items)] for line, items in self._finder.items_by_line.items()
         }
         line_order = renumber_order(self._plan_lines.order, cache(self._whole.find_line_at))
-        return order_shares(
-            shares, line_order, {line: items for line, items in open_items.items() if items}
-        )
+        return order_shares(shares, line_order, {line: items for line, items in open_items.items() if items})
 
     def _list_starts(self, share: Share) -> list[int]:
         return [self._finder.start_by_task[task] for task in share.tasks]
@@ -140,9 +113,7 @@ class UnitSplitter:
         starts = self._list_starts(share)
         return share.destination.is_postponed or any(map(self._plan_lines.is_held_back, starts))
 
-    def _list_needs(
-        self, share: Share, order: LineOrder, keys: Mapping[LineGroup, str]
-    ) -> tuple[str, ...]:
+    def _list_needs(self, share: Share, order: LineOrder, keys: Mapping[LineGroup, str]) -> tuple[str, ...]:
         needs = [keys[group] for group in order.list_groups_before(share.group) if group in keys]
         items = order.list_items_before(share.group)
         if share.unit.after:  # Of a chain of filed units, the last one is enough.
@@ -167,9 +138,7 @@ class UnitSplitter:
                 key=key, names=render_first_names(existing), is_ticked=not share.destination.exists
             )
 
-    def _make_issue(
-        self, key: str, share: Share, titles: Counter[tuple[RepoId, str]]
-    ) -> ProposedIssue:
+    def _make_issue(self, key: str, share: Share, titles: Counter[tuple[RepoId, str]]) -> ProposedIssue:
         """Make the issue of ``share``, without its needs. ``titles`` counts the open lines by their words."""
         if (start := self._find_only_line(share)) is not None:
             is_ambiguous = titles[self._plan_lines.read_repo_and_title(start)] > 1
@@ -180,9 +149,7 @@ class UnitSplitter:
         attached = render_attached_parts(share, self._layout)
         ending = ["", self._say.attached_lines(), "", *attached] if attached else []
         lines = self._whole.lines
-        context = self._units.context.union(
-            *(unit.introduction for unit in (share.unit, *share.joined))
-        )
+        context = self._units.context.union(*(unit.introduction for unit in (share.unit, *share.joined)))
         numbers = (number for number in share.lines | context if lines[number - 1].strip())
         return ProposedIssue(
             key=key,
@@ -214,23 +181,13 @@ class UnitSplitter:
         if unit.head is None or head is None or head is line:
             return unit.head is None
         if not head.place.is_heading:
-            details = (
-                block for block in head.below if block.above[-1] is head and not block.is_task
-            )
-            return not unit.head.ticked and any(
-                not block.words.startswith("[") for block in details
-            )
+            details = (block for block in head.below if block.above[-1] is head and not block.is_task)
+            return not unit.head.ticked and any(not block.words.startswith("[") for block in details)
         own_lines = unit.lines - unit.attached - {unit.first}
         tasks = [block for block in self._layout.list_blocks_at(own_lines) if block.is_task]
-        has_own_text = bool(
-            self._layout.list_blocks_at(own_lines.difference(*(task.lines for task in tasks)))
-        )
+        has_own_text = bool(self._layout.list_blocks_at(own_lines.difference(*(task.lines for task in tasks))))
         is_begun = len(tasks) > 1
-        return (
-            unit.kind is UnitKind.TASK
-            or is_placeholder(line.words)
-            or (has_own_text and not is_begun)
-        )
+        return unit.kind is UnitKind.TASK or is_placeholder(line.words) or (has_own_text and not is_begun)
 
     def _describe_unit(self, share: Share) -> tuple[str, list[str]]:
         """Return the title of a share that is named after its unit, and the rows of its body."""
@@ -240,18 +197,14 @@ class UnitSplitter:
             source = self._audience.get_title_text(self._plan) or self._whole.lines[unit.first - 1]
             title = SourceExcerpt(source.replace("`", ""), 0, len(source))
         else:
-            _, hint = self._plan_lines.choose_repository(
-                self._layout.details.list_repository_hints(unit.head)
-            )
+            _, hint = self._plan_lines.choose_repository(self._layout.details.list_repository_hints(unit.head))
             title = hint.title if hint else self._layout.details.read_title(unit.head)
         others = (other.head.words for other in share.joined if other.head)
         title = replace(title, words=" + ".join((title.words, *others)))
         if unit.head is None and share.is_whole_unit:
             opening = self._say.whole_body()
         else:
-            opening = self._say.unit_body(
-                words=render_as_code(title.words), is_whole=share.is_whole_unit
-            )
+            opening = self._say.unit_body(words=render_as_code(title.words), is_whole=share.is_whole_unit)
         may_quote = may_show_code(self._audience.state, self._plan.repo, share.destination.repo)
         rows = render_summary(share, self._layout, may_quote_prose=may_quote)
         tasks = self._layout.list_blocks_at({*share.tasks} - {unit.first})

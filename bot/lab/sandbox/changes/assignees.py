@@ -22,9 +22,7 @@ def assignable(store: Store, repo: Repository) -> list[User]:
     return sorted(able, key=lambda one: one.id)
 
 
-def set_assignees(
-    store: Store, by: By, item: Issue, now: Instant, people: Iterable[UserId]
-) -> Change:
+def set_assignees(store: Store, by: By, item: Issue, now: Instant, people: Iterable[UserId]) -> Change:
     """Those above the limit are left out, as on GitHub. Each person who is new or gone sends an event."""
     after = tuple(dict.fromkeys(people))[:MOST]
     lost = [one for one in item.assignees if one not in after]

@@ -36,15 +36,11 @@ def delete_branch(store: Store, stamp: Stamp, ref: Ref, new_base: str | None = N
     store = replace(store, tips=store.tips.delete(ref))
     for pull in sorted(store.issues_in(ref.repo), key=lambda item: item.id):
         if pull.open and pull.branch and ref in (pull.branch.ref, Ref(ref.repo, pull.branch.into)):
-            change = _retarget_or_close(
-                store, stamp, pull, None if pull.branch.ref == ref else new_base
-            )
+            change = _retarget_or_close(store, stamp, pull, None if pull.branch.ref == ref else new_base)
             store = change.store
             happenings += change.happened
     login = store.users[stamp.by].login
-    return Change(
-        store, Effect("branch-deleted", ref.repo, ref.repo, None, ref.name, login), happenings
-    )
+    return Change(store, Effect("branch-deleted", ref.repo, ref.repo, None, ref.name, login), happenings)
 
 
 def _retarget_or_close(store: Store, stamp: Stamp, pull: Issue, new_base: str | None) -> Change:

@@ -20,9 +20,7 @@ def _effect(store: Store, kind: EffectKind, one: CheckRun, by: By, content: str 
     return Effect(kind, one.id, one.repo, number, content or one.name, login, check=one)
 
 
-def _happenings(
-    store: Store, by: By, one: CheckRun, action: str, extra: Json | None = None
-) -> tuple[Happening, ...]:
+def _happenings(store: Store, by: By, one: CheckRun, action: str, extra: Json | None = None) -> tuple[Happening, ...]:
     payload = {"check_run": run_in_webhook(store, one)} | (extra or {})
     return about(store, store.repositories[one.repo], ("check_run", action), by.user, payload)
 
@@ -72,9 +70,7 @@ def rerequest_all(store: Store, by: By, pull: Issue) -> Change:
         return Change(store, effect)
     payload = {"check_suite": check_suite(store, own[0], store.commits[sha])}
     repo = store.repositories[pull.at.repo]
-    return Change(
-        store, effect, about(store, repo, ("check_suite", "rerequested"), by.user, payload)
-    )
+    return Change(store, effect, about(store, repo, ("check_suite", "rerequested"), by.user, payload))
 
 
 def press(store: Store, by: By, one: CheckRun, button: str) -> Change:
@@ -83,9 +79,7 @@ def press(store: Store, by: By, one: CheckRun, button: str) -> Change:
         has = ", ".join(each.label for each in one.actions) or "none"
         raise Refusal(422, f"{one.name} has no button {button}; it has: {has}")
     pressed = {"requested_action": {"identifier": found[0].identifier}}
-    happenings = (
-        _happenings(store, by, one, "requested_action", pressed) if one.app == store.app.id else ()
-    )
+    happenings = _happenings(store, by, one, "requested_action", pressed) if one.app == store.app.id else ()
     return Change(store, _effect(store, "check-pressed", one, by, found[0].label), happenings)
 
 

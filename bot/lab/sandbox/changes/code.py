@@ -98,8 +98,7 @@ def _moved(store: Store, ref: Ref, made: Commit) -> tuple[Store, tuple[Happening
     before, stamp = tip_of(store, ref), made.author
     store = replace(store, tips=store.tips.set(ref, made.sha))
     pulls = [
-        replace(one, branch=replace(branch_of(one), head=made.sha), updated_at=stamp.at)
-        for one in store.open_from(ref)
+        replace(one, branch=replace(branch_of(one), head=made.sha), updated_at=stamp.at) for one in store.open_from(ref)
     ]
     for one in pulls:
         store = store.with_issue(one)
@@ -159,22 +158,16 @@ def push(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Chang
     store, made = commit(store, Stamp(by.user, now), draft)
     store, happenings = _moved(store, branch.ref, made)
     login = store.users[by.user].login
-    return Change(
-        store, Effect("commits-pushed", item.id, repo, item.at.number, made.sha, login), happenings
-    )
+    return Change(store, Effect("commits-pushed", item.id, repo, item.at.number, made.sha, login), happenings)
 
 
 def rebase(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Change:
     """The branch starts again from the newest commit of its base, with its own changes and ``files``."""
     branch = branch_of(item)
     base = tip_of(store, Ref(item.at.repo, branch.into)) or branch.base
-    theirs = {
-        path: store.commits[base].tree.get(path) for path in changes(store, branch.base, base)
-    }
+    theirs = {path: store.commits[base].tree.get(path) for path in changes(store, branch.base, base)}
     moved = replace(item, branch=replace(branch, base=base))
-    return push(
-        store.with_issue(moved), by, moved, now, {**theirs, **brought(store, item), **files}
-    )
+    return push(store.with_issue(moved), by, moved, now, {**theirs, **brought(store, item), **files})
 
 
 def merge_base_into_branch(store: Store, by: By, item: Issue, now: Instant) -> Change:
@@ -199,9 +192,7 @@ def merge_base_into_branch(store: Store, by: By, item: Issue, now: Instant) -> C
             raise conflict
         made = Commit(sha, base, repo, name, store.git, message, stamp)
     made = replace(made, parent=branch.head, merges=base, pull=item.at)
-    return receive(
-        replace(store, commits=store.commits.set(made.sha, made)), stamp, branch.ref, made.sha
-    )
+    return receive(replace(store, commits=store.commits.set(made.sha, made)), stamp, branch.ref, made.sha)
 
 
 def merge_pull(store: Store, by: By, item: Issue, now: Instant, options: MergeOptions) -> Change:
@@ -288,9 +279,7 @@ def merged(
     store = replace(store, commits=store.commits.set(made.sha, made)).with_issue(after)
     happenings = about_item(store, after, "closed", stamp.by)
     store, pushed = _moved(store, base, made)
-    store, closed = (
-        close_named(store, stamp, after, messages) if is_default(store, base) else (store, ())
-    )
+    store, closed = close_named(store, stamp, after, messages) if is_default(store, base) else (store, ())
     return store, (*happenings, *pushed, *closed)
 
 

@@ -28,9 +28,7 @@ def _check(body: str) -> None:
     check_body("IssueComment", body)
 
 
-def _happenings(
-    store: Store, by: By, one: Comment, action: str, extra: Json | None = None
-) -> tuple[Happening, ...]:
+def _happenings(store: Store, by: By, one: Comment, action: str, extra: Json | None = None) -> tuple[Happening, ...]:
     repo, item = store.repositories[one.on.repo], store.issues[one.on]
     payload: Json
     match split_comment_id(one.id)[0]:
@@ -39,10 +37,7 @@ def _happenings(
             payload = {"issue": issue_shape(store, item), "comment": comment_shape(store, one)}
         case CommentKind.REVIEW:
             event = "pull_request_review"
-            payload = {
-                "pull_request": pull_request(store, item),
-                "review": review_shape(store, one),
-            }
+            payload = {"pull_request": pull_request(store, item), "review": review_shape(store, one)}
         case CommentKind.REVIEW_COMMENT:
             event, shown = "pull_request_review_comment", review_comment(store, one)
             payload = {"pull_request": pull_request(store, item), "comment": shown}
@@ -88,9 +83,7 @@ def create_review_comment(store: Store, by: By, item: Issue, now: Instant, act: 
     return Change(store, effect, happenings + _happenings(store, by, made, "created"))
 
 
-def _reviewed(
-    store: Store, by: By, item: Issue, now: Instant, act: Review
-) -> tuple[Store, Comment]:
+def _reviewed(store: Store, by: By, item: Issue, now: Instant, act: Review) -> tuple[Store, Comment]:
     """A verdict needs no text. Nobody gives one on their own pull request."""
     if act.verdict not in VERDICTS:
         raise Refusal(422, f"the verdict must be one of {', '.join(VERDICTS)}")
@@ -101,9 +94,7 @@ def _reviewed(
     if act.verdict != "commented" and item.author == by.user:
         raise Refusal(422, "Can not approve or request changes on your own pull request")
     store, number = store.fresh_review()
-    made = Comment(
-        make_comment_id(CommentKind.REVIEW, number), item.at, by.user, act.body, now, now
-    )
+    made = Comment(make_comment_id(CommentKind.REVIEW, number), item.at, by.user, act.body, now, now)
     return store, replace(made, verdict=act.verdict, commit=item.branch.head)
 
 

@@ -8,15 +8,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.vocabulary import Instant, IssueId
 
-_LISTED = (
-    "closed",
-    "reopened",
-    "labeled",
-    "unlabeled",
-    "assigned",
-    "unassigned",
-    "ready_for_review",
-)
+_LISTED = ("closed", "reopened", "labeled", "unlabeled", "assigned", "unassigned", "ready_for_review")
 
 
 def remember(store: Store, happening: Happening, now: Instant) -> Store:

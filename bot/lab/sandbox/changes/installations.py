@@ -18,16 +18,12 @@ def _effect(store: Store, kind: EffectKind, one: Installation, by: By) -> Effect
     return Effect(kind, one.id, None, None, account, store.users[by.user].login)
 
 
-def _happenings(
-    store: Store, by: By, one: Installation, event: tuple[str, str], extra: Json
-) -> tuple[Happening, ...]:
+def _happenings(store: Store, by: By, one: Installation, event: tuple[str, str], extra: Json) -> tuple[Happening, ...]:
     payload: Json = {"installation": installation_shape(store, one)}
     return (Happening(event[0], event[1], by.user, payload | extra, installation=one.id),)
 
 
-def install(
-    store: Store, by: By, account: User, now: Instant, repos: frozenset[RepoId] | None
-) -> Change:
+def install(store: Store, by: By, account: User, now: Instant, repos: frozenset[RepoId] | None) -> Change:
     """On all of the account's repositories, or on ``repos``."""
     if any(one.account == account.id for one in store.installations.values()):
         raise invalid("Installation", "account", "already_exists")
@@ -54,9 +50,7 @@ def uninstall(store: Store, by: By, one: Installation) -> Change:
     return Change(replace(store, installations=left, tokens=tokens), effect, happenings)
 
 
-def choose(
-    store: Store, by: By, one: Installation, now: Instant, repos: frozenset[RepoId]
-) -> Change:
+def choose(store: Store, by: By, one: Installation, now: Instant, repos: frozenset[RepoId]) -> Change:
     """Let the installation cover exactly ``repos``."""
     before = {repo.id: repo for repo in store.covered(one)}
     after = replace(one, repositories=repos, updated_at=now)
@@ -82,9 +76,7 @@ def moved(before: Store, after: Store, by: By, repo: Repository) -> tuple[Happen
     return happenings
 
 
-def _regrouped(
-    store: Store, by: By, one: Installation, change: tuple[str, list[Json]]
-) -> tuple[Happening, ...]:
+def _regrouped(store: Store, by: By, one: Installation, change: tuple[str, list[Json]]) -> tuple[Happening, ...]:
     """The event ``installation_repositories``, if there are any repositories in ``change``."""
     action, repos = change
     if not repos:

@@ -56,9 +56,7 @@ def open_item(store: Store, by: By, draft: NewItem, now: Instant) -> Change:
     return Change(store, effect, about_item(store, item, "opened", by.user))
 
 
-def edit_item(
-    store: Store, by: By, item: Issue, now: Instant, new: tuple[str, str | None]
-) -> Change:
+def edit_item(store: Store, by: By, item: Issue, now: Instant, new: tuple[str, str | None]) -> Change:
     """``new``: the title and body afterwards. There is no event if neither changes."""
     title, body = new
     if not title.strip():
@@ -99,9 +97,7 @@ def close_item(store: Store, by: By, item: Issue, now: Instant, reason: StateRea
     effect = _effect("issue-closed", item, state_reason or "", store.users[by.user].login)
     if not item.open:
         return Change(store, effect)
-    after = replace(
-        item, open=False, reason=state_reason, closed_at=now, closed_by=by.user, updated_at=now
-    )
+    after = replace(item, open=False, reason=state_reason, closed_at=now, closed_by=by.user, updated_at=now)
     store = store.with_issue(after)
     return Change(store, effect, about_item(store, after, "closed", by.user))
 
@@ -113,9 +109,7 @@ def reopen_item(store: Store, by: By, item: Issue, now: Instant) -> Change:
     if item.open:
         return Change(store, effect)
     state_reason: StateReason | None = "reopened" if item.kind is ItemKind.ISSUE else None
-    after = replace(
-        item, open=True, reason=state_reason, closed_at=None, closed_by=None, updated_at=now
-    )
+    after = replace(item, open=True, reason=state_reason, closed_at=None, closed_by=None, updated_at=now)
     if item.branch is not None:
         check_reopening(store, item.branch)
         after = replace(after, branch=aimed(store, item, item.branch, item.branch.into))
@@ -151,7 +145,5 @@ def transfer_item(store: Store, by: By, item: Issue, now: Instant, to: Repositor
     gone = {"issue": old_shape, "changes": left}
     happenings = about(store, old_repo, ("issues", "transferred"), by.user, gone)
     opened = about_item(store, new, "opened", by.user, {"changes": came})
-    effect = Effect(
-        "issue-transferred", new.id, to.id, at.number, str(at), store.users[by.user].login
-    )
+    effect = Effect("issue-transferred", new.id, to.id, at.number, str(at), store.users[by.user].login)
     return Change(store, effect, (*happenings, *opened))

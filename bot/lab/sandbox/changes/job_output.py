@@ -12,12 +12,7 @@ _BILLING = (
     "The job was not started because recent account payments have failed or your spending limit "
     "needs to be increased. Please check the 'Billing & plans' section in your settings"
 )
-_ERRORS = {
-    "failure": _EXIT_CODE,
-    "timed_out": _CANCELED,
-    "cancelled": _CANCELED,
-    OUT_OF_TIME: _CANCELED,
-}
+_ERRORS = {"failure": _EXIT_CODE, "timed_out": _CANCELED, "cancelled": _CANCELED, OUT_OF_TIME: _CANCELED}
 """The runner's last word on the step, by how the job ended."""
 
 

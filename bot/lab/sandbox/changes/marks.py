@@ -87,9 +87,7 @@ def remove_label(store: Store, by: By, item: Issue, now: Instant, name: str) -> 
     kept = tuple(one for one in item.labels if one != label.id)
     item = replace(item, labels=kept, updated_at=now)
     store = store.with_issue(item)
-    effect = Effect(
-        "label-removed", item.id, item.at.repo, item.at.number, name, store.users[by.user].login
-    )
+    effect = Effect("label-removed", item.id, item.at.repo, item.at.number, name, store.users[by.user].login)
     shown = {"label": label_shape(store, label)}
     return Change(store, effect, about_item(store, item, "unlabeled", by.user, shown))
 

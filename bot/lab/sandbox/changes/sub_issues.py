@@ -21,16 +21,12 @@ def _effect(store: Store, kind: EffectKind, child: Issue, parent: Issue, by: By)
     return Effect(kind, child.id, child.at.repo, child.at.number, content, login)
 
 
-def _happenings(
-    store: Store, by: By, verb: str, child: Issue, parent: Issue
-) -> tuple[Happening, ...]:
+def _happenings(store: Store, by: By, verb: str, child: Issue, parent: Issue) -> tuple[Happening, ...]:
     """``verb``: added or removed. The event for the parent comes first."""
     child, parent = store.issues[child.at], store.issues[parent.at]
     ends = Ends("sub_issues", {"sub_issue": child, "parent_issue": parent})
     heard = ((parent, f"sub_issue_{verb}"), (child, f"parent_issue_{verb}"))
-    return tuple(
-        one for item, action in heard for one in about_both(store, ends, item, action, by.user)
-    )
+    return tuple(one for item, action in heard for one in about_both(store, ends, item, action, by.user))
 
 
 def _touched(store: Store, now: Instant, *items: Issue) -> Store:
@@ -39,9 +35,7 @@ def _touched(store: Store, now: Instant, *items: Issue) -> Store:
     return store
 
 
-def add_sub_issue(
-    store: Store, by: By, ends: tuple[Issue, Issue], now: Instant, *, replacing: bool = False
-) -> Change:
+def add_sub_issue(store: Store, by: By, ends: tuple[Issue, Issue], now: Instant, *, replacing: bool = False) -> Change:
     """``ends``: the child, its parent; ``replacing`` removes it from a former one.
 
     Raises Refusal(422) above a limit, for a second parent, and for cycles.

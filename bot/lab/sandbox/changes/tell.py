@@ -44,9 +44,7 @@ class Ends:
     named: Mapping[str, Issue]
 
 
-def about_both(
-    store: Store, ends: Ends, here: Issue, action: str, sender: UserId
-) -> tuple[Happening, ...]:
+def about_both(store: Store, ends: Ends, here: Issue, action: str, sender: UserId) -> tuple[Happening, ...]:
     """The event about a relation at one of its ends, in the repository of ``here``.
 
     It has the other end with its repository, unless this installation must not see that.

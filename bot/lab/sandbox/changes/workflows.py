@@ -66,9 +66,7 @@ def rerun(store: Store, by: By, run: WorkflowRun, now: Instant) -> Change:
     return Change(store, effect, made.happened)
 
 
-def _end_workflow(
-    store: Store, by: By, job: CheckRun, pull: Issue | None, act: acts.EndWorkflow
-) -> Change:
+def _end_workflow(store: Store, by: By, job: CheckRun, pull: Issue | None, act: acts.EndWorkflow) -> Change:
     """End the run that waits with such a job, or else a new run."""
     conclusion = JOB_ENDINGS.get(act.conclusion, act.conclusion)
     if conclusion not in CONCLUSIONS:
@@ -102,9 +100,7 @@ def _find_waiting_run(store: Store, name: str, job: CheckRun) -> WorkflowRun | N
     return None
 
 
-def _add_run(
-    store: Store, by: By, act: acts.EndWorkflow, job: CheckRun, event: str
-) -> tuple[Change, WorkflowRun]:
+def _add_run(store: Store, by: By, act: acts.EndWorkflow, job: CheckRun, event: str) -> tuple[Change, WorkflowRun]:
     """Add a run that has ended, with ``job`` and the act's other jobs."""
     store, run_id = store.fresh()
     job = replace(job, run=run_id)

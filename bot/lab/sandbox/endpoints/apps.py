@@ -140,9 +140,7 @@ def convert(call: Call) -> Outcome:
     store, number = call.store.fresh()
     store, user = _bot_account(store, made)
     pem = new_key()
-    app = replace(
-        made, id=number, user=user, public_key=public_half(pem), webhook_secret=_secret(pem, "hook")
-    )
+    app = replace(made, id=number, user=user, public_key=public_half(pem), webhook_secret=_secret(pem, "hook"))
     store = replace(store, app=app, registered=Map(), installations=Map(), tokens=Map())
     shown = shapes.integration(store) | {
         "client_secret": app.client_secret,

@@ -101,7 +101,6 @@ def _describe_commit(call: Call, commit: Commit) -> Json:
         "author": None,
         "committer": None,
         "parents": [
-            {"sha": parent, "url": f"{api}/commits/{parent}"}
-            for parent in filter(None, (commit.parent, commit.merges))
+            {"sha": parent, "url": f"{api}/commits/{parent}"} for parent in filter(None, (commit.parent, commit.merges))
         ],
     }

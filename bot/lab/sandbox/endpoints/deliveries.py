@@ -88,10 +88,7 @@ def show_attempt(call: Call) -> Outcome:
     one, attempt = _asked(call)
     headers = {"X-GitHub-Delivery": one.guid, "X-GitHub-Event": one.event}
     request = {"headers": headers, "payload": decode(one.body)}
-    return Outcome(
-        200,
-        _item(one, attempt) | {"request": request, "response": {"headers": {}, "payload": ""}},
-    )
+    return Outcome(200, _item(one, attempt) | {"request": request, "response": {"headers": {}, "payload": ""}})
 
 
 def redeliver(call: Call) -> Outcome:

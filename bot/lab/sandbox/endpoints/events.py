@@ -15,13 +15,9 @@ from bot.lab.sandbox.shapes.user import node_id, simple_user
 def list_events(call: Call) -> Outcome:
     """Newest first."""
     store = call.listed
-    events = [
-        event for event in store.history.events.get(call.repo.id, ()) if event.on in store.issues
-    ]
+    events = [event for event in store.history.events.get(call.repo.id, ()) if event.on in store.issues]
     return paged(
-        call,
-        events[::-1],
-        lambda event: _event(call, event) | {"issue": issue(store, store.issues[event.on])},
+        call, events[::-1], lambda event: _event(call, event) | {"issue": issue(store, store.issues[event.on])}
     )
 
 

@@ -147,9 +147,7 @@ def show_blob(call: Call) -> Outcome:
     """Show the content with an id, at any size."""
     sha = call.args["file_sha"]
     if not re.fullmatch("[0-9a-f]{40}", sha):
-        raise Refusal(
-            422, "The sha parameter must be exactly 40 characters and contain only [0-9a-f]."
-        )
+        raise Refusal(422, "The sha parameter must be exactly 40 characters and contain only [0-9a-f].")
     content = _find_blob(call, sha)
     if content is None:
         raise not_found()

@@ -21,9 +21,7 @@ _MINIMIZE = re.compile(
     r"mutation\(\$id:ID!\)\{minimizeComment\(input:\{subjectId:\$id,classifier:OUTDATED\}\)"
     r"\{clientMutationId\}\}"
 )
-_MARK_READY = (
-    "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
-)
+_MARK_READY = "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 _EDITORS = (
     "query($ids:[ID!]!){nodes(ids:$ids){id...onComment{bodylastEditedAteditor{"
     "__typenamelogin...onUser{databaseId}...onBot{databaseId}}}}}"
@@ -38,11 +36,7 @@ _FILES = re.compile(
 )
 _MOST_TEXT = 512_000
 """Bytes of a file after which GitHub cuts its text."""
-_COMMENTS = {
-    "IC": CommentKind.COMMENT,
-    "PRR": CommentKind.REVIEW,
-    "PRRC": CommentKind.REVIEW_COMMENT,
-}
+_COMMENTS = {"IC": CommentKind.COMMENT, "PRR": CommentKind.REVIEW, "PRRC": CommentKind.REVIEW_COMMENT}
 
 
 def answer(call: Call) -> Outcome:
@@ -142,11 +136,7 @@ def _text(call: Call, node: str) -> Json | None:
     shown: Json = {"id": node, "body": text.body or "", "lastEditedAt": None, "editor": None}
     if (edit := store.history.edits.get(node)) is not None:
         by = store.users[edit.by]
-        editor = {
-            "__typename": by.kind,
-            "login": by.login.removesuffix("[bot]"),
-            "databaseId": by.id,
-        }
+        editor = {"__typename": by.kind, "login": by.login.removesuffix("[bot]"), "databaseId": by.id}
         shown |= {"lastEditedAt": iso(edit.at), "editor": editor}
     return shown
 
@@ -156,9 +146,7 @@ def _may(call: Call, kind: ItemKind) -> bool:
         return False
     if not isinstance(call.caller, AsInstallation):
         return call.covers(Permission.WRITE)
-    held = call.caller.token.permissions.get(
-        "issues" if kind is ItemKind.ISSUE else "pull_requests"
-    )
+    held = call.caller.token.permissions.get("issues" if kind is ItemKind.ISSUE else "pull_requests")
     return held == "write" and reaches(call.store, call.caller, call.repo)
 
 

@@ -116,9 +116,7 @@ def update_issue(call: Call) -> Outcome:
     return _after(made, item, [*_marks(call), *_state(call)], 200)
 
 
-def _after(
-    made: Change, item: Issue, steps: list[Step], status: int, main: Change | None = None
-) -> Outcome:
+def _after(made: Change, item: Issue, steps: list[Step], status: int, main: Change | None = None) -> Outcome:
     """Take more steps after the first one. The journal gets the effect of ``main``, or else of the last one."""
     happenings = made.happened
     for step in steps:

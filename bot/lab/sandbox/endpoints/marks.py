@@ -21,11 +21,7 @@ def _target(call: Call) -> Target:
 
 def list_reactions(call: Call) -> Outcome:
     wanted = call.query.get("content")
-    found = [
-        one
-        for one in call.listed.reactions_on(_target(call))
-        if wanted is None or one.content == wanted
-    ]
+    found = [one for one in call.listed.reactions_on(_target(call)) if wanted is None or one.content == wanted]
     return paged(call, found, lambda one: reaction_shape(call.listed, one))
 
 

@@ -83,9 +83,7 @@ def merge(call: Call) -> Outcome:
     )
     made = merge_pull(store, call.by, pull, call.now, options)
     sha = branch_of(made.store.issues[pull.at]).merged
-    return changed(
-        made, 200, {"sha": sha, "merged": True, "message": "Pull Request successfully merged"}
-    )
+    return changed(made, 200, {"sha": sha, "merged": True, "message": "Pull Request successfully merged"})
 
 
 def update_branch(call: Call) -> Outcome:
@@ -115,10 +113,7 @@ def show_branch(call: Call) -> Outcome:
         raise Refusal(404, "Branch not found")
     has_protection = _has_branch_protection(call)
     has_ruleset = name == repo.default_branch and bool(
-        required_in(store, repo.id)
-        or repo.is_strict
-        or repo.needs_linear_history
-        or repo.updaters is not None
+        required_in(store, repo.id) or repo.is_strict or repo.needs_linear_history or repo.updaters is not None
     )
     url = f"{api_url(store, repo)}/branches/{name}"
     branch = {
@@ -162,9 +157,7 @@ def list_rules(call: Call) -> Outcome:
         "ruleset_source": str(call.store.full_name(call.repo)),
         "ruleset_id": call.repo.id,
     }
-    rules = (
-        [{"type": "required_linear_history", **ruleset}] if call.repo.needs_linear_history else []
-    )
+    rules = [{"type": "required_linear_history", **ruleset}] if call.repo.needs_linear_history else []
     if call.repo.updaters is not None:
         rules.append({"type": "update", **ruleset})
     if call.repo.required_approvals or call.repo.rule_merge_methods != MERGE_METHODS:
@@ -186,8 +179,7 @@ def list_rules(call: Call) -> Outcome:
             "strict_required_status_checks_policy": call.repo.is_strict,
             "do_not_enforce_on_create": False,
             "required_status_checks": [
-                {"context": one.check} | ({} if one.app is None else {"integration_id": one.app})
-                for one in required
+                {"context": one.check} | ({} if one.app is None else {"integration_id": one.app}) for one in required
             ],
         },
     }

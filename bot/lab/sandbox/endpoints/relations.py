@@ -62,9 +62,7 @@ def add_sub_issue(call: Call) -> Outcome:
     parent = _subject(call)
     child = _asked(call, "sub_issue_id", _NO_CHILD)
     replacing = call.body.get("replace_parent") is True
-    made = sub_issues.add_sub_issue(
-        call.store, call.by, (child, parent), call.now, replacing=replacing
-    )
+    made = sub_issues.add_sub_issue(call.store, call.by, (child, parent), call.now, replacing=replacing)
     return changed(made, 201, shape(made.store, made.store.issues[parent.at]))
 
 

@@ -106,9 +106,7 @@ def list_collaborators(call: Call) -> Outcome:
         raise Refusal(403, "Must have push access to view repository collaborators.")
     store, repo = call.listed, call.repo
     found = assignable(store, repo)
-    return paged(
-        call, found, lambda one: collaborator(store, one, role_of(store, one, repo))["user"]
-    )
+    return paged(call, found, lambda one: collaborator(store, one, role_of(store, one, repo))["user"])
 
 
 def list_assignees(call: Call) -> Outcome:

@@ -37,9 +37,7 @@ def create(call: Call) -> Outcome:
     earlier = call.store.statuses.get(sha, ())
     if sum(status.is_of(context) for status in earlier) >= MOST_STATUSES:
         raise unfit("Status", "This SHA and context has reached the maximum number of statuses.")
-    draft = CommitStatus(
-        0, call.repo.id, sha, context, state, description, target, call.by.user, call.now
-    )
+    draft = CommitStatus(0, call.repo.id, sha, context, state, description, target, call.by.user, call.now)
     made = checks.add_status(call.store, draft)
     return changed(made, 201, _with_creator(made.store, made.store.statuses[sha][-1]))
 

@@ -60,8 +60,6 @@ def _share(letter: str) -> float:
 def lines(text: str) -> list[str]:
     """Wrapped where necessary, and cut after a few lines."""
     broken = [
-        piece
-        for line in text.split("\n")
-        for piece in textwrap.wrap(line, WIDEST, break_on_hyphens=False) or [""]
+        piece for line in text.split("\n") for piece in textwrap.wrap(line, WIDEST, break_on_hyphens=False) or [""]
     ]
     return broken if len(broken) <= MOST_LINES else [*broken[: MOST_LINES - 1], "…"]

@@ -126,9 +126,7 @@ class _Reader:
     def graph(self, direction: Direction) -> Graph:
         if not self.nodes or len(self.nodes) > MOST_NODES or len(self.edges) > MOST_EDGES:
             raise NotUnderstood
-        drawn = tuple(
-            replace(node, style=self._style_of(place)) for place, node in enumerate(self.nodes)
-        )
+        drawn = tuple(replace(node, style=self._style_of(place)) for place, node in enumerate(self.nodes))
         return Graph(direction, drawn, tuple(self.edges), self.title)
 
     def _style_of(self, place: int) -> Style:
@@ -201,8 +199,6 @@ def _style(props: str) -> Style:
     parts = (one.partition(":") for one in props.split(","))
     given = {name.strip(): value.strip() for name, _, value in parts}
     colours = {
-        name: value
-        for name in ("fill", "stroke", "color")
-        if (value := given.get(name)) and _COLOUR.fullmatch(value)
+        name: value for name in ("fill", "stroke", "color") if (value := given.get(name)) and _COLOUR.fullmatch(value)
     }
     return Style(**colours, dashed="stroke-dasharray" in given)

@@ -50,8 +50,7 @@ def _words(node: Node, middle: Point) -> str:
     words = lines(node.label)
     top = y - (len(words) - 1) * LINE / 2
     spans = "".join(
-        f'<tspan x="{x:.1f}" y="{top + number * LINE:.1f}">{escape(line)}</tspan>'
-        for number, line in enumerate(words)
+        f'<tspan x="{x:.1f}" y="{top + number * LINE:.1f}">{escape(line)}</tspan>' for number, line in enumerate(words)
     )
     return f"<text{paint}>{spans}</text>"
 

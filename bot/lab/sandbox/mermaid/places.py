@@ -25,9 +25,7 @@ class Place:
     broad: float
 
 
-def placed(
-    layers: Layers, sizes: Sequence[tuple[float, float]], gaps: Sequence[float]
-) -> list[Place]:
+def placed(layers: Layers, sizes: Sequence[tuple[float, float]], gaps: Sequence[float]) -> list[Place]:
     """``sizes``: (along, across) of each node; ``gaps``: the space after each row but the last."""
     broad = [*(size[1] for size in sizes), *[JOINT] * (layers.count - len(sizes))]
     deep = [max((sizes[p][0] for p in row if p < len(sizes)), default=0.0) for row in layers.rows]
@@ -54,9 +52,7 @@ def _across(layers: Layers, broad: Sequence[float]) -> list[float]:
     for turn in range(ROUNDS):
         for row in layers.rows if turn % 2 == 0 else layers.rows[::-1]:
             wanted = [
-                sum(at[other] for other in near[place]) / len(near[place])
-                if near[place]
-                else at[place]
+                sum(at[other] for other in near[place]) / len(near[place]) if near[place] else at[place]
                 for place in row
             ]
             _settle(row, wanted, broad, at)

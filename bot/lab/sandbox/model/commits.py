@@ -45,9 +45,7 @@ def commit(store: Store, author: Stamp, draft: Draft) -> tuple[Store, Commit]:
     if store.git is not None:
         signed = Signature(store.users[author.by].login, author.at, draft.message)
         sha = store.git.commit(draft.repo, draft.parent, entries, signed)
-    made = Commit(
-        sha, draft.parent, draft.repo, draft.branch, tree, draft.message, author, draft.pull
-    )
+    made = Commit(sha, draft.parent, draft.repo, draft.branch, tree, draft.message, author, draft.pull)
     return replace(store, commits=store.commits.set(sha, made)), made
 
 
@@ -123,15 +121,7 @@ def found(store: Store, repo: Repository, ref: str) -> Commit | None:
     if ref in ("HEAD", repo.default_branch):
         ref = tip(store, repo.id)
     if ref in (tip(store, repo.id), _name_empty_commit(store, repo.id)):
-        empty = Commit(
-            ref,
-            None,
-            repo.id,
-            repo.default_branch,
-            Map(),
-            "",
-            Stamp(repo.owner, repo.created_at),
-        )
+        empty = Commit(ref, None, repo.id, repo.default_branch, Map(), "", Stamp(repo.owner, repo.created_at))
         return store.commits.get(empty.sha, empty)
     known = store.commits.get(store.tips.get(Ref(repo.id, ref), ref))
     return known if known is not None and known.repo == repo.id else None

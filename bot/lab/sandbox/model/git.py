@@ -18,14 +18,10 @@ class Signature:
 class Git(Protocol):
     """It only adds objects, so a change that is refused later leaves no trace. The store has the branches."""
 
-    def commit(
-        self, repo: RepoId, parent: str | None, files: Mapping[str, Entry | None], by: Signature
-    ) -> str:
+    def commit(self, repo: RepoId, parent: str | None, files: Mapping[str, Entry | None], by: Signature) -> str:
         """The id of a commit that changes these files."""
 
-    def merge(
-        self, repo: RepoId, base: str, head: str, by: Signature, parents: tuple[str, ...]
-    ) -> str | None:
+    def merge(self, repo: RepoId, base: str, head: str, by: Signature, parents: tuple[str, ...]) -> str | None:
         """The id of a commit with ``parents`` whose files are the merge of both; ``None`` if there are conflicts."""
 
     def conflicts(self, repo: RepoId, base: str, head: str) -> bool: ...

@@ -14,12 +14,7 @@ PASSED = ("success", "neutral", "skipped")
 TRIAL_MERGE = 500
 """Milliseconds that GitHub takes to find out whether a pull request can be merged."""
 Why = Literal["expected", "in progress", "failing"]
-_WHY: dict[str, Why | None] = {
-    "success": None,
-    "pending": "in progress",
-    "failure": "failing",
-    "error": "failing",
-}
+_WHY: dict[str, Why | None] = {"success": None, "pending": "in progress", "failure": "failing", "error": "failing"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,9 +34,7 @@ def has_rules(store: Store, repo: RepoId) -> bool:
 def check_plan(store: Store, repo: RepoId) -> None:
     """Raises Refusal(403) in GitHub's words."""
     if not has_rules(store, repo):
-        raise Refusal(
-            403, "Upgrade to GitHub Pro or make this repository public to enable this feature."
-        )
+        raise Refusal(403, "Upgrade to GitHub Pro or make this repository public to enable this feature.")
 
 
 def required_in(store: Store, repo: RepoId) -> tuple[Required, ...]:
@@ -115,9 +108,7 @@ def lacks_approvals(store: Store, pull: Issue) -> bool:
     repo = store.repositories[pull.at.repo]
     if not (pull.branch and pull.branch.into == repo.default_branch and has_rules(store, repo.id)):
         return False
-    approvers = {
-        review.author for review in store.comments_on(pull.at) if review.verdict == "approved"
-    }
+    approvers = {review.author for review in store.comments_on(pull.at) if review.verdict == "approved"}
     return len(approvers) < repo.required_approvals
 
 

@@ -59,34 +59,20 @@ class Relations:
     def with_parent(self, child: IssueId, parent: IssueId) -> "Relations":
         """An issue has one parent at a time: a former one is replaced."""
         free = self.without_parent(child)
-        return replace(
-            free,
-            parents=free.parents.set(child, parent),
-            children=_grown(free.children, parent, child),
-        )
+        return replace(free, parents=free.parents.set(child, parent), children=_grown(free.children, parent, child))
 
     def without_parent(self, child: IssueId) -> "Relations":
         parent = self.parents.get(child)
         if parent is None:
             return self
-        return replace(
-            self,
-            parents=self.parents.delete(child),
-            children=_shrunk(self.children, parent, child),
-        )
+        return replace(self, parents=self.parents.delete(child), children=_shrunk(self.children, parent, child))
 
     def with_blocker(self, item: IssueId, blocker: IssueId) -> "Relations":
-        return replace(
-            self,
-            blockers=_grown(self.blockers, item, blocker),
-            blocked=_grown(self.blocked, blocker, item),
-        )
+        return replace(self, blockers=_grown(self.blockers, item, blocker), blocked=_grown(self.blocked, blocker, item))
 
     def without_blocker(self, item: IssueId, blocker: IssueId) -> "Relations":
         return replace(
-            self,
-            blockers=_shrunk(self.blockers, item, blocker),
-            blocked=_shrunk(self.blocked, blocker, item),
+            self, blockers=_shrunk(self.blockers, item, blocker), blocked=_shrunk(self.blocked, blocker, item)
         )
 
     def without(self, gone: IssueId) -> "Relations":

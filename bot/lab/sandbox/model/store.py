@@ -8,13 +8,7 @@ from collections.abc import Iterator
 from immutables import Map
 
 from bot.frozen import dataclass, field, replace
-from bot.lab.sandbox.model.check_records import (
-    CheckRun,
-    CommitStatus,
-    Queued,
-    Required,
-    WorkflowRun,
-)
+from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus, Queued, Required, WorkflowRun
 from bot.lab.sandbox.model.git import Git
 from bot.lab.sandbox.model.history import History
 from bot.lab.sandbox.model.records import (
@@ -37,16 +31,7 @@ from bot.lab.sandbox.model.records import (
 )
 from bot.lab.sandbox.model.relations import Relations
 from bot.record.comment import CommentKind, split_comment_id
-from bot.vocabulary import (
-    CommentId,
-    DeliveryId,
-    InstallationId,
-    IssueId,
-    Permission,
-    RepoId,
-    RepoName,
-    UserId,
-)
+from bot.vocabulary import CommentId, DeliveryId, InstallationId, IssueId, Permission, RepoId, RepoName, UserId
 
 FIRST_ID = 1_000_001
 
@@ -165,28 +150,18 @@ class Store:
         if comment.id not in thread:
             thread = (*thread, comment.id)
         return replace(
-            self,
-            comments=self.comments.set(comment.id, comment),
-            threads=self.threads.set(comment.on, thread),
+            self, comments=self.comments.set(comment.id, comment), threads=self.threads.set(comment.on, thread)
         )
 
     def without_comment(self, comment: Comment) -> "Store":
         thread = tuple(kept for kept in self.threads[comment.on] if kept != comment.id)
-        return replace(
-            self,
-            comments=self.comments.delete(comment.id),
-            threads=self.threads.set(comment.on, thread),
-        )
+        return replace(self, comments=self.comments.delete(comment.id), threads=self.threads.set(comment.on, thread))
 
     def with_check(self, run: CheckRun) -> "Store":
         of_commit = self.checked.get(run.head_sha, ())
         if run.id not in of_commit:
             of_commit = (*of_commit, run.id)
-        return replace(
-            self,
-            checks=self.checks.set(run.id, run),
-            checked=self.checked.set(run.head_sha, of_commit),
-        )
+        return replace(self, checks=self.checks.set(run.id, run), checked=self.checked.set(run.head_sha, of_commit))
 
     def checks_of(self, sha: str) -> tuple[CheckRun, ...]:
         """The newest run of each check of a commit, by the App that owns it and its name."""
@@ -210,18 +185,12 @@ class Store:
     def with_reaction(self, reaction: Reaction) -> "Store":
         kept = (*self.reacted.get(reaction.on, ()), reaction.id)
         return replace(
-            self,
-            reactions=self.reactions.set(reaction.id, reaction),
-            reacted=self.reacted.set(reaction.on, kept),
+            self, reactions=self.reactions.set(reaction.id, reaction), reacted=self.reacted.set(reaction.on, kept)
         )
 
     def without_reaction(self, reaction: Reaction) -> "Store":
         kept = tuple(other for other in self.reacted[reaction.on] if other != reaction.id)
-        return replace(
-            self,
-            reactions=self.reactions.delete(reaction.id),
-            reacted=self.reacted.set(reaction.on, kept),
-        )
+        return replace(self, reactions=self.reactions.delete(reaction.id), reacted=self.reacted.set(reaction.on, kept))
 
     def issue_with_id(self, number: int) -> Issue | None:
         """By database id, which is unique on this GitHub."""

@@ -8,9 +8,7 @@ from textwrap import fill
 from bot.lab.sandbox.papers.catalogue import Work, tokens
 from bot.lab.sandbox.wire import Response
 
-_ID = re.compile(
-    r"((?:0[7-9]|1[0-4])\d\d\.\d{4}|(?:1[5-9]|[2-9]\d)\d\d\.\d{5}|[a-z-]+/\d{7})(?:v\d+)?"
-)
+_ID = re.compile(r"((?:0[7-9]|1[0-4])\d\d\.\d{4}|(?:1[5-9]|[2-9]\d)\d\d\.\d{5}|[a-z-]+/\d{7})(?:v\d+)?")
 """Numbers have four digits until 2014, and five since."""
 _TOKEN = re.compile(r'\w+:"[^"]*"|[()]|[^\s()]+')
 

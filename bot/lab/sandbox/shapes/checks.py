@@ -58,10 +58,7 @@ def suite_id(one: CheckRun) -> int:
 def check_run(store: Store, one: CheckRun) -> Json:
     """``check-run``."""
     repo = store.repositories[one.repo]
-    url, page = (
-        f"{api_url(store, repo)}/check-runs/{one.id}",
-        f"{web_url(store, repo)}/runs/{one.id}",
-    )
+    url, page = (f"{api_url(store, repo)}/check-runs/{one.id}", f"{web_url(store, repo)}/runs/{one.id}")
     job_page = f"{web_url(store, repo)}/actions/runs/{one.run}/job/{one.id}" if one.run else None
     return {
         "id": one.id,
@@ -119,15 +116,7 @@ def _suite(store: Store, one: CheckRun) -> Json:
 
 def _worst(runs: list[CheckRun]) -> str:
     """A suite fails if one of its runs does."""
-    order = (
-        "failure",
-        "timed_out",
-        "action_required",
-        "cancelled",
-        "success",
-        "neutral",
-        "skipped",
-    )
+    order = ("failure", "timed_out", "action_required", "cancelled", "success", "neutral", "skipped")
     return min((run.conclusion or "neutral" for run in runs), key=order.index)
 
 

@@ -52,16 +52,10 @@ def _describe_patch(old: bytes, new: bytes) -> Json:
     lines = [] if is_binary else [*islice(unified_diff(_split(old), _split(new)), 2, None)]
     additions = sum(line.startswith("+") for line in lines)
     deletions = sum(line.startswith("-") for line in lines)
-    counts: Json = {
-        "additions": additions,
-        "deletions": deletions,
-        "changes": additions + deletions,
-    }
+    counts: Json = {"additions": additions, "deletions": deletions, "changes": additions + deletions}
     if not 0 < len(lines) <= LONGEST_PATCH:
         return counts
-    ended = (
-        line if line.endswith("\n") else f"{line}\n\\ No newline at end of file\n" for line in lines
-    )
+    ended = (line if line.endswith("\n") else f"{line}\n\\ No newline at end of file\n" for line in lines)
     return counts | {"patch": "".join(ended).removesuffix("\n")}
 
 

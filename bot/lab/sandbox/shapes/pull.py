@@ -4,13 +4,7 @@ from dataclasses import replace
 
 from bot.errors import BrokenInvariant
 from bot.lab.sandbox.model.commits import changes
-from bot.lab.sandbox.model.merging import (
-    conflicts,
-    is_behind,
-    is_unstable,
-    lacks_approvals,
-    missing_on,
-)
+from bot.lab.sandbox.model.merging import conflicts, is_behind, is_unstable, lacks_approvals, missing_on
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store

@@ -98,11 +98,7 @@ def workflow_job(store: Store, run: WorkflowRun, job: CheckRun) -> Json:
 
 
 def _steps(job: CheckRun) -> list[Json]:
-    steps = (
-        ("Set up job", "success"),
-        (f"Run {job.name}", job.conclusion),
-        ("Complete job", "success"),
-    )
+    steps = (("Set up job", "success"), (f"Run {job.name}", job.conclusion), ("Complete job", "success"))
     times = {"started_at": iso(job.started_at), "completed_at": iso_or_none(job.completed_at)}
     return [
         {"number": number, "name": name, "status": "completed", "conclusion": conclusion} | times

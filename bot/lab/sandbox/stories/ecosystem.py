@@ -98,8 +98,7 @@ def shift_dates(ecosystem: Ecosystem, offset: int) -> Ecosystem:
         )
 
     repositories = (
-        replace(repository, items=tuple(map(shift_item, repository.items)))
-        for repository in ecosystem.repositories
+        replace(repository, items=tuple(map(shift_item, repository.items))) for repository in ecosystem.repositories
     )
     return replace(ecosystem, repositories=tuple(repositories))
 
@@ -125,9 +124,7 @@ def _check_logins_differ(ecosystem: Table) -> None:
     for key in ("owners", "users"):
         for login, account in ecosystem.named(key):
             if earlier_key := key_by_login.get(login.casefold()):
-                raise account.entry.build_mistake(
-                    f"is already listed under `{earlier_key}`: remove it from `{key}`"
-                )
+                raise account.entry.build_mistake(f"is already listed under `{earlier_key}`: remove it from `{key}`")
             key_by_login[login.casefold()] = key
 
 
@@ -135,9 +132,7 @@ def _owner(login: str, one: Table) -> SeedOwner:
     one.allow((), ("kind", "enterprise", "installed", "plan"))
     free = "plan" in one and one["plan"].parse_choice(("paid", "free")) == "free"
     person = "kind" in one and one["kind"].parse_choice(("organization", "user")) == "user"
-    return SeedOwner(
-        login, not person, one.maybe("enterprise"), one.flag("installed", default=True), free
-    )
+    return SeedOwner(login, not person, one.maybe("enterprise"), one.flag("installed", default=True), free)
 
 
 def _user(login: str, one: Table) -> SeedUser:
@@ -151,17 +146,12 @@ def _repository(name: str, one: Table) -> SeedRepository:
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.build_mistake(f"{name} is not owner/name")
-    methods = (
-        row.parse_choice(MERGE_METHODS) for row in one["merge-methods"].iter_list("[squash]")
-    )
+    methods = (row.parse_choice(MERGE_METHODS) for row in one["merge-methods"].iter_list("[squash]"))
     roles = one["roles"].iter_mapping("anna: admin")
     return SeedRepository(
         RepoName(owner, short),
         one["visibility"].parse_choice(Visibility),
-        {
-            login: PERMISSIONS_BY_ROLE_NAME[role.parse_choice(PERMISSIONS_BY_ROLE_NAME)]
-            for login, role in roles
-        },
+        {login: PERMISSIONS_BY_ROLE_NAME[role.parse_choice(PERMISSIONS_BY_ROLE_NAME)] for login, role in roles},
         tuple(item for table in one.tables("issues") for item in _items(table)),
         one.flag("installed", default=True),
         fork=one.flag("fork", default=False),
@@ -170,9 +160,7 @@ def _repository(name: str, one: Table) -> SeedRepository:
         description=one.maybe("description"),
         default_branch=one.maybe("default-branch") or MAIN,
         merge_methods=tuple(methods) or MERGE_METHODS,
-        block_reason=one["blocked"].parse_choice(STATUS_BY_BLOCK_REASON)
-        if one.maybe("blocked")
-        else None,
+        block_reason=one["blocked"].parse_choice(STATUS_BY_BLOCK_REASON) if one.maybe("blocked") else None,
     )
 
 
@@ -181,9 +169,7 @@ def _items(one: Table) -> Iterator[SeedItem]:
         yield _item(one)
         return
     for number, row in each(one, "numbers"):
-        yield _item(
-            replace(row, rows={**row.rows, "number": replace(row.entry, value=str(number))})
-        )
+        yield _item(replace(row, rows={**row.rows, "number": replace(row.entry, value=str(number))}))
 
 
 def _item(one: Table) -> SeedItem:

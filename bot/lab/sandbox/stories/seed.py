@@ -14,17 +14,7 @@ from cryptography.hazmat.primitives.serialization import (
 from bot.errors import UserMistake
 from bot.github.app_permissions import EVENTS, PERMISSIONS
 from bot.lab.sandbox.model.branches import NewBranch, with_branch
-from bot.lab.sandbox.model.records import (
-    App,
-    Comment,
-    Installation,
-    Issue,
-    Label,
-    Links,
-    Permissions,
-    Repository,
-    User,
-)
+from bot.lab.sandbox.model.records import App, Comment, Installation, Issue, Label, Links, Permissions, Repository, User
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedItem, SeedRepository
 from bot.lab.sandbox.stories.story import Story
@@ -45,9 +35,7 @@ class Identity:
 def new_key() -> str:
     """A PEM in the format in which GitHub hands out an App's key."""
     key = rsa.generate_private_key(public_exponent=65_537, key_size=2048)
-    return key.private_bytes(
-        Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()
-    ).decode()
+    return key.private_bytes(Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()).decode()
 
 
 def public_half(private_key: str) -> str:
@@ -147,9 +135,7 @@ def _with_item(store: Store, at: IssueId, item: SeedItem, opened: Instant) -> St
     return store
 
 
-def _with_labels(
-    store: Store, repo: RepoId, names: tuple[str, ...]
-) -> tuple[Store, tuple[int, ...]]:
+def _with_labels(store: Store, repo: RepoId, names: tuple[str, ...]) -> tuple[Store, tuple[int, ...]]:
     """The ids of these labels. Those that the repository lacks are made."""
     ids: dict[int, None] = {}
     for name in names:

@@ -12,12 +12,7 @@ from typing import Any
 
 import yaml
 
-from bot.config.document import (
-    UNINTENDED_COMMENT_ADVICE,
-    Entry,
-    find_number_read_as_comment,
-    parse_document,
-)
+from bot.config.document import UNINTENDED_COMMENT_ADVICE, Entry, find_number_read_as_comment, parse_document
 from bot.config.plain_text import NotTextError, read_text
 from bot.errors import Misconfigured
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, JOB_ENDINGS, STATES
@@ -249,15 +244,7 @@ def _act(one: Table) -> StoryAct:
         fields["is"] = one["is"].parse_choice(PERMISSIONS_BY_ROLE_NAME)
     if verb == "visibility":
         fields["to"] = one["to"].parse_choice(Visibility)
-    return StoryAct(
-        one.date("at"),
-        one.text("by"),
-        verb,
-        one.text(verb),
-        fields,
-        one.maybe("as"),
-        one.entry.line,
-    )
+    return StoryAct(one.date("at"), one.text("by"), verb, one.text(verb), fields, one.maybe("as"), one.entry.line)
 
 
 def _field(one: Table, name: str) -> Any:
@@ -269,9 +256,7 @@ def _field(one: Table, name: str) -> Any:
         case "repositories":
             return [row.parse_name() for row in one[name].iter_list("[WAZAA]")]
         case "files":
-            return {
-                path: _contents(row) for path, row in one[name].iter_mapping("{README.md: a text}")
-            }
+            return {path: _contents(row) for path, row in one[name].iter_mapping("{README.md: a text}")}
         case "notes":
             return [note for row in one.tables(name) for note in _notes(row)]
         case _ if name in _CHOICES:

@@ -32,17 +32,13 @@ class Table:
                 raise self.entry.build_mistake(f"{name} is missing")
         for name, value in self.rows.items():
             if name not in needed and name not in optional:
-                raise value.build_mistake(
-                    f"is not known here; known: {', '.join((*needed, *optional))}"
-                )
+                raise value.build_mistake(f"is not known here; known: {', '.join((*needed, *optional))}")
 
     def text(self, name: str) -> str:
         """As written: texts of people may be empty, or have quotes around them."""
         value = self[name].value
         if not isinstance(value, str):
-            raise self[name].build_mistake(
-                "is empty: give a text" if value is None else "must be a text"
-            )
+            raise self[name].build_mistake("is empty: give a text" if value is None else "must be a text")
         return value
 
     def maybe(self, name: str) -> str | None:

@@ -75,17 +75,11 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
     if pull.branch is None:
         return None
     sha, repo = pull.branch.head, pull.at.repo
-    required = {
-        one.check
-        for one in required_in(store, repo)
-        if pull.branch.into == store.default_branch(repo)
-    }
+    required = {one.check for one in required_in(store, repo) if pull.branch.into == store.default_branch(repo)}
     lacking = missing_on(store, pull.branch)
     rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
     rows += [_status_row(status, required) for status in store.statuses_of(sha)]
-    rows += [
-        Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"
-    ]
+    rows += [Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"]
     rows.sort(key=lambda row: (_LOOKS.index(row.look), row.name))
     counts = Counter(row.said for row in rows)
     looks = {row.look for row in rows}

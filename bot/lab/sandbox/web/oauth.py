@@ -33,24 +33,15 @@ def respond(world: World, request: Request, now: Instant) -> Response:
         body = _exchange(world, {**request.query, **forms.fields_of(request.body)}, now)
         if "json" in request.headers.get("accept", ""):
             return Response(200, {"content-type": "application/json"}, json.dumps(body).encode())
-        return Response(
-            200, {"content-type": "application/x-www-form-urlencoded"}, urlencode(body).encode()
-        )
+        return Response(200, {"content-type": "application/x-www-form-urlencoded"}, urlencode(body).encode())
     store, query = world.store, request.query
     view, back = pages.View(store, world.journal, now), query.get("redirect_uri", "")
-    if (
-        request.path != PATH.format(step="authorize")
-        or query.get("client_id") != store.app.client_id
-    ):
+    if request.path != PATH.format(step="authorize") or query.get("client_id") != store.app.client_id:
         return Response(404, _HTML, pages.mistake(view, "No App has this client_id.").encode())
     if not (back in store.app.callbacks if store.app.callbacks else _LOCAL.fullmatch(back)):
-        return Response(
-            400, _HTML, pages.mistake(view, "The App has no such callback URL.").encode()
-        )
+        return Response(400, _HTML, pages.mistake(view, "The App has no such callback URL.").encode())
     if "code_challenge" in query and query.get("code_challenge_method") != "S256":
-        return Response(
-            400, _HTML, pages.mistake(view, "code_challenge_method must be S256.").encode()
-        )
+        return Response(400, _HTML, pages.mistake(view, "code_challenge_method must be S256.").encode())
     user = store.user_named(query.get("as", ""))
     if user is None or user.kind != "User":
         return Response(200, _HTML, pages.authorizing(view, urlencode(query)).encode())

@@ -146,9 +146,7 @@ def _issue_page(template: str, view: View, name: RepoName, number: int) -> str:
 
 def _page(template: str, view: View, **given: object) -> str:
     page = _environment().get_template(template)
-    return page.render(
-        view=view, store=view.store, app=view.store.app, ago=partial(_ago, view.now), **given
-    )
+    return page.render(view=view, store=view.store, app=view.store.app, ago=partial(_ago, view.now), **given)
 
 
 def _repository(store: Store, name: RepoName) -> Repository:
@@ -178,9 +176,7 @@ def _body(store: Store, here: Repository, text: str | None) -> str:
     return render(text, partial(_resolve, store, here))
 
 
-def _resolve(
-    store: Store, here: Repository, owner: str | None, repo: str | None, number: int
-) -> str | None:
+def _resolve(store: Store, here: Repository, owner: str | None, repo: str | None, number: int) -> str | None:
     """The page of a reference, if there is such an issue."""
     own = store.full_name(here)
     found = store.repository_named(RepoName(owner or own.owner, repo or own.name))

@@ -21,12 +21,7 @@ from bot.vocabulary import Instant, UserId
 OPEN = ("/settings/apps/new", "/organizations/")
 """The form with the manifest comes from a page of the App's future owner. It changes nothing yet."""
 CREATE = "/settings/apps/create"
-PATHS = (
-    "/settings/apps/new",
-    "/organizations/{account}/settings/apps/new",
-    CREATE,
-    "/apps/{slug}/installations/new",
-)
+PATHS = ("/settings/apps/new", "/organizations/{account}/settings/apps/new", CREATE, "/apps/{slug}/installations/new")
 LONGEST_NAME = 34
 _ALWAYS_SENT = {"installation", "installation_repositories"}
 
@@ -65,9 +60,7 @@ def _confirm(view: pages.View, request: Request, form: Mapping[str, str]) -> Res
     return _confirming(view, manifest, fields, 200)
 
 
-def _confirming(
-    view: pages.View, manifest: Mapping[str, Any], fields: dict[str, str], status: int
-) -> Response:
+def _confirming(view: pages.View, manifest: Mapping[str, Any], fields: dict[str, str], status: int) -> Response:
     # Browsers hold a redirect after a form to the policy of the form's page.
     back = urlsplit(manifest["redirect_url"])
     policy = site.POLICY.replace("form-action", f"form-action {back.scheme}://{back.netloc}")
@@ -81,9 +74,7 @@ def _create(world: World, view: pages.View, form: Mapping[str, str]) -> Response
     owner = _owner(world.store, form.get("account", ""))
     holder = world.store.user_named(slug)
     if not slug or len(name) > LONGEST_NAME or (holder is not None and holder.id != owner.id):
-        wrong = view.with_mistake(
-            "Name is already taken" if holder else "Name is missing or too long"
-        )
+        wrong = view.with_mistake("Name is already taken" if holder else "Name is missing or too long")
         fields = {"account": form.get("account", ""), "state": form.get("state", "")}
         return _confirming(wrong, manifest, fields, 422)
     hook = manifest["hook_attributes"]

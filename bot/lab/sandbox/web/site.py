@@ -154,9 +154,7 @@ def _say(world: World, request: Request, now: Instant, args: Args) -> Response:
     except UserMistake as wrong:
         view = _view(world, request, now, form).with_mistake(str(wrong))
         return _html(pages.issue(view, name, number), 422)
-    anchors = [
-        build_comment_anchor(CommentId(one.id)) for one in made if one.kind == "comment-created"
-    ]
+    anchors = [build_comment_anchor(CommentId(one.id)) for one in made if one.kind == "comment-created"]
     return _onward(request.path + "".join(anchors), form)
 
 
@@ -176,18 +174,14 @@ def _check(world: World, request: Request, now: Instant, args: Args) -> Response
     return _press(world, request, now, args, lambda: forms.check(world.store, at, form))
 
 
-def _press(
-    world: World, request: Request, now: Instant, args: Args, act: Callable[[], Act]
-) -> Response:
+def _press(world: World, request: Request, now: Instant, args: Args, act: Callable[[], Act]) -> Response:
     """``act`` may raise UserMistake."""
     form = forms.fields_of(request.body)
     view = _view(world, request, now, form)
     try:
         _act(world, (act(),), now)
     except UserMistake as wrong:
-        return _html(
-            pages.issue(view.with_mistake(str(wrong)), _name(args), int(args["number"])), 422
-        )
+        return _html(pages.issue(view.with_mistake(str(wrong)), _name(args), int(args["number"])), 422)
     if view.draft.strip():
         view = _view(world, request, now, form)
         return _html(pages.issue(view, _name(args), int(args["number"])))
@@ -225,10 +219,7 @@ def _text(store: Store, args: Args) -> CommentId | IssueRef:
     at = IssueRef(_name(args), int(args["number"]))
     if not args["comment"]:
         return at
-    repo, comment = (
-        store.repository_named(at.repo),
-        store.comments.get(CommentId(int(args["comment"]))),
-    )
+    repo, comment = (store.repository_named(at.repo), store.comments.get(CommentId(int(args["comment"]))))
     if repo is None or comment is None or comment.on != IssueId(repo.id, at.number):
         raise not_found()
     return comment.id

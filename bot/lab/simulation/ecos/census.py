@@ -82,10 +82,7 @@ class Census:
             self._steady = self.joined
         elif entry.kind == MEMBERSHIP_CHANGED and self.founded:
             self._elect(committed)
-        elif entry.kind in (
-            codec.get_kind_name(ReplicaGroupChanged),
-            codec.get_kind_name(PolicyAdopted),
-        ):
+        elif entry.kind in (codec.get_kind_name(ReplicaGroupChanged), codec.get_kind_name(PolicyAdopted)):
             payload = codec.decode(entry)
             if isinstance(payload, PolicyAdopted):
                 self.owners = payload.policy.owners
@@ -119,9 +116,7 @@ class Census:
         before, after = self.electorate, self.electorate.after(committed)
         self.electorate, self.changed = after, committed.entry.index
         self._world.counts["membership changes"] += 1
-        self._world.trace.note(
-            f"agreed: voters {sorted(after.incoming)}, learners {sorted(after.learners)}"
-        )
+        self._world.trace.note(f"agreed: voters {sorted(after.incoming)}, learners {sorted(after.learners)}")
         self._learning |= dict.fromkeys(after.learners - before.learners, self.changed)
         for node in after.incoming - before.incoming:
             disk, needed = self._world.checks.disks[node], self._learning.get(node, self.changed)

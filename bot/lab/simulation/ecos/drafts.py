@@ -25,9 +25,7 @@ Decisions = Mapping[Index, Decided]
 Step = tuple[DraftId, str]
 
 
-def broken(
-    decisions: Decisions, crews: Iterable[StartedCrew], world: World, words: TextLookup
-) -> Iterator[Violation]:
+def broken(decisions: Decisions, crews: Iterable[StartedCrew], world: World, words: TextLookup) -> Iterator[Violation]:
     """Check a run without pending work. Rights are read from GitHub, where they do not change."""
     yield from _proposed_once(decisions)
     yield from _taken_once(decisions, crews)

@@ -35,9 +35,7 @@ class ProcessTime:
 class EngineProcess(Program):
     """Its coroutines may run on for a moment after it has ended. They reach no disk, network or check then."""
 
-    def __init__(
-        self, host: Host[Program], world: World, me: MemberIdentity, membership: MemberBootstrap
-    ) -> None:
+    def __init__(self, host: Host[Program], world: World, me: MemberIdentity, membership: MemberBootstrap) -> None:
         super().__init__(host, world)
         self.node = membership.me
         self.events = virtual_loop(ProcessTime(self, world.timeline))

@@ -69,9 +69,7 @@ class Fleet(Hosts[Pipeline]):
         self._world.checks.disks[node] = host.disk
         while host.process is None:
             try:
-                host.process = Pipeline(
-                    host, self._shared, MemberIdentity(f"{name}", setup.serial, replica), setup
-                )
+                host.process = Pipeline(host, self._shared, MemberIdentity(f"{name}", setup.serial, replica), setup)
             except NewerLedger:
                 self._world.counts["old releases refused"] += 1
                 setup.release += 1

@@ -26,9 +26,7 @@ from bot.webhooks.translate import IgnoredDelivery, Texts, translate
 
 def ran_alone(host: Host[Program], policy: Policy) -> None:
     adopted = PolicyAdopted(compute_policy_hash(policy), policy)
-    _write(
-        host, Proposal(TERM_STARTED, "alone", b""), codec.encode_as_proposal(adopted, adopted.hash)
-    )
+    _write(host, Proposal(TERM_STARTED, "alone", b""), codec.encode_as_proposal(adopted, adopted.hash))
     host.disk.write(Change(commit_to=host.disk.get_tip().index))
 
 
@@ -38,9 +36,7 @@ def was_in_a_group(host: Host[Program]) -> None:
     _write(
         host,
         Proposal(TERM_STARTED, replica, b""),
-        codec.encode_as_proposal(
-            ReplicaGroupChanged("earlier", (seat,), ((seat.serial, replica),)), GROUP_ENTRY_KEY
-        ),
+        codec.encode_as_proposal(ReplicaGroupChanged("earlier", (seat,), ((seat.serial, replica),)), GROUP_ENTRY_KEY),
         codec.encode_as_proposal(MembershipChanged("auto: voter 8"), MEMBERSHIP_CHANGED),
     )
 
@@ -58,9 +54,7 @@ def received(host: Host[Program], webhook: Webhook) -> int:
 def found(host: Host[Program], seats: Sequence[GroupMemberSeat]) -> None:
     """What ``ecos group init`` does with the ledger."""
     disk, founder = host.disk, to_replica_id(FOUNDER)
-    first = ReplicaGroupChanged(
-        GROUP, tuple(seats), ((seats[0].serial, founder),), agreed=version_of(0)
-    )
+    first = ReplicaGroupChanged(GROUP, tuple(seats), ((seats[0].serial, founder),), agreed=version_of(0))
     disk.write(founding.build_founding_write(disk, first, "founding", host.now))
     assign_ledger_owner(disk, GROUP, seats[0].name, founder)
     disk.sync()

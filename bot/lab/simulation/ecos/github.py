@@ -40,9 +40,7 @@ def public_key() -> str:
 class GitHub:
     """``deliver`` gives a webhook to some replica; ``seed`` decides how long each message takes."""
 
-    def __init__(
-        self, world: World, timeline: Timeline, seed: int, deliver: Callable[[Webhook], None]
-    ) -> None:
+    def __init__(self, world: World, timeline: Timeline, seed: int, deliver: Callable[[Webhook], None]) -> None:
         self.world = world
         self._port = Port(world, _jwt)
         self._timeline = timeline

@@ -36,9 +36,7 @@ class Packet:
 class Connections:
     """Those of one process. A member's address is the name of its host. ``removed``: another member said so."""
 
-    def __init__(
-        self, me: MemberIdentity, process: Program, events: VirtualLoop, world: World
-    ) -> None:
+    def __init__(self, me: MemberIdentity, process: Program, events: VirtualLoop, world: World) -> None:
         self.me = me
         self.process = process
         self.removed = asyncio.Event()
@@ -80,9 +78,7 @@ class Connections:
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._lost.append(handler)
 
-    def update_connections_and_revocations(
-        self, addresses: Mapping[str, str], revoked: Collection[str]
-    ) -> None:
+    def update_connections_and_revocations(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
         self._addresses, self._revoked = addresses, revoked
         self.on_expect(addresses.values())
         for other in [one for one in self._routes.values() if one.me.serial in revoked]:
@@ -120,9 +116,7 @@ class Connections:
         if peer.serial in self._revoked:
             self._send(other, _REVOKED)
             return False
-        if other.process.ended or any(
-            peer != one and peer.name == one.name for one in self.connected
-        ):
+        if other.process.ended or any(peer != one and peer.name == one.name for one in self.connected):
             return False
         self._routes[peer.replica] = other
         self._send(other, _HELLO)
@@ -143,6 +137,4 @@ class Connections:
 
     def _send(self, to: "Connections", topic: str, body: bytes = b"") -> None:
         if not self.process.ended:
-            self._world.network.send(
-                Packet(self.process.name, to.process.name, self, to, topic, body)
-            )
+            self._world.network.send(Packet(self.process.name, to.process.name, self, to, topic, body))

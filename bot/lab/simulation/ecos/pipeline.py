@@ -25,15 +25,7 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.disk import Failure
-from bot.lab.simulation.ecos.census import (
-    DISKS,
-    FOUNDER,
-    GROUP,
-    NOVELTY,
-    Census,
-    digest,
-    version_of,
-)
+from bot.lab.simulation.ecos.census import DISKS, FOUNDER, GROUP, NOVELTY, Census, digest, version_of
 from bot.lab.simulation.ecos.engine import EngineProcess
 from bot.lab.simulation.ecos.github import APP_ID, SECRET, GitHub
 from bot.lab.simulation.ecos.watch import Watch
@@ -177,15 +169,11 @@ class _Watched:
 class Pipeline(EngineProcess):
     """Raises ``NewerLedger`` if its release is too old. ``diverged``: its state was damaged on purpose."""
 
-    def __init__(
-        self, host: Host[Program], shared: SharedParts, me: MemberIdentity, setup: Setup
-    ) -> None:
+    def __init__(self, host: Host[Program], shared: SharedParts, me: MemberIdentity, setup: Setup) -> None:
         self.release = setup.release
         roster, version = MemberRoster(GROUP, host.disk), version_of(self.release)
         require_agreed_version(version, roster)
-        membership = MemberBootstrap.from_replica_ids(
-            me.replica, to_replica_id(FOUNDER), shared.census.founded
-        )
+        membership = MemberBootstrap.from_replica_ids(me.replica, to_replica_id(FOUNDER), shared.census.founded)
         super().__init__(host, shared.world, me, membership)
         self.dice = Dice(host.dice.bits(), "process")
         self.diverged = self.stopping = False
@@ -197,9 +185,7 @@ class Pipeline(EngineProcess):
             self.changes = GroupAdmin(member)
             way, crew = _Watched(self, shared), Crew(self.dice, self._started)
             ports = Ports(lambda: host.now, host.disk, way, way, crew, lambda _: None, self._folded)
-            self.replica = Replica(
-                App(APP_ID), ports, partial(salt, self.dice), Pacer(), shared.limits
-            )
+            self.replica = Replica(App(APP_ID), ports, partial(salt, self.dice), Pacer(), shared.limits)
             self.replica.recover()
         self.peers.on_expect = self._dials
         self._endpoint = self.replica.build_webhook_endpoint(
@@ -306,9 +292,7 @@ class Pipeline(EngineProcess):
             if not self.diverged:
                 raise Violated("P5", f"{self.name} stops: {error}")
             how = "with another state"
-        elif isinstance(error, Outage) and (failure := self.engine.get_status().fault) in [
-            *Failure
-        ]:
+        elif isinstance(error, Outage) and (failure := self.engine.get_status().fault) in [*Failure]:
             how = "with a full disk" if failure == Failure.FULL else "with a failed sync"
         else:
             raise error.__cause__ or error

@@ -26,9 +26,7 @@ from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Index
 
 
-def broken(
-    agreed: list[CommittedEntry], world: World, watch: Watch, words: TextLookup
-) -> Iterator[Violation]:
+def broken(agreed: list[CommittedEntry], world: World, watch: Watch, words: TextLookup) -> Iterator[Violation]:
     """Check a run without pending work. Of P5, only that each decision is the same when it is made again."""
     payloads = [codec.decode(one.entry) for one in agreed if one.first]
     received = {one.entry.key for one in agreed if one.entry.kind == codec.get_kind_name(Received)}
@@ -63,20 +61,13 @@ def differing(states: Mapping[NodeId, State]) -> Iterator[Violation]:
             yield Violation("P5", f"{name} and {other} differ at {state.applied}")
 
 
-def _shown_once(
-    payloads: list[Payload], decisions: list[Decided], world: World
-) -> Iterator[Violation]:
+def _shown_once(payloads: list[Payload], decisions: list[Decided], world: World) -> Iterator[Violation]:
     taken_back = {
-        action.comment
-        for decided in decisions
-        for action in decided.actions
-        if isinstance(action, WithdrawOwnComment)
+        action.comment for decided in decisions for action in decided.actions if isinstance(action, WithdrawOwnComment)
     }
     receipts = [one for one in payloads if isinstance(one, Done)]
     # a reply to a mistake that was corrected in time ends without a comment
-    gone = {
-        build_reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}
-    }
+    gone = {build_reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}}
     # an edit that cannot be put back gets a notice instead
     commented = {one.action for one in receipts if one.comment is not None}
     promised = {
@@ -103,9 +94,7 @@ def _shown_once(
             yield Violation("P3", f"{where} bears {count} roll-ups")
 
 
-def _decisions(
-    agreed: Iterable[CommittedEntry], held: set[Index]
-) -> Iterator[tuple[Index, Decided]]:
+def _decisions(agreed: Iterable[CommittedEntry], held: set[Index]) -> Iterator[tuple[Index, Decided]]:
     for one in agreed:
         if one.entry.index in held:
             payload = codec.decode(one.entry)

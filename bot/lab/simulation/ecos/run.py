@@ -42,11 +42,7 @@ _DONE = (202, 204)
 _ACTS = 14
 _SOON = Duration(3_000)
 LIMITS = ReplicaLimits(
-    reconcile=Duration(20_000),
-    grace=Duration(12_000),
-    roll_up_gap=Duration(5_000),
-    thumbs=_SOON,
-    redraft=_SOON,
+    reconcile=Duration(20_000), grace=Duration(12_000), roll_up_gap=Duration(5_000), thumbs=_SOON, redraft=_SOON
 )
 """As in production, but shorter where longer waits would test nothing more."""
 _LATE_LISTING = Duration(60_000)
@@ -193,10 +189,7 @@ class EcosSimulation(Simulation):
         if not self._sandbox.idle():
             return "webhooks are on their way"
         causes = (make_webhook_cause(APP_ID, guid) for guid in self._failed())
-        return next(
-            (f"{one} has not come" for one in causes if not leader.replica.is_accounted_for(one)),
-            None,
-        )
+        return next((f"{one} has not come" for one in causes if not leader.replica.is_accounted_for(one)), None)
 
     def _failed(self) -> list[DeliveryId]:
         """Deliveries that ecos handles, and that no replica is known to have accepted."""

@@ -86,9 +86,7 @@ class Gossiper(Program):
         self.peers = Connections(me, self, self.events, world)
         self.peers.update_connections_and_revocations({name: name for name in group.names}, ())
         seed = host.dice.bits()
-        self.gossip = GossipDriver(
-            self.peers, self.store, lambda: group.names, self._notified, seed
-        )
+        self.gossip = GossipDriver(self.peers, self.store, lambda: group.names, self._notified, seed)
         self._tasks: set[asyncio.Task[None]] = set()
         self.start(self.gossip.run())
         self.start(self._watch())

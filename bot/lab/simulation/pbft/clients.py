@@ -67,15 +67,11 @@ class Clients:
         for key in self._never:
             if key in places:
                 yield Violation("answers", f"{key} is at {places[key]} after NotCommitted")
-        erased = {
-            name: one.entry.index for one in log for name in codec.list_erased_texts(one.entry)
-        }
+        erased = {name: one.entry.index for one in log for name in codec.list_erased_texts(one.entry)}
         self._world.counts["erased texts"] = len(erased)
         for host in self._group.honest:
             head = host.disk.get_head().index
-            records = b"".join(
-                one for kind in RecordKind for _, one in host.disk.read_records(kind, -1, _ALL)
-            )
+            records = b"".join(one for kind in RecordKind for _, one in host.disk.read_records(kind, -1, _ALL))
             for key, texts in self._texts.items():
                 for text in texts if places.get(key, _ALL) <= head else ():
                     here = host.disk.get_text(text.id)

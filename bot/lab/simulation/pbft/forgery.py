@@ -57,9 +57,7 @@ class Forger:
         """With too few signers, with one signer again and again, or in the names of others."""
         own = self._own.sign_vote(phase, view, seq, digest)
         names = self._own.replicas[: self._own.quorum_size]
-        votes = self._dice.choice(
-            ([], [own], [own] * len(names), [self._as(one, own) for one in names])
-        )
+        votes = self._dice.choice(([], [own], [own] * len(names), [self._as(one, own) for one in names]))
         signatures = tuple((one.signer, one.signature) for one in votes)
         return m.Certificate(phase, view, seq, digest, signatures)
 
@@ -93,10 +91,7 @@ class Forger:
                 return [m.PrePrepare(self._as(own.get_primary(view), vote), made.batch)]
             case 2:
                 foreign = self._foreign.sign_vote(Phase.PREPARE, view, seq, made.digest)
-                return [
-                    m.PrePrepare(foreign, made.batch),
-                    self._foreign.sign_statement(self.transfer(seq)),
-                ]
+                return [m.PrePrepare(foreign, made.batch), self._foreign.sign_statement(self.transfer(seq))]
             case 3:
                 second = replace(vote, digest=bytes(32))
                 return [m.Proof(self._as(other, vote), self._as(other, second))]
@@ -123,6 +118,4 @@ class Forger:
         while own.get_primary(view) != own.me:
             view += 1
         change = own.sign_statement(m.ViewChange(view, self._member.stable_checkpoint, ()))
-        yield own.sign_statement(
-            m.NewView(view, (change,) * self._dice.choice((1, own.quorum_size)), ())
-        )
+        yield own.sign_statement(m.NewView(view, (change,) * self._dice.choice((1, own.quorum_size)), ()))

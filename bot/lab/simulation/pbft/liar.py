@@ -85,9 +85,7 @@ class Liar(Process):
                 self._requests += statement.submitted if isinstance(statement, m.Requests) else ()
             if isinstance(one, m.Prepare) and self._does(Lie.EQUIVOCATE):  # it agrees with each
                 vote = (one.vote.view, one.vote.seq, one.vote.digest)
-                votes = [
-                    self._own.sign_vote(phase, *vote) for phase in (Phase.PREPARE, Phase.COMMIT)
-                ]
+                votes = [self._own.sign_vote(phase, *vote) for phase in (Phase.PREPARE, Phase.COMMIT)]
                 self._post(sender, m.encode(votes))
 
     def _does(self, lie: Lie, rate: float = 1.0) -> bool:

@@ -161,12 +161,8 @@ class Group(Hosts[Process]):
     def __init__(self, world: World, setup: Setup, liar: type[Process]) -> None:
         super().__init__(world)
         self.setup, self.checker, self.calm = setup, Checker(world, setup), False
-        self.nodes = {
-            to_pbft_replica_id(one): one for one in map(NodeId, range(setup.replicas + 1))
-        }
-        self.identities = {
-            one: MemberIdentity(name, name, name) for name, one in self.nodes.items()
-        }
+        self.nodes = {to_pbft_replica_id(one): one for one in map(NodeId, range(setup.replicas + 1))}
+        self.identities = {one: MemberIdentity(name, name, name) for name, one in self.nodes.items()}
         names = (*self.identities, *(NodeId(one + TWIN) for one in setup.twins))
         self.replicas = {name: Host(name, world, self._ended) for name in names}
         self._liar = liar

@@ -60,9 +60,7 @@ def test_failed_ci_job_is_reported_with_its_step_annotations_and_log(shift, aske
     shift.do(end_job(), end_job("success", "docs"))
     (check,) = shift.call("ada", asked)["failed_checks"]
     assert (check["name"], check["step"], check["origin"]) == ("build", "Run build", "outsider")
-    assert check["text"].startswith(
-        "1 failed\nProcess completed with exit code 1.\n\nLog:\nRun build\n"
-    )
+    assert check["text"].startswith("1 failed\nProcess completed with exit code 1.\n\nLog:\nRun build\n")
     assert f"\n{CAUSE}\n" in check["text"]
     assert check["text"].endswith("1 failed\n##[error]Process completed with exit code 1.")
 
@@ -92,9 +90,7 @@ def test_ci_job_that_never_started_is_reported_with_only_its_annotation(shift):
 
 
 @pytest.mark.parametrize("outcome", [GitHubAnswer(410), NoAnswer("ConnectTimeout", sent=True)])
-def test_failed_ci_job_is_still_reported_when_its_log_is_unavailable(
-    shift, change_answers, outcome
-):
+def test_failed_ci_job_is_still_reported_when_its_log_is_unavailable(shift, change_answers, outcome):
     shift.do(end_job())
     change_answers("/logs", lambda _: outcome)
     context = shift.call("ada", Context(ISSUE))
@@ -142,11 +138,7 @@ def test_third_party_check_is_reported_with_its_text_annotations_and_url(shift, 
         ({"start_line": 42, "line": 46}, "README.md:42-46", 37),
         ({"line": None}, "README.md:40-44 (outdated)", 37),
         ({"line": 44, "original_start_line": None}, "README.md:44", 41),
-        (
-            {"line": 44, "original_start_line": None, "side": "LEFT"},
-            "README.md:44 (before the change)",
-            41,
-        ),
+        ({"line": 44, "original_start_line": None, "side": "LEFT"}, "README.md:44 (before the change)", 41),
         ({"subject_type": "file"}, "README.md", 45),
     ],
 )

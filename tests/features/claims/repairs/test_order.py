@@ -12,14 +12,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.harness import PolledShift
-from tests.features.claims.repairs.repair_harness import (
-    ISSUE,
-    NUMBER,
-    OPEN_PULL_ACT,
-    PULL,
-    WAZAA,
-    RepairHarness,
-)
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, OPEN_PULL_ACT, PULL, WAZAA, RepairHarness
 from tests.replica.virtual import SimulationSettings
 
 PUSH = acts.Push("anna", WAZAA, NUMBER)
@@ -48,9 +41,7 @@ def build_polling_harness() -> RepairHarness:
 
 
 @pytest.mark.parametrize("first", [OPEN_PULL_ACT, PUSH], ids=["opened", "pushed"])
-def test_late_webhook_from_the_same_second_does_not_restore_an_old_head_commit(
-    first: acts.Act,
-) -> None:
+def test_late_webhook_from_the_same_second_does_not_restore_an_old_head_commit(first: acts.Act) -> None:
     shift = RepairHarness()
     if first is PUSH:
         shift.do(OPEN_PULL_ACT)
@@ -63,9 +54,7 @@ def test_late_webhook_from_the_same_second_does_not_restore_an_old_head_commit(
 def test_late_opened_webhook_does_not_restore_the_old_base_branch() -> None:
     shift = RepairHarness()
     shift.do(replace(OPEN_PULL_ACT, number=NUMBER - 1, head="side"))
-    act_with_reversed_webhooks(
-        shift, OPEN_PULL_ACT, acts.EditIssue("anna", WAZAA, NUMBER, base="side")
-    )
+    act_with_reversed_webhooks(shift, OPEN_PULL_ACT, acts.EditIssue("anna", WAZAA, NUMBER, base="side"))
     assert BRANCHES.of(shift.state)[shift.id(PULL)].base
 
 
@@ -77,12 +66,8 @@ def test_push_resolves_an_earlier_change_request_whose_webhook_arrives_late() ->
     assert shift.repairs() == []
 
 
-@pytest.mark.parametrize(
-    ("pause", "needs"), [(0, CHANGES), pytest.param(2000, [], marks=pytest.mark.long)]
-)
-def test_polled_push_from_the_same_second_as_a_review_does_not_resolve_the_review(
-    pause: int, needs: list[str]
-) -> None:
+@pytest.mark.parametrize(("pause", "needs"), [(0, CHANGES), pytest.param(2000, [], marks=pytest.mark.long)])
+def test_polled_push_from_the_same_second_as_a_review_does_not_resolve_the_review(pause: int, needs: list[str]) -> None:
     shift = build_polling_harness()
     shift.act(REVIEW)
     shift.now = Instant(shift.now + pause)

@@ -24,10 +24,7 @@ def shift(request: pytest.FixtureRequest) -> RepairHarness:
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
     shift = PolledShift(
-        course=SimulationSettings(
-            limits=ReplicaLimits(polling=PollingSettings()), token=request.param
-        ),
-        store=store,
+        course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token=request.param), store=store
     )
     shift.deliver()
     return shift
@@ -48,9 +45,7 @@ def test_polled_ci_failure_starts_a_repair_and_a_passing_rerun_ends_the_repair(
 
 
 @pytest.mark.long
-def test_polling_finds_change_requests_dismissals_and_the_repair_command(
-    shift: RepairHarness,
-) -> None:
+def test_polling_finds_change_requests_dismissals_and_the_repair_command(shift: RepairHarness) -> None:
     def needs() -> Any:
         return shift.call("ada", Context(ISSUE))["pull_requests"][0]["needs_repair"]
 
@@ -69,10 +64,7 @@ def test_rollup_shows_a_polled_failing_status_of_the_default_branch(shift: Repai
     shift.says("anna", ISSUE, "Part of #29")
     shift.do(acts.SetStatus("anna", WAZAA, "ci/deploy", "error"))
     shift.settle()
-    assert any(
-        "ci/deploy" in comment.body
-        for comment in shift.world.store.comments_on(shift.id("WAZAA#29"))
-    )
+    assert any("ci/deploy" in comment.body for comment in shift.world.store.comments_on(shift.id("WAZAA#29")))
 
 
 @pytest.mark.long
@@ -82,17 +74,13 @@ def test_polling_ci_of_many_pull_requests_uses_few_api_requests(shift: RepairHar
     shift.fail()
     assert shift.wait(5 * MINUTE).repairs() == ["checks-failed"]
     journal = shift.wait(HOUR).world.journal
-    reads = [
-        e for e in journal if isinstance(e, Requested) and e.at >= began and "/commits/" in e.path
-    ]
+    reads = [e for e in journal if isinstance(e, Requested) and e.at >= began and "/commits/" in e.path]
     assert 60 < len(reads) <= 12 * (shift.now - began) / MINUTE
     counted = sum(request.status != 304 for request in reads)
     assert counted <= (5 if shift.course.token else 200), "an App loses its ETags each hour"
 
 
-def test_done_with_a_pull_request_not_yet_polled_tells_the_agent_to_retry(
-    shift: RepairHarness,
-) -> None:
+def test_done_with_a_pull_request_not_yet_polled_tells_the_agent_to_retry(shift: RepairHarness) -> None:
     (claim,) = shift.call("ada", Inbox())["claims"]
     number = shift.act(acts.OpenPull("anna", WAZAA, "Another fix", "")).number
     done = Done(ISSUE, claim["token"], pull_request=f"WAZAA#{number}")

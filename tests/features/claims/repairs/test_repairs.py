@@ -12,14 +12,7 @@ from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR, Permission, RepoName
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.holds_harness import render_brief_lines
-from tests.features.claims.repairs.repair_harness import (
-    ISSUE,
-    NUMBER,
-    OPEN_PULL_ACT,
-    PULL,
-    WAZAA,
-    RepairHarness,
-)
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, OPEN_PULL_ACT, PULL, WAZAA, RepairHarness
 from tests.replica.harness import build_test_policy
 
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
@@ -65,23 +58,17 @@ def test_failing_checks_of_ecos_itself_start_no_repair(shift: RepairHarness) -> 
     assert not shift.repairs()
 
 
-def test_failing_job_of_ecos_in_a_workflow_of_another_name_starts_no_repair(
-    shift: RepairHarness,
-) -> None:
+def test_failing_job_of_ecos_in_a_workflow_of_another_name_starts_no_repair(shift: RepairHarness) -> None:
     shift.do(acts.EndWorkflow("anna", WAZAA, "gate", "failure", NUMBER, job="ecos / dependencies"))
     assert not shift.repairs()
 
 
-def test_done_on_a_ci_repair_without_a_push_says_that_a_person_is_needed(
-    shift: RepairHarness,
-) -> None:
+def test_done_on_a_ci_repair_without_a_push_says_that_a_person_is_needed(shift: RepairHarness) -> None:
     shift.fail()
     assert "waits for a person" in shift.call("ada", Done(ISSUE, shift.next()["token"]))["message"]
 
 
-def test_done_resolves_only_the_ci_failures_known_when_the_repair_began(
-    shift: RepairHarness,
-) -> None:
+def test_done_resolves_only_the_ci_failures_known_when_the_repair_began(shift: RepairHarness) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
     shift.fail("ci/lint")
@@ -93,9 +80,7 @@ def test_done_resolves_only_the_ci_failures_known_when_the_repair_began(
     assert "still needs work after 2 repairs" in render_brief_lines(shift)[0]
 
 
-def test_automatic_repairs_stop_after_three_until_a_person_requests_another(
-    shift: RepairHarness,
-) -> None:
+def test_automatic_repairs_stop_after_three_until_a_person_requests_another(shift: RepairHarness) -> None:
     given = []
     for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.fail()
@@ -113,9 +98,7 @@ def test_automatic_repairs_stop_after_three_until_a_person_requests_another(
     assert not shift.repairs()
 
 
-def test_repairs_that_made_ci_pass_do_not_count_toward_the_repair_limit(
-    shift: RepairHarness,
-) -> None:
+def test_repairs_that_made_ci_pass_do_not_count_toward_the_repair_limit(shift: RepairHarness) -> None:
     for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.fail()
         assert shift.repairs() == FAILED
@@ -124,9 +107,7 @@ def test_repairs_that_made_ci_pass_do_not_count_toward_the_repair_limit(
         shift.push()
 
 
-def test_requested_repair_does_not_use_up_the_three_repairs_for_ci_failures(
-    shift: RepairHarness,
-) -> None:
+def test_requested_repair_does_not_use_up_the_three_repairs_for_ci_failures(shift: RepairHarness) -> None:
     shift.says("tom", PULL, "/ecos repair rename it")
     assert shift.repairs() == ASKED
     shift.settle()
@@ -139,9 +120,7 @@ def test_requested_repair_does_not_use_up_the_three_repairs_for_ci_failures(
 
 
 @pytest.mark.parametrize("end", ["approval", "dismissal", "push", None])
-def test_change_request_needs_repair_until_an_approval_dismissal_or_push(
-    shift: RepairHarness, end: str | None
-) -> None:
+def test_change_request_needs_repair_until_an_approval_dismissal_or_push(shift: RepairHarness, end: str | None) -> None:
     review = shift.review("tom", "changes_requested")
     shift.review("tom", "commented", "And more")
     shift.review("renobot", "approved")
@@ -154,9 +133,7 @@ def test_change_request_needs_repair_until_an_approval_dismissal_or_push(
     assert shift.repairs() == ([] if end else CHANGES)
 
 
-def test_change_request_made_during_a_repair_is_not_resolved_by_that_repairs_push(
-    shift: RepairHarness,
-) -> None:
+def test_change_request_made_during_a_repair_is_not_resolved_by_that_repairs_push(shift: RepairHarness) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
     shift.review("tom", "changes_requested", "Rename it")
@@ -211,9 +188,7 @@ def test_repair_goes_to_another_agent_once_the_author_agent_is_inactive() -> Non
 
 
 @pytest.mark.parametrize("released", [True, False])
-def test_released_or_expired_repair_goes_to_another_agent(
-    shift: RepairHarness, released: bool
-) -> None:
+def test_released_or_expired_repair_goes_to_another_agent(shift: RepairHarness, released: bool) -> None:
     shift.fail()
     token = shift.next()["token"]
     if released:
@@ -224,9 +199,7 @@ def test_released_or_expired_repair_goes_to_another_agent(
     assert shift.repairs("bob") == FAILED
 
 
-def test_question_during_a_repair_uses_no_attempt_and_the_asking_agent_continues(
-    shift: RepairHarness,
-) -> None:
+def test_question_during_a_repair_uses_no_attempt_and_the_asking_agent_continues(shift: RepairHarness) -> None:
     shift.open("anna", "WAZAA", "New work")
     shift.fail()
     for nth in range(MAX_FAILED_REPAIRS):
@@ -291,9 +264,7 @@ def test_only_one_of_two_concurrent_claims_on_a_repair_succeeds(shift: RepairHar
     assert sorted(shift.result(call)["ok"] for call in calls) == [False, True]
 
 
-def test_pull_request_that_closes_two_issues_is_repaired_by_only_one_agent(
-    shift: RepairHarness,
-) -> None:
+def test_pull_request_that_closes_two_issues_is_repaired_by_only_one_agent(shift: RepairHarness) -> None:
     other = shift.open("anna", "WAZAA", "The same")
     shift.rewrite("anna", PULL, f"Closes #31, closes {other}")
     shift.fail()
@@ -309,9 +280,7 @@ def test_pull_request_that_closes_two_issues_is_repaired_by_only_one_agent(
         ("toms", {"by": "tom", "fork": True}),
     ],
 )
-def test_agent_gets_no_repair_of_a_pull_request_from_a_fork_or_another_account(
-    agent: str, opening: Any
-) -> None:
+def test_agent_gets_no_repair_of_a_pull_request_from_a_fork_or_another_account(agent: str, opening: Any) -> None:
     shift = RepairHarness()
     shift.deliver(agent, **opening)
     shift.fail()
@@ -341,9 +310,7 @@ def test_agent_gets_no_repair_of_a_colleagues_pull_request_for_another_issue(clo
 
 
 @pytest.mark.parametrize(("agent", "account"), [("toms", "tom"), ("reno", "renobot")])
-def test_pull_request_opened_by_an_agents_account_gets_repairs_without_a_done_call(
-    agent: str, account: str
-) -> None:
+def test_pull_request_opened_by_an_agents_account_gets_repairs_without_a_done_call(agent: str, account: str) -> None:
     shift = RepairHarness()
     if agent == "toms":
         shift.call(agent, Claim(ISSUE))

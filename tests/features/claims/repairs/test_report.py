@@ -49,16 +49,12 @@ def test_context_and_inbox_report_branch_conflicts_failed_checks_and_trusted_rev
     assert (pull["branch"], pull["conflicts"]) == ("fix-login", True)
     assert pull["verdicts"] == {"tom": "changes_requested"}
     assert pull["needs_repair"] == ["checks-failed", "changes-requested", "repair-requested"]
-    assert sorted(
-        (check["name"], check["text"], check["origin"]) for check in answer["failed_checks"]
-    ) == [
+    assert sorted((check["name"], check["text"], check["origin"]) for check in answer["failed_checks"]) == [
         ("ci/build", "2 tests failed", "outsider"),
         ("lint", "Line 3 is long", "outsider"),
         ("tests", "After an hour", "outsider"),
     ]
-    assert [
-        (review["text"], review["origin"], review.get("path")) for review in answer["reviews"]
-    ] == [
+    assert [(review["text"], review["origin"], review.get("path")) for review in answer["reviews"]] == [
         ("/ecos repair\nAnd add a test", "maintainer", None),
         ("Not here", "maintainer", "README.md"),
         ("Rename it", "maintainer", None),
@@ -72,9 +68,7 @@ def test_context_and_inbox_report_branch_conflicts_failed_checks_and_trusted_rev
 
 
 @ASKING
-def test_resolved_review_comments_are_omitted_and_only_counted(
-    shift: RepairHarness, asked: Any
-) -> None:
+def test_resolved_review_comments_are_omitted_and_only_counted(shift: RepairHarness, asked: Any) -> None:
     first = shift.act(acts.Review("tom", WAZAA, NUMBER, "Rename it", at_line=True))
     shift.do(acts.Review("tom", WAZAA, NUMBER, "Not here", at_line=True))
     shift.do(acts.ResolveThread("tom", CommentId(first.id)))
@@ -109,9 +103,7 @@ def test_context_omits_the_branch_name_and_file_paths_of_a_fork() -> None:
 
 @pytest.mark.long
 @ASKING
-def test_long_check_summaries_are_truncated_so_that_every_failed_check_fits(
-    shift: RepairHarness, asked: Any
-) -> None:
+def test_long_check_summaries_are_truncated_so_that_every_failed_check_fits(shift: RepairHarness, asked: Any) -> None:
     shift.do(*(acts.EndCheck("anna", WAZAA, n, "failure", NUMBER, "x" * 60_000) for n in "abc"))
     answer = shift.call("ada", asked)
     assert [check["cut"] for check in answer["failed_checks"]] == [True] * 3
@@ -130,17 +122,11 @@ def test_failed_checks_are_named_from_the_event_log_when_github_forbids_listing_
 
     monkeypatch.setattr(Port, "send", refusing)
     answer = shift.call("ada", Context(ISSUE))
-    assert [(check["name"], check["text"]) for check in answer["failed_checks"]] == [
-        ("tests", None)
-    ]
-    assert answer["left_out"] == dict.fromkeys(
-        ("check_runs", "workflow_runs"), "ecos may not read them"
-    )
+    assert [(check["name"], check["text"]) for check in answer["failed_checks"]] == [("tests", None)]
+    assert answer["left_out"] == dict.fromkeys(("check_runs", "workflow_runs"), "ecos may not read them")
 
 
-def test_inbox_caches_pull_request_details_until_the_pull_request_changes(
-    shift: RepairHarness,
-) -> None:
+def test_inbox_caches_pull_request_details_until_the_pull_request_changes(shift: RepairHarness) -> None:
     def requests() -> int:
         return sum(isinstance(entry, Requested) for entry in shift.world.journal)
 

@@ -40,12 +40,8 @@ def read_reviews(shift):
         ("repair : arrondis à l’unité", None, "arrondis à l’unité"),
     ],
 )
-def test_repair_command_parses_only_a_leading_reference_as_target_and_the_rest_as_text(
-    line, number, wish
-):
-    (placed,) = parse_commands(
-        f"Thanks.\n/ecos {line}\nBye", build_grammar_settings(aliases=("WAZAA",))
-    )
+def test_repair_command_parses_only_a_leading_reference_as_target_and_the_rest_as_text(line, number, wish):
+    (placed,) = parse_commands(f"Thanks.\n/ecos {line}\nBye", build_grammar_settings(aliases=("WAZAA",)))
     command = placed.command
     assert (command.target and command.target.number) == number
     assert (command.wish and command.wish.words) == wish

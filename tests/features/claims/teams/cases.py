@@ -7,10 +7,7 @@ import pytest
 
 from bot.features.claims.teams.model import AssignableTask, AssignableWorker
 
-SEEDS = [
-    pytest.param(range(60), id="few"),
-    pytest.param(range(60, 2000), id="many", marks=pytest.mark.long),
-]
+SEEDS = [pytest.param(range(60), id="few"), pytest.param(range(60, 2000), id="many", marks=pytest.mark.long)]
 
 
 def generate_case(

@@ -36,9 +36,7 @@ def solving(python: Path, deadline: float = 600) -> Iterator[Assign]:
     planner = TeamPlanner(SolverProcess(CrewSettings(python), deadline))
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         try:
-            yield lambda *given: runner.run(
-                planner.assign_tasks(given[0], given[1], AssignmentAlgorithm.HUNGARIAN)
-            )
+            yield lambda *given: runner.run(planner.assign_tasks(given[0], given[1], AssignmentAlgorithm.HUNGARIAN))
         finally:
             runner.run(planner.close())
 
@@ -58,16 +56,12 @@ def pairs(result: AssignmentResult) -> dict[str, str]:
 
 
 def merit(
-    workers: list[AssignableWorker],
-    tasks: list[AssignableTask],
-    to: Sequence[AssignableWorker | None],
+    workers: list[AssignableWorker], tasks: list[AssignableTask], to: Sequence[AssignableWorker | None]
 ) -> tuple[int, ...]:
     """Empty if the assignment is not allowed."""
     made = [(worker, task) for worker, task in zip(to, tasks, strict=True) if worker]
     taken = Counter(worker.name for worker, _ in made)
-    if any(taken[w.name] > w.capacity for w in workers) or not all(
-        compute_fit(*pair) for pair in made
-    ):
+    if any(taken[w.name] > w.capacity for w in workers) or not all(compute_fit(*pair) for pair in made):
         return ()
     return (
         *(sum(task.rank == rank for _, task in made) for rank in range(4)),
@@ -79,9 +73,7 @@ def merit(
 
 @pytest.mark.long
 @pytest.mark.parametrize("seeds", SEEDS)
-def test_solver_assignment_matches_brute_force_and_greedy_assignment_is_valid(
-    hungarian: Assign, seeds: range
-) -> None:
+def test_solver_assignment_matches_brute_force_and_greedy_assignment_is_valid(hungarian: Assign, seeds: range) -> None:
     for seed in seeds:
         dice = Random(seed)
         workers, tasks = generate_case(dice, dice.randint(2, 4), dice.randint(3, 6))
@@ -105,26 +97,16 @@ def test_assignment_ties_keep_existing_offers_and_balance_the_load(hungarian: As
     two = [AssignableTask("new", "P"), AssignableTask("old", "P", rank=1, offered="ada")]
     roomy = [AssignableWorker("ada", capacity=9, load=2), AssignableWorker("bo", capacity=10**30)]
     for assign in (hungarian, greedy):
-        assert (
-            pairs(assign([AssignableWorker("ada"), AssignableWorker("bo", load=5)], two))["old"]
-            == "ada"
-        )
+        assert pairs(assign([AssignableWorker("ada"), AssignableWorker("bo", load=5)], two))["old"] == "ada"
         assert pairs(assign([AssignableWorker("ada")], two)) == {"new": "ada"}
         spread = pairs(assign(roomy, [AssignableTask(name, "P") for name in "uvwxyz"]))
         assert Counter(spread.values()) == {"ada": 2, "bo": 4}
 
 
-def test_solver_assigns_tasks_that_the_greedy_algorithm_leaves_unassigned(
-    hungarian: Assign,
-) -> None:
-    workers = [
-        AssignableWorker("ada", {"a": 1, "b": 1}, 20),
-        AssignableWorker("bo", {"a": 0.5}, 99),
-    ]
+def test_solver_assigns_tasks_that_the_greedy_algorithm_leaves_unassigned(hungarian: Assign) -> None:
+    workers = [AssignableWorker("ada", {"a": 1, "b": 1}, 20), AssignableWorker("bo", {"a": 0.5}, 99)]
     workers += [AssignableWorker(f"idle{n}") for n in range(20)]
-    tasks = [
-        AssignableTask(f"{skill}{n}", "P", frozenset(skill)) for skill in "ab" for n in range(20)
-    ]
+    tasks = [AssignableTask(f"{skill}{n}", "P", frozenset(skill)) for skill in "ab" for n in range(20)]
 
     assert Counter(pairs(greedy(workers, tasks)).values()) == {"ada": 20}
     assert Counter(pairs(hungarian(workers, tasks)).values()) == {"ada": 20, "bo": 20}
@@ -140,12 +122,8 @@ def test_each_unassigned_task_reports_its_reason(hungarian: Assign) -> None:
 
     result = hungarian([AssignableWorker("ada", {"a": 0}, 0, frozenset("P"))], tasks)
 
-    assert [unassigned.reason for unassigned in result.unassigned] == sorted(
-        task.name for task in tasks
-    )
-    assert {unassigned.reason for unassigned in hungarian([], tasks).unassigned} == {
-        UnassignedReason.NO_WORKERS
-    }
+    assert [unassigned.reason for unassigned in result.unassigned] == sorted(task.name for task in tasks)
+    assert {unassigned.reason for unassigned in hungarian([], tasks).unassigned} == {UnassignedReason.NO_WORKERS}
     assert hungarian([], []) == AssignmentResult((), (), AssignmentAlgorithm.HUNGARIAN)
 
 
@@ -169,9 +147,7 @@ def interpreter(folder: Path, script: str) -> Path:
     ],
     ids=range(6),
 )
-def test_assignment_falls_back_to_greedy_when_the_solver_fails(
-    tmp_path: Path, script: str, said: str
-) -> None:
+def test_assignment_falls_back_to_greedy_when_the_solver_fails(tmp_path: Path, script: str, said: str) -> None:
     with solving(interpreter(tmp_path, script), 0.1 if "took" in said else 600) as assign:
         result = assign(*ONE)
         assert assign(*ONE) == result

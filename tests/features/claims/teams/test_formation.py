@@ -24,9 +24,7 @@ LINKS = {("P", "Q"): 1, ("R", "Q"): 2}
 COSTS = {"PQ": 1 / 2, "QR": 2 / 3, "PR": 3 / 4, "PP": 0, "QQ": 0, "RR": 0, "SS": 0}
 
 
-def terms(
-    team: tuple[AssignableWorker, ...], tasks: list[AssignableTask]
-) -> tuple[int, float, float, float]:
+def terms(team: tuple[AssignableWorker, ...], tasks: list[AssignableTask]) -> tuple[int, float, float, float]:
     own = [[task for task in tasks if compute_fit(worker, task)] for worker in team]
     mass = {skill: 0.0 for task in tasks for skill in task.skills}
     for worker, its in zip(team, own, strict=True):
@@ -49,11 +47,7 @@ def terms(
 def brute_force(
     workers: list[AssignableWorker], tasks: list[AssignableTask], wanted: TeamCriteria
 ) -> tuple[tuple[str, ...], tuple[float, ...]]:
-    able = [
-        worker
-        for worker in workers
-        if worker.capacity and any(compute_fit(worker, task) for task in tasks)
-    ]
+    able = [worker for worker in workers if worker.capacity and any(compute_fit(worker, task) for task in tasks)]
     found, w = [], wanted.weights
     for size in range(1, len(able) + 1):
         for team in combinations(able, size) if size == min(wanted.size or size, len(able)) else ():
@@ -66,22 +60,14 @@ def brute_force(
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
-def test_team_search_matches_brute_force_and_its_bounds_hold(
-    seeds: range, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_team_search_matches_brute_force_and_its_bounds_hold(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
     for seed in seeds:
         dice = Random(seed)
         workers, tasks = generate_case(dice, dice.randint(3, 8), dice.randint(2, 8))
-        weights = dice.choice(
-            [TeamScoreWeights(), TeamScoreWeights(*(dice.randrange(4) / 4 for _ in range(4)))]
-        )
-        wanted = TeamCriteria(
-            dice.choice(list(TeamGoal)), dice.choice([None, dice.randint(1, 4)]), weights
-        )
+        weights = dice.choice([TeamScoreWeights(), TeamScoreWeights(*(dice.randrange(4) / 4 for _ in range(4)))])
+        wanted = TeamCriteria(dice.choice(list(TeamGoal)), dice.choice([None, dice.randint(1, 4)]), weights)
         members, figures = brute_force(workers, tasks, wanted)
-        monkeypatch.setattr(
-            formation, "LOCAL_SEARCH_BUDGET", dice.choice([-1, 10**6])
-        )  # -1: a poor first team
+        monkeypatch.setattr(formation, "LOCAL_SEARCH_BUDGET", dice.choice([-1, 10**6]))  # -1: a poor first team
         rough = form_team(workers, tasks, LINKS, wanted, exhaustive_budget=0)
         dice.shuffle(workers)
         dice.shuffle(tasks)
@@ -111,11 +97,7 @@ def test_optimal_team_omits_redundant_workers_and_reports_skill_coverage() -> No
     assert (solo_team.covered, solo_team.uncovered, solo_team.missing) == (("a",), ("b",), ("c",))
     assert form_team(workers, tasks, {}, TeamCriteria()).members == ("ada", "bo")
     assert form_team([], tasks, {}, TeamCriteria()) == Team(missing=("a", "b", "c"))
-    assert (
-        form_team(workers, [], {}, TeamCriteria())
-        == form_team([], [], {}, TeamCriteria())
-        == Team()
-    )
+    assert form_team(workers, [], {}, TeamCriteria()) == form_team([], [], {}, TeamCriteria()) == Team()
 
 
 @pytest.mark.long
@@ -136,8 +118,6 @@ def test_largest_roster_gets_an_approximate_team_and_an_upper_bound() -> None:
         ([], TeamCriteria(weights=TeamScoreWeights(fit=-1)), "weights from 0"),
     ],
 )
-def test_team_formation_rejects_invalid_input(
-    workers: list[AssignableWorker], wanted: TeamCriteria, said: str
-) -> None:
+def test_team_formation_rejects_invalid_input(workers: list[AssignableWorker], wanted: TeamCriteria, said: str) -> None:
     with pytest.raises(UserMistake, match=said):
         form_team(workers, [], {}, wanted)

@@ -32,20 +32,14 @@ class ResearchHarness:
 
 
 @asynccontextmanager
-async def serve_fake_paper_services(
-    catalogue: Sequence[Work] | None = None,
-) -> AsyncIterator[ResearchHarness]:
+async def serve_fake_paper_services(catalogue: Sequence[Work] | None = None) -> AsyncIterator[ResearchHarness]:
     """Start the fake arXiv and Crossref services, and yield a harness whose clients use them.
 
     If ``catalogue`` is given, the services offer those publications.
     """
     harness, world = ResearchHarness(), World(build_seeded_store())
     async with shell.running(world, None, None, lambda: Instant(int(harness.now * 1000))) as box:
-        settings = replace(
-            build_sandbox_research_settings(box.url),
-            mailto="ops@example.org",
-            timeout=SECONDS_PER_DAY,
-        )
+        settings = replace(build_sandbox_research_settings(box.url), mailto="ops@example.org", timeout=SECONDS_PER_DAY)
         harness.library = PaperLibrary(
             PaperServices(settings, lambda: harness.now, harness.sleep).query_papers, settings
         )

@@ -6,12 +6,7 @@ import pytest
 
 from bot.config.research import ResearchSettings
 from bot.features.drafts.research.bibliography import build_bibliography
-from bot.orchestrator.runtime.paper_library import (
-    Paper,
-    PaperLibrary,
-    PaperQuery,
-    ServiceUnavailable,
-)
+from bot.orchestrator.runtime.paper_library import Paper, PaperLibrary, PaperQuery, ServiceUnavailable
 from bot.text.section import find_section
 from bot.vocabulary import Language
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
@@ -29,11 +24,7 @@ class Citing(ReplicaHarness):
     def __init__(self, *, private: bool = False) -> None:
         self.queries: list[PaperQuery] = []
         self.unreachable = False
-        super().__init__(
-            SimulationSettings(
-                library=PaperLibrary(self.papers, ResearchSettings("", "", "", private))
-            )
-        )
+        super().__init__(SimulationSettings(library=PaperLibrary(self.papers, ResearchSettings("", "", "", private))))
         self.rewrite("anna", HERE, CITING)
         self.run_until_idle()
 
@@ -73,9 +64,7 @@ def test_bibliography_draft_coexists_with_other_drafts_and_goes_stale_after_an_i
 
 @pytest.mark.parametrize("allowed", [False, True])
 @pytest.mark.parametrize("where", ["Vault#7", "Inner#3"])
-def test_private_issue_text_is_sent_to_paper_services_only_if_allowed(
-    where: str, allowed: bool
-) -> None:
+def test_private_issue_text_is_sent_to_paper_services_only_if_allowed(where: str, allowed: bool) -> None:
     harness = Citing(private=allowed)
     harness.rewrite("anna", where, CITING)
     say(harness, f"{SYNC} --issue gerivdb/{where}")
@@ -88,11 +77,7 @@ def test_private_issue_text_is_sent_to_paper_services_only_if_allowed(
 
 def test_research_command_rejects_invalid_arguments_without_querying() -> None:
     harness = Citing()
-    for words, said in (
-        ("--domain", "missing"),
-        ("--domain a:b", "a:b"),
-        ("--domian x", "Unknown"),
-    ):
+    for words, said in (("--domain", "missing"), ("--domain a:b", "a:b"), ("--domian x", "Unknown")):
         assert said in harness.reply_to(f"/ecos research {words}")
     assert not harness.queries
 
@@ -101,10 +86,7 @@ def test_research_command_rejects_invalid_arguments_without_querying() -> None:
 @pytest.mark.anyio
 async def test_research_cli_prints_the_checked_references(tmp_path: Path) -> None:
     story = STORY.replace("The plan of all.", "See 10.1145/279227.279229.")
-    async with (
-        open_live_sandbox(tmp_path, None, story) as life,
-        run_bot_in_sandbox(life) as replica,
-    ):
+    async with open_live_sandbox(tmp_path, None, story) as life, run_bot_in_sandbox(life) as replica:
         life.say("anna", "/ecos status")
         await wait_until_bot_idle(life, replica)
         for end in ("ecos approve", "awaits approval"):
@@ -115,12 +97,8 @@ async def test_research_cli_prints_the_checked_references(tmp_path: Path) -> Non
 
 
 @pytest.mark.anyio
-@pytest.mark.parametrize(
-    ("language", "said"), [(Language.ENGLISH, "**Not read**:"), (Language.FRENCH, "**Non lu** :")]
-)
-async def test_bibliography_lists_each_paper_and_each_unparsed_entry_once(
-    language: Language, said: str
-) -> None:
+@pytest.mark.parametrize(("language", "said"), [(Language.ENGLISH, "**Not read**:"), (Language.FRENCH, "**Non lu** :")])
+async def test_bibliography_lists_each_paper_and_each_unparsed_entry_once(language: Language, said: str) -> None:
     async def ask(_: PaperQuery) -> tuple[Paper, ...]:
         return (Paper("10.5555/1", "Swarms", ("Ann Lee",), (2020,)),)
 

@@ -6,20 +6,11 @@ from bot.features.drafts.research.matcher import ReferenceVerdict, match_closest
 from bot.features.drafts.research.references import PaperReference, find_references
 from bot.orchestrator.runtime.paper_library import Paper
 from tests.features.drafts.research.harness import CITING
-from tests.features.drafts.research.judge import (
-    load_labelled_data,
-    load_works,
-    matches_label,
-    score_data_set,
-)
+from tests.features.drafts.research.judge import load_labelled_data, load_works, matches_label, score_data_set
 
 
 def test_papers_are_parsed_as_references_but_software_entries_are_not() -> None:
-    assert [reference.authors for reference in find_references(CITING)] == [
-        ("Lamport",),
-        ("Tampuu",),
-        ("Terry",),
-    ]
+    assert [reference.authors for reference in find_references(CITING)] == [("Lamport",), ("Tampuu",), ("Terry",)]
 
 
 @pytest.mark.parametrize(
@@ -49,9 +40,7 @@ def test_lines_that_cite_no_paper_yield_no_references(text: str) -> None:
     ],
 )
 def test_common_citation_styles_parse_to_the_same_reference(line: str) -> None:
-    assert find_references(f"Sources:\n{line}") == [
-        PaperReference("Fast Paxos", ("Lamport",), 2006)
-    ]
+    assert find_references(f"Sources:\n{line}") == [PaperReference("Fast Paxos", ("Lamport",), 2006)]
 
 
 @pytest.mark.long
@@ -65,10 +54,7 @@ def test_title_matching_gives_the_labelled_verdict_for_each_reference() -> None:
 
 def test_paper_without_authors_does_not_match_a_reference_by_title_alone() -> None:
     chapter = Paper("10.5555/1", "Consensus")
-    assert (
-        match_closest_paper(PaperReference("Consensus", ("Doe",)), [chapter]).verdict
-        is ReferenceVerdict.NOT_FOUND
-    )
+    assert match_closest_paper(PaperReference("Consensus", ("Doe",)), [chapter]).verdict is ReferenceVerdict.NOT_FOUND
 
 
 @pytest.mark.long

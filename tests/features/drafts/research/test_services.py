@@ -8,11 +8,7 @@ from itertools import chain, repeat
 import pytest
 from markdown_it import MarkdownIt
 
-from bot.config.research import (
-    ResearchSettings,
-    build_sandbox_research_settings,
-    read_research_settings,
-)
+from bot.config.research import ResearchSettings, build_sandbox_research_settings, read_research_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.features.drafts.proposal_check import find_text_flaw
@@ -35,9 +31,7 @@ pytestmark = pytest.mark.anyio
 @pytest.mark.long
 async def test_paper_lookups_respect_rate_limits_and_repeats_come_from_the_cache() -> None:
     async with serve_fake_paper_services() as harness:
-        made = await build_bibliography(
-            CITING, "multi-agent-systems", harness.library, Language.FRENCH
-        )
+        made = await build_bibliography(CITING, "multi-agent-systems", harness.library, Language.FRENCH)
         assert made.text.count("**Introuvable**") == 2
         assert "**Diffère** (titre) : `Multi-Agent Reinforcement Learning`, `Tampuu`" in made.text
         assert "(https://doi.org/10.1371/journal.pone.0172395)" in made.text
@@ -68,9 +62,7 @@ async def test_paper_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatc
         ("crossref", Response(429, {"retry-after": "600"}, b'{"message": "slow down"}')),
     ],
 )
-async def test_unavailable_paper_service_yields_not_checked_instead_of_not_found(
-    service: str, fault: Response
-) -> None:
+async def test_unavailable_paper_service_yields_not_checked_instead_of_not_found(service: str, fault: Response) -> None:
     async with serve_fake_paper_services() as harness:
         harness.stand_ins.faults[service] = repeat(fault)
         survey = PaperSearch(harness.library.ask)
@@ -98,9 +90,7 @@ async def test_unresponsive_paper_service_times_out(service: PaperService) -> No
             build_sandbox_research_settings(f"http://127.0.0.1:{deaf.getsockname()[1]}"),
             ResearchHarness(),
         )
-        services = shell.PaperServices(
-            replace(settings, timeout=0.05), lambda: harness.now, harness.sleep
-        )
+        services = shell.PaperServices(replace(settings, timeout=0.05), lambda: harness.now, harness.sleep)
         with pytest.raises(ServiceUnavailable):
             await services.query_papers(PaperQuery(service, title="x"))
 
@@ -118,12 +108,7 @@ async def test_arxiv_ids_are_batched_and_a_malformed_id_does_not_fail_the_others
 
         text = "arXiv:1203.12345 arXiv:2301.00001 arXiv:2301.00002 arXiv:2301.99999"
         made = await build_bibliography(text, "", harness.library, Language.ENGLISH)
-        assert re.findall(r"- \*\*(.*?)\*", made.text) == [
-            "Not found",
-            "Found",
-            "Found",
-            "Not found",
-        ]
+        assert re.findall(r"- \*\*(.*?)\*", made.text) == ["Not found", "Found", "Found", "Not found"]
         assert [status for *_, status in harness.stand_ins.seen] == [200, 400, 400, 400, 200, 200]
 
 
@@ -138,24 +123,18 @@ async def test_doi_from_an_agency_other_than_crossref_is_reported_as_registered(
 
         absent, busy = Response(404, {}, b"Resource not found."), Response(503, {}, b"")
         harness.stand_ins.faults["crossref"] = chain([absent], repeat(busy))
-        checked = await PaperSearch(harness.library.ask).check_reference(
-            PaperReference(id="10.5281/zenodo.3")
-        )
+        checked = await PaperSearch(harness.library.ask).check_reference(PaperReference(id="10.5281/zenodo.3"))
         assert checked.verdict is ReferenceVerdict.NOT_CHECKED
 
 
 async def test_known_title_with_a_wrong_doi_is_reported_as_an_id_mismatch() -> None:
     async with serve_fake_paper_services() as harness:
         reference = PaperReference("The Part-Time Parliament", id="10.5555/1")
-        assert (await PaperSearch(harness.library.ask).check_reference(reference)).differs == (
-            "id",
-        )
+        assert (await PaperSearch(harness.library.ask).check_reference(reference)).differs == ("id",)
 
 
 @pytest.mark.long
-async def test_bibliography_checks_at_most_thirty_references_and_suggests_only_uncited_papers() -> (
-    None
-):
+async def test_bibliography_checks_at_most_thirty_references_and_suggests_only_uncited_papers() -> None:
     works = [Work(f"Swarms {n}", ["A B"], 1980 + n, arxiv=f"2301.{n:05}") for n in range(45)]
     text = " ".join(f"arXiv:{work.arxiv}" for work in works[8:39])
     async with serve_fake_paper_services(works) as harness:
@@ -167,9 +146,7 @@ async def test_bibliography_checks_at_most_thirty_references_and_suggests_only_u
 
 
 async def test_search_queries_and_returned_paper_metadata_are_escaped() -> None:
-    title = (
-        "Swarms ` @anna #1 <img src=x> [a](b) <!-- ecos:end draft -->\n/ecos approve \x1b[2J\u202e"
-    )
+    title = "Swarms ` @anna #1 <img src=x> [a](b) <!-- ecos:end draft -->\n/ecos approve \x1b[2J\u202e"
     works = [Work(title, ["@anna `x"], 2020, "10.5555/a(1)"), Work("Swarms", ["B"], 2020, "x) y")]
     async with serve_fake_paper_services(works) as harness:
         await harness.library.ask(PaperQuery(PaperService.ARXIV, title='x" OR au:y&start=9'))
@@ -178,9 +155,7 @@ async def test_search_queries_and_returned_paper_metadata_are_escaped() -> None:
         text = (await build_bibliography("", "swarms", harness.library, Language.ENGLISH)).text
     parts = [token for block in MarkdownIt().parse(text) for token in block.children or ()]
     assert {token.type for token in parts if "@anna" in token.content} == {"code_inline"}
-    assert [token.attrs["href"] for token in parts if token.attrs] == [
-        "https://doi.org/10.5555/a%281%29"
-    ]
+    assert [token.attrs["href"] for token in parts if token.attrs] == ["https://doi.org/10.5555/a%281%29"]
     assert find_text_flaw(text) is None
 
 

@@ -55,10 +55,7 @@ def test_github_is_down_for_so_long(world: World, client: Client) -> None:
     press(world, {"do": "outage", "count": "20"})
     assert "502 for <strong>20 s</strong>" in page(world)
     assert "502 for <strong>5 s</strong>" in page(world, now=Instant(START + 15_000))
-    assert [me.status("GET", path), me.status("POST", f"{path}/comments", {"body": "x"})] == [
-        502,
-        502,
-    ]
+    assert [me.status("GET", path), me.status("POST", f"{path}/comments", {"body": "x"})] == [502, 502]
     say(world, "people go on")
     assert len(payloads(world, START)) == 1
     me.now = Instant(START + 20_000)

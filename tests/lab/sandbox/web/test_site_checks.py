@@ -30,14 +30,7 @@ def run(world: World, client: Client) -> int:
 def test_the_page_shows_what_a_check_says(world: World, run: int) -> None:
     page = get(world)
     link = '<strong><a href="/gerivdb/WAZAA/issues/29">#29</a></strong>'
-    for part in (
-        "failing — Waits",
-        link,
-        "&lt;img&gt;",
-        "Why?",
-        "Check again",
-        "This can be merged",
-    ):
+    for part in ("failing — Waits", link, "&lt;img&gt;", "Why?", "Check again", "This can be merged"):
         assert part in page
     assert 'id="checks"' not in get(world, "/gerivdb/WAZAA/issues/29")
     answer = site.respond(world, Request("GET", f"/gerivdb/WAZAA/runs/{run}"), START)

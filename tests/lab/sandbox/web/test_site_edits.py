@@ -44,16 +44,12 @@ def buttons(response: Response) -> dict[tuple[str, str], str]:
 def boxes(response: Response) -> dict[str, str]:
     """The text in each box for an edit, by address, as a browser would read it."""
     found = re.findall(
-        r'<form method="post" action="([^"]*)/text">.*?<textarea[^>]*>\n?(.*?)</textarea>',
-        text(response),
-        re.DOTALL,
+        r'<form method="post" action="([^"]*)/text">.*?<textarea[^>]*>\n?(.*?)</textarea>', text(response), re.DOTALL
     )
     return {address: html.unescape(inside) for address, inside in found}
 
 
-def test_a_thumb_is_given_as_the_person_chosen_and_taken_back(
-    world: World, comment: CommentId
-) -> None:
+def test_a_thumb_is_given_as_the_person_chosen_and_taken_back(world: World, comment: CommentId) -> None:
     at = f"{PAGE}/comments/{comment}/reactions"
     answer = post(world, at, **{"as": "tom", "body": "", "content": "+1"})
     assert (answer.status, answer.headers["location"]) == (303, f"{PAGE}#issuecomment-{comment}")
@@ -68,9 +64,7 @@ def test_a_thumb_is_given_as_the_person_chosen_and_taken_back(
     assert events(world, START) == [("issue_comment", "created")]
 
 
-def test_each_text_has_two_buttons_that_say_who_pressed_them(
-    world: World, comment: CommentId
-) -> None:
+def test_each_text_has_two_buttons_that_say_who_pressed_them(world: World, comment: CommentId) -> None:
     world.act(acts.React("tom", comment, "+1"), START)
     world.act(acts.React("rita", comment, "+1"), START)
     world.act(acts.React("rita", IssueRef(WAZAA, 29), "heart"), START)
@@ -89,9 +83,7 @@ def test_each_text_has_two_buttons_that_say_who_pressed_them(
     assert '<form id="say"' in text(get(world, PAGE))
 
 
-def test_a_thumb_leaves_a_half_written_comment_where_it_is(
-    world: World, comment: CommentId
-) -> None:
+def test_a_thumb_leaves_a_half_written_comment_where_it_is(world: World, comment: CommentId) -> None:
     at = f"{PAGE}/comments/{comment}/reactions"
     answer = post(world, at, **{"as": "tom", "body": "I was about to", "content": "+1"})
     assert answer.status == 200
@@ -130,11 +122,7 @@ def test_a_text_is_edited_whole_as_it_was_written(world: World, client: Client) 
     assert post(world, f"{PAGE}/text", **{"as": "anna", "body": "A new plan."}).status == 303
     after = world.store.issues[plan(world)]
     assert (after.title, after.body) == ("The plan", "A new plan.")
-    assert events(world, START) == [
-        ("issue_comment", "created"),
-        ("issue_comment", "edited"),
-        ("issues", "edited"),
-    ]
+    assert events(world, START) == [("issue_comment", "created"), ("issue_comment", "edited"), ("issues", "edited")]
 
 
 def test_an_edit_that_is_refused_stays_in_its_box(world: World, comment: CommentId) -> None:
