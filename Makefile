@@ -88,11 +88,11 @@ demo: setup ## try ecos on a simulated GitHub
 	@$(BIN)/ecos demo
 
 test: setup ## everything that must hold: lint, format, types, layers, tests
-	@echo '· ruff check: every rule, each exception with its reason (pyproject.toml)'
+	@echo '· ruff check: every rule, each exception with its reason (ruff.toml)'
 	@$(BIN)/ruff check --quiet .
 	@echo '· ruff format: one layout'
 	@$(BIN)/ruff format --quiet --check . || { echo 'run: $(BIN)/ruff format .' >&2; exit 1; }
-	@echo '· lint-imports: packages import only those below them'
+	@echo '· lint-imports: packages import only those below them (.importlinter)'
 	@$(BIN)/lint-imports --no-logo
 	@$(TRY_SERVERS)
 	@echo '· mypy --strict: $(CHECKED); at the same time pytest: $(JOBS) processes'

@@ -1,4 +1,4 @@
-"""The import-linter contracts of pyproject.toml pass, and each of them detects a violation.
+"""The import-linter contracts of .importlinter pass, and each of them detects a violation.
 
 Every violation is planted in a copy of the project. The unchanged copy passes, so a failure is caused by the
 planted violation.
@@ -76,7 +76,7 @@ BODY_OF_THE_SECOND = {
 def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
     tmp_path = tmp_path_factory.mktemp("project")
     shutil.copytree(ROOT / "bot", tmp_path / "bot", ignore=shutil.ignore_patterns("__pycache__"))
-    shutil.copy(ROOT / "pyproject.toml", tmp_path)
+    shutil.copy(ROOT / ".importlinter", tmp_path)
     return tmp_path
 
 

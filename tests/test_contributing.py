@@ -183,7 +183,6 @@ def test_contributing_guide_lists_exactly_the_files_needed_to_add_a_feature() ->
         "tests/promises/surface/",
         "tests/example/",
         "operations.py",
-        "pyproject.toml",
         "feature.py",
         "work.wave",
         "tests/test_contributing.py",

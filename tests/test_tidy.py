@@ -4,6 +4,7 @@ Each exception to a rule has a reason, and fails its test once the exception is 
 """
 
 import ast
+import configparser
 import gzip
 import json
 import os
@@ -121,8 +122,9 @@ def test_every_module_with_dynamic_imports_is_in_the_allowlist() -> None:
 
 
 def test_dynamic_imports_respect_layers_and_create_no_cycle() -> None:
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
-    layers = project["tool"]["importlinter"]["contracts"][0]["layers"]
+    contracts = configparser.ConfigParser()
+    contracts.read(ROOT / ".importlinter", "utf-8")
+    layers = contracts["importlinter:contract:layers"]["layers"].strip().splitlines()
     depth = {name: nth for nth, layer in enumerate(layers) for name in re.findall(r"\w+", layer)}
     graph = grimp.build_graph("bot", cache_dir=None)
 
