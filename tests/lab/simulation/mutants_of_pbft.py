@@ -62,7 +62,7 @@ BUGS = {
         "no false accusation",
         Lie.FORGE,
         Committee.is_valid_proof,
-        "and self.is_authentic(first)\n        and self.is_authentic(second)",
+        "and self.is_authentic(first) and self.is_authentic(second)",
         "",
     ),
     "f + 1 votes are a quorum": Bug(
