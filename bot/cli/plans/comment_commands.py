@@ -47,6 +47,8 @@ from bot.vocabulary import Permission, UserId
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
+_REPAIR_CONFIRMATION = "The repair is requested. An agent will add a commit, and `ecos brief` says if none can start."
+"""The bot has no words for this, since a reaction confirms the command in a thread."""
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 
 
@@ -94,7 +96,10 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         line = (spec.name, *(_ITEM_WITH_PUNCTUATION.sub(r"\1", word) if has_items else word for word in words))
         send_to_bot = request_draft if spec.name in ("docs", "split") else send_to_running_bot
         execute = send_to_bot if spec.acting else _answer_from_ledger
-        code = show_and_get_exit_code(execute(environment, line), _show_answer)
+        reply = execute(environment, line)
+        if spec.name == "repair" and reply["ok"] and not reply["message"]:
+            reply["message"] = _REPAIR_CONFIRMATION
+        code = show_and_get_exit_code(reply, _show_answer)
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(UNQUOTED_ITEM_HINT, err=True)
         return code

@@ -170,7 +170,9 @@ def _describe_checks(checks: CheckSummary) -> str:
     if checks.passed:
         caveat = "" if checks.judged_head else " (GitHub was not asked for others)"
         results.append(f"{checks.passed} passed{caveat}")
-    return ", ".join(results) or "none has finished"
+    if results:
+        return ", ".join(results)
+    return "none on GitHub" if checks.judged_head else "none known (GitHub was not asked)"
 
 
 def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:

@@ -25,7 +25,7 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
 
     first_key, brief, plan, shown = read_views()
     assert "waits for your review" in brief
-    assert "Checks: none has finished" in plan
+    assert "Checks: none known (GitHub was not asked)" in plan
     assert "checks are running" in shown
     assert "Merge in this order" in shown
 
