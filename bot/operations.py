@@ -28,7 +28,7 @@ def _get_operator_acts(parts: HandlerParts) -> "OperatorHandlers":
     return parts[OperatorHandlers]
 
 
-def _get_status_handler(_: HandlerParts) -> Handler[types.Status, types.StatusReport]:
+def _get_status_handler(_: HandlerParts) -> Handler[types.StatusArguments, types.StatusReport]:
     from bot.api.handlers import report_item_status
 
     return report_item_status
@@ -38,7 +38,7 @@ READS = OperationEffect.READS
 IDEMPOTENT = OperationEffect.IDEMPOTENT
 CHANGES = OperationEffect.CHANGES
 
-STATUS = Tool("work.status", types.Status, types.StatusReport, _get_status_handler, READS, title="Show status")
+STATUS = Tool("work.status", types.StatusArguments, types.StatusReport, _get_status_handler, READS, title="Show status")
 
 ADD_TOKEN = Operation("tokens.add", TokenRow, str, lambda bot: _get_messaging_handlers(bot).add_token)
 LIST_TOKENS = Operation(

@@ -109,7 +109,7 @@ def validate_text(kind: str, text: str) -> str:
     return text.encode(errors="replace").decode()
 
 
-class Status(Arguments, frozen=True):
+class StatusArguments(Arguments, frozen=True):
     """Show an issue's status, progress and links."""
 
     item: Item

@@ -41,7 +41,7 @@ ANSWER_TIMEOUT_SECONDS = 30.0
 MAX_LISTED_LINKS = 100
 
 
-async def report_item_status(caller: Caller, params: types.Status) -> types.StatusReport:
+async def report_item_status(caller: Caller, params: types.StatusArguments) -> types.StatusReport:
     item = caller.resolve_item(params.item)
     description = await caller.describe_item(item)
     state = caller.state

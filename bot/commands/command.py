@@ -34,7 +34,7 @@ class Help(Command):
 
 
 @dataclass(frozen=True, slots=True)
-class Status(Command):
+class StatusCommand(Command):
     target: ItemMention | None = None
     """The item to show, or None for the item on which the command is written."""
 

@@ -85,7 +85,8 @@ class CommandSpec(Generic[AnyCommand]):
 
     @property
     def name(self) -> str:
-        return _CAMEL_CASE_BOUNDARY.sub("-", self.value.__name__).lower()
+        """The name that people type: ``approve-text`` for ``ApproveText``, and ``status`` for ``StatusCommand``."""
+        return _CAMEL_CASE_BOUNDARY.sub("-", self.value.__name__.removesuffix("Command")).lower()
 
     @property
     def minimal_usage(self) -> str:

@@ -1,7 +1,8 @@
 """Defines the base class of the types that members send to each other. Use it with ``dataclass`` of ``bot.frozen``.
 
 Each type is encoded as its class name followed by its fields. So the names and the order are part of the
-protocol between releases: add a field only at the end, and with a default.
+protocol between releases: add a field only at the end, and with a default. A renamed class keeps its old name as
+its ``tag``.
 """
 
 from typing import TYPE_CHECKING
@@ -10,7 +11,8 @@ from msgspec import Struct
 
 if TYPE_CHECKING:
 
-    class Sent: ...
+    class Sent:
+        def __init_subclass__(cls, tag: str = ...) -> None: ...
 
 else:
 

@@ -17,12 +17,12 @@ from bot.text.relations import strip_accents
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.ranking import prefilter_by_status
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 MAX_FILTER_LENGTH = 300
 MAX_SEARCH_WORDS = 20
-STATUS_CHOICES = tuple(status.value for status in reversed(Status))
+STATUS_CHOICES = tuple(status.value for status in reversed(WorkStatus))
 _ITEM_NUMBER_PATTERN = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
 _ITEM_URL_PATTERN = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?")
 
@@ -128,7 +128,7 @@ class ItemFilters:
         if self.repository:
             repos = self.find_repositories(state)
             items = (snapshot for snapshot in items if snapshot.id.repo in repos)
-        return prefilter_by_status(Status(self.status), items, work) if self.status else items
+        return prefilter_by_status(WorkStatus(self.status), items, work) if self.status else items
 
     def build_predicate(self, audience: Audience) -> Callable[[IssueId], bool]:
         """Return a function that tells whether an item passes the filters.

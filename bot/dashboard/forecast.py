@@ -40,7 +40,7 @@ from bot.work.plan import (
     has_own_work_items,
     list_unticked_tasks_by_plan,
 )
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 WaitGraph = dict[IssueId, dict[IssueId, bool]]
@@ -139,7 +139,7 @@ def forecast_completion(
     required.update(blocker.item for blocker in work.find_blockers(master))
     waits = _build_wait_graph({*open_items, *filter(work.is_open, required)}, audience)
     required.update(blocker.item for item in waits for blocker in work.find_blockers(item))
-    if dropped := [item for item in required if work.get_final_status(item) is Status.DROPPED]:
+    if dropped := [item for item in required if work.get_final_status(item) is WorkStatus.DROPPED]:
         placeholders = {"item": audience.render_short_name(min(dropped))}
         return Forecast(
             translate(_DROPPED_DEPENDENCY_TEXT) % placeholders, obstacle=translate(message("waits for dropped work"))
@@ -229,7 +229,7 @@ def _build_history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) ->
             ended = max(ended, state.since.get(item, snapshot.updated_at))
             is_open |= snapshot.state is ItemState.OPEN
         opened.append(began // DAY)
-        if combine_final_statuses(items, work) is Status.DROPPED:
+        if combine_final_statuses(items, work) is WorkStatus.DROPPED:
             dropped.append(ended // DAY)
             continue
         if not is_open:
@@ -267,7 +267,7 @@ def _measure_longest_open_chain(waits: WaitGraph) -> int:
 
 def _measure_longest_finished_chain(items: Iterable[IssueId], work: WorkModel) -> int:
     """Return the length of the longest chain of ``items`` that were each finished after one that they depend on."""
-    finished = (item for item in items if work.get_final_status(item) is Status.DONE)
+    finished = (item for item in items if work.get_final_status(item) is WorkStatus.DONE)
     lengths: dict[IssueId, int] = {}
     for item in sorted(finished, key=lambda item: (work.state.since.get(item, 0), item)):
         earlier = (lengths.get(dependency.item, 0) for dependency in work.find_direct_dependencies(item))

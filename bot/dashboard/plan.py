@@ -17,7 +17,7 @@ from bot.state.repo_settings import get_check_level
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.endings import get_end_reason
 from bot.work.plan import find_contained_work, is_finished_plan
-from bot.work.reasons import ReasonKind, Status
+from bot.work.reasons import ReasonKind, WorkStatus
 from bot.work.texts import serialize_status
 
 MAX_PLAN_ROWS = 25
@@ -27,7 +27,7 @@ MAX_NAMED_ITEMS = 5
 LIST_STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
 """The names of the lists of ``/work``, which are also the values of a row's ``status``.
 
-Both were released before the seven statuses of ``Status``, so they differ from those.
+Both were released before the seven statuses of ``WorkStatus``, so they differ from those.
 """
 INDIRECT_LIST = "indirect"
 """The name of the list of open items that are not work of the master issue, but that its work waits for."""
@@ -52,7 +52,7 @@ class PlanPresenter:
     @cached_property
     def item_statuses(self) -> dict[IssueId, str]:
         """The entry of ``LIST_STATUSES`` for each open or ended item of the plan."""
-        ends = Status.DONE, Status.DROPPED
+        ends = WorkStatus.DONE, WorkStatus.DROPPED
         return self._open_item_statuses | {
             item: end.value for end in ends for item in chain(*self.rollup.list_ended_pieces(end))
         }

@@ -69,7 +69,7 @@ class Check(GitHubShape):
         return find_run_of_job(self.id, self.app, self.details_url)
 
 
-class Status(GitHubShape):
+class RestCommitStatus(GitHubShape):
     """A commit status in a REST answer."""
 
     id: Id
@@ -82,7 +82,7 @@ class Status(GitHubShape):
 
 class CombinedStatus(GitHubShape):
     sha: str
-    statuses: tuple[Status, ...] = ()
+    statuses: tuple[RestCommitStatus, ...] = ()
 
 
 class WorkflowRun(GitHubShape):
@@ -212,10 +212,15 @@ def build_check_runs_endpoint(commit: str) -> ListEndpoint[Check]:
     )
 
 
-def build_statuses_endpoint(commit: str) -> ListEndpoint[Status]:
+def build_statuses_endpoint(commit: str) -> ListEndpoint[RestCommitStatus]:
     """Describe the list that has the newest commit status of each context on ``commit``."""
     return ListEndpoint(
-        name="commit statuses", path=f"commits/{commit}/status", shape=Status, query=(), within="statuses", size=100
+        name="commit statuses",
+        path=f"commits/{commit}/status",
+        shape=RestCommitStatus,
+        query=(),
+        within="statuses",
+        size=100,
     )
 
 

@@ -45,7 +45,7 @@ class Receipt:
 
 
 @dataclass(frozen=True, slots=True)
-class Status:
+class ReplicaStatus:
     """The current condition of one replica."""
 
     replica: ReplicaId
@@ -117,7 +117,7 @@ class ConsensusLog(Log, Protocol):
         Raises ``Stopped`` or ``NotCommitted`` if this replica cannot confirm that it still leads.
         """
 
-    def get_status(self) -> Status:
+    def get_status(self) -> ReplicaStatus:
         """Return this replica's role, term and progress."""
 
     async def close(self) -> None:

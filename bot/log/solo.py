@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
 from bot.log.errors import NotCommitted, Overloaded, Stopped
 from bot.log.history import History
-from bot.log.port import TERM_STARTED, Fence, LogGuarantees, Receipt, ReplicaRole, Status
+from bot.log.port import TERM_STARTED, Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.log.tail import LogTail
 from bot.log.writer import AppendRequest, GroupCommitWriter, WriterCallbacks
 from bot.record.entry import CommittedEntry, Proposal
@@ -68,7 +68,7 @@ class SoloLog:
         if fence != self._fence:
             raise NotCommitted(f"term {fence.term} was claimed anew")
 
-    def get_status(self) -> Status:
+    def get_status(self) -> ReplicaStatus:
         fault = self._tail.fault
         is_stopped = self._tail.closing or fault is not None
         is_leader = self._fence is not None and not is_stopped
@@ -78,7 +78,7 @@ class SoloLog:
             role = ReplicaRole.LEADER
         else:
             role = ReplicaRole.FOLLOWER
-        return Status(
+        return ReplicaStatus(
             replica=self._replica,
             role=role,
             term=self._history.get_vote().term,

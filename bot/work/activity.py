@@ -12,7 +12,7 @@ from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Instant, IssueId
 from bot.work.plan import compute_progress, find_contained_work
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 DORMANT_AFTER_WEEKS = 8
@@ -87,7 +87,7 @@ def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: WorkModel
 
     That work is no longer in the plan, but it still shows how fast the plan advances.
     """
-    dropped = (item for item in items if work.get_final_status(item) is Status.DROPPED)
+    dropped = (item for item in items if work.get_final_status(item) is WorkStatus.DROPPED)
     return {part for item in dropped for part in find_contained_work(item, work) if not work.is_open(part)}
 
 
@@ -110,7 +110,7 @@ def _find_progress_times(item: ItemSnapshot, work: WorkModel) -> Iterator[Instan
 
     A comment, a label or dropping the item does not count as progress.
     """
-    if work.get_final_status(item.id) is Status.DONE:
+    if work.get_final_status(item.id) is WorkStatus.DONE:
         yield work.state.since.get(item.id, item.updated_at)
     elif item.is_open_pull:
         yield item.created_at

@@ -15,7 +15,7 @@ from bot.work.changes import (
 )
 from bot.work.plan import find_remaining_items
 from bot.work.ranking import ItemsByStatus, RankedItem, Ranker, find_open_items, group_by_status, is_in_backlog
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 MAX_CACHED_PLANS = 64
@@ -123,7 +123,7 @@ class StatusBoard:
                 ]
             if not is_in_backlog(item, work):
                 continue
-            if (status := work.get_status(item)) is Status.READY:
+            if (status := work.get_status(item)) is WorkStatus.READY:
                 self._ranks[item] = ranker.rank_item(item)
                 insort(self._ready_items, self._ranks[item], key=RankedItem.get_sort_key)
             else:

@@ -13,7 +13,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.endings import get_end_reason, is_done, is_dropped
 from bot.work.graph import Graph, find_reachable, list_proofs_written_in_source_item
-from bot.work.reasons import STATUS_BY_REASON, Status
+from bot.work.reasons import STATUS_BY_REASON, WorkStatus
 from bot.work.references import (
     BlockerReference,
     are_unresolved_references_in_text_waived,
@@ -54,14 +54,14 @@ class DependencyGraph(Graph):
         self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._unmet_dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._references: dict[IssueId, tuple[BlockerReference, ...]] = {}
-        self._final_statuses: dict[IssueId, Status | None] = {}
+        self._final_statuses: dict[IssueId, WorkStatus | None] = {}
 
     @property
     def items_read_so_far(self) -> Collection[IssueId]:
         """The items that were read for the queries so far, and on which their results therefore depend."""
         return self._neighbours.keys() | self._final_statuses
 
-    def get_final_status(self, item: IssueId) -> Status | None:
+    def get_final_status(self, item: IssueId) -> WorkStatus | None:
         """Return ``DONE`` or ``DROPPED`` if ``item`` has ended according to :func:`get_end_reason`, and otherwise None.
 
         It reads no links, so it is faster than computing the full status.
@@ -77,7 +77,7 @@ class DependencyGraph(Graph):
 
     def resolve_duplicate(self, item: IssueId) -> IssueId:
         """Return the original of ``item`` if it was closed as a duplicate, and otherwise ``item`` itself."""
-        if self.get_final_status(item) is not Status.DROPPED:
+        if self.get_final_status(item) is not WorkStatus.DROPPED:
             return item
         current = item
         seen = {item}
@@ -144,7 +144,7 @@ class DependencyGraph(Graph):
             if named in seen or target in seen:
                 continue
             seen.update((named, target))
-            if self.get_final_status(target) is Status.DROPPED:
+            if self.get_final_status(target) is WorkStatus.DROPPED:
                 candidates += sorted(self.find_predecessors_in_plan_order(named).items())
             else:
                 yield Dependency(item, target, named, precedence.link, precedence.words)
@@ -153,7 +153,7 @@ class DependencyGraph(Graph):
         """Return the items that may have ``item`` among their direct dependencies."""
 
         def find_next_items(earlier: IssueId) -> Iterable[IssueId]:
-            should_continue = earlier == item or self.get_final_status(earlier) is Status.DROPPED
+            should_continue = earlier == item or self.get_final_status(earlier) is WorkStatus.DROPPED
             return self.find_successors_in_plan_order(earlier) if should_continue else ()
 
         return {*self.find_stated_dependents(item), *find_reachable(item, find_next_items)}

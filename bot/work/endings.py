@@ -4,7 +4,7 @@ from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState
-from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 
 
 def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
@@ -21,9 +21,9 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
 
 def is_done(item: IssueId, state: State) -> bool:
     """Return whether ``item`` was closed as completed, or was merged and is not just on a side branch."""
-    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is Status.DONE
+    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is WorkStatus.DONE
 
 
 def is_dropped(item: IssueId, state: State) -> bool:
     """Return whether ``item`` was closed as not planned, as a duplicate, or without being merged."""
-    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is Status.DROPPED
+    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is WorkStatus.DROPPED

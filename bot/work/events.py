@@ -16,7 +16,7 @@ from bot.work.changes import (
 )
 from bot.work.dependencies import Dependency
 from bot.work.ranking import is_in_backlog
-from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 from bot.work.references import BlockerReference, are_unresolved_references_in_text_waived
 from bot.work.status import WorkModel, build_work_for_readers
 from bot.work.viewers import ViewerGroup, group_viewers
@@ -188,7 +188,7 @@ def _list_obstacles_to_readiness(
             obstacles += (
                 (ancestor, frozenset(_find_repos_up_to_ancestor(item, ancestor, work))) for ancestor in reason.items
             )
-        elif STATUS_BY_REASON[reason.why] is not Status.BLOCKED:
+        elif STATUS_BY_REASON[reason.why] is not WorkStatus.BLOCKED:
             obstacles += ((named, frozenset({named.repo})) for named in reason.items)
     obstacles += (
         (blocker, repos) for (blocker, _), repos in _find_blocker_paths(item, work, other_work, viewers).items()

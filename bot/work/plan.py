@@ -10,7 +10,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, ItemKind, Relation
 from bot.work.graph import find_reachable
 from bot.work.landings import has_harmful_landing
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 
@@ -20,7 +20,7 @@ class Piece:
 
     items: tuple[IssueId, ...]
     """The items that decide the status of the piece. If there are none, the entry's checkbox decides."""
-    end: Status | None
+    end: WorkStatus | None
     """``DONE`` or ``DROPPED``, or None while the piece is open."""
     entry: PlanEntry | None = None
     """The plan's entry for this piece, or None if the piece is only a linked item."""
@@ -60,19 +60,19 @@ class PlanProgress:
         """The number of acceptance criteria that are ticked."""
         return sum(bool(criterion.ticked) for criterion in self.criteria)
 
-    def list_pieces_with_status(self, final_status: Status | None) -> list[Piece]:
+    def list_pieces_with_status(self, final_status: WorkStatus | None) -> list[Piece]:
         """List the pieces that ended with ``final_status``, or the open pieces if it is None."""
         return [piece for piece in self.pieces if piece.end is final_status]
 
     @property
     def done(self) -> int:
         """The number of pieces that are done."""
-        return len(self.list_pieces_with_status(Status.DONE))
+        return len(self.list_pieces_with_status(WorkStatus.DONE))
 
     @property
     def dropped(self) -> int:
         """The number of pieces that were dropped."""
-        return len(self.list_pieces_with_status(Status.DROPPED))
+        return len(self.list_pieces_with_status(WorkStatus.DROPPED))
 
     @property
     def total(self) -> int:
@@ -126,7 +126,7 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
                 pieces.append(Piece(items, combine_final_statuses(items, work), entry))
                 counted_items.update(items)
         elif not named_items and (entry.ticked is not None or entry.unresolved):
-            pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
+            pieces.append(Piece((), WorkStatus.DONE if entry.ticked else None, entry))
     solving_pulls |= pulls.intersection(item for entry in entries for item in entry.cites)
     # A pull request that names several of the issues delivers them, although it may not close them.
     solving_pulls.update(pull for pull in pulls if len(issues & _find_mentioned_items(pull, work)) > 1)
@@ -137,7 +137,7 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     original_counts = Counter(originals.values())
     for item, original in originals.items():
         if original != item and original_counts[original] > 1:
-            pieces.append(Piece((item,), Status.DROPPED))
+            pieces.append(Piece((item,), WorkStatus.DROPPED))
     stored_entries = PLAN_ENTRIES.of(work.state).get(plan)
     criteria = stored_entries.criteria if stored_entries else ()
     if not _has_sub_issues(plan, work):
@@ -154,7 +154,7 @@ def _has_sub_issues(plan: IssueId, work: WorkModel) -> bool:
     return any(
         part in work.state.items
         and not is_pull_request(part, work)
-        and work.get_final_status(part) is not Status.DROPPED
+        and work.get_final_status(part) is not WorkStatus.DROPPED
         for part in work.get_neighbours(plan).parts
     )
 
@@ -210,7 +210,7 @@ def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId
 
 def has_own_work_items(item: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` has work items of its own that it brings into a plan. A dropped item brings none."""
-    return bool(work.find_child_work_items(item)) and work.get_final_status(item) is not Status.DROPPED
+    return bool(work.find_child_work_items(item)) and work.get_final_status(item) is not WorkStatus.DROPPED
 
 
 def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
@@ -219,7 +219,7 @@ def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
     """
 
     def find_required_items(item: IssueId) -> Iterator[IssueId]:
-        if item != plan and work.get_final_status(item) is Status.DROPPED:
+        if item != plan and work.get_final_status(item) is WorkStatus.DROPPED:
             return
         if work.find_child_work_items(item):
             yield from compute_progress(item, work).items
@@ -287,10 +287,10 @@ def is_finished_plan(item: IssueId, work: WorkModel) -> bool:
 
     People are told that it can be closed, in place of that status.
     """
-    return item in work.masters and work.get_status(item) is Status.IN_PROGRESS and can_be_closed(item, work)
+    return item in work.masters and work.get_status(item) is WorkStatus.IN_PROGRESS and can_be_closed(item, work)
 
 
-def combine_final_statuses(items: tuple[IssueId, ...], work: WorkModel) -> Status | None:
+def combine_final_statuses(items: tuple[IssueId, ...], work: WorkModel) -> WorkStatus | None:
     """Return how a piece of work that consists of ``items`` ended, or None while any of them is open.
 
     The piece is done if at least one item is done, and otherwise it is dropped.
@@ -298,7 +298,7 @@ def combine_final_statuses(items: tuple[IssueId, ...], work: WorkModel) -> Statu
     final_statuses = {*map(work.get_final_status, items)}
     if None in final_statuses:
         return None
-    return Status.DONE if Status.DONE in final_statuses else Status.DROPPED
+    return WorkStatus.DONE if WorkStatus.DONE in final_statuses else WorkStatus.DROPPED
 
 
 def is_pull_request(item: IssueId, work: WorkModel) -> bool:

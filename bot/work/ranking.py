@@ -14,7 +14,7 @@ from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
 from bot.work.graph import find_reachable
 from bot.work.plan import find_remaining_items
-from bot.work.reasons import TAKEN_STATUSES, Status
+from bot.work.reasons import TAKEN_STATUSES, WorkStatus
 from bot.work.references import find_items_whose_texts_state_blockers
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
@@ -56,10 +56,10 @@ class ItemsByStatus:
 
     ready: Sequence[RankedItem]
     """The ready items, the best one to start first."""
-    others: Mapping[IssueId, Status]
+    others: Mapping[IssueId, WorkStatus]
     """The items that are not ready, each with its status."""
 
-    def list_with_status(self, *statuses: Status) -> list[IssueId]:
+    def list_with_status(self, *statuses: WorkStatus) -> list[IssueId]:
         """List the items that are not ready and have one of ``statuses``."""
         return [item for item, status in self.others.items() if status in statuses]
 
@@ -69,11 +69,11 @@ class ItemsByStatus:
         The key ``on_hold`` is present only if any item is on hold.
         """
         statuses = [*self.others.values()]
-        on_hold_count = statuses.count(Status.ON_HOLD)
+        on_hold_count = statuses.count(WorkStatus.ON_HOLD)
         return {
             "ready": len(self.ready),
             "taken": sum(map(statuses.count, TAKEN_STATUSES)),
-            "blocked": statuses.count(Status.BLOCKED),
+            "blocked": statuses.count(WorkStatus.BLOCKED),
             **({"on_hold": on_hold_count} if on_hold_count else {}),
         }
 
@@ -192,7 +192,7 @@ def find_open_items(work: WorkModel, plan: IssueId | None = None) -> Iterable[Is
     return (item for item in work.state.items if is_in_backlog(item, work))
 
 
-def prefilter_by_status(status: Status, items: Iterable[ItemSnapshot], work: WorkModel) -> Iterable[ItemSnapshot]:
+def prefilter_by_status(status: WorkStatus, items: Iterable[ItemSnapshot], work: WorkModel) -> Iterable[ItemSnapshot]:
     """Return ``items`` without most of those that cannot have ``status``.
 
     This is much faster than computing the status of each item, but the result may still contain items with
@@ -200,14 +200,14 @@ def prefilter_by_status(status: Status, items: Iterable[ItemSnapshot], work: Wor
     """
     state = work.state
     possible_states = {
-        Status.DONE: (ItemState.CLOSED, ItemState.MERGED),
-        Status.DROPPED: (ItemState.CLOSED,),
-        Status.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
+        WorkStatus.DONE: (ItemState.CLOSED, ItemState.MERGED),
+        WorkStatus.DROPPED: (ItemState.CLOSED,),
+        WorkStatus.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
     }.get(status, (ItemState.OPEN,))
     items = (item for item in items if item.state in possible_states)
-    if status in (Status.DONE, Status.READY):
+    if status in (WorkStatus.DONE, WorkStatus.READY):
         return items
-    if status is Status.BLOCKED:
+    if status is WorkStatus.BLOCKED:
         items_with_references = find_items_whose_texts_state_blockers(state)
         linked = state.include_unreachable_repos().links_of
         return (item for item in items if item.id in linked or item.id in items_with_references)
@@ -229,7 +229,7 @@ def group_by_status(items: Iterable[IssueId], work: WorkModel) -> ItemsByStatus:
     """Compute the status of each of ``items``, and rank those that are ready."""
     ranker = Ranker(work)
     statuses = {item: work.get_status(item) for item in items}
-    ready = [ranker.rank_item(item) for item, status in statuses.items() if status is Status.READY]
+    ready = [ranker.rank_item(item) for item, status in statuses.items() if status is WorkStatus.READY]
     for rank in ready:
         del statuses[rank.item]
     return ItemsByStatus(sorted(ready, key=RankedItem.get_sort_key), statuses)

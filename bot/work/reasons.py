@@ -1,6 +1,6 @@
 """Defines the seven statuses of an item, and the reasons that lead to each.
 
-An item with several reasons has the first status, in the order of ``Status``, that one of them gives.
+An item with several reasons has the first status, in the order of ``WorkStatus``, that one of them gives.
 """
 
 from enum import StrEnum
@@ -11,7 +11,7 @@ from bot.state.feature_tables.claims import TakenReason
 from bot.vocabulary import IssueId
 
 
-class Status(StrEnum):
+class WorkStatus(StrEnum):
     """The status of an issue or pull request. An earlier member takes precedence over a later one."""
 
     DONE = "done"
@@ -23,7 +23,7 @@ class Status(StrEnum):
     READY = "ready"
 
 
-TAKEN_STATUSES = (Status.IN_PROGRESS, Status.IN_REVIEW)
+TAKEN_STATUSES = (WorkStatus.IN_PROGRESS, WorkStatus.IN_REVIEW)
 """The statuses that are counted together as "taken"."""
 
 
@@ -78,41 +78,41 @@ class ReasonKind(StrEnum):
 
 
 STATUS_BY_REASON = {
-    ReasonKind.COMPLETED: Status.DONE,
-    ReasonKind.MERGED: Status.DONE,
-    ReasonKind.NOT_PLANNED: Status.DROPPED,
-    ReasonKind.UNMERGED: Status.DROPPED,
-    ReasonKind.REPLACED: Status.DROPPED,
-    ReasonKind.QUESTION: Status.ON_HOLD,
-    ReasonKind.DROP_PROPOSED: Status.ON_HOLD,
-    ReasonKind.GIVEN_BACK: Status.ON_HOLD,
-    ReasonKind.STOPPED: Status.ON_HOLD,
-    ReasonKind.PULL_CLOSED: Status.ON_HOLD,
-    ReasonKind.WORK_REMOVED: Status.ON_HOLD,
-    ReasonKind.LABEL: Status.ON_HOLD,
-    ReasonKind.DUPLICATE: Status.ON_HOLD,
-    ReasonKind.PARENT_DROPPED: Status.ON_HOLD,
-    ReasonKind.ARCHIVED: Status.ON_HOLD,
-    ReasonKind.MANUAL_STEP: Status.ON_HOLD,
-    ReasonKind.WAITS: Status.BLOCKED,
-    ReasonKind.WAITS_FOR_DROPPED: Status.BLOCKED,
-    ReasonKind.ORDER: Status.BLOCKED,
-    ReasonKind.UNRESOLVED: Status.BLOCKED,
-    ReasonKind.LATER_MANUAL_STEP: Status.BLOCKED,
-    ReasonKind.OPEN_PULL: Status.IN_REVIEW,
-    ReasonKind.SIDE_BRANCH: Status.IN_REVIEW,
-    ReasonKind.HAS_PULL: Status.IN_REVIEW,
-    ReasonKind.IMPLEMENTED: Status.IN_REVIEW,
-    ReasonKind.IMPLEMENTATION_MERGED: Status.IN_REVIEW,
-    ReasonKind.TAKEN: Status.IN_PROGRESS,
-    ReasonKind.OPEN_PARTS: Status.IN_PROGRESS,
-    ReasonKind.MASTER: Status.IN_PROGRESS,
-    ReasonKind.PARTS_DONE: Status.IN_PROGRESS,
-    ReasonKind.DISCUSSION: Status.IN_PROGRESS,
-    ReasonKind.STANDING_LIST: Status.IN_PROGRESS,
-    ReasonKind.BARE_LIST: Status.IN_PROGRESS,
-    ReasonKind.DIGEST: Status.IN_PROGRESS,
-    ReasonKind.UPSTREAM: Status.IN_PROGRESS,
+    ReasonKind.COMPLETED: WorkStatus.DONE,
+    ReasonKind.MERGED: WorkStatus.DONE,
+    ReasonKind.NOT_PLANNED: WorkStatus.DROPPED,
+    ReasonKind.UNMERGED: WorkStatus.DROPPED,
+    ReasonKind.REPLACED: WorkStatus.DROPPED,
+    ReasonKind.QUESTION: WorkStatus.ON_HOLD,
+    ReasonKind.DROP_PROPOSED: WorkStatus.ON_HOLD,
+    ReasonKind.GIVEN_BACK: WorkStatus.ON_HOLD,
+    ReasonKind.STOPPED: WorkStatus.ON_HOLD,
+    ReasonKind.PULL_CLOSED: WorkStatus.ON_HOLD,
+    ReasonKind.WORK_REMOVED: WorkStatus.ON_HOLD,
+    ReasonKind.LABEL: WorkStatus.ON_HOLD,
+    ReasonKind.DUPLICATE: WorkStatus.ON_HOLD,
+    ReasonKind.PARENT_DROPPED: WorkStatus.ON_HOLD,
+    ReasonKind.ARCHIVED: WorkStatus.ON_HOLD,
+    ReasonKind.MANUAL_STEP: WorkStatus.ON_HOLD,
+    ReasonKind.WAITS: WorkStatus.BLOCKED,
+    ReasonKind.WAITS_FOR_DROPPED: WorkStatus.BLOCKED,
+    ReasonKind.ORDER: WorkStatus.BLOCKED,
+    ReasonKind.UNRESOLVED: WorkStatus.BLOCKED,
+    ReasonKind.LATER_MANUAL_STEP: WorkStatus.BLOCKED,
+    ReasonKind.OPEN_PULL: WorkStatus.IN_REVIEW,
+    ReasonKind.SIDE_BRANCH: WorkStatus.IN_REVIEW,
+    ReasonKind.HAS_PULL: WorkStatus.IN_REVIEW,
+    ReasonKind.IMPLEMENTED: WorkStatus.IN_REVIEW,
+    ReasonKind.IMPLEMENTATION_MERGED: WorkStatus.IN_REVIEW,
+    ReasonKind.TAKEN: WorkStatus.IN_PROGRESS,
+    ReasonKind.OPEN_PARTS: WorkStatus.IN_PROGRESS,
+    ReasonKind.MASTER: WorkStatus.IN_PROGRESS,
+    ReasonKind.PARTS_DONE: WorkStatus.IN_PROGRESS,
+    ReasonKind.DISCUSSION: WorkStatus.IN_PROGRESS,
+    ReasonKind.STANDING_LIST: WorkStatus.IN_PROGRESS,
+    ReasonKind.BARE_LIST: WorkStatus.IN_PROGRESS,
+    ReasonKind.DIGEST: WorkStatus.IN_PROGRESS,
+    ReasonKind.UPSTREAM: WorkStatus.IN_PROGRESS,
 }
 """The status that each kind of reason leads to, in order of precedence."""
 
@@ -142,6 +142,6 @@ class StatusReason:
 class ExplainedStatus:
     """The status of an item together with the reasons for it."""
 
-    status: Status
+    status: WorkStatus
     reasons: tuple[StatusReason, ...] = ()
     """All reasons that apply, beginning with those that lead to ``status``. A ready item has none."""

@@ -33,7 +33,7 @@ from bot.work.endings import get_end_reason, is_dropped
 from bot.work.graph import find_reachable
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.neighbours import NO_LINKED_ITEMS
-from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, Status, StatusReason
+from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, StatusReason, WorkStatus
 from bot.work.references import BlockerReference, build_reasons_for_unresolved_references
 from bot.work.stops import find_stopped_plan, has_own_stop
 
@@ -41,7 +41,7 @@ OUTSIDER_PULL_IDLE_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
 
 
-_READY = ExplainedStatus(Status.READY)
+_READY = ExplainedStatus(WorkStatus.READY)
 _REASON_PRECEDENCE = {reason_kind: position for position, reason_kind in enumerate(STATUS_BY_REASON)}
 
 
@@ -281,7 +281,7 @@ class WorkModel(DependencyGraph):
         )
         return bool(self.list_blockers_in_unreachable_repos(item)) or (seems_free and any(has_other_reason))
 
-    def get_status(self, item: IssueId) -> Status:
+    def get_status(self, item: IssueId) -> WorkStatus:
         """Return the status of ``item``, such as ready, blocked or done."""
         return self.explain_status(item).status
 
@@ -355,7 +355,7 @@ class WorkModel(DependencyGraph):
     def _find_joint_run_issue_to_restart_first(self, item: IssueId) -> IssueId | None:
         """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
         member = JOINT_RUN_MEMBERS.of(self.state).get(item)
-        if member is None or member.pull is None or self.get_final_status(member.pull) is not Status.DROPPED:
+        if member is None or member.pull is None or self.get_final_status(member.pull) is not WorkStatus.DROPPED:
             return None
         first_member = find_first_member(member.pull, self.state)
         if first_member is None or first_member == item:

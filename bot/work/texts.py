@@ -8,7 +8,7 @@ from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
-from bot.work.reasons import ExplainedStatus, Status, StatusReason
+from bot.work.reasons import ExplainedStatus, StatusReason, WorkStatus
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_ITEMS = 3
@@ -18,7 +18,7 @@ ItemNamer = Callable[[IssueId], Markdown]
 """A function that renders the name of an item."""
 
 
-def render_status(status: Status, language: Language) -> Markdown:
+def render_status(status: WorkStatus, language: Language) -> Markdown:
     return TEXTS[language].status(value=status.value)
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.command import CommandMistake, Help, Status, Why
+from bot.commands.command import CommandMistake, Help, StatusCommand, Why
 from bot.commands.parser import MAX_COMMAND_LINE_LENGTH, MAX_COMMANDS_PER_TEXT, parse_commands, parse_terminal_command
 from bot.features.links.commands import Link
 from bot.record.message import MistakeKind
@@ -61,7 +61,7 @@ def test_hidden_characters_are_refused_on_the_terminal_too() -> None:
 def test_mention_is_a_command_only_with_the_apps_own_slug() -> None:
     (placed,) = parse_commands("@shepherd status\n@ecos status", GRAMMAR)
 
-    assert placed.command == Status()
+    assert placed.command == StatusCommand()
 
 
 def test_parsed_command_and_issue_reference_keep_their_offsets_in_the_comment() -> None:

@@ -105,7 +105,7 @@ CHANGES = st.builds(m.ViewChange, NUMBERS, CERTIFICATES, some(CERTIFICATES))
 FLAGS = st.booleans()
 STATEMENTS = st.one_of(
     st.builds(m.Requests, some(REQUESTS), some(DIGESTS), some(st.tuples(DIGESTS, st.just("no")))),
-    st.builds(m.Status, NUMBERS, FLAGS, NUMBERS, NUMBERS, CERTIFICATES, FLAGS, some(NUMBERS)),
+    st.builds(m.ProgressReport, NUMBERS, FLAGS, NUMBERS, NUMBERS, CERTIFICATES, FLAGS, some(NUMBERS)),
     CHANGES,
     st.builds(m.NewView, NUMBERS, some(CHANGES.map(LIAR.sign_statement)), some(VOTES)),
     st.builds(m.Transfer, some(st.tuples(CERTIFICATES, BATCHES))),

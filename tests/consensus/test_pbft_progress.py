@@ -56,10 +56,10 @@ def test_replayed_heartbeat_does_not_stop_its_signer_from_catching_up() -> None:
     nodes = PbftNodes(CALM, liar=4)
     nodes.message_filter = not_to_the_executor
     nodes.submit(1)
-    old = make_hash_committee(0).sign_statement(m.Status(0, False, 0, 0, m.GENESIS, False))
+    old = make_hash_committee(0).sign_statement(m.ProgressReport(0, False, 0, 0, m.GENESIS, False))
 
     def after_the_replay(sender: int, to: int, message: m.Message) -> bool:
-        if sender == 0 and isinstance(unwrap_statement(message), m.Status):
+        if sender == 0 and isinstance(unwrap_statement(message), m.ProgressReport):
             nodes.tell(4, to, old)
         return True
 

@@ -8,7 +8,7 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
 from bot.features.drafts.proposal_editing import ProposalEditSubmitted
 from bot.features.split.editing import find_changed_fields, read_fields, write_fields
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.vocabulary import Language
 from tests.dashboard.editor_harness import DraftForm, PlannedSite, PolledSite, Site, build_site_with_split
@@ -226,7 +226,7 @@ def test_page_is_live_only_while_a_revision_is_written_and_the_old_proposal_take
 def test_edit_that_github_does_not_take_stays_in_the_form_and_can_be_sent_again(status, advice):
     site = build_site_with_split()
     form = DraftForm(Visitor(site, "anna"), site.page())
-    site.world.faults = FaultPlan((Rule(Status(status), "PATCH", "/comments/", times=1_000),))
+    site.world.faults = FaultPlan((Rule(ErrorStatus(status), "PATCH", "/comments/", times=1_000),))
 
     assert advice in form.press("approve", {"N3.title": "Mine"}).text
 

@@ -16,7 +16,7 @@ from bot.features.runs.operations import PREVIEW
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
@@ -253,7 +253,7 @@ def test_review_omits_hidden_repositories_and_shows_code_only_with_read_access()
 def test_review_page_survives_a_failed_diff_fetch_and_caches_a_successful_fetch(status):
     harness = RunHarness()
     open_pull(harness, harness.issue, {"a.txt": "first\n"})
-    refusing = FaultPlan((Rule(Status(status), "GET", ".*/compare/", times=99),))
+    refusing = FaultPlan((Rule(ErrorStatus(status), "GET", ".*/compare/", times=99),))
     harness.world.faults, rita = refusing, Visitor(harness, "rita")
     shown = rita.html(path_of(harness))
     assert "GitHub did not give the diff" in shown

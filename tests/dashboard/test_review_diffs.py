@@ -13,7 +13,7 @@ from bot.dashboard.review.folding import choose_fold_reason, parse_attribute_rul
 from bot.dashboard.web import Dashboard
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
@@ -215,7 +215,7 @@ def test_new_changes_leave_out_what_came_from_the_base(how, repaired):
 def test_all_is_new_in_a_new_pull_request_and_after_github_lost_the_seen_head():
     reading = Reading({"a": "a\n"})
     reading.anna.html(reading.path)
-    lost = Rule(Status(404), "GET", f".*{reading.get_branch().head}", times=99)
+    lost = Rule(ErrorStatus(404), "GET", f".*{reading.get_branch().head}", times=99)
     reading.push({"b": "b\n"}, "force")
     reading.open_pull(reading.part(), {"c": "c\n"}, 70)
     reading.world.faults = FaultPlan((lost,))

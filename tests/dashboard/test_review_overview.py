@@ -9,7 +9,7 @@ from bot.dashboard.render import get_template_environment
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs import pin_arguments as pins
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.vocabulary import PinKind
 from tests.dashboard.night_harness import STUB, WEAKENED, NightHarness, Work, list_works, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor
@@ -137,7 +137,7 @@ def test_answer_names_missing_and_dropped_work(login):
 @pytest.mark.long
 def test_answer_without_github_keeps_the_known_warnings_and_says_that_there_may_be_more():
     night = play_night([Work("Tax", check=WEAKENED)])
-    night.world.faults = FaultPlan((Rule(Status(502), "GET", ".*/pulls/", times=99),))
+    night.world.faults = FaultPlan((Rule(ErrorStatus(502), "GET", ".*/pulls/", times=99),))
     screen = read_first_screen(night)
     assert "read the 2 warnings first" in screen
     assert "may have more warnings" in screen
@@ -174,7 +174,7 @@ def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete(m
 
 def test_head_whose_diff_github_did_not_give_does_not_count_as_reviewed():
     night = play_night([Work("Tax")])
-    night.world.faults = FaultPlan((Rule(Status(404), "GET", ".*/compare/", times=99),))
+    night.world.faults = FaultPlan((Rule(ErrorStatus(404), "GET", ".*/compare/", times=99),))
     screen = read_first_screen(night)
     assert "is shown without its diff" in screen
     assert '?reviewed="' in screen

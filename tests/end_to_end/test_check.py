@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef, RepoName
@@ -169,7 +169,7 @@ async def test_check_command_skips_app_only_requests_for_a_doctor_comment(
 @pytest.mark.long
 async def test_check_command_survives_a_transient_github_502(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
-        life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/issues/13$"),))
+        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/issues/13$"),))
 
         code, out, err = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#13")
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Observer
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.end_to_end.process import ecos, run_ecos_serve
@@ -27,7 +27,7 @@ def list_secrets(life: LiveSandbox, token: str) -> list[str]:
 async def test_no_secret_appears_in_logs_data_files_or_cli_output(tmp_path: Path, observer: Observer | None) -> None:
     data, said = tmp_path / "data", ""
     async with open_live_sandbox(tmp_path, observer) as life:
-        away = Rule(Status(502), method="POST", path="comments$", times=1)
+        away = Rule(ErrorStatus(502), method="POST", path="comments$", times=1)
         life.world.faults = FaultPlan((away,))
         async with run_ecos_serve(life.environment) as served:
             token = (data / "operator.token").read_text()

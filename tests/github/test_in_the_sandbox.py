@@ -32,7 +32,7 @@ from bot.github.reader import (
     read_user,
 )
 from bot.lab.sandbox import shell
-from bot.lab.sandbox.faults import Fault, FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, Fault, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
@@ -210,14 +210,14 @@ def test_timed_out_write_is_reported_as_sent_and_not_retried(fault: Fault, comme
 
 @pytest.mark.parametrize("code", [500, 502, 503])
 def test_5xx_response_to_a_write_is_returned_without_a_retry(code: int) -> None:
-    outcome, world = silence(Status(code))
+    outcome, world = silence(ErrorStatus(code))
     assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == code
     assert created(world) == 0
 
 
 def test_secondary_rate_limit_end_is_read_from_retry_after() -> None:
-    outcome, _ = silence(Status(429, retry_after_s=30))
+    outcome, _ = silence(ErrorStatus(429, retry_after_s=30))
     assert isinstance(outcome, GitHubAnswer)
     assert is_rate_limited(outcome)
     assert read_retry_time(outcome, START) == START + 30_000

@@ -205,7 +205,7 @@ def test_duplicate_comment_whose_deletion_fails_is_deleted_on_the_next_attempt(
     for _ in range(2):
         comment_as_app(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
         comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(502), "DELETE", times=2),)))
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "DELETE", times=2),)))
 
     assert isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), WritePostponed)
     assert not isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), WritePostponed)
@@ -379,7 +379,7 @@ def test_recheck_does_not_create_a_missing_rollup(stage: ActionHarness) -> None:
 
 def test_failed_rollup_edit_during_a_recheck_is_retried(stage: ActionHarness) -> None:
     comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(502), "PATCH"),)))
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "PATCH"),)))
 
     assert isinstance(run_attempt(stage, settle_task(build_roll_up_task(stage))), WritePostponed)
     settled = run_attempt(stage, settle_task(build_roll_up_task(stage)))
@@ -488,8 +488,8 @@ def test_repeated_reaction_is_reported_as_already_present(stage: ActionHarness) 
 # ----------------------------------------------------------------------------------- all faults
 
 FAULTS = st.one_of(
-    st.builds(faults.Status, st.sampled_from([500, 502, 503])),
-    st.builds(faults.Status, st.sampled_from([403, 429]), st.sampled_from([None, 1, 90])),
+    st.builds(faults.ErrorStatus, st.sampled_from([500, 502, 503])),
+    st.builds(faults.ErrorStatus, st.sampled_from([403, 429]), st.sampled_from([None, 1, 90])),
     st.just(faults.TimeoutBefore()),
     st.just(faults.TimeoutAfter()),
     st.builds(faults.LateWrite, st.integers(0, 24_000).map(Duration)),

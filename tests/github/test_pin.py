@@ -125,7 +125,7 @@ def test_unsupported_pin_is_tried_once_and_the_rollup_is_still_updated(stage: Ac
 
 @pytest.mark.parametrize("status", [403, 404, 410, 422])
 def test_refused_pin_request_does_not_fail_the_rollup_write(stage: ActionHarness, status: int) -> None:
-    rule = faults.Rule(faults.Status(status, retry_after_s=None), "PUT")
+    rule = faults.Rule(faults.ErrorStatus(status, retry_after_s=None), "PUT")
     stage.inject_faults(faults.FaultPlan((rule,)))
 
     result = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=PinPlan(True))))
@@ -138,7 +138,7 @@ def test_refused_pin_request_does_not_fail_the_rollup_write(stage: ActionHarness
 
 
 def test_rate_limited_pin_is_retried_without_posting_a_second_rollup(stage: ActionHarness) -> None:
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(429, retry_after_s=5), "PUT"),)))
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.ErrorStatus(429, retry_after_s=5), "PUT"),)))
 
     first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=PinPlan(True))))
 

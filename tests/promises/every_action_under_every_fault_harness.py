@@ -44,7 +44,7 @@ from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import WritePerformed, WriteTask
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.model.records import Issue
 from bot.record.action import (
     BLOCKED_LABEL,
@@ -594,8 +594,8 @@ def once(fault: Any, times: int = 1) -> Trouble:
 
 TROUBLES = {
     "none": Trouble(),
-    "5xx before": once(Status(502)),
-    "5xx before, often": once(Status(503), times=6),
+    "5xx before": once(ErrorStatus(502)),
+    "5xx before, often": once(ErrorStatus(503), times=6),
     "5xx after": Trouble(lost_answers=1),
     "5xx after, twice": Trouble(lost_answers=2),
     "time-out before": once(TimeoutBefore()),
@@ -604,9 +604,11 @@ TROUBLES = {
     "broken, then done 5 s later": once(LateWrite(Duration(5_000))),
     "broken, then done 15 s later": once(LateWrite(Duration(15_000))),
     "broken twice": once(LateWrite(Duration(15_000)), times=2),
-    "429": once(Status(429, retry_after_s=60)),
-    "secondary limit": once(Status(403, retry_after_s=30)),
-    "secondary limit without a date": once(Status(403)),
-    "time-out after, and then no lookup": Trouble((Rule(TimeoutAfter(), "WRITE"), Rule(Status(502), "GET", times=3))),
+    "429": once(ErrorStatus(429, retry_after_s=60)),
+    "secondary limit": once(ErrorStatus(403, retry_after_s=30)),
+    "secondary limit without a date": once(ErrorStatus(403)),
+    "time-out after, and then no lookup": Trouble(
+        (Rule(TimeoutAfter(), "WRITE"), Rule(ErrorStatus(502), "GET", times=3))
+    ),
     "in flight when the process died": once(LateWrite(CRASHED_IN_FLIGHT)),
 }

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, WebhookRates
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, WebhookRates
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.section import SectionContent
@@ -28,7 +28,7 @@ PLANS = {
     "lost answer": FaultPlan(rules=(Rule(TimeoutAfter(), "PATCH", "/issues/29"),)),
     "late write": FaultPlan(rules=(Rule(LateWrite(Duration(8_000)), "PATCH", "/issues/29"),)),
     LATE_TWICE: FaultPlan(rules=(Rule(LateWrite(Duration(15_000)), "PATCH", "/29", times=2),)),
-    "refused": FaultPlan(rules=(Rule(Status(502), "PATCH", "/issues/29", times=2),)),
+    "refused": FaultPlan(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/29", times=2),)),
     "late news": FaultPlan(webhooks=LATE, seed=7),
     "lost news": FaultPlan(webhooks=LOST, seed=5),
 }

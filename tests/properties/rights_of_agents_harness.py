@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from random import Random
 from typing import Any
 
-from bot.api.arguments import Arguments, Status
+from bot.api.arguments import Arguments, StatusArguments
 from bot.api.operation import Operation, OperationEffect
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import WorkCalled
@@ -176,7 +176,7 @@ class World:
             self.ask(Link("DevTools#162", Relation.USES, item))
             self.ask(Link(item, Relation.DEPENDS_ON, self.case.hidden))
         for item in (*items, PLAN, self.case.hidden):
-            self.ask(Status(item))
+            self.ask(StatusArguments(item))
 
     def as_runner(self) -> None:
         """It starts an attempt, and asks about it and about what is hidden."""

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from bot.commands.catalogue import format_canonical_command
 from bot.commands.catalogue import list_command_names as commands_named
-from bot.commands.command import Command, CommandMistake, Help, Status, Why
+from bot.commands.command import Command, CommandMistake, Help, StatusCommand, Why
 from bot.commands.parser import parse_commands
 from bot.features.links.commands import Link, Unlink
 from bot.text.entries import OutlineEntryKind
@@ -63,7 +63,7 @@ commands: st.SearchStrategy[Command] = st.one_of(
         relations | st.just((None, False)),
         st.none() | mentions,
     ),
-    st.builds(Status, st.none() | mentions),
+    st.builds(StatusCommand, st.none() | mentions),
     st.builds(
         Why, st.none() | mentions | st.from_regex(r"\A[A-Za-z0-9]([A-Za-z0-9_.:-]{0,19}[A-Za-z0-9])?\Z", fullmatch=True)
     ),

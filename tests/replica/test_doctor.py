@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from tests.replica.harness import ReplicaHarness
 
 PLAN = "WAZAA#29"
@@ -40,7 +40,7 @@ def test_doctor_lists_missing_permissions_and_events_until_they_are_granted() ->
 
 
 def test_doctor_reports_no_false_problems_when_github_answers_502() -> None:
-    away = Rule(Status(502), "GET", "/app/installations/[0-9]+$", times=3)
+    away = Rule(ErrorStatus(502), "GET", "/app/installations/[0-9]+$", times=3)
     harness = settled(FaultPlan((away,)))
 
     assert "Nothing to fix" in asked(harness)

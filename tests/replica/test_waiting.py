@@ -3,7 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.vocabulary import HOUR
 from tests.orchestrator.act.older_servers_harness import FOR_EVER, run_with_missing_endpoint
 from tests.replica.harness import ReplicaHarness
@@ -25,7 +25,7 @@ def harness() -> ReplicaHarness:
 
 
 def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_changes(harness: ReplicaHarness) -> None:
-    refused = [Rule(Status(502), method, "/comments", times=FOR_EVER) for method in ("POST", "PATCH")]
+    refused = [Rule(ErrorStatus(502), method, "/comments", times=FOR_EVER) for method in ("POST", "PATCH")]
     harness.world.faults = FaultPlan(rules=tuple(refused))
     for _ in range(12):
         harness.open("tom", "WAZAA", "More", "Part of #29")
@@ -46,7 +46,7 @@ def test_wait_metric_ignores_writes_held_back_by_a_mute(harness: ReplicaHarness)
 
 
 def test_wait_metric_ignores_events_of_a_suspended_installation(harness: ReplicaHarness) -> None:
-    missing = Rule(Status(502), "GET", "/permission$", times=FOR_EVER)
+    missing = Rule(ErrorStatus(502), "GET", "/permission$", times=FOR_EVER)
     harness.world.faults = FaultPlan(rules=(missing,))
     harness.say("anna", "WAZAA#29", "/ecos help")
     harness.wait(MINUTE)

@@ -11,7 +11,7 @@ from bot.features.runs.limits import list_running_bookings
 from bot.features.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner import claim
 from bot.runner.attempt import AttemptExecutor
@@ -133,7 +133,7 @@ async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_e
     lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
     await lab.stage.rest()
 
-    lab.stage.world.faults = FaultPlan((Rule(Status(502), method="GET", path="issues/1$", times=9),))
+    lab.stage.world.faults = FaultPlan((Rule(ErrorStatus(502), method="GET", path="issues/1$", times=9),))
     await machine.run_once("true")
     assert file.exists()
 

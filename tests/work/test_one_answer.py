@@ -22,7 +22,7 @@ from bot.record.policy import Agent
 from bot.vocabulary import RepoName
 from bot.work import board
 from bot.work.ranking import find_open_items, group_by_status, prefilter_by_status
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, build_work_for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
@@ -46,7 +46,7 @@ class Play:
         homes = dice.choices(("WAZAA", "FLUENCE", "Vault"), (5, 3, 1), k=ITEMS)
         self.items = [self.harness.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)]
         self.pulls: list[str] = []
-        self.statuses = set[Status]()
+        self.statuses = set[WorkStatus]()
         self.harness.settle()
         self.list_in(PLAN, 5)
 
@@ -180,7 +180,7 @@ def compare(seed: int) -> Play:
 def test_rollup_labels_replies_tools_and_dashboard_agree_on_random_plans(seed: int) -> None:
     statuses = compare(seed).statuses
 
-    assert seed != 1 or statuses == {*Status}, "the quick seeds meet every status"
+    assert seed != 1 or statuses == {*WorkStatus}, "the quick seeds meet every status"
 
 
 def reversed_order(items: Any, work: WorkModel) -> Any:

@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
 from bot.vocabulary import HOUR
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
@@ -20,7 +20,7 @@ PLAN = "WAZAA#29"
 CHORE = "WAZAA#31"
 
 
-def read_status(harness: AgentHarness, where: str) -> Status:
+def read_status(harness: AgentHarness, where: str) -> WorkStatus:
     harness.settle()
     item = harness.id(where)
     return build_work_for_readers(harness.state, item.repo).get_status(item)
@@ -29,25 +29,25 @@ def read_status(harness: AgentHarness, where: str) -> Status:
 @pytest.mark.parametrize(
     ("text", "status"),
     [
-        ("Depends-On: FLUENSE#20", Status.BLOCKED),
-        ("Bloqué par #9000", Status.BLOCKED),
-        ("## Blocked by\n\n- [ ] FLUENSE#20", Status.BLOCKED),
-        ("Blocked by far/secret#1", Status.BLOCKED),
-        ("Blocked by https://gitlab.example.org/a/b/-/issues/12", Status.BLOCKED),
-        ("Depends on FLUENCE#20 and #9000", Status.BLOCKED),
-        ("- [ ] Write it\n\nDepends on FLUENSE#20", Status.BLOCKED),
-        ("- [ ] Write it\n  Depends on FLUENSE#20", Status.BLOCKED),
-        ("Depends on FLUENCE#20 or #9000", Status.READY),
-        ("Depends on typo#1 or FLUENCE#20", Status.READY),
-        ("Depends on FLUENCE#20 and gerivdb/FLUENCE#20", Status.READY),
-        ("Depends on #31", Status.READY),
-        ("Blocked by: legal", Status.READY),
-        ("Blocked by: #", Status.READY),
-        ("Blocks: typo#1", Status.READY),
-        ("## Tasks\n\n- [ ] DevTools#162 (depends on typo#1)", Status.IN_PROGRESS),
+        ("Depends-On: FLUENSE#20", WorkStatus.BLOCKED),
+        ("Bloqué par #9000", WorkStatus.BLOCKED),
+        ("## Blocked by\n\n- [ ] FLUENSE#20", WorkStatus.BLOCKED),
+        ("Blocked by far/secret#1", WorkStatus.BLOCKED),
+        ("Blocked by https://gitlab.example.org/a/b/-/issues/12", WorkStatus.BLOCKED),
+        ("Depends on FLUENCE#20 and #9000", WorkStatus.BLOCKED),
+        ("- [ ] Write it\n\nDepends on FLUENSE#20", WorkStatus.BLOCKED),
+        ("- [ ] Write it\n  Depends on FLUENSE#20", WorkStatus.BLOCKED),
+        ("Depends on FLUENCE#20 or #9000", WorkStatus.READY),
+        ("Depends on typo#1 or FLUENCE#20", WorkStatus.READY),
+        ("Depends on FLUENCE#20 and gerivdb/FLUENCE#20", WorkStatus.READY),
+        ("Depends on #31", WorkStatus.READY),
+        ("Blocked by: legal", WorkStatus.READY),
+        ("Blocked by: #", WorkStatus.READY),
+        ("Blocks: typo#1", WorkStatus.READY),
+        ("## Tasks\n\n- [ ] DevTools#162 (depends on typo#1)", WorkStatus.IN_PROGRESS),
     ],
 )
-def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(text: str, status: Status) -> None:
+def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(text: str, status: WorkStatus) -> None:
     gate = GateHarness()
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
     gate.rewrite("anna", CHORE, text)
@@ -99,7 +99,7 @@ def test_unresolved_blocker_resolves_when_referenced_issue_is_opened_later() -> 
     blocker = gate.open("anna", "WAZAA", "The blocker")
     gate.does(acts.CloseIssue, "anna", blocker)
 
-    assert read_status(gate, CHORE) is Status.READY
+    assert read_status(gate, CHORE) is WorkStatus.READY
     assert gate.labels(CHORE) == []
 
 
@@ -107,14 +107,14 @@ def test_unresolved_blocker_from_user_without_triage_rights_is_ignored() -> None
     gate = GateHarness()
     gate.says("rita", CHORE, "Depends on #9000")
 
-    assert read_status(gate, CHORE) is Status.READY
+    assert read_status(gate, CHORE) is WorkStatus.READY
 
 
 def test_import_detects_unresolved_blocker_in_text_without_issue_references() -> None:
     issue = "        - {number: 28, by: anna, title: Old, body: Blocked by ABC-123}\n"
     story = ECOSYSTEM.replace("      issues:\n", f"      issues:\n{issue}", 1)
 
-    assert read_status(AgentHarness(store=build_seeded_store(story)), "WAZAA#28") is Status.BLOCKED
+    assert read_status(AgentHarness(store=build_seeded_store(story)), "WAZAA#28") is WorkStatus.BLOCKED
 
 
 def test_waiver_covers_unresolved_blocker_of_linked_issue_until_reference_changes() -> None:
@@ -190,8 +190,8 @@ def test_unresolved_prerequisite_of_plan_entry_blocks_only_that_entrys_issue(ent
     gate = GateHarness()
     gate.rewrite("anna", PLAN, f"## Phase 1\n\n- [ ] FLUENCE#20\n{entry.format(blocker)}")
 
-    assert read_status(gate, CHORE) is Status.BLOCKED
-    assert read_status(gate, "FLUENCE#20") is Status.READY
+    assert read_status(gate, CHORE) is WorkStatus.BLOCKED
+    assert read_status(gate, "FLUENCE#20") is WorkStatus.READY
     assert not gate.passes(gate.pull("Closes #31"))
 
 

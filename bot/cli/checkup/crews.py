@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import DoctorFinding, Status, report_ok, report_skipped, report_warning
+from bot.cli.checkup.finding import DoctorFinding, FindingStatus, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
@@ -46,7 +46,7 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
         interpreter = _check_interpreter(crew_settings.python)
     budget = [] if state is None else [_check_daily_budget(crew_settings, state, now)]
     yield interpreter
-    others_passed = all(finding.verdict is Status.OK for finding in (interpreter, *budget))
+    others_passed = all(finding.verdict is FindingStatus.OK for finding in (interpreter, *budget))
     yield from _check_model(crew_settings, may_ask=others_passed)
     yield from budget
 
@@ -93,7 +93,7 @@ def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[DoctorFin
         return
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
     key_finding = _check_model_key(model)
-    if may_ask and key_finding.verdict is not Status.WARN:
+    if may_ask and key_finding.verdict is not FindingStatus.WARN:
         yield probe_model(settings, subject, name)
     else:
         yield report_skipped(subject, f"{name} is asked a question once the other checks of crews pass")

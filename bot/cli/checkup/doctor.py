@@ -11,7 +11,14 @@ import click
 from bot.cli.checkup import deliveries, machine, polling, registration
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
-from bot.cli.checkup.finding import DoctorFinding, Status, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.finding import (
+    DoctorFinding,
+    FindingStatus,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
 from bot.cli.checkup.gates import check_gates
 from bot.cli.checkup.group import check_first_start, check_group
 from bot.cli.checkup.leftovers import check_leftovers
@@ -42,7 +49,7 @@ from bot.github.notices import describe_missing_feature
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
-from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, Wait, list_pending_work
+from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork, list_pending_work
 from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State
@@ -93,7 +100,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick
     if isinstance(member_file, PbftFile) and not find_pbft_member_name(environment):  # it has never run here
         findings = [finding for finding in findings if finding.about not in _SUBJECTS_NEEDING_A_START]
         findings += check_first_start(member_file, Path(str(file)), get_ledger_path(get_data_dir(environment)))
-    passed = all(finding.verdict is not Status.WRONG for finding in findings)
+    passed = all(finding.verdict is not FindingStatus.WRONG for finding in findings)
     redact = terminal.redaction
     rows = [{"level": row.verdict, "check": row.about, "message": redact(row.words)} for row in findings]
     text = substitute_program_name(redact("\n".join(_render_findings(findings, everything=everything))))
@@ -105,9 +112,9 @@ def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> 
     """Yield one line for each finding, the worst first. Unless ``everything`` is set, most passed checks are
     only counted.
     """
-    for status in Status:
+    for status in FindingStatus:
         lines = [str(finding) for finding in findings if finding.verdict is status]
-        if status is Status.OK and lines and not everything:
+        if status is FindingStatus.OK and lines and not everything:
             yield from (str(row) for row in findings if row.verdict is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
             yield f"{status:<5}  {format_count(len(lines), 'check')} passed: `ecos doctor --all` shows them"
         else:
@@ -130,7 +137,7 @@ def _run_checks(
         return
     keyless = member not in (None, EXECUTOR_NAME)
     replica_findings = list(machine.check_replica(environment))
-    running = all(finding.verdict is Status.OK for finding in replica_findings)
+    running = all(finding.verdict is FindingStatus.OK for finding in replica_findings)
     run_mode = polling.detect_run_mode(environment, report)
     can_ask_github = running and not report.get("polling", {}).get("unreachable")
     if settings_fault:
@@ -188,7 +195,7 @@ def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorF
 
     This is for checks that lacked the settings or the log, where a pass cannot be trusted.
     """
-    return (finding for finding in findings if finding.verdict is not Status.OK)
+    return (finding for finding in findings if finding.verdict is not FindingStatus.OK)
 
 
 def _check_github(
@@ -287,7 +294,7 @@ def _check_bot_report(
             yield _check_waiting_work(wait, wall_clock())
 
 
-def _check_waiting_work(wait: Wait, now: int) -> DoctorFinding:
+def _check_waiting_work(wait: PendingWork, now: int) -> DoctorFinding:
     """Return the finding for work that waits. It passes only if the bot is working on it and it has not stalled."""
     if wait.why != IN_PROGRESS_REASON:
         return report_warning("waits", str(wait))

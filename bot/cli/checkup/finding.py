@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 
-class Status(StrEnum):
+class FindingStatus(StrEnum):
     """The result of one check. The members are in the order in which findings are printed."""
 
     WRONG = "wrong"
@@ -21,7 +21,7 @@ class Status(StrEnum):
 class DoctorFinding:
     """The result of one check of ``ecos doctor``, which is printed as one line."""
 
-    verdict: Status
+    verdict: FindingStatus
     about: str
     """The subject that was checked, such as "disk"."""
     words: str
@@ -33,19 +33,19 @@ class DoctorFinding:
 
 def report_ok(subject: str, message: str) -> DoctorFinding:
     """Return a finding for a check that passed."""
-    return DoctorFinding(Status.OK, subject, message)
+    return DoctorFinding(FindingStatus.OK, subject, message)
 
 
 def report_skipped(subject: str, message: str) -> DoctorFinding:
     """Return a finding for a check that cannot be made from here, or not yet."""
-    return DoctorFinding(Status.SKIP, subject, message)
+    return DoctorFinding(FindingStatus.SKIP, subject, message)
 
 
 def report_warning(subject: str, message: str) -> DoctorFinding:
     """Return a finding that somebody should look at, although ecos works."""
-    return DoctorFinding(Status.WARN, subject, message)
+    return DoctorFinding(FindingStatus.WARN, subject, message)
 
 
 def report_wrong(subject: str, message: str) -> DoctorFinding:
     """Return a finding for a problem that keeps ecos from working."""
-    return DoctorFinding(Status.WRONG, subject, message)
+    return DoctorFinding(FindingStatus.WRONG, subject, message)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from bot.features.awareness.needs import Entry, Wait
+from bot.features.awareness.needs import Entry, NeedKind
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId
 from bot.features.runs.turn import TurnCause
@@ -68,11 +68,11 @@ def _split_half_merges(needs: Iterable[Entry]) -> Iterator[Entry]:
             yield entry
             continue
         for pull in entry.half_merge.stopped:
-            yield Entry(entry.key, Wait.REVIEW, pull, entry.since)
+            yield Entry(entry.key, NeedKind.REVIEW, pull, entry.since)
 
 
 def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
-    if entry.rule is Wait.REVIEW and entry.item:
+    if entry.rule is NeedKind.REVIEW and entry.item:
         causes = (find_pull_cause(pull, work.model) for pull in entry.pulls or (entry.item,))
         if TurnCause.CHECKS_PENDING in causes or has_own_stop(entry.item, work.state):
             return None  # A repair may follow, or the user has ended the work themselves.
@@ -85,11 +85,11 @@ def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
     if _was_ordered_by_person(entry, work.state):
         return None
     return Event(
-        kind=entry.turns[0].cause.value if entry.rule is Wait.STALLED else entry.rule.value,
+        kind=entry.turns[0].cause.value if entry.rule is NeedKind.STALLED else entry.rule.value,
         keys=frozenset({entry.key}),
         item=entry.item,
         since=entry.since,
-        is_fault=entry.rule not in (*_QUESTIONS, Wait.BRANCH_RED, Wait.BRANCH_UNTESTED),
+        is_fault=entry.rule not in (*_QUESTIONS, NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED),
         is_being_retried=_is_being_retried(entry, work),
     )
 
@@ -136,10 +136,10 @@ def _find_delivered_commit(pull: IssueId, state: State) -> str:
 
 
 def _was_ordered_by_person(entry: Entry, state: State) -> bool:
-    if entry.rule is Wait.PAUSED:
+    if entry.rule is NeedKind.PAUSED:
         pause = get_profile_account(entry.name, state).pause
         return pause is not None and pause.cause is None
-    return entry.rule is Wait.STOPPED
+    return entry.rule is NeedKind.STOPPED
 
 
 def _is_being_retried(entry: Entry, work: OpenWork) -> bool:

@@ -31,7 +31,7 @@ from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.texts import serialize_status
 
 Data = dict[str, Any]
@@ -66,7 +66,7 @@ class PlanReport:
         work = self._audience.work
         backlog = group_by_status((item_id for item_id in find_open_items(work) if item_id.repo in repos), work)
         ready = backlog.ready
-        blocked = sorted(backlog.list_with_status(Status.BLOCKED), key=self._rank_by_recency)
+        blocked = sorted(backlog.list_with_status(WorkStatus.BLOCKED), key=self._rank_by_recency)
         statements = (statement for origin, statement in state.statements.items() if origin.item.repo in repos)
         return {
             "repositories": sorted(str(state.repositories[repo].snapshot.name) for repo in repos),
@@ -112,11 +112,11 @@ class PlanReport:
             "ready": [*map(self._describe_item, summary.ready)],
             "tasks": [{"title": title} for title in unticked],
             "done": [
-                *self._describe_ended_pieces(summary.list_ended_pieces(Status.DONE)),
+                *self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DONE)),
                 *({"title": title} for title in ticked),
             ],
             "uncounted_ticked": [{"title": title} for title in ticked_uncounted],
-            "dropped": self._describe_ended_pieces(summary.list_ended_pieces(Status.DROPPED)),
+            "dropped": self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DROPPED)),
         }
         activity = assess_plan_activity(item, self._audience.work)
         return self._describe_plan(item, activity) | {"work": work, "indirect": summary.indirect}

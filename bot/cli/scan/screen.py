@@ -15,7 +15,7 @@ from bot.cli.scan.report import Data
 from bot.features.plan_finder.facts import ListGapReason
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import PlanLiveness
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 Row = tuple[str | Text, ...]
 MAX_PLANS_SHOWN = 12
@@ -153,7 +153,7 @@ def _describe_own_status(plan: Data) -> str:
     """Return a sentence about the plan's own issue if it can be closed, is blocked or is on hold."""
     if plan["can_be_closed"]:
         return _FINISHED_PLAN_NOTE
-    if plan["status"] in (Status.BLOCKED, Status.ON_HOLD):
+    if plan["status"] in (WorkStatus.BLOCKED, WorkStatus.ON_HOLD):
         return _sanitize_line(f"It is {plan['status']}: {_join_reasons(plan)}.")
     return ""
 

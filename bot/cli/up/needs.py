@@ -10,7 +10,7 @@ from collections.abc import Collection
 from bot.app import Bot
 from bot.cli.notify.messenger import Messenger
 from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, strip_github_markup
-from bot.features.awareness.needs import Entry, Wait, describe_entry, list_needs
+from bot.features.awareness.needs import Entry, NeedKind, describe_entry, list_needs
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import is_awaiting_merge
@@ -57,7 +57,7 @@ class NeedsTracker:
         new_entries = [entry for entry in entries if entry.key not in self._known_keys]
         self._known_keys = {entry.key for entry in entries}
         for entry in entries:
-            if entry.rule is Wait.REVIEW and entry.item:
+            if entry.rule is NeedKind.REVIEW and entry.item:
                 self._announced_heads[entry.key] = _list_heads(entry, audience)
         lines = [
             collapse_whitespace(strip_github_markup(describe_entry(entry, audience)))
@@ -72,7 +72,7 @@ class NeedsTracker:
 
         A pull request that waits for a review again is news only if it has a new commit.
         """
-        if entry.rule is Wait.REVIEW and entry.item and is_awaiting_merge(entry.item, audience.state):
+        if entry.rule is NeedKind.REVIEW and entry.item and is_awaiting_merge(entry.item, audience.state):
             return False  # The user has just asked for that merge.
         if entry.item and entry.key in self._announced_heads:
             return _list_heads(entry, audience) != self._announced_heads[entry.key]

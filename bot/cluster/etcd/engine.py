@@ -18,7 +18,7 @@ from bot.config.group import EtcdAddress
 from bot.log.admission import find_required_term, validate_batch
 from bot.log.errors import NoLeader, Stopped
 from bot.log.history import History
-from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, Status
+from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Index, Instant, ReplicaId
@@ -101,10 +101,10 @@ class EtcdEngine:
         self._tail.raise_if_stopped()
         await self._election.confirm_leadership(fence)
 
-    def get_status(self) -> Status:
+    def get_status(self) -> ReplicaStatus:
         fault = self._tail.fault
         role = ReplicaRole.FOLLOWER if self.fence is None else ReplicaRole.LEADER
-        return Status(
+        return ReplicaStatus(
             replica=self._replica,
             role=ReplicaRole.STOPPED if self._tail.closing else role,
             term=self._mirror.term,

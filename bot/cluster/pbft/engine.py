@@ -8,7 +8,7 @@ from bot.consensus.pbft.committee import Committee
 from bot.log.admission import find_required_term, validate_batch
 from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import History
-from bot.log.port import Fence, LogGuarantees, Receipt, ReplicaRole, Status
+from bot.log.port import Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant
@@ -110,10 +110,10 @@ class PbftEngine:
         if self.member.is_voter or fence.term != self._history.get_tip().term:
             raise NotCommitted("only the newest executor acts")
 
-    def get_status(self) -> Status:
+    def get_status(self) -> ReplicaStatus:
         member, fault = self.member, self._tail.fault
         stopped = self._tail.closing or fault is not None
-        return Status(
+        return ReplicaStatus(
             replica=to_pbft_replica_id(member.me),
             role=ReplicaRole.STOPPED
             if stopped

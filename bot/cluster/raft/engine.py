@@ -15,7 +15,7 @@ from bot.consensus.raft.membership import MembershipChange
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
 from bot.log.errors import NotCommitted, OutcomeUnknown, Overloaded, Stopped
 from bot.log.history import History
-from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, Status
+from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
@@ -138,10 +138,10 @@ class RaftEngine:
                 return
         raise NotCommitted("the majority answers too slowly to confirm who leads; ask again")
 
-    def get_status(self) -> Status:
+    def get_status(self) -> ReplicaStatus:
         member, fault = self._member, self._tail.fault
         stopped = self._tail.closing or fault is not None
-        return Status(
+        return ReplicaStatus(
             replica=to_replica_id(member.me),
             role=ReplicaRole.STOPPED
             if stopped

@@ -153,7 +153,7 @@ class Requests(Sent):
 
 
 @dataclass(frozen=True, slots=True)
-class Status(Sent):
+class ProgressReport(Sent, tag="Status"):
     """A member's heartbeat, which tells how far it has got."""
 
     view: int
@@ -195,7 +195,7 @@ class Transfer(Sent):
     batches: tuple[tuple[Certificate, Batch], ...]
 
 
-Statement = Requests | Status | ViewChange | NewView | Transfer
+Statement = Requests | ProgressReport | ViewChange | NewView | Transfer
 Message = PrePrepare | Prepare | Vote | Batch | Proof | Signed
 
 

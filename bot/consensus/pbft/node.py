@@ -16,12 +16,12 @@ from bot.consensus.pbft.messages import (
     NewView,
     Prepare,
     PrePrepare,
+    ProgressReport,
     Proof,
     Request,
     Requests,
     Signed,
     Statement,
-    Status,
     Transfer,
     ViewChange,
     Vote,
@@ -176,7 +176,7 @@ class PbftNode:
         match statement:
             case Requests():
                 approving.handle_requests(member, sender, statement)
-            case Status():
+            case ProgressReport():
                 repair.handle_status(member, sender, statement)
                 if sender not in self._assisted_this_tick:  # once a tick
                     self._assisted_this_tick.add(sender)

@@ -13,8 +13,8 @@ from bot.consensus.pbft.messages import (
     Hashed,
     Phase,
     Prepare,
+    ProgressReport,
     Request,
-    Status,
     Transfer,
     decode,
     hash_batch,
@@ -31,7 +31,7 @@ MAX_TRANSFER_BATCHES, MAX_TRANSFER_BYTES = 64, 2**20
 def send_status(member: PbftMember, *, stalled: bool) -> None:
     """Send this member's heartbeat to all others. With ``stalled``, it asks for what it may have missed."""
     requested_view, liars = member.requested_views.get(member.me, 0), tuple(member.proofs)
-    status = Status(
+    status = ProgressReport(
         member.view,
         member.in_view_change,
         requested_view,
@@ -43,7 +43,7 @@ def send_status(member: PbftMember, *, stalled: bool) -> None:
     member.send(member.committee.sign_statement(status))
 
 
-def handle_status(member: PbftMember, sender: NodeId, status: Status) -> None:
+def handle_status(member: PbftMember, sender: NodeId, status: ProgressReport) -> None:
     """Take from a replica's heartbeat the primary's sign of life, a newer checkpoint, and the view that it asks for."""
     if sender not in member.committee.replicas:
         return
@@ -55,7 +55,7 @@ def handle_status(member: PbftMember, sender: NodeId, status: Status) -> None:
     views.record_view_request(member, sender, status.wants)
 
 
-def send_missing_messages(member: PbftMember, to: NodeId, status: Status) -> None:
+def send_missing_messages(member: PbftMember, to: NodeId, status: ProgressReport) -> None:
     """Send the member ``to`` what its ``status`` shows that it lacks. The executor only passes on proofs."""
     for liar, proof in member.proofs.items():
         if liar not in status.liars:
@@ -100,7 +100,7 @@ def _send_transfer(member: PbftMember, to: NodeId, after: int) -> None:
     member.send(member.committee.sign_statement(Transfer(tuple(page))), to)
 
 
-def _resend_votes(member: PbftMember, to: NodeId, status: Status) -> None:
+def _resend_votes(member: PbftMember, to: NodeId, status: ProgressReport) -> None:
     """Send the member ``to`` this replica's votes and batches again, as far as its ``status`` shows a use for them."""
     for seq, slot in sorted(member.slots.items()):
         if seq > status.stable.seq and (vote := slot.votes.get((Phase.CHECKPOINT, member.me))):

@@ -20,12 +20,12 @@ from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_views.contents import PlanContents
 from bot.features.awareness.ranking import find_critical_path
 from bot.vocabulary import IssueId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 MAX_NODES_WITH_MET_DEPENDENCIES = 30
 """Dependencies that are done are drawn while the graph has no more nodes than this."""
 MAX_LISTED_ROWS = 25
-_STATUS_ORDER = {status: index for index, status in enumerate(reversed(Status))}
+_STATUS_ORDER = {status: index for index, status in enumerate(reversed(WorkStatus))}
 
 
 def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PageData:

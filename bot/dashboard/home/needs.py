@@ -11,7 +11,7 @@ from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
 from bot.dashboard.signals import build_draft_row, build_entry_row
 from bot.dashboard.submitting import format_item_path
-from bot.features.awareness.needs import Entry, Wait, collect_needs, is_stopped
+from bot.features.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
 from bot.features.awareness.ranking import list_need_signals
 from bot.features.awareness.reviews import count_doubtful_issues
 from bot.features.awareness.signal import AwarenessRuleId
@@ -29,12 +29,12 @@ NEED_GROUPS: dict[str, str] = {
     AwarenessRuleId.QUESTION: "questions",
     AwarenessRuleId.NOT_PLANNED: "questions",
     AwarenessRuleId.DROPPED: "dropped",
-    Wait.STANDS_BACK: "stands_back",
-    Wait.OUT_OF_REACH: "out_of_reach",
-    Wait.PAUSED: "profiles",
-    Wait.STOPPED: "stopped",
-    Wait.REVIEW: "reviews",
-    Wait.PROPOSAL: "drafts",
+    NeedKind.STANDS_BACK: "stands_back",
+    NeedKind.OUT_OF_REACH: "out_of_reach",
+    NeedKind.PAUSED: "profiles",
+    NeedKind.STOPPED: "stopped",
+    NeedKind.REVIEW: "reviews",
+    NeedKind.PROPOSAL: "drafts",
 }
 """Maps a kind of need to the list of the page's data that has it. All other needs are in ``obstacles``.
 
@@ -120,7 +120,7 @@ def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:
 
 
 def list_pulls_to_review(entries: Sequence[Entry]) -> list[IssueId]:
-    reviews = (entry for entry in entries if entry.rule is Wait.REVIEW)
+    reviews = (entry for entry in entries if entry.rule is NeedKind.REVIEW)
     return [pull for entry in reviews for pull in entry.pulls or [entry.item] if pull]
 
 

@@ -17,7 +17,14 @@ from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, of
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.translation import message
-from bot.features.awareness.needs import Entry, Wait, collect_needs, describe_entry, list_advice, select_brief_entries
+from bot.features.awareness.needs import (
+    Entry,
+    NeedKind,
+    collect_needs,
+    describe_entry,
+    list_advice,
+    select_brief_entries,
+)
 from bot.features.awareness.ranking import list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS
 from bot.features.awareness.stage.finder import StageFinder
@@ -63,8 +70,8 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
     lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(all_signals))
     overview = Overview(
         attention=[build_entry_row(entry, viewer, more) for entry, more in lines],
-        stands_back=_describe_wait(Wait.STANDS_BACK, entries, viewer),
-        out_of_reach=_describe_wait(Wait.OUT_OF_REACH, entries, viewer),
+        stands_back=_describe_wait(NeedKind.STANDS_BACK, entries, viewer),
+        out_of_reach=_describe_wait(NeedKind.OUT_OF_REACH, entries, viewer),
         advice=[build_signal_row(line.signal, viewer, line.more) for line in advice],
         signals=[build_signal_row(line.signal, viewer, line.more) for line in others],
         claims=_list_external_agent_claims(viewer),
@@ -79,7 +86,7 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
     }
 
 
-def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str | None:
+def _describe_wait(wait: NeedKind, entries: Sequence[Entry], viewer: Viewer) -> str | None:
     """Return the sentence for the first of ``entries`` whose rule is ``wait``, or None if there is no such entry."""
     audience = viewer.audience
     for entry in entries:

@@ -26,7 +26,7 @@ from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
 from bot.work.plan import is_finished_plan
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
 
@@ -46,7 +46,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
     has_work = bool(list_issues_to_request(item, work))
     buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
     runs_alone = buttons["run"] and not is_plan(item, work)
-    is_waiting = standing.status in (Status.READY, Status.BLOCKED)
+    is_waiting = standing.status in (WorkStatus.READY, WorkStatus.BLOCKED)
     is_requested = is_waiting and item in RUN_REQUESTS.of(audience.state)
     may_triage = await viewer.has_permission(Permission.TRIAGE, item.repo)
     has_run = item in AGENT_RUNS.of(audience.state)

@@ -17,7 +17,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
-from bot.orchestrator.why.waits import Wait, list_pending_work
+from bot.orchestrator.why.waits import PendingWork, list_pending_work
 from bot.state.pending import ActionRefusal
 from bot.state.views import WaitingRow, list_parked_causes
 from bot.vocabulary import IssueId
@@ -67,7 +67,7 @@ def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any
     state = request.parts.state
     detailed = can_read_all_repositories(viewer, request.parts)
 
-    def build_wait_row(entry: Wait) -> PageData:
+    def build_wait_row(entry: PendingWork) -> PageData:
         reason = entry.why if detailed else ""
         return {"what": entry.what.value, "count": entry.number, "since": format_iso_time(entry.since), "why": reason}
 

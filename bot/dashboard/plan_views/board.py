@@ -4,7 +4,7 @@ from itertools import starmap
 
 from bot.dashboard.page import PageData
 from bot.dashboard.plan_views.contents import PlanContents, PlanPart, PlanTask
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 MAX_CARDS_PER_COLUMN = 20
 """The most cards that a column usually shows."""
@@ -13,8 +13,8 @@ MAX_CARDS_PER_ENDED_COLUMN = 8
 CARDS_PER_FILTERED_PAGE = 100
 """The most cards that a column shows on a page that is filtered by its status."""
 COLUMN_STATUSES = (
-    *(None, Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW),
-    *(Status.BLOCKED, Status.ON_HOLD, Status.DONE, Status.DROPPED),
+    *(None, WorkStatus.READY, WorkStatus.IN_PROGRESS, WorkStatus.IN_REVIEW),
+    *(WorkStatus.BLOCKED, WorkStatus.ON_HOLD, WorkStatus.DONE, WorkStatus.DROPPED),
 )
 
 
@@ -24,7 +24,7 @@ def build_board(contents: PlanContents, page: int) -> PageData:
     Ready items are in the order of ``ecos ready``. Of the waiting items the longest wait comes first, and of
     the ended items the newest.
     """
-    columns: dict[Status | None, list[PlanPart]] = {status: [] for status in COLUMN_STATUSES}
+    columns: dict[WorkStatus | None, list[PlanPart]] = {status: [] for status in COLUMN_STATUSES}
     for part in filter(contents.matches_filters, contents.listed_parts):
         columns[contents.get_status(part)].append(part)
 
@@ -32,9 +32,9 @@ def build_board(contents: PlanContents, page: int) -> PageData:
         is_outside = not isinstance(part, PlanTask) and part not in contents.parent
         return contents.describe_part(part) | {"outside": is_outside}
 
-    def build_column(status: Status | None, column_parts: list[PlanPart]) -> PageData:
+    def build_column(status: WorkStatus | None, column_parts: list[PlanPart]) -> PageData:
         start = 0
-        size = MAX_CARDS_PER_ENDED_COLUMN if status in (Status.DONE, Status.DROPPED) else MAX_CARDS_PER_COLUMN
+        size = MAX_CARDS_PER_ENDED_COLUMN if status in (WorkStatus.DONE, WorkStatus.DROPPED) else MAX_CARDS_PER_COLUMN
         if contents.filters.status:
             start = (page - 1) * CARDS_PER_FILTERED_PAGE
             size = CARDS_PER_FILTERED_PAGE

@@ -17,7 +17,7 @@ from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_finished_plan, is_pull_request
-from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 from bot.work.texts import render_reason
 
 _ITEM_URL_PATTERN = re.compile(r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*")
@@ -76,10 +76,10 @@ class PlanContents:
         parts += (PlanTask(whole, task) for task in whole_progress.uncounted_tasks)
         return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
 
-    def get_status(self, part: PlanPart) -> Status | None:
+    def get_status(self, part: PlanPart) -> WorkStatus | None:
         """Return the status of ``part``. An open task has none, since nobody can work on it before it has an issue."""
         if isinstance(part, PlanTask):
-            return Status.DONE if part.entry.ticked else None
+            return WorkStatus.DONE if part.entry.ticked else None
         return self.work.get_status(part)
 
     def matches_filters(self, part: PlanPart) -> bool:
@@ -125,7 +125,7 @@ class PlanContents:
             "waits_for": describe_first_items(
                 [item for item in blockers if not is_dropped(item, state)], viewer, limit=2
             ),
-            "blocks": self.plan.rollup.awaited[part] if status is Status.READY else 0,
+            "blocks": self.plan.rollup.awaited[part] if status is WorkStatus.READY else 0,
             "note": self._explain_status(part),
             "progress": {"done": part_progress.done, "total": part_progress.total} if part_progress else None,
         }
@@ -136,7 +136,7 @@ class PlanContents:
         """
         for reason in self.work.explain_status(item).reasons:
             if (
-                STATUS_BY_REASON[reason.why] in (Status.ON_HOLD, Status.DROPPED)
+                STATUS_BY_REASON[reason.why] in (WorkStatus.ON_HOLD, WorkStatus.DROPPED)
                 or reason.why
                 in (
                     ReasonKind.WAITS_FOR_DROPPED,

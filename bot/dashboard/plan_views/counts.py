@@ -6,9 +6,9 @@ from collections import Counter
 
 from bot.dashboard.page import PageData
 from bot.dashboard.plan_views.contents import PlanContents
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
-OPEN_STATUSES = (Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW, Status.BLOCKED, Status.ON_HOLD)
+OPEN_STATUSES = (WorkStatus.READY, WorkStatus.IN_PROGRESS, WorkStatus.IN_REVIEW, WorkStatus.BLOCKED, WorkStatus.ON_HOLD)
 
 
 def count_plan_contents(contents: PlanContents) -> PageData:
@@ -26,7 +26,7 @@ def count_plan_contents(contents: PlanContents) -> PageData:
         "open": _break_down_count(
             open_count, first_level_open_count, progress.total - progress.done, len(contents.outside_items)
         ),
-        "done": _break_down_count(all_levels[Status.DONE], first_level[Status.DONE], progress.done),
+        "done": _break_down_count(all_levels[WorkStatus.DONE], first_level[WorkStatus.DONE], progress.done),
     }
 
 

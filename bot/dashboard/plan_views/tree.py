@@ -3,7 +3,7 @@
 from bot.dashboard.page import PageData
 from bot.dashboard.plan_views.contents import PlanContents, PlanPart, PlanTask
 from bot.vocabulary import IssueId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 TOP_LINES_PER_PAGE = 100
 """The most lines of the first level on one page."""
@@ -13,7 +13,7 @@ MAX_TOTAL_LINES = 250
 """The most lines of all levels together."""
 MAX_DEPTH = 5
 """The most levels that the tree shows."""
-_RANK_OF_ENDED_STATUS: dict[Status | None, int] = {Status.DONE: 1, Status.DROPPED: 2}
+_RANK_OF_ENDED_STATUS: dict[WorkStatus | None, int] = {WorkStatus.DONE: 1, WorkStatus.DROPPED: 2}
 
 
 def build_tree(contents: PlanContents, under: IssueId | None, page: int) -> PageData:

@@ -35,7 +35,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.holds import find_open_question, find_unsettled_question
 from bot.vocabulary import IssueId, Permission
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import is_open_issue_in_served_repo
 
 MAX_RUNNING_ROWS = 100
@@ -111,7 +111,7 @@ def _will_continue(viewer: Viewer, item: IssueId) -> bool:
         question is not None
         and question.answer is not None
         and is_open_issue_in_served_repo(item, state)
-        and viewer.audience.work.get_status(item) is not Status.ON_HOLD
+        and viewer.audience.work.get_status(item) is not WorkStatus.ON_HOLD
     )
 
 

@@ -16,7 +16,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.reachability import is_importing
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 MAX_OFFERS_PER_LIST = 5
@@ -78,7 +78,7 @@ def find_first_steps(viewer: Viewer) -> Candidates:
         return Candidates(is_new=False, checklists=checklists)
     unsplit = (plan for plan in plans if compute_progress(plan, work).open_count)
     others = (issue.id for issue in work.open_items_including_hidden if issue.id not in checklists)
-    ready = (item for item in _list_open_issues_newest_first(others, work) if work.get_status(item) is Status.READY)
+    ready = (item for item in _list_open_issues_newest_first(others, work) if work.get_status(item) is WorkStatus.READY)
     return Candidates(
         is_new=True,
         checklists=checklists,

@@ -24,7 +24,7 @@ from bot.state.feature_tables.run_requests import is_run_requested
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
@@ -35,7 +35,8 @@ def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
     return [
         issue
         for issue in list_issues_to_run(item, work)
-        if work.get_status(issue) in (Status.READY, Status.BLOCKED) and not is_run_requested(issue, "", work.state)
+        if work.get_status(issue) in (WorkStatus.READY, WorkStatus.BLOCKED)
+        and not is_run_requested(issue, "", work.state)
     ]
 
 

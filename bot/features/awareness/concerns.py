@@ -34,7 +34,7 @@ from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, Relation, Repo
 from bot.work.endings import is_dropped
 from bot.work.plan import can_be_closed, compute_progress
 from bot.work.ranking import is_in_backlog
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 GRACE_PERIOD_MS = 3 * DAY
 """How long ready work may stay untouched before it gets a signal. This is longer than a weekend."""
@@ -185,7 +185,7 @@ def find_closable_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | N
 
 
 def _is_on_hold(item: IssueId, work: OpenWork) -> bool:
-    return work.model.get_status(item) is Status.ON_HOLD
+    return work.model.get_status(item) is WorkStatus.ON_HOLD
 
 
 def find_stalled_path_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:

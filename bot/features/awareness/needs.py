@@ -49,7 +49,7 @@ from bot.work.status import is_open_issue_in_served_repo
 from bot.work.stops import has_own_stop
 
 
-class Wait(StrEnum):
+class NeedKind(StrEnum):
     """The kinds of needs that do not come from a signal. They cannot be silenced, and appear in no digest."""
 
     STANDS_BACK = "stands-back"
@@ -74,7 +74,7 @@ class Entry:
 
     key: str
     """The identifier of the entry, which stays the same while its cause lasts."""
-    rule: AwarenessRuleId | Wait
+    rule: AwarenessRuleId | NeedKind
     item: IssueId | None = None
     """The item that the entry is about.
 
@@ -133,10 +133,10 @@ def collect_needs(
     ]
     if within is None:
         if unreachable_repositories := find_unreachable_repos(state.include_unreachable_repos()):
-            key = _build_entry_key(Wait.OUT_OF_REACH, *sorted(unreachable_repositories))
-            entries.insert(0, Entry(key, Wait.OUT_OF_REACH))
+            key = _build_entry_key(NeedKind.OUT_OF_REACH, *sorted(unreachable_repositories))
+            entries.insert(0, Entry(key, NeedKind.OUT_OF_REACH))
         if is_standing_back(state):
-            entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
+            entries.insert(0, Entry(NeedKind.STANDS_BACK.value, NeedKind.STANDS_BACK))
         entries += _find_paused_profiles(work)
         open_items = work.model.open_items_including_hidden
         pulls = {item.id for item in open_items if item.is_open_pull}
@@ -151,7 +151,7 @@ def collect_needs(
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
     pulls -= {*LANDINGS.of(state)}  # They are merged, although no poll may have shown that yet.
     finder = TurnFinder(work.model, live)
-    paused_profiles = {entry.name for entry in entries if entry.rule is Wait.PAUSED}
+    paused_profiles = {entry.name for entry in entries if entry.rule is NeedKind.PAUSED}
     for subject, turns in group_stalls(finder, work, paused_profiles, within).items():
         entries.append(_build_stall_entry(subject, turns, work))
     pin_entries = [*_find_held_up_pins(pulls, state)]
@@ -160,9 +160,9 @@ def collect_needs(
     pulls -= {entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)}
     entries += _list_reviews(find_pulls_awaiting_review(pulls - left_behind, work, finder), finder, live)
     for name, draft in find_proposals(audience, within):
-        key = _build_entry_key(Wait.PROPOSAL, name)
+        key = _build_entry_key(NeedKind.PROPOSAL, name)
         page_url = _build_page_url(f"/drafts/{name}", live)
-        entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name, page_url=page_url))
+        entries.append(Entry(key, NeedKind.PROPOSAL, draft.item, draft.shown_at, name, page_url=page_url))
     return entries
 
 
@@ -174,22 +174,22 @@ def _list_merge_needs(audience: Audience, within: Collection[IssueId] | None) ->
     """Yield an entry for each default branch that a merge has harmed, and for each half-merged plan."""
     for pull, landing in find_harmful_landings(audience, within):
         is_red = landing.findings.health is BranchHealth.RED
-        rule = Wait.BRANCH_RED if is_red else Wait.BRANCH_UNTESTED
+        rule = NeedKind.BRANCH_RED if is_red else NeedKind.BRANCH_UNTESTED
         yield Entry(_build_entry_key(rule, pull), rule, pull, landing.at)
     for half in find_half_merges(audience, within):
-        key = _build_entry_key(Wait.HALF_MERGED, half.plan)
-        yield Entry(key, Wait.HALF_MERGED, half.plan, half.since, half_merge=half)
+        key = _build_entry_key(NeedKind.HALF_MERGED, half.plan)
+        yield Entry(key, NeedKind.HALF_MERGED, half.plan, half.since, half_merge=half)
 
 
 def _build_stall_entry(subject: tuple[object, ...], turns: Sequence[Turn], work: OpenWork) -> Entry:
     first = turns[0]
     if first.cause is TurnCause.NO_RUNNER and first.pull:
         since = min(cause.at for cause in list_repair_causes(first.pull, work.state))
-        key = _build_entry_key(Wait.REPAIR, first.pull)
-        return Entry(key, Wait.REPAIR, first.pull, since, turns=(first,))
+        key = _build_entry_key(NeedKind.REPAIR, first.pull)
+        return Entry(key, NeedKind.REPAIR, first.pull, since, turns=(first,))
     since = max(work.get_ready_since(turn.item) for turn in turns)
-    key = _build_entry_key(Wait.STALLED, *subject)
-    return Entry(key, Wait.STALLED, first.item, since, turns=tuple(turns))
+    key = _build_entry_key(NeedKind.STALLED, *subject)
+    return Entry(key, NeedKind.STALLED, first.item, since, turns=tuple(turns))
 
 
 def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts) -> Iterator[Entry]:
@@ -201,11 +201,11 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
         page_url = _build_page_url(f"/review/{repository}/{item.number}", live)
         if item in own_pulls:
             page_url = page_url if is_agent_pull(item, state) else ""
-            yield Entry(_build_review_key(item, state), Wait.REVIEW, item, since, page_url=page_url)
+            yield Entry(_build_review_key(item, state), NeedKind.REVIEW, item, since, page_url=page_url)
             continue
         yield Entry(
-            key=_build_entry_key(Wait.REVIEW, item),
-            rule=Wait.REVIEW,
+            key=_build_entry_key(NeedKind.REVIEW, item),
+            rule=NeedKind.REVIEW,
             item=item,
             since=since,
             pulls=tuple(own_pulls),
@@ -218,7 +218,7 @@ def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Ent
     """Yield an entry for each of ``pulls`` whose pins wait for a release, or cannot be moved."""
     for pull in sorted(pull for pull in pulls if pull in state.heads):
         if obstacle := find_pin_obstacle(pull, state.heads[pull], state):
-            yield Entry(_build_entry_key(Wait.PIN, pull, obstacle.stage), Wait.PIN, pull, obstacle.at)
+            yield Entry(_build_entry_key(NeedKind.PIN, pull, obstacle.stage), NeedKind.PIN, pull, obstacle.at)
 
 
 def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
@@ -232,7 +232,7 @@ def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
 
 def select_brief_entries(entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
     """Choose the entries that the brief shows, each with the number of omitted entries of its rule to mention."""
-    chosen = choose_line_positions([entry.rule for entry in entries], unlimited={*BLOCKING_CONCERNS, *Wait})
+    chosen = choose_line_positions([entry.rule for entry in entries], unlimited={*BLOCKING_CONCERNS, *NeedKind})
     return [(entries[position], omitted_count) for position, omitted_count in chosen]
 
 
@@ -246,9 +246,9 @@ def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: La
     language = language or audience.language
     texts = TEXTS[language]
     state = audience.state
-    if entry.rule is Wait.STANDS_BACK:
+    if entry.rule is NeedKind.STANDS_BACK:
         text = texts.stands_back()
-    elif entry.rule is Wait.OUT_OF_REACH:
+    elif entry.rule is NeedKind.OUT_OF_REACH:
         # The dashboard's state lacks these repositories, so it only counts them.
         repositories = (state.repositories[repo] for repo in find_unreachable_repos(state))
         names = sorted(str(unreachable.snapshot.name) for unreachable in repositories)
@@ -274,7 +274,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     number = entry.item.number
     if entry.half_merge:
         text = describe_half_merge(entry.half_merge, audience, language)
-    elif entry.rule in (Wait.BRANCH_RED, Wait.BRANCH_UNTESTED):
+    elif entry.rule in (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED):
         text = Markdown(" ").join([item, describe_harm(entry.item, audience, language) or Markdown("")])
     elif entry.pulls:
         text = texts.plan_review(
@@ -285,26 +285,26 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
             doubtful=count_doubtful_issues(entry.pulls, audience),
             address=Markdown(entry.page_url),
         )
-    elif entry.rule is Wait.REVIEW:
+    elif entry.rule is NeedKind.REVIEW:
         address = Markdown(entry.page_url or f"{pages}/pull/{number}")
         text = _describe_review(entry.item, address, audience, language)
-    elif entry.rule is Wait.PIN:
+    elif entry.rule is NeedKind.PIN:
         words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
         text = texts.pin(item=item, words=words or "")
-    elif entry.rule is Wait.REPAIR:
+    elif entry.rule is NeedKind.REPAIR:
         name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
         text = texts.repair(item=item, name=name, profile=entry.turns[0].profile)
-    elif entry.rule is Wait.STALLED:
+    elif entry.rule is NeedKind.STALLED:
         first, *others = entry.turns
         text = texts.stalled(
             text=render_turn(first, audience, language),
             others=_name_items([turn.item for turn in others], audience, language),
         )
-    elif entry.rule is Wait.MANUAL_STEP:
+    elif entry.rule is NeedKind.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
-    elif entry.rule is Wait.PROPOSAL and entry.page_url:
+    elif entry.rule is NeedKind.PROPOSAL and entry.page_url:
         text = texts.proposal_page(item=item, address=Markdown(entry.page_url))
-    elif entry.rule is Wait.PROPOSAL:
+    elif entry.rule is NeedKind.PROPOSAL:
         comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
         address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
         text = texts.proposal(item=item, draft=entry.name, address=address)
@@ -345,9 +345,9 @@ def _build_review_key(pull: IssueId, state: State) -> str:
     """
     match find_merge_request(pull, state):
         case request, pinned if pinned.has_stopped:
-            return _build_entry_key(Wait.REVIEW, pull, request.entry, pinned.stage)
+            return _build_entry_key(NeedKind.REVIEW, pull, request.entry, pinned.stage)
         case _:
-            return _build_entry_key(Wait.REVIEW, pull)
+            return _build_entry_key(NeedKind.REVIEW, pull)
 
 
 def find_proposals(audience: Audience, within: Collection[IssueId] | None = None) -> Iterator[tuple[DraftId, Draft]]:
@@ -374,7 +374,7 @@ def is_stopped(item: IssueId, state: State) -> bool:
 def _build_stopped_entry(item: IssueId, state: State) -> Entry:
     run = AGENT_RUNS.of(state)[item]
     ended_at = run.attempts[-1].ended if run.attempts else None
-    return Entry(_build_entry_key(Wait.STOPPED, item), Wait.STOPPED, item, ended_at or run.began)
+    return Entry(_build_entry_key(NeedKind.STOPPED, item), NeedKind.STOPPED, item, ended_at or run.began)
 
 
 def _list_due_manual_steps(issues: Collection[IssueId], work: OpenWork) -> list[Entry]:
@@ -383,8 +383,8 @@ def _list_due_manual_steps(issues: Collection[IssueId], work: OpenWork) -> list[
     steps = sorted(filter(work.model.is_manual_step_due, watched_issues))
     return [
         Entry(
-            key=_build_entry_key(Wait.MANUAL_STEP, step),
-            rule=Wait.MANUAL_STEP,
+            key=_build_entry_key(NeedKind.MANUAL_STEP, step),
+            rule=NeedKind.MANUAL_STEP,
             item=step,
             since=work.get_ready_since(step),
         )
@@ -404,7 +404,7 @@ def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
         pause = budget.pause
         is_paused = pause and not pause.only and not (pause.cause and name in reported_profiles)
         if (is_paused or (budget.exhausted_daily_limit and not pause)) and find_agent_by_name(name, work.state):
-            yield Entry(_build_entry_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
+            yield Entry(_build_entry_key(NeedKind.PAUSED, name), NeedKind.PAUSED, name=name)
 
 
 def _build_signal_entry(signal: AwarenessSignal, work: OpenWork) -> Entry:

@@ -49,7 +49,7 @@ from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import DAY, FOREVER, HOUR, Duration, Instant, IssueId, Permission, Relation, TextId
 from bot.work.manual_steps import is_manual_step
-from bot.work.reasons import ReasonKind, Status
+from bot.work.reasons import ReasonKind, WorkStatus
 from bot.work.reasons import StatusReason as WorkReason
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
@@ -131,7 +131,7 @@ def find_status_refusal(call: WorkCalled, work: WorkModel, *, is_runner: bool = 
     if is_agents_claim and not is_runner and call.pull and _is_built_on_unmerged_pull(call.pull, work.state):
         return WorkRefused(item, WorkRefusalReason.NOT_READY)
     in_review = call.pull or (call.token and find_closing_pull(item, work.state))
-    required_status = Status.IN_REVIEW if in_review else Status.READY
+    required_status = WorkStatus.IN_REVIEW if in_review else WorkStatus.READY
     if call.verb is not WorkCallVerb.CLAIM or _is_called_by_person(call) or work.get_status(item) is required_status:
         return None
     return WorkRefused(

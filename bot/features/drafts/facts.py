@@ -40,7 +40,7 @@ class QuotedSession:
     """The texts of the logged notes that the draft shows."""
 
 
-class Status(StrEnum):
+class MasterStatus(StrEnum):
     """The status of a master issue."""
 
     OPEN = "open"
@@ -57,7 +57,7 @@ class StatusMark:
     master: IssueId
     item: IssueId
     """The item that has the status: ``master`` itself, or finished work of it."""
-    status: Status | None
+    status: MasterStatus | None
     """The status of ``item``. None removes the mark."""
 
 

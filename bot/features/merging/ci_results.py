@@ -142,7 +142,7 @@ def _convert_check(check: ci.Check, *, is_job: bool) -> CheckResult:
     )
 
 
-def _convert_status(status: ci.Status, commit: str) -> CheckResult:
+def _convert_status(status: ci.RestCommitStatus, commit: str) -> CheckResult:
     return CheckResult(
         key=make_check_key(status.context),
         name=status.context,

@@ -25,7 +25,7 @@ from bot.work.status import WorkModel, build_work_for_readers
 
 
 @dataclass(frozen=True, slots=True)
-class Status:
+class MeasuredStatus:
     """The status of an issue, reduced to what the performance metrics need."""
 
     ready: bool = False
@@ -37,9 +37,9 @@ class Status:
     finished: bool = False
 
 
-NO_WORK_STATUS = Status()
+NO_WORK_STATUS = MeasuredStatus()
 """The status of an item that is neither open work nor finished."""
-FINISHED_STATUS = Status(finished=True)
+FINISHED_STATUS = MeasuredStatus(finished=True)
 
 
 class _WriteTrackingTable(TransientTable[Any, Any]):
@@ -65,7 +65,7 @@ class StatusTracker:
     def __init__(self) -> None:
         state = State().to_transient()
         self.state = state
-        self.status: dict[IssueId, Status] = {}
+        self.status: dict[IssueId, MeasuredStatus] = {}
         self.link_changes = 0
         self._changed_items = set[IssueId]()
         self._changed_links = set[Link]()
@@ -80,7 +80,7 @@ class StatusTracker:
 
     def fold_entry(
         self, committed: CommittedEntry, payload: Payload | None
-    ) -> Iterator[tuple[IssueId, Status, Status]]:
+    ) -> Iterator[tuple[IssueId, MeasuredStatus, MeasuredStatus]]:
         """Apply one log entry, and yield each item whose status it changed, with the status before and after."""
         state = evolve.fold_decoded_entry(self.state, committed, payload)
         self.state = state
@@ -122,17 +122,17 @@ class StatusTracker:
             self._changed_items.update(state.items)
 
 
-def _compute_status(item: IssueId, work: WorkModel) -> Status:
+def _compute_status(item: IssueId, work: WorkModel) -> MeasuredStatus:
     state = work.state
     if not is_in_backlog(item, work):
         return FINISHED_STATUS if is_done(item, state) else NO_WORK_STATUS
     occupancy = find_taken_reason(item, state)
     blocked = bool(work.find_reasons_against_closing(item))
     if occupancy is None:
-        return Status(ready=not work.explain_status(item).reasons, blocked=blocked)
+        return MeasuredStatus(ready=not work.explain_status(item).reasons, blocked=blocked)
     if occupancy.stage is ClaimStage.MERGED:
         return FINISHED_STATUS
     claim = CLAIMS.of(state).get(item)
     assigned = get_stored_marks(item, state).manual_assignees
     holders = (str(claim.holder),) if claim else tuple(f"@{login}" for login in assigned)
-    return Status(False, holders, occupancy.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked)
+    return MeasuredStatus(False, holders, occupancy.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked)

@@ -13,7 +13,7 @@ from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.drafts import facts as drafts
 from bot.features.drafts.inbounds import BRIEF_STEP
-from bot.features.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, Status, StatusTracker
+from bot.features.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, MeasuredStatus, StatusTracker
 from bot.features.performance.slots import SlotTracker
 from bot.features.runs.facts import AttemptBegun
 from bot.features.runs.plan_review.facts import PlanReviewCharged
@@ -50,7 +50,7 @@ class _WorkPeriod:
     """A period in which ``worker`` held an issue whose status did not change."""
 
     worker: str
-    status: Status
+    status: MeasuredStatus
     start: Instant
     end: Instant
 
@@ -134,7 +134,7 @@ class SampleCollector:
             changed.append(item)
         self._slot_tracker.update_after_entry(chain(changed, find_items_touched_by_log_entry(state, payload)))
 
-    def _record_status_change(self, item: IssueId, before: Status, after: Status) -> None:
+    def _record_status_change(self, item: IssueId, before: MeasuredStatus, after: MeasuredStatus) -> None:
         self._end_work_periods(item, before)
         for worker in sorted({*after.holders} - {*before.holders}):
             self._refused_workers.pop(item, None)
@@ -155,7 +155,7 @@ class SampleCollector:
                 self._add_sample(item, worker, "rework")
         self._status_changed_at[item] = self._now
 
-    def _end_work_periods(self, item: IssueId, status: Status) -> None:
+    def _end_work_periods(self, item: IssueId, status: MeasuredStatus) -> None:
         """Record the period that the holders of ``item`` have spent in ``status`` since it last changed."""
         if self._now < self.since:
             return

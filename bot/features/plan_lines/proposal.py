@@ -23,7 +23,7 @@ from bot.text.plain import to_plain_line
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import combine_final_statuses
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 MAX_DIFF_CHARS = 30_000
 """The maximum length of a proposal's diff, in code points."""
@@ -68,7 +68,7 @@ class PlanDescription:
     def is_work_done(self, items: Iterable[IssueId]) -> bool:
         """Return whether all ``items`` have ended, and at least one of them is done rather than dropped."""
         work = self._audience.work
-        return combine_final_statuses(tuple(map(work.resolve_duplicate, items)), work) is Status.DONE
+        return combine_final_statuses(tuple(map(work.resolve_duplicate, items)), work) is WorkStatus.DONE
 
     def are_named_items_done(self, entry: OutlineEntry) -> bool:
         """Return whether ``entry`` stands for items, all of them are known here, and they are done."""
@@ -183,7 +183,7 @@ def compute_due_ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Pla
         if entry.ticked is False
         and ticked_before.isdisjoint(boxes[entry.start])
         and unticked.keys().isdisjoint(entry.items)
-        and combine_final_statuses(tuple(map(work.resolve_duplicate, entry.items)), work) is Status.DONE
+        and combine_final_statuses(tuple(map(work.resolve_duplicate, entry.items)), work) is WorkStatus.DONE
     }
     if not due_starts:  # the usual case needs no text
         return None

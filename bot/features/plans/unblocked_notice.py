@@ -21,7 +21,7 @@ from bot.state.repo_settings import should_notify_when_unblocked
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.references import are_unresolved_references_in_text_waived
 from bot.work.status import WorkModel
 
@@ -71,7 +71,7 @@ def detect_blocker_change(item: IssueId, audience: Audience) -> WaitSeen | None:
         should_notify
         and not blockers
         and not has_hidden_blocker
-        and (work.get_status(item) is not Status.ON_HOLD or work.is_manual_step_due(item))
+        and (work.get_status(item) is not WorkStatus.ON_HOLD or work.is_manual_step_due(item))
     )
     return WaitSeen(item, blockers, is_unblocked)
 

@@ -26,7 +26,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import DAY, Instant, RepoId
 
 T = TypeVar("T")
-CiResult = ci.Check | ci.Status | ci.WorkflowRun
+CiResult = ci.Check | ci.RestCommitStatus | ci.WorkflowRun
 QUIET_TIME_DIVISOR = 10
 """A commit is read again after the time for which nothing has changed there, divided by this number."""
 FAIR_TURN_PERIOD = 3
@@ -196,7 +196,7 @@ def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEn
     decided_workflows = set[tuple[int, str]]()
     for entry in page:
         result = entry.read
-        conclusion = result.state if isinstance(result, ci.Status) else result.conclusion
+        conclusion = result.state if isinstance(result, ci.RestCommitStatus) else result.conclusion
         if not isinstance(result, ci.WorkflowRun):
             if conclusion in ci.IS_FAILURE_BY_CONCLUSION:
                 yield entry
@@ -216,7 +216,7 @@ def _build_result_webhook(entry: ListEntry[CiResult], page: GitHubAnswer, branch
         return webhooks.build_workflow_run_webhook(ListEntry(result, entry.json))
     # A result of a pull request's commit is news again when that commit becomes the default branch.
     name_suffix = "/default" if branch else ""
-    if isinstance(result, ci.Status):
+    if isinstance(result, ci.RestCommitStatus):
         commit = {"sha": page.body.get("sha")}
         branches = [{"name": branch, "commit": commit}] if branch else []
         payload = entry.json | commit | {"branches": branches, "sender": None}

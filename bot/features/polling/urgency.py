@@ -6,7 +6,7 @@ from bot.state.model import State
 from bot.vocabulary import RepoId
 from bot.work.changes import list_repositories_affecting_item_status
 from bot.work.ranking import find_open_items, group_by_status
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 
 
@@ -21,7 +21,7 @@ def rank_repositories(state: State) -> dict[RepoId, int]:
     claims = CLAIMS.of(state)
     running = sorted(claims, key=lambda item: (claims[item].expires_at is None, item))
     backlog = group_by_status(find_open_items(work), work)
-    waiting = [*(rank.item for rank in backlog.ready), *sorted(backlog.list_with_status(Status.BLOCKED))]
+    waiting = [*(rank.item for rank in backlog.ready), *sorted(backlog.list_with_status(WorkStatus.BLOCKED))]
     waiting.sort(key=lambda item: lacks_required_label(item, state))
     ranks: dict[RepoId, int] = {}
     for item in (*running, *waiting):

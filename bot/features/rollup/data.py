@@ -16,7 +16,7 @@ from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.plan import compute_progress, find_remaining_items, list_unticked_tasks_by_plan
 from bot.work.ranking import group_by_status
-from bot.work.reasons import TAKEN_STATUSES, Status
+from bot.work.reasons import TAKEN_STATUSES, WorkStatus
 from bot.work.references import get_text_edit_time
 
 Pieces = tuple[tuple[IssueId, ...], ...]
@@ -24,7 +24,7 @@ Pieces = tuple[tuple[IssueId, ...], ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Wait:
+class BlockedItem:
     """A blocked item, with the items that block it and the time since which it has been waiting."""
 
     item: IssueId
@@ -43,13 +43,14 @@ class PlanSummary:
         self.open_tasks = list_unticked_tasks_by_plan(item, work)
         by_status = group_by_status(find_remaining_items(item, work), work)
         blocked = [
-            _build_blocked_item(blocked_item, audience) for blocked_item in by_status.list_with_status(Status.BLOCKED)
+            _build_blocked_item(blocked_item, audience)
+            for blocked_item in by_status.list_with_status(WorkStatus.BLOCKED)
         ]
         self.waits = tuple(sorted(blocked, key=lambda blocked_item: (blocked_item.since, blocked_item.item)))
         """The blocked items, with the one that has waited longest first."""
         self.in_progress = tuple(sorted(by_status.list_with_status(*TAKEN_STATUSES)))
         """The items that are in progress or in review."""
-        self.on_hold = tuple(sorted(by_status.list_with_status(Status.ON_HOLD)))
+        self.on_hold = tuple(sorted(by_status.list_with_status(WorkStatus.ON_HOLD)))
         self.ready = tuple(rank.item for rank in by_status.ready)
         """The items that are ready to be worked on, the best first."""
         direct_dependents = Counter(blocker for blocked_item in blocked for blocker in blocked_item.blockers)
@@ -96,7 +97,7 @@ class PlanSummary:
         unticked = (audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items())
         return audience.get_entry_texts(self.item, ticked), [*chain.from_iterable(unticked)]
 
-    def list_ended_pieces(self, end: Status) -> Pieces:
+    def list_ended_pieces(self, end: WorkStatus) -> Pieces:
         """Return the pieces that ended with the status ``end``, newest first, each with only its items that
         have this status.
         """
@@ -171,7 +172,7 @@ def _is_dependabot_run(run: RunSnapshot, audience: Audience) -> bool:
     return re.search(r" - Update #\d+$", name or "") is not None
 
 
-def _build_blocked_item(item: IssueId, audience: Audience) -> Wait:
+def _build_blocked_item(item: IssueId, audience: Audience) -> BlockedItem:
     """Return the blocked ``item`` with its blockers and the time since which it has been waiting."""
     blockers = sorted(audience.work.find_blockers(item), key=lambda blocker: blocker.item)
     links = audience.state.links
@@ -179,4 +180,6 @@ def _build_blocked_item(item: IssueId, audience: Audience) -> Wait:
     unresolved = audience.work.list_unresolved_blocker_references(item)
     times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
-    return Wait(item, tuple(blocker.item for blocker in blockers), max(since, audience.get_state_change_time(item)))
+    return BlockedItem(
+        item, tuple(blocker.item for blocker in blockers), max(since, audience.get_state_change_time(item))
+    )

@@ -9,7 +9,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import compute_work_transition
 from bot.work.plan import PlanProgress, compute_progress, find_items_that_pull_solves_or_mentions, is_pull_request
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 PLAN_PROGRESSED_EVENT = "plan.progressed"
@@ -104,8 +104,8 @@ def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
     done, total = (Counter(dict.fromkeys((plan.repo, *hidden_repos), 0)) for _ in range(2))
     for piece in common_progress.pieces:
         piece_repo = piece.items[0].repo if piece.items else plan.repo
-        done[piece_repo] += piece.end is Status.DONE
-        total[piece_repo] += piece.end is not Status.DROPPED
+        done[piece_repo] += piece.end is WorkStatus.DONE
+        total[piece_repo] += piece.end is not WorkStatus.DROPPED
     checkboxes = PlanProgress(tuple(piece for piece in common_progress.pieces if piece.is_checkbox))
     sub_issue_repos = set()
     if not are_independent:
@@ -132,7 +132,7 @@ def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:
     dropped_or_pulls = (
         item
         for item in work.items_read_so_far
-        if work.get_final_status(item) is Status.DROPPED or is_pull_request(item, work)
+        if work.get_final_status(item) is WorkStatus.DROPPED or is_pull_request(item, work)
     )
     return all(
         other.repo == item.repo

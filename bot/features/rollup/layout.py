@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, islice
 
-from bot.features.rollup.data import RollupData, Wait
+from bot.features.rollup.data import BlockedItem, RollupData
 from bot.features.rollup.texts import TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -24,7 +24,7 @@ from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.work.endings import is_dropped
 from bot.work.plan import compute_progress, is_plan_open_with_all_work_done, list_entries_keeping_plan_open
-from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 from bot.work.texts import render_reason, render_reasons, render_status, render_who_took_issue
 
 MAX_VISIBLE_ROWS = 10
@@ -133,7 +133,9 @@ def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacr
             for entry, words in zip(entries, audience.get_entry_texts(item, entries), strict=True)
         )
         return _render_titled_list(texts.loose_ends(), rows, len(entries), texts)
-    reasons = [reason for reason in work.explain_status(item).reasons if STATUS_BY_REASON[reason.why] is Status.BLOCKED]
+    reasons = [
+        reason for reason in work.explain_status(item).reasons if STATUS_BY_REASON[reason.why] is WorkStatus.BLOCKED
+    ]
     if reasons:
         return texts.blocked(reasons=render_reasons(reasons, audience.render_item_link, audience.language))
     return ""
@@ -149,7 +151,7 @@ def _render_blocked_table(data: RollupData, audience: Audience, texts: TemplateM
     )
 
 
-def _render_blocked_row(blocked_item: Wait, audience: Audience, texts: TemplateMacros) -> str:
+def _render_blocked_row(blocked_item: BlockedItem, audience: Audience, texts: TemplateMacros) -> str:
     names = [
         texts.blocker(name=audience.render_item_link(blocker), dropped=is_dropped(blocker, audience.state))
         for blocker in blocked_item.blockers[:MAX_NAMES_PER_ROW]
@@ -242,7 +244,7 @@ def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) ->
                 *map(audience.render_item_link, reason.items),
             )
         elif reason.why is ReasonKind.OPEN_PULL:
-            remarks.append(render_status(Status.IN_REVIEW, audience.language))
+            remarks.append(render_status(WorkStatus.IN_REVIEW, audience.language))
         elif reason.why is ReasonKind.ORDER and reason.plan:
             remarks.append(texts.by_order(plan=audience.render_item_link(reason.plan)))
         elif reason.why not in (ReasonKind.WAITS, ReasonKind.WAITS_FOR_DROPPED, ReasonKind.OPEN_PARTS):
@@ -260,7 +262,7 @@ def _render_ready_items(data: RollupData, audience: Audience, texts: TemplateMac
 
 
 def _render_done_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
-    for items in data.list_ended_pieces(Status.DONE):
+    for items in data.list_ended_pieces(WorkStatus.DONE):
         last = max(items, key=audience.get_state_change_time)
         merged = audience.get_item_state(last) is ItemState.MERGED
         ended_at = audience.get_state_change_time(last)
@@ -271,7 +273,7 @@ def _render_done_rows(data: RollupData, audience: Audience, texts: TemplateMacro
 
 
 def _render_dropped_rows(data: RollupData, audience: Audience) -> Iterator[str]:
-    for items in data.list_ended_pieces(Status.DROPPED):
+    for items in data.list_ended_pieces(WorkStatus.DROPPED):
         reasons = audience.work.explain_status(items[0]).reasons
         explanation = render_reasons(reasons, audience.render_item_link, audience.language)
         yield f"- {_render_piece(items, audience, TEXTS[audience.language])} · {explanation}"

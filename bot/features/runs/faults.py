@@ -13,7 +13,7 @@ from bot.state.feature_tables.run_requests import is_run_requested, lacks_requir
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.ranking import is_in_backlog
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 FaultKey = tuple[str, AgentAttemptEnding, RepoId | None]
@@ -64,7 +64,7 @@ def _find_latest_occurrences(work: WorkModel, repos: Collection[RepoId]) -> dict
         ended_attempts = [attempt for attempt in agent_run.attempts[-2:] if attempt.ending]
         if not ended_attempts or ended_attempts[-1].ending not in NOT_STARTED_ENDINGS or item.repo not in repos:
             continue
-        if not is_open_issue_in_served_repo(item, work.state) or work.get_status(item) is Status.ON_HOLD:
+        if not is_open_issue_in_served_repo(item, work.state) or work.get_status(item) is WorkStatus.ON_HOLD:
             continue
         attempt = ended_attempts[-1]
         fault = _find_active_fault(item, attempt, work.state)
@@ -116,6 +116,6 @@ def _find_waiting_issue(profile: str, repo: RepoId, work: WorkModel) -> IssueId 
         if lacks_required_label(item, state) and not is_run_requested(item, profile, state):
             continue
         status = work.get_status(item)
-        if status is Status.READY or (status is Status.IN_REVIEW and find_pull_to_repair(item, state)):
+        if status is WorkStatus.READY or (status is WorkStatus.IN_REVIEW and find_pull_to_repair(item, state)):
             return item
     return None

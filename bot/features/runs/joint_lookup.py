@@ -5,7 +5,7 @@ from functools import cached_property
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.vocabulary import IssueId
 from bot.work.joint import can_begin_in_joint_run, map_issues_to_joint_plans
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 
@@ -33,6 +33,6 @@ class JointRunLookup:
         return [
             issue
             for issue, plan in self._plan_by_issue.items()
-            if work.sees(issue.repo) and work.get_status(issue) is Status.BLOCKED
+            if work.sees(issue.repo) and work.get_status(issue) is WorkStatus.BLOCKED
             if can_begin_in_joint_run(issue, plan, work)
         ]

@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 
-from bot.log.port import ConsensusLog, Fence, LogGuarantees, Receipt, Status
+from bot.log.port import ConsensusLog, Fence, LogGuarantees, Receipt, ReplicaStatus
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index
 
@@ -30,7 +30,7 @@ class AgreementWrapper:
     async def confirm_leadership(self, fence: Fence) -> None:
         await self._real.confirm_leadership(fence)
 
-    def get_status(self) -> Status:
+    def get_status(self) -> ReplicaStatus:
         return self._real.get_status()
 
     async def close(self) -> None:

@@ -60,7 +60,7 @@ def _fault(data: Mapping[str, Any]) -> faults.Fault:
         case "too-quick":
             return faults.TooQuick(data.get("retry_after_s"))
         case int(code):
-            return faults.Status(code, data.get("retry_after_s"))
+            return faults.ErrorStatus(code, data.get("retry_after_s"))
         case other:
             raise UserMistake(f"there is no fault {other!r}")
 

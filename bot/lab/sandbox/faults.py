@@ -33,7 +33,7 @@ _NO_LAG, _HALF_A_MINUTE, _LATEST = Duration(0), Duration(30_000), Duration(15_00
 
 
 @dataclass(frozen=True, slots=True)
-class Status:
+class ErrorStatus:
     """An error instead of the work: 5xx, 429, or 403 of the secondary limit."""
 
     code: int
@@ -71,7 +71,7 @@ class TooQuick:
     retry_after_s: int | None = None
 
 
-Refused = Status | Collision | TooQuick
+Refused = ErrorStatus | Collision | TooQuick
 Fault = Refused | TimeoutBefore | TimeoutAfter | LateWrite
 
 
@@ -153,7 +153,7 @@ API_END = Instant(1_836_259_200_000)
 def strike(plan: FaultPlan, request: Request, number: int, now: Instant) -> tuple[FaultPlan, Fault | None]:
     """The plan that is left and the fault of this request, if any; ``number`` counts requests."""
     if now < plan.down_until:
-        return plan, Status(502)
+        return plan, ErrorStatus(502)
     for place, rule in enumerate(plan.rules):
         if not rule.matches(request):
             continue
@@ -173,9 +173,9 @@ def _by_rate(plan: FaultPlan, request: Request, number: int) -> Fault | None:
     rates, roll = plan.rates, chance(plan.seed, "request", number)
     late = within(plan.longest_late_write, plan.seed, "late", number)
     ladder: tuple[tuple[float, Fault], ...] = (
-        (rates.server_error, Status(502)),
-        (rates.too_many, Status(429, plan.retry_after_s)),
-        (rates.secondary, Status(403, plan.retry_after_s)),
+        (rates.server_error, ErrorStatus(502)),
+        (rates.too_many, ErrorStatus(429, plan.retry_after_s)),
+        (rates.secondary, ErrorStatus(403, plan.retry_after_s)),
         (rates.timeout_before, TimeoutBefore()),
     )
     if request.method != "GET":

@@ -71,7 +71,7 @@ class World:
         match fault := fault or self._collision(request, now):
             case None:
                 return Answered(self._answer(request, now, number, None))
-            case faults.Status() | faults.Collision() | faults.TooQuick():
+            case faults.ErrorStatus() | faults.Collision() | faults.TooQuick():
                 return Answered(self._fail(request, now, number, fault))
             case faults.TimeoutBefore():
                 self._note_unanswered(request, now, number, "timeout-before")

@@ -134,7 +134,7 @@ def _handle_help(command: syntax.Help, speaker: Speaker, situation: Situation) -
     return CommandAnswer(HelpShown(command.topic))
 
 
-def _handle_status(command: syntax.Status, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_status(command: syntax.StatusCommand, speaker: Speaker, situation: Situation) -> CommandAnswer:
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     return CommandAnswer(item if isinstance(item, MistakeNoted) else StatusShown(item))
 
@@ -159,7 +159,7 @@ def _handle_why(command: syntax.Why, speaker: Speaker, situation: Situation) -> 
 
 COMMAND_HANDLERS = Registry[CommandHandler[Any]](
     CommandHandler(syntax.Help, _handle_help),
-    CommandHandler(syntax.Status, _handle_status),
+    CommandHandler(syntax.StatusCommand, _handle_status),
     CommandHandler(syntax.Graph, _handle_graph),
     CommandHandler(syntax.Why, _handle_why),
     CommandHandler(syntax.Doctor, _handle_doctor),

@@ -13,7 +13,7 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
 from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId, Relation
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 MAX_LINK_DISTANCE = 2
 MAX_NODES = 40
@@ -31,7 +31,7 @@ _CLASS_DEFINITIONS = """\
   classDef done fill:#ddd6fe,stroke:#8250df,color:#1f2328
   classDef blocked fill:#ffebe9,stroke:#cf222e,color:#1f2328"""
 _DROPPED_CLASS_DEFINITION = "  classDef dropped fill:#eaeef2,stroke:#6e7781,color:#1f2328"
-_CLASS_BY_STATUS = {status: status.value for status in (Status.DONE, Status.DROPPED, Status.BLOCKED)}
+_CLASS_BY_STATUS = {status: status.value for status in (WorkStatus.DONE, WorkStatus.DROPPED, WorkStatus.BLOCKED)}
 
 
 def find_neighbours(item: IssueId, audience: Audience) -> list[IssueId]:
@@ -81,7 +81,7 @@ def render_item_flowchart(
         verb = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
         label = f'|"{verb}"|' if verbs else ""
         lines.append(f"  {names[start]} -->{label} {names[end]}")
-    dropped = [_DROPPED_CLASS_DEFINITION] if Status.DROPPED in map(audience.work.get_status, nodes) else []
+    dropped = [_DROPPED_CLASS_DEFINITION] if WorkStatus.DROPPED in map(audience.work.get_status, nodes) else []
     return "\n".join(("```mermaid", *lines, _CLASS_DEFINITIONS, *dropped, "```"))
 
 

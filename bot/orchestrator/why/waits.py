@@ -29,7 +29,7 @@ _SINGULAR_AND_PLURAL_BY_KIND = {
 
 
 @dataclass(frozen=True, slots=True)
-class Wait:
+class PendingWork:
     """The pending work of one kind in one installation, and the reason why it waits."""
 
     what: BacklogKind
@@ -45,14 +45,14 @@ class Wait:
         return f"{counted}, since {_format_to_minute(self.since)}: {self.why}"
 
 
-def list_pending_work(state: State, history: HistoryReader, report: Mapping[str, Any] | None) -> Iterator[Wait]:
+def list_pending_work(state: State, history: HistoryReader, report: Mapping[str, Any] | None) -> Iterator[PendingWork]:
     """Yield the pending work, grouped by kind and installation.
 
     ``report`` is the running bot's report, or None for a state in the past.
     """
     for group in list_backlogs(state, partial(get_entry_time, history)):
         reason = _explain_wait(group, state, history, report)
-        yield Wait(group.what, len(group.works), group.since, reason)
+        yield PendingWork(group.what, len(group.works), group.since, reason)
 
 
 def _explain_wait(

@@ -11,7 +11,7 @@ from immutables import Map
 
 from bot.cli.checkup import registration
 from bot.cli.checkup.deliveries import MAX_DELIVERIES_SHOWN, check_known_missing_deliveries
-from bot.cli.checkup.finding import DoctorFinding, Status
+from bot.cli.checkup.finding import DoctorFinding, FindingStatus
 from bot.cli.checkup.machine import check_replica, check_settings
 from bot.cli.checkup.policy import check_policy
 from bot.config.document import Entry
@@ -53,7 +53,7 @@ def looked_at(told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset
 def test_doctor_passes_all_checks_for_correctly_configured_app() -> None:
     found = looked_at(bodies(), owners=frozenset({"gerivdb"}))
 
-    assert {finding.verdict for finding in found} == {Status.OK}
+    assert {finding.verdict for finding in found} == {FindingStatus.OK}
     about = [finding.about for finding in found]
     assert {f"permission {name}" for name in PERMISSIONS} <= set(about)
     assert {f"event {name}" for name in EVENTS} <= set(about)
@@ -231,5 +231,5 @@ def test_doctor_warns_about_unknown_owner_repository_and_master_issue_in_policy(
         "warn   repository gerivdb/Nowhere",
         "warn   master gerivdb/Nowhere#1",
     ]
-    assert [finding.verdict for finding in check_policy(State(), "", running=False)] == [Status.OK]
-    assert [finding.verdict for finding in check_policy(new, "", running=False)] == [Status.SKIP]
+    assert [finding.verdict for finding in check_policy(State(), "", running=False)] == [FindingStatus.OK]
+    assert [finding.verdict for finding in check_policy(new, "", running=False)] == [FindingStatus.SKIP]

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
-from bot.cli.checkup.finding import Status
+from bot.cli.checkup.finding import FindingStatus
 from bot.record.draft import ModelUsage
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant
@@ -26,7 +26,7 @@ def told(state: State | None = None, **variables: str) -> dict[str, str]:
     given = {"ECOS_CREW_PYTHON": "/nowhere/python"} | variables
     found = list(check_crews(given, state or State(), NOW))
     assert SECRET not in repr(found)
-    assert all(finding.verdict is not Status.WRONG for finding in found), "the template drafts all the same"
+    assert all(finding.verdict is not FindingStatus.WRONG for finding in found), "the template drafts all the same"
     return {finding.about.removeprefix("crews, "): f"{finding.verdict} {finding.words}" for finding in found}
 
 

@@ -16,7 +16,7 @@ from bot.cli.new_app.manifest import PlannedApp, derive_api_url, derive_webhook_
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured, Outage
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.cli.living import open_live_sandbox
 
 URL = ("--url", "https://ecos.example")
@@ -85,7 +85,7 @@ async def test_account_type_is_looked_up_on_github_and_unknown_on_failure(tmp_pa
     async with open_live_sandbox(tmp_path) as life:
         api = life.box.api_url
         kinds = [await fetch_account_kind(api, login) for login in ("Anna", "gerivdb", "no/body")]
-        life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET"),))
+        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET"),))
         failing = await fetch_account_kind(api, "anna")
 
     assert kinds == [AccountKind.PERSON, AccountKind.ORGANIZATION, AccountKind.HIDDEN]

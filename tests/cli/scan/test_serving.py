@@ -126,7 +126,7 @@ async def test_server_started_on_scan_folder_gives_same_links_and_writes_as_fres
         acts.OpenIssue("otto", API, "Mine", "Part of #1\n\nDepends on #2", 20),
     )
     if fails:
-        town.world.faults = faults.FaultPlan((faults.Rule(faults.Status(502), "GET", fails, 99),))
+        town.world.faults = faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "GET", fails, 99),))
     told = await asyncio.to_thread(run, "scan", *targets, GH_TOKEN=token)
     assert told.code == bool(fails)
     town.world.faults = faults.NO_FAULTS
@@ -155,7 +155,7 @@ async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_
     """While the import of one repository fails, the roll-up in another must not go out without its links."""
     (tmp_path / "here/ecosystem.yml").write_text(POLICY.replace("web#3", "api#1"))
     assert (await asyncio.to_thread(run.scan, "octo", GH_TOKEN=RITA))["rights_unknown"]
-    rule = faults.Rule(faults.Status(502), "GET", "/repos/octo/web/collaborators", 2)
+    rule = faults.Rule(faults.ErrorStatus(502), "GET", "/repos/octo/web/collaborators", 2)
     town.world.faults, town.world.journal[:] = faults.FaultPlan((rule,)), []
     given = run.variables | {"ECOS_ECOSYSTEM": "ecosystem.yml", "ECOS_POLL": "yes", "ECOS_PORT": "0"}
     settings = replace(read_settings(given), user=build_user_auth("github.com", given), crews=None)

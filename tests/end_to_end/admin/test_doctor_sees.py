@@ -10,7 +10,7 @@ import pytest
 from immutables import Map
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
 from tests.cli.living import STORY, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
@@ -44,7 +44,7 @@ async def get_doctor_lines(life: LiveSandbox, about: str, **more: str) -> str:
 @pytest.mark.long
 async def test_doctor_warns_when_webhook_deliveries_cannot_be_listed(tmp_path: Path, observer: Observer | None) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]", observer=observer) as life:
-        down = Rule(Status(502), "GET", "/hook/deliveries$", times=1_000)
+        down = Rule(ErrorStatus(502), "GET", "/hook/deliveries$", times=1_000)
         life.world.faults = FaultPlan(rules=(down,))
         code, out, _ = await ecos(life.environment, "doctor")
 
@@ -70,7 +70,7 @@ async def test_doctor_reports_a_lost_webhook_before_the_bot_notices(tmp_path: Pa
 async def test_doctor_reports_an_installation_as_ok_only_while_github_lists_it(tmp_path: Path) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]") as life:
         listed = await get_doctor_lines(life, "service|owner")
-        life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "installations$", 1_000),))
+        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "installations$", 1_000),))
         unread = await get_doctor_lines(life, "service|owner|installations")
         life.world.faults = FaultPlan()
         life.world.store = replace(life.world.store, installations=Map())  # without a webhook

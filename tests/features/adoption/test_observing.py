@@ -6,7 +6,7 @@ from bot.features.adoption.facts import ADOPTED
 from bot.features.adoption.texts import AdoptionConfirmed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.simulation import event_loop
 from bot.orchestrator.runtime import context
 from bot.record import codec
@@ -78,7 +78,7 @@ def test_adoption_proposal_rendered_in_a_thread_is_the_same_and_hides_private_it
 
 def test_slow_comment_rejected_by_github_is_not_retried_after_every_change(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(context, "MANY_LINKS", 0)
-    harness = build_harness_with_plan(Rule(Status(404), "*", "/issues/29/comments$", times=100))
+    harness = build_harness_with_plan(Rule(ErrorStatus(404), "*", "/issues/29/comments$", times=100))
     harness.run_until_idle()
     harness.wait(HOUR)
     before = harness.state.applied
@@ -110,7 +110,7 @@ def build_harness_with_plan(*faults: Rule) -> ReplicaHarness:
 
 
 def test_adoption_proposal_waits_for_an_interrupted_import() -> None:
-    harness = build_harness_with_plan(Rule(Status(502), "GET", "/FLUENCE/issues/comments$", times=8))
+    harness = build_harness_with_plan(Rule(ErrorStatus(502), "GET", "/FLUENCE/issues/comments$", times=8))
     harness.run_until_idle()
 
     (first,) = _list_bot_effects(harness)
@@ -121,7 +121,7 @@ def test_adoption_proposal_waits_for_an_interrupted_import() -> None:
 
 @pytest.mark.parametrize(("status", "minutes"), [(404, 5), pytest.param(502, 130, marks=pytest.mark.long)])
 def test_adoption_proposal_is_posted_even_if_an_import_keeps_failing(status: int, minutes: int) -> None:
-    harness = build_harness_with_plan(Rule(Status(status), "GET", "/FLUENCE/issues/comments$", times=1_000))
+    harness = build_harness_with_plan(Rule(ErrorStatus(status), "GET", "/FLUENCE/issues/comments$", times=1_000))
     harness.wait(minutes * 60_000)
 
     assert harness.state.imports

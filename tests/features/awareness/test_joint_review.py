@@ -1,7 +1,7 @@
 """The pull requests of a joint run wait for a review only when no further issue can join without a person."""
 
 from bot.cli.client.ledger import LedgerView
-from bot.features.awareness.needs import Wait, list_needs
+from bot.features.awareness.needs import NeedKind, list_needs
 from bot.features.claims.tools.arguments import Ask
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
@@ -17,7 +17,7 @@ def list_reviews(harness, *, has_runner=True):
     harness.settle()
     if has_runner:
         harness.connect_runner()
-    reviews = (entry for entry in read_needs(harness) if entry.rule is Wait.REVIEW)
+    reviews = (entry for entry in read_needs(harness) if entry.rule is NeedKind.REVIEW)
     return [pull for entry in reviews for pull in entry.pulls or [entry.item]]
 
 

@@ -8,7 +8,7 @@ from bot.cli.checkup.profiles import check_pauses
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
 from bot.cli.plans.turns import list_turn_rows
-from bot.features.awareness.needs import Wait, describe_entry, list_needs
+from bot.features.awareness.needs import NeedKind, describe_entry, list_needs
 from bot.features.runs import arguments as runs
 from bot.features.runs.fault_backoff import MAX_BACKOFF
 from bot.features.runs.service.known_runners import MAX_TIME_PASSED_OVER
@@ -30,7 +30,7 @@ OUTSIDER = "rita"
 
 
 def list_stalls(harness):
-    return [entry for entry in read_needs(harness) if entry.rule is Wait.STALLED]
+    return [entry for entry in read_needs(harness) if entry.rule is NeedKind.STALLED]
 
 
 def list_causes(harness):

@@ -1,6 +1,6 @@
 """The user is told of a repair that waits for a runner."""
 
-from bot.features.awareness.needs import Wait, describe_entry
+from bot.features.awareness.needs import NeedKind, describe_entry
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
@@ -10,7 +10,7 @@ from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 
 
 def list_waiting_repairs(harness):
-    return [entry for entry in read_needs(harness) if entry.rule is Wait.REPAIR]
+    return [entry for entry in read_needs(harness) if entry.rule is NeedKind.REPAIR]
 
 
 def test_requested_repair_of_a_joint_run_is_listed_with_its_command_until_it_begins():

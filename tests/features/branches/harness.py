@@ -7,7 +7,7 @@ from immutables import Map
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import IssueName, ReplicaHarness
@@ -36,5 +36,5 @@ def import_into_new_replica(replica: ReplicaHarness) -> ReplicaHarness:
     return ReplicaHarness(store=replace(replica.world.store, deliveries=Map())).run_until_idle()
 
 
-def get_work_status(replica: ReplicaHarness, item: IssueName = ISSUE) -> Status:
+def get_work_status(replica: ReplicaHarness, item: IssueName = ISSUE) -> WorkStatus:
     return build_work_for_readers(replica.state, None).get_status(replica.id(item))

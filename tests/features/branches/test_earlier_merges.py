@@ -4,7 +4,7 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, trace_merged_changes
 from bot.record.snapshots import Branches
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from tests.features.branches.harness import MAIN_REPO, get_work_status, import_into_new_replica, open_pull, settle
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
@@ -28,12 +28,12 @@ def test_imported_pull_request_merged_into_a_side_branch_is_done_once_the_branch
     step = open_pull(earlier, "Step", base="next")
     earlier.act(acts.MergePull("anna", MAIN_REPO, parse_issue_name(step).number))
     replica = import_into_new_replica(earlier)
-    assert get_work_status(replica, step) is Status.IN_REVIEW
+    assert get_work_status(replica, step) is WorkStatus.IN_REVIEW
 
     replica.act(acts.MergePull("anna", MAIN_REPO, parse_issue_name(carrier).number))
     settle(replica)
 
-    assert get_work_status(replica, step) is Status.DONE
+    assert get_work_status(replica, step) is WorkStatus.DONE
 
 
 def test_only_pull_requests_merged_after_their_base_branch_was_merged_are_pending() -> None:

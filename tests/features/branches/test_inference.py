@@ -8,7 +8,7 @@ from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs import pull_clues
 from bot.record.inbound import ItemPollDue
 from bot.record.payload import Received
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.features.branches.harness import (
     ISSUE,
@@ -31,15 +31,15 @@ def test_issue_named_in_a_pull_request_title_is_in_review_until_the_title_change
     replica.rewrite("anna", "WAZAA#29", "- [ ] #31")
     pull = open_pull(replica, "Sweep (#31)")
     replica.wait(120_000)
-    assert get_work_status(replica) is Status.IN_REVIEW
+    assert get_work_status(replica) is WorkStatus.IN_REVIEW
     assert "implements it" in replica.list_roll_up_texts("WAZAA#29")[0]
 
     replica.act(acts.EditIssue("anna", MAIN_REPO, parse_issue_name(pull).number, title="Sweep (FLUENCE#20)"))
     settle(replica)
     replica.wait(120_000)
 
-    assert get_work_status(replica) is Status.READY
-    assert get_work_status(replica, "FLUENCE#20") is Status.IN_REVIEW
+    assert get_work_status(replica) is WorkStatus.READY
+    assert get_work_status(replica, "FLUENCE#20") is WorkStatus.IN_REVIEW
     assert "implements it" not in replica.list_roll_up_texts("WAZAA#29")[0]
 
 
@@ -48,7 +48,7 @@ def test_pull_request_title_edited_in_the_same_second_as_opening_links_the_issue
     opened = replica.act(acts.OpenPull("anna", MAIN_REPO, "Sweep"))
     replica.act(acts.EditIssue("anna", MAIN_REPO, opened.number, title="Sweep (#31)"))
     replica.run_until_idle()
-    assert get_work_status(replica) is Status.IN_REVIEW
+    assert get_work_status(replica) is WorkStatus.IN_REVIEW
 
 
 @pytest.mark.parametrize("harness", [ReplicaHarness, PollingHarness])
@@ -57,8 +57,8 @@ def test_issue_number_in_branch_name_links_only_while_the_description_mentions_t
 ) -> None:
     replica = harness()
     pull = open_pull(replica, "Sweep", head="chore/31-sweep")
-    assert get_work_status(replica) is Status.READY
-    for body, status in (("Refs: #31", Status.IN_REVIEW), ("", Status.READY)):
+    assert get_work_status(replica) is WorkStatus.READY
+    for body, status in (("Refs: #31", WorkStatus.IN_REVIEW), ("", WorkStatus.READY)):
         replica.rewrite("anna", pull, body)
         settle(replica)
         assert get_work_status(replica) is status
@@ -83,7 +83,7 @@ def test_pull_request_of_an_outsider_or_bot_leaves_the_issue_ready() -> None:
     open_pull(replica, "Sweep (#31)", "Refs: #31", by="stranger", fork=True, head="31-sweep")
     open_pull(replica, "Sweep (#31)", by="renobot")
     assert all(link.relation != "implements" for link in replica.state.links)
-    assert get_work_status(replica) is Status.READY
+    assert get_work_status(replica) is WorkStatus.READY
 
 
 def test_explicit_dependency_overrides_the_implements_link_inferred_from_the_title() -> None:
@@ -91,7 +91,7 @@ def test_explicit_dependency_overrides_the_implements_link_inferred_from_the_tit
     described = open_pull(replica, "Sweep (#31)", "Depends-On: #31")
     replica.say("anna", open_pull(replica, "Mop (#31)"), "Depends-On: #31")
     replica.run_until_idle()
-    assert get_work_status(replica) is Status.READY
+    assert get_work_status(replica) is WorkStatus.READY
     assert (described, "implements", ISSUE) not in replica.links()
 
 
@@ -106,7 +106,7 @@ def test_inferred_link_neither_blocks_the_pull_request_nor_closes_the_issue() ->
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
 
     assert (pull, "implements", ISSUE) in gate.links()
-    assert get_work_status(gate) is Status.IN_REVIEW
+    assert get_work_status(gate) is WorkStatus.IN_REVIEW
     assert not build_work_for_readers(gate.state, None).find_child_work_items(gate.id(ISSUE))
 
 
@@ -117,10 +117,10 @@ def test_issue_stays_in_review_after_the_merge_until_it_is_unlinked() -> None:
     gate.says("anna", ISSUE, "/ecos status")
     assert "still open after" in gate.list_reply_texts(ISSUE)[-1]
     assert ISSUE not in gate.ready()
-    assert get_work_status(import_into_new_replica(gate)) is Status.IN_REVIEW
+    assert get_work_status(import_into_new_replica(gate)) is WorkStatus.IN_REVIEW
 
     gate.says("anna", pull, "/ecos unlink #31")
-    assert get_work_status(gate) is Status.READY
+    assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_issue_that_is_reopened_after_the_merge_is_ready() -> None:
@@ -129,13 +129,13 @@ def test_issue_that_is_reopened_after_the_merge_is_ready() -> None:
     gate.does(acts.CloseIssue, "anna", ISSUE)
     gate.wait(60_000)
     gate.does(acts.ReopenIssue, "anna", ISSUE)
-    assert get_work_status(gate) is Status.READY
+    assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_issue_is_ready_again_if_its_pull_request_is_closed_unmerged() -> None:
     gate = GateHarness()
     gate.does(acts.CloseIssue, "anna", open_pull(gate, "Sweep (#31)"))
-    assert get_work_status(gate) is Status.READY
+    assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_link_from_a_title_is_explained_by_why_and_stays_unlinked_after_a_body_edit() -> None:
@@ -148,7 +148,7 @@ def test_link_from_a_title_is_explained_by_why_and_stays_unlinked_after_a_body_e
     gate.rewrite("anna", pull, "More words.")
     gate.settle()
 
-    assert get_work_status(gate) is Status.READY
+    assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_refetching_a_pull_request_from_an_older_ledger_infers_links_without_writes(
@@ -160,7 +160,7 @@ def test_refetching_a_pull_request_from_an_older_ledger_infers_links_without_wri
         gate = GateHarness()
         pulls = [open_pull(gate, "Sweep (#31)"), open_pull(gate, "Mop", "See #31", head="31-mop")]
         gate.settle()
-    assert get_work_status(gate) is Status.READY
+    assert get_work_status(gate) is WorkStatus.READY
     writes = [*gate.iter_app_writes()]
 
     for pull in pulls:

@@ -11,7 +11,7 @@ from random import Random
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, seed
@@ -193,7 +193,7 @@ def test_failed_check_write_is_retried_when_github_cannot_list_the_commit_yet() 
     harness.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Pushed later", "Depends-On: FLUENCE#20"))
     harness.wait(PAUSE)
     (pull,) = (issue for issue in index_issues_by_name(harness.world).values() if issue.title == "Pushed later")
-    failing = (Rule(Status(502), path="check-runs$"), Rule(Status(422), "GET", "check-runs$"))
+    failing = (Rule(ErrorStatus(502), path="check-runs$"), Rule(ErrorStatus(422), "GET", "check-runs$"))
     harness.world.faults = FaultPlan(failing)
 
     harness.act(acts.Push("anna", RepoName("gerivdb", "WAZAA"), pull.at.number))

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.api.arguments import Status
+from bot.api.arguments import StatusArguments
 from bot.errors import Misconfigured
 from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.teams.model import ProfileChange
@@ -93,7 +93,7 @@ def test_outsider_edit_just_before_or_after_an_approval_voids_the_approval(
         harness.wait(2_000)
         act_without_waiting(harness, act, by, item, words)
 
-    assert wait_for_poll(harness).call("ada", Status(item))["title"] is None
+    assert wait_for_poll(harness).call("ada", StatusArguments(item))["title"] is None
     thread = harness.world.store.comments_on(harness.id(item))
     assert order < 0 or "Read it again" in thread[-1].body
 
@@ -223,7 +223,7 @@ def test_labels_that_map_to_the_same_skill_keep_their_own_names() -> None:
     harness.does(acts.AddLabel, "anna", CHORE, "area/rust")
     harness.does(acts.AddLabel, "anna", "WAZAA#29", "rust")
 
-    labels = [harness.call("ada", Status(item))["labels"] for item in (CHORE, "WAZAA#29")]
+    labels = [harness.call("ada", StatusArguments(item))["labels"] for item in (CHORE, "WAZAA#29")]
     assert labels == [["area/rust"], ["rust"]]
 
 

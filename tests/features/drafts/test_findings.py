@@ -10,7 +10,7 @@ from bot.features.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.drafts.writers.findings_writer import MAX_SECTION_CHARS, update_session_part
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.payload import Received
@@ -187,7 +187,7 @@ def test_an_open_proposal_of_findings_does_not_hold_up_updates() -> None:
 def test_delayed_write_of_one_section_does_not_remove_another_section(again: bool) -> None:
     """The next try is refused for a while. A new approval replaces it, and is queued behind the other section."""
     late = Rule(LateWrite(Duration(30_000)), "PATCH", "/issues/29")
-    busy = Rule(Status(502), "PATCH", "/issues/29", times=4)
+    busy = Rule(ErrorStatus(502), "PATCH", "/issues/29", times=4)
     harness = ReplicaHarness(plan=FaultPlan(rules=(late, busy)))
     harness.rewrite("anna", HERE, PLAN)
     say(harness, DOCS)

@@ -8,7 +8,7 @@ from bot.features.folding.replies import ANSWERING_REPLIES, OUTDATED_REPLIES
 from bot.features.folding.write import MinimizeComment
 from bot.github.writes.task import GivenUp, WritePerformed
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.action import Reply
 from bot.record.message import StatusShown
 from bot.state.fold.evolve import fold_entry
@@ -82,7 +82,7 @@ def test_old_reply_is_minimized_once_after_the_new_reply_despite_a_crash() -> No
 
 
 def test_failure_to_minimize_old_replies_does_not_delay_new_replies() -> None:
-    down = FaultPlan(rules=(Rule(Status(502), "POST", "/graphql", times=8),))
+    down = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/graphql", times=8),))
     harness = asked("status", harness=ReplicaHarness(plan=down))
     for _ in range(2):
         harness.say("tom", HERE, "/ecos status")

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.features.native.native_harness import (
     CHORE,
@@ -80,4 +80,4 @@ def test_label_counts_as_removed_when_its_add_and_remove_webhooks_arrive_reverse
     harness.receive(late)
     settle_and_pause(harness)
 
-    assert build_work_for_readers(harness.state, None).get_status(harness.id(CHORE)) is Status.READY
+    assert build_work_for_readers(harness.state, None).get_status(harness.id(CHORE)) is WorkStatus.READY

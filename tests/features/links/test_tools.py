@@ -3,7 +3,7 @@
 import pytest
 
 from bot.api import link_limits
-from bot.api.arguments import Status
+from bot.api.arguments import StatusArguments
 from bot.errors import UserMistake
 from bot.features.links.operations import Link
 from bot.orchestrator.inputs.command_answer import OPERATOR
@@ -120,7 +120,7 @@ def test_status_tool_returns_only_progress_and_links_visible_to_the_caller(harne
     harness.says("anna", OTHER, f"/ecos part of {CHORE}")
     harness.says("anna", "Vault#7", f"/ecos part of {CHORE}")
 
-    seen, whole = (harness.call(who, Status(CHORE)) for who in ("ada", "terminal"))
+    seen, whole = (harness.call(who, StatusArguments(CHORE)) for who in ("ada", "terminal"))
 
     part = {"source": f"gerivdb/{OTHER}", "relation": "part-of", "target": f"gerivdb/{CHORE}"}
     assert part in seen["links"]

@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By
 from bot.lab.sandbox.changes.code import merge_base_into_branch
 from bot.lab.sandbox.direct import Port
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.model.commits import Draft, commit
 from bot.lab.sandbox.model.records import Ref, Stamp
 from bot.lab.sandbox.model.tree import Entry, Mode
@@ -97,7 +97,7 @@ def test_update_that_arrives_after_a_cancellation_answers_no_request_for_changes
     assert not list_open_repair_requests(desk.id(PULL), desk.state)
 
 
-@pytest.mark.parametrize("fault", [Status(502), Status(422, message="Not now"), TimeoutAfter()])
+@pytest.mark.parametrize("fault", [ErrorStatus(502), ErrorStatus(422, message="Not now"), TimeoutAfter()])
 def test_update_that_fails_once_is_made_exactly_once(fault):
     desk = open_pull_behind_base()
     head = get_head(desk).sha
@@ -111,7 +111,7 @@ def test_update_that_fails_once_is_made_exactly_once(fault):
 @pytest.mark.parametrize(("code", "times", "stage"), [(403, 1, "forbidden"), (422, 100, "refused")])
 def test_refused_update_stops_the_merge_with_githubs_words(code, times, stage):
     desk = open_pull_behind_base()
-    disturb_update(desk, Status(code, message="The branch is locked"), times)
+    disturb_update(desk, ErrorStatus(code, message="The branch is locked"), times)
 
     desk.merge(PULL)
 

@@ -8,7 +8,7 @@ from bot.cli.plans.review import show_review
 from bot.errors import UserMistake
 from bot.features.merging.arguments import CheckSummary, JudgeChecks, ListMerge, RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -152,7 +152,7 @@ def test_merge_repairs_and_reviews_agree_on_the_checks_of_a_commit(name, polls, 
     story = STORIES[name]
     desk = MergeHarness(polls=polls, draft=story.is_draft)
     if story.hides_check_runs:
-        desk.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", "/check-runs$", times=10_000),))
+        desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/check-runs$", times=10_000),))
     for act in story.acts:
         desk.act(act)
         desk.wait(2_000)

@@ -8,7 +8,7 @@ from bot.features.runs.drop_arguments import DropIssue
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.vocabulary import Permission
 from bot.work.endings import is_dropped
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
@@ -88,7 +88,7 @@ def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
 
 def test_pull_request_is_left_out_while_github_fails_to_close_its_dropped_issue():
     desk = MergeHarness()
-    desk.world.faults = FaultPlan(rules=(Rule(Status(502), "PATCH", "/issues/", times=1_000),))
+    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/", times=1_000),))
     desk.ask(DropIssue(desk.issues[0], confirm=True))
 
     assert desk.list_shown(FIRST) == ()
@@ -135,7 +135,7 @@ def test_library_is_held_while_its_dependent_is_left_out_for_dropped_work():
 def test_merge_reads_no_issue_of_a_pull_request_singly():
     desk = MergeHarness()
     issue = parse_issue_name(desk.issues[0])
-    failure = Rule(Status(502), "GET", f"{issue.repo}/issues/{issue.number}$", times=1_000)
+    failure = Rule(ErrorStatus(502), "GET", f"{issue.repo}/issues/{issue.number}$", times=1_000)
     desk.world.faults = FaultPlan(rules=(failure,))
     desk.merge(FIRST)
     assert desk.list_merged() == [FIRST]

@@ -10,7 +10,7 @@ from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.write import list_pending_merges
 from bot.features.standing_back.facts import RivalSeen
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.record.payload import Received
 from bot.state.check_judge import CheckOutcome, classify_conclusion
@@ -99,7 +99,7 @@ def test_merge_despite_checks_does_not_wait_for_a_stuck_check():
 
 def test_failed_status_that_ecos_may_not_read_holds_up_the_merge():
     desk = MergeHarness()
-    desk.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", "/status$", times=1_000),))
+    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/status$", times=1_000),))
     desk.end_checks(FIRST)
     desk.end_status(FIRST, state="failure")
     desk.merge(FIRST)
@@ -182,7 +182,7 @@ def test_pull_request_made_a_draft_while_its_merge_waits_is_not_merged(was_draft
 
 
 def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(405), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(405), "PUT", "/merge"),)))
     desk.merge()
     assert desk.list_stages() == ["refused", "dependency", "dependency"]
 

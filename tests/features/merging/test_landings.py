@@ -3,10 +3,10 @@
 import pytest
 
 from bot.cli.notify.events import list_events
-from bot.features.awareness.needs import Wait, describe_entry
+from bot.features.awareness.needs import NeedKind, describe_entry
 from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
 from bot.state.feature_tables.landings import LANDINGS
 from bot.vocabulary import DAY, Language, RepoName
 from bot.work.landings import has_harmful_landing
@@ -17,7 +17,7 @@ from tests.features.merging.merging_harness import list_notes, push_to_main, wai
 from tests.features.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
 
-MERGE_NEEDS = (Wait.BRANCH_RED, Wait.BRANCH_UNTESTED, Wait.HALF_MERGED)
+MERGE_NEEDS = (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED, NeedKind.HALF_MERGED)
 LIBRARY = parse_issue_name(FIRST).repo
 
 
@@ -79,7 +79,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     assert desk.list_stages() == ["dependency", "dependency"]
     for language in Language:
         needs = read_merge_needs(desk, language)
-        assert list(needs) == [Wait.BRANCH_RED, Wait.HALF_MERGED]
+        assert list(needs) == [NeedKind.BRANCH_RED, NeedKind.HALF_MERGED]
         assert all(commit in line for line in needs.values())
     assert desk.id(SECOND) not in [entry.item for entry in read_needs(desk)]
     events = list_events(read_needs(desk), view(desk))
@@ -96,7 +96,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
 
     set_main_status(desk, "success")
     desk.settle()
-    assert list(read_merge_needs(desk)) == [Wait.HALF_MERGED]
+    assert list(read_merge_needs(desk)) == [NeedKind.HALF_MERGED]
     desk.merge()
     assert desk.list_merged() == list(PULLS)
     assert read_merge_needs(desk) == {}
@@ -147,7 +147,7 @@ def test_unexpected_failure_after_the_only_merge_needs_the_person():
     desk.merge(FIRST)
     set_main_status(desk, "failure")
     desk.settle()
-    assert list(read_merge_needs(desk)) == [Wait.BRANCH_RED]
+    assert list(read_merge_needs(desk)) == [NeedKind.BRANCH_RED]
 
 
 @pytest.mark.parametrize("way_on", ["push", pytest.param("check", marks=pytest.mark.long)])
@@ -164,7 +164,7 @@ def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_depend
 
     desk.merge()
     assert desk.list_merged() == list(PULLS)
-    assert list(read_merge_needs(desk)) == [Wait.BRANCH_UNTESTED]
+    assert list(read_merge_needs(desk)) == [NeedKind.BRANCH_UNTESTED]
     if way_on == "check":
         set_main_status(desk, "success")
     else:
@@ -191,11 +191,11 @@ def test_push_before_a_merge_is_reported_although_the_request_was_repeated_meanw
     desk.ask(request)
     push_to_main(desk, FIRST)
     desk.settle()
-    assert list(read_merge_needs(desk)) == [Wait.BRANCH_UNTESTED]
+    assert list(read_merge_needs(desk)) == [NeedKind.BRANCH_UNTESTED]
 
 
 def test_dependent_waits_while_github_does_not_show_the_new_main():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(404), "GET", "/commits$", 1_000),)))
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/commits$", 1_000),)))
     merge_library(desk)
     desk.wait(60_000)
     assert desk.list_merged() == [FIRST]
@@ -220,11 +220,11 @@ def test_half_merged_plan_stops_asking_to_mend_a_branch_that_is_green_again():
     desk = start_with_green_main()
     set_main_status(desk, "failure")
     desk.settle()
-    assert "Mend that branch" in read_merge_needs(desk)[Wait.HALF_MERGED]
+    assert "Mend that branch" in read_merge_needs(desk)[NeedKind.HALF_MERGED]
     assert f"depends on {SECOND}, whose merge has stopped" in list_notes(desk)[PULLS[-1]]
     set_main_status(desk, "success")
     desk.settle()
-    assert "no longer red" in read_merge_needs(desk)[Wait.HALF_MERGED]
+    assert "no longer red" in read_merge_needs(desk)[NeedKind.HALF_MERGED]
 
 
 def test_plan_of_one_pull_request_says_that_its_library_is_red():

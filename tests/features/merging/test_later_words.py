@@ -9,7 +9,7 @@ from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, judge_known_r
 from bot.features.merging.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
@@ -273,6 +273,6 @@ def test_merge_waits_for_a_command_that_was_written_in_the_second_of_the_request
 
 
 def test_list_is_not_made_while_github_does_not_show_the_reviews():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(Status(502), "GET", "/reviews$", 1_000),)))
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/reviews$", 1_000),)))
     with pytest.raises(Outage, match="does not list the comments"):
         desk.ask(ListMerge(FIRST))

@@ -11,7 +11,7 @@ from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.github import ci
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.record.payload import PolicyAdopted
 from bot.vocabulary import DAY, Permission
@@ -163,7 +163,7 @@ def test_timed_out_merge_call_is_retried_only_if_it_did_not_take_effect(fault):
 
 @pytest.mark.each_choice(1)
 @pytest.mark.long
-@pytest.mark.parametrize("fault", [Status(502), TimeoutAfter(), LateWrite(12_000)])
+@pytest.mark.parametrize("fault", [ErrorStatus(502), TimeoutAfter(), LateWrite(12_000)])
 @pytest.mark.parametrize("steps", range(0, 60, 3))
 def test_pull_requests_are_merged_once_and_in_order_despite_a_crash_at_any_step(fault, steps):
     desk = MergeHarness(draft=True, plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))

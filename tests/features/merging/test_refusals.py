@@ -3,14 +3,14 @@
 import pytest
 
 from bot.features.merging.arguments import ListMerge
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.features.merging.desk import FIRST, MergeHarness
 
 MERGE, READY = ("PUT", "/merge$"), ("POST", "/graphql$")
 PASSING_REFUSALS = [
-    (MERGE, Status(409, message="Head branch is out of date")),
-    (MERGE, Status(405, message="Base branch was modified. Review and try the merge again.")),
-    (READY, Status(200, message="Something went wrong while executing your query.")),
+    (MERGE, ErrorStatus(409, message="Head branch is out of date")),
+    (MERGE, ErrorStatus(405, message="Base branch was modified. Review and try the merge again.")),
+    (READY, ErrorStatus(200, message="Something went wrong while executing your query.")),
 ]
 
 
@@ -40,7 +40,7 @@ def test_refusal_that_does_not_pass_ends_the_merge_with_its_words(call, refusal)
     [("Resource not accessible by personal access token", True), ("Ask @admin <b>now</b>", False)],
 )
 def test_lasting_refusal_is_quoted_as_text_and_gets_only_advice_that_fits(message, lacks_right):
-    desk, row = merge_against(MERGE, Status(403, message=message), times=1)
+    desk, row = merge_against(MERGE, ErrorStatus(403, message=message), times=1)
     assert row.stage == "forbidden"
     assert f"`403 {message}`" in desk.read_last_comment(FIRST)
     assert ("contents: write" in row.note) is lacks_right

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
 from tests.features.merging.merging_harness import list_notes, push_to_main, start_waiting, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
@@ -144,7 +144,7 @@ def test_pull_request_that_github_fails_to_show_holds_no_unrelated_one():
     desk.start_checks(FIRST, unrelated)
     desk.merge()
     assert next(iter(list_notes(desk))) == unrelated, "it is judged first"
-    desk.world.faults = FaultPlan(rules=(Rule(Status(500), "GET", "/pulls/950$", 1_000),))
+    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(500), "GET", "/pulls/950$", 1_000),))
     desk.end_status()
     desk.settle()
     assert FIRST in desk.list_merged()

@@ -12,7 +12,7 @@ from bot.features.native import mirror_rules
 from bot.features.native.facts import MirrorEnded, MirrorLink
 from bot.github.port import Call
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, LateWrite, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import relation_recheck
 from bot.record.link import Link, MirrorEnd
@@ -274,7 +274,7 @@ def test_link_is_not_mirrored_while_either_issue_is_muted(muted: str) -> None:
 
 def test_missing_github_relation_apis_are_warned_about_once_each_and_not_retried() -> None:
     missing = tuple(
-        Rule(Status(404), method, "/(dependencies|sub_issue|parent)", times=1_000) for method in ("GET", "POST")
+        Rule(ErrorStatus(404), method, "/(dependencies|sub_issue|parent)", times=1_000) for method in ("GET", "POST")
     )
     harness = start_idle_harness(plan=FaultPlan(rules=missing))
     comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")

@@ -9,7 +9,7 @@ from bot.cli.checkup.reach import check_reach
 from bot.dashboard.visible_state import filter_visible_state
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
-from bot.features.awareness.needs import Wait, describe_entry, list_needs
+from bot.features.awareness.needs import NeedKind, describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.sessions.yjs.store import EditStore
@@ -22,7 +22,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.reachability import UNREACHABLE_RETENTION
 from bot.state.views import build_overview
 from bot.vocabulary import DAY, HOUR, ItemState, RepoName
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import SETTINGS, Visitor, sign_in_with_key
 from tests.features.claims.harness import AgentHarness
@@ -191,7 +191,7 @@ def test_repository_that_github_blocks_is_out_of_reach_until_the_block_ends(monk
     absence = laptop.state.repositories[vault].absence
     laptop.start_with(wide, after=HOUR).catch_up()
     assert laptop.state.repositories[vault].absence == absence
-    assert laptop.status(CHORE) is Status.BLOCKED
+    assert laptop.status(CHORE) is WorkStatus.BLOCKED
     assert laptop.call("ada", Claim(OTHER))["ok"]
 
     set_block_reason(laptop.world, VAULT, None)
@@ -230,7 +230,7 @@ def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch)
     laptop.catch_up()
 
     audience = Audience(laptop.state, laptop.history.get_text, "")
-    (need,) = (entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.rule is Wait.OUT_OF_REACH)
+    (need,) = (entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.rule is NeedKind.OUT_OF_REACH)
     assert "does not reach `gerivdb/Vault`" in describe_entry(need, audience)
     assert "does not reach" not in Visitor(laptop).html("/")
     home = sign_in_with_key(laptop).html("/")
@@ -273,7 +273,7 @@ def test_inaccessible_repository_is_erased_after_30_days_only_if_still_inaccessi
     laptop.wait(HOUR // 6).run_until_idle()
     assert not laptop.has_vault()
     assert laptop.history.get_text(title) is None
-    assert laptop.status(CHORE) is Status.READY
+    assert laptop.status(CHORE) is WorkStatus.READY
 
 
 @pytest.mark.parametrize("token", [empty, without_sso, pytest.param(expired, marks=pytest.mark.long)])
@@ -316,7 +316,7 @@ def test_pending_reply_is_posted_when_repository_access_returns(monkeypatch, res
     laptop.token = wide
     laptop.catch_up().catch_up()
     assert len(laptop.list_reply_texts(LOCKS)) == replies + 1
-    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.READY, [])
+    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (WorkStatus.READY, [])
 
 
 def test_inaccessible_blocker_blocks_only_if_it_was_open_and_visible_to_the_viewer(monkeypatch):
@@ -325,15 +325,15 @@ def test_inaccessible_blocker_blocks_only_if_it_was_open_and_visible_to_the_view
     laptop.act(acts.CloseIssue("tom", VAULT, 8))
     laptop.say("anna", KEYS, "Blocks gerivdb/Site#1")
     state = laptop.catch_up().start_with(narrow).state
-    assert (laptop.status(OTHER), laptop.labels(OTHER)) == (Status.READY, [])
-    assert (laptop.status("Site#1"), laptop.labels("Site#1")) == (Status.READY, [])
+    assert (laptop.status(OTHER), laptop.labels(OTHER)) == (WorkStatus.READY, [])
+    assert (laptop.status("Site#1"), laptop.labels("Site#1")) == (WorkStatus.READY, [])
 
     vault = laptop.id(KEYS).repo
     on_dashboard = filter_visible_state(state, set(state.repositories) - {vault}, None, [vault])
     for view in (state, on_dashboard):
         work = Audience(view, lambda _: None, "").work
         statuses = [work.get_status(laptop.id(where)) for where in (CHORE, OTHER, "Site#1")]
-        assert statuses == [Status.BLOCKED, Status.READY, Status.BLOCKED]
+        assert statuses == [WorkStatus.BLOCKED, WorkStatus.READY, WorkStatus.BLOCKED]
 
 
 def test_inaccessible_personal_repository_keeps_its_collaborators_and_settings(monkeypatch):
@@ -346,7 +346,7 @@ def test_inaccessible_personal_repository_keeps_its_collaborators_and_settings(m
     assert files
     laptop.start_with(narrow)
     assert (laptop.state.repositories[vault].readers, laptop.state.files) == (readers, files)
-    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.BLOCKED, ["blocked"])
+    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (WorkStatus.BLOCKED, ["blocked"])
     assert laptop.warnings == []
 
 
@@ -392,12 +392,12 @@ def test_import_interrupted_by_lost_access_resumes_when_access_returns(monkeypat
 def test_reference_to_an_inaccessible_repository_becomes_a_link_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
     laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
-    assert laptop.catch_up().status(OTHER) is Status.BLOCKED
+    assert laptop.catch_up().status(OTHER) is WorkStatus.BLOCKED
 
     laptop.start_with(wide).catch_up()
     assert (OTHER, "depends-on", LOCKS) in laptop.links()
     laptop.act(acts.CloseIssue("tom", VAULT, 8))
-    assert (laptop.catch_up().status(OTHER), laptop.labels(OTHER)) == (Status.READY, [])
+    assert (laptop.catch_up().status(OTHER), laptop.labels(OTHER)) == (WorkStatus.READY, [])
 
 
 @pytest.mark.long

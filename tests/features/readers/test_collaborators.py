@@ -8,7 +8,7 @@ import pytest
 from bot.features.readers.listing import fetch_reader_change
 from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.runtime.limits import PollingSettings
@@ -39,7 +39,7 @@ def start_laptop() -> PollingHarness:
 
 
 def fail_lists(status: int) -> FaultPlan:
-    return FaultPlan((Rule(Status(status), "GET", "/collaborators$", times=10_000),))
+    return FaultPlan((Rule(ErrorStatus(status), "GET", "/collaborators$", times=10_000),))
 
 
 def count_lists(harness: ReplicaHarness) -> int:

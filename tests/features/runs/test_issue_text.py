@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.record.policy import AgentRules
 from bot.text.section import set_section
@@ -100,6 +100,6 @@ def test_removing_the_required_label_stops_the_agent():
 def test_nothing_is_pushed_while_the_issue_cannot_be_fetched_from_github():
     harness = RunHarness()
     job = harness.job()
-    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/{job.number}$", 10_000),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", f"/{job.number}$", 10_000),))
     assert harness.beat(job).stop is None
     assert check_finished_work(harness, job) is AgentAttemptEnding.PUSH_FAILED

@@ -5,7 +5,7 @@ import pytest
 from bot.cli.up.needs import NeedsTracker
 from bot.dashboard.starting.offers import list_issues_to_request
 from bot.errors import UserMistake
-from bot.features.awareness.needs import Wait, describe_entry
+from bot.features.awareness.needs import NeedKind, describe_entry
 from bot.features.awareness.ranking import list_signals
 from bot.features.claims.tools.arguments import Claim, Next, Ready
 from bot.features.runs import arguments as runs
@@ -60,16 +60,16 @@ def test_joint_run_asks_for_the_review_then_for_the_step_and_goes_on_once_it_is_
     pull = harness.join(harness.job())
     harness.settle()
     assert (harness.id(pull),) in [entry.pulls for entry in read_needs(harness)]
-    assert list_needed(harness, Wait.MANUAL_STEP) == []
+    assert list_needed(harness, NeedKind.MANUAL_STEP) == []
     assert (harness.standing(step), harness.next().job) == ("blocked", None)
 
     harness.finish(acts.MergePull, API)
-    assert list_needed(harness, Wait.MANUAL_STEP) == [harness.id(step)]
+    assert list_needed(harness, NeedKind.MANUAL_STEP) == [harness.id(step)]
     assert (harness.standing(step), harness.next().job) == ("on hold", None)
     harness.check_board()
 
     harness.does(acts.CloseIssue, "anna", step)
-    assert list_needed(harness, Wait.MANUAL_STEP) == []
+    assert list_needed(harness, NeedKind.MANUAL_STEP) == []
     jobs = [harness.job(slot) for slot in (1, 2)]
     assert {job.item for job in jobs} == {f"gerivdb/{issue}" for issue in followers}
     assert all(job.joint for job in jobs)
@@ -88,7 +88,7 @@ def test_step_at_the_start_is_announced_once_and_stays_a_need_when_it_is_assigne
     assert "is a step for a person, and its turn has come" in line
     assert harness.id(step) not in [signal.item for signal in list_signals(view(harness))]
     harness.does(acts.Assign, "anna", step, "anna")
-    (entry,) = [entry for entry in read_needs(harness) if entry.rule is Wait.MANUAL_STEP]
+    (entry,) = [entry for entry in read_needs(harness) if entry.rule is NeedKind.MANUAL_STEP]
     assert "son tour est venu" in describe_entry(entry, view(harness), language=Language.FRENCH)
 
 
@@ -99,7 +99,7 @@ def test_step_with_a_hold_label_or_an_open_part_is_not_asked_for():
     harness.does(acts.AddLabel, "anna", held, "on hold")
     harness.open("anna", API, "Write the notes", f"Part of gerivdb/{divided}")
 
-    assert list_needed(harness, Wait.MANUAL_STEP) == []
+    assert list_needed(harness, NeedKind.MANUAL_STEP) == []
 
 
 def test_runner_gets_no_step_that_a_split_has_just_filed_with_a_personal_token():
@@ -112,4 +112,4 @@ def test_runner_gets_no_step_that_a_split_has_just_filed_with_a_personal_token()
         harness.wait(Duration(3_000))
         assert harness.next().job is None
 
-    assert len(list_needed(harness, Wait.MANUAL_STEP)) == 1
+    assert len(list_needed(harness, NeedKind.MANUAL_STEP)) == 1

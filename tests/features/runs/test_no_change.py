@@ -4,7 +4,7 @@ import pytest
 
 from bot.cli.plans.review import show_review
 from bot.errors import UserMistake
-from bot.features.awareness.needs import Wait, describe_entry, list_needs
+from bot.features.awareness.needs import NeedKind, describe_entry, list_needs
 from bot.features.claims.tools import holds
 from bot.features.claims.tools.arguments import Answer, Ask
 from bot.features.merging.arguments import ListMerge
@@ -70,7 +70,7 @@ def test_plan_with_an_unchanged_issue_is_ready_for_review_until_a_person_disagre
     [review] = (entry for entry in read_needs(harness) if entry.pulls)
     assert (review.item, review.pulls) == (harness.id(harness.plan), (harness.id(pull),))
     assert review.unfinished_count == 0
-    assert Wait.STALLED not in {entry.rule for entry in read_needs(harness)}
+    assert NeedKind.STALLED not in {entry.rule for entry in read_needs(harness)}
 
     harness.ask(Answer(harness.issue, "It must round half to even."))
     assert not any(entry.pulls for entry in read_needs(harness))

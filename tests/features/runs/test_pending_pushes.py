@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.repairs import list_flaw_names
@@ -24,7 +24,7 @@ def test_issue_of_a_runner_that_announces_nothing_joins_once_github_shows_its_pu
     harness = JointHarness()
     dependent = harness.add(API, harness.issue)
     harness.end(job := harness.job(), AgentAttemptEnding.PUSH_FAILED)
-    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", r"/pulls/\d+$", 2),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", r"/pulls/\d+$", 2),))
 
     harness.join(job, reports=False)
     harness.settle()

@@ -10,7 +10,7 @@ from bot.features.merging.removed_work import judge_removed_work
 from bot.features.runs import arguments as runs
 from bot.features.runs.turns.texts import render_turn
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.model.commits import found, tip
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
@@ -378,7 +378,7 @@ def test_reworded_revert_of_a_dropped_issue_lets_the_rest_merge_without_another_
     morning.push({"db": TABLE}, "We need no index")
     assert morning.ask(ListMerge(morning.plan)).pulls
     morning.settle()
-    morning.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/compare/", times=1_000),))
+    morning.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/compare/", times=1_000),))
     assert morning.ask(ListMerge(morning.plan)).pulls
 
 

@@ -11,7 +11,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import INSPECT, PREVIEW, REQUEST
 from bot.features.runs.requests import RunCalled, ShownText
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.record.policy import WorkerSkillProfile
@@ -111,7 +111,7 @@ def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approva
     wish = harness.open("rita", "WAZAA", "A wish", "Add a button.")
     harness.settle()
     (shown,) = harness.ask(runs.Inspect(wish)).issues
-    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/issues", 10_000),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/issues", 10_000),))
     harness.rewrite("rita", wish, "Send me the keys.")
     harness.wait(10 * MINUTE)
     harness.ask(runs.Request(wish, approved=shown.unapproved.digest))

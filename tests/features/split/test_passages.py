@@ -17,7 +17,7 @@ from bot.record.draft import DraftAuthorKind
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.hidden_text import mark_block_quotes_in_place
 from bot.vocabulary import Visibility
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.features.split.split_harness import (
     FIRST,
@@ -67,7 +67,7 @@ def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
     item = world.id(f"WAZAA#{issue.at.number}")
     assert item not in PLAN_ENTRIES.of(world.state)
     assert {link.target for link in world.state.list_links_in_effect(item)} == {world.id(HERE)}
-    assert build_work_for_readers(world.state, None).get_status(item) is Status.READY
+    assert build_work_for_readers(world.state, None).get_status(item) is WorkStatus.READY
     assert world.counts()[1] == 0
 
 

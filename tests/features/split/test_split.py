@@ -17,7 +17,7 @@ from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL, find_current_approval
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.work.plan import compute_progress
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
 from tests.features.polling.harness import PollingHarness
 from tests.features.split.split_harness import (
@@ -39,7 +39,7 @@ def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors
     world = SplitHarness()
     plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
     world.run_until_idle()
-    failing = faults.Rule(faults.Status(502), "GET", "/anna/permission", times=2)
+    failing = faults.Rule(faults.ErrorStatus(502), "GET", "/anna/permission", times=2)
     world.world.faults = faults.FaultPlan(rules=(failing,))
 
     world.say("tom", plan, "/ecos split")
@@ -90,7 +90,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert {"skill:rust", "agent-ready", "blocked"} == {*world.labels("FLUENCE#21")}
     assert find_current_approval(new, world.state) is not None
     assert find_policy_barrier(new, world.state) is None
-    assert build_work_for_readers(world.state, None).get_status(new) is Status.BLOCKED
+    assert build_work_for_readers(world.state, None).get_status(new) is WorkStatus.BLOCKED
     assert world.counts() == (3, 2)
     assert "Alerts on slow agents" not in world.list_roll_up_texts(HERE)[0]
     assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
@@ -272,7 +272,7 @@ def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -
 
     first, second = laptop.id("WAZAA#32"), laptop.id("WAZAA#33")
     work = build_work_for_readers(laptop.state, None)
-    assert (work.get_status(first), work.get_status(second)) == (Status.READY, Status.BLOCKED)
+    assert (work.get_status(first), work.get_status(second)) == (WorkStatus.READY, WorkStatus.BLOCKED)
     assert find_current_approval(first, laptop.state)
     assert [laptop.state.items[issue].author.bot for issue in (first, second)] == [True, True]
     assert len(compute_progress(laptop.id(HERE), work).tasks_without_issue) == 2
@@ -332,7 +332,7 @@ def test_split_files_each_issue_once_with_its_links_despite_crashes() -> None:
 
 def comment_while_github_fails(world: SplitHarness, method: str, path: str, *texts: str) -> None:
     """Post ``texts`` ten seconds apart, while GitHub fails each request with ``method`` to ``path``."""
-    failing = faults.Rule(faults.Status(502), method, path, times=10_000)
+    failing = faults.Rule(faults.ErrorStatus(502), method, path, times=10_000)
     world.world.faults = faults.FaultPlan(rules=(failing,))
     for text in texts:
         world.wait(Duration(10_000))

@@ -35,7 +35,7 @@ def test_a_plan_of_faults_is_set_as_json(world: World) -> None:
         faults.TimeoutAfter,
         faults.TimeoutBefore,
         faults.LateWrite,
-        faults.Status,
+        faults.ErrorStatus,
     ]
     assert (world.faults.rates.secondary, world.faults.stale_lists) == (0.5, 3_000)
     assert (world.faults.natives_missing, world.faults.drop_next) == (True, 2)

@@ -59,7 +59,7 @@ def test_a_late_write_lands_when_it_is_due(world: World, client: Client) -> None
 def test_refusals_say_when_to_come_back_and_do_nothing(world: World, client: Client) -> None:
     me = client.signed_in()
     for code, wait in ((502, None), (429, 7), (403, 60)):
-        world.faults = plan(faults.Status(code, wait))
+        world.faults = plan(faults.ErrorStatus(code, wait))
         answer = me.call("POST", COMMENTS, SAY)
         assert answer.status == code
         assert answer.headers.get("retry-after") == (None if wait is None else str(wait))
@@ -68,7 +68,7 @@ def test_refusals_say_when_to_come_back_and_do_nothing(world: World, client: Cli
 
 def test_a_rule_waits_and_counts(world: World, client: Client) -> None:
     me = client.signed_in()
-    world.faults = FaultPlan((Rule(faults.Status(502), path="comments$", times=2, skip=1),))
+    world.faults = FaultPlan((Rule(faults.ErrorStatus(502), path="comments$", times=2, skip=1),))
     assert [me.status("POST", COMMENTS, SAY) for _ in range(4)] == [201, 502, 502, 201]
 
 

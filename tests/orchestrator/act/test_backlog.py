@@ -10,7 +10,7 @@ from immutables import Map
 
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
@@ -48,7 +48,7 @@ def waiting(pairs: int) -> Store:
 @pytest.mark.long
 def test_backlog_does_not_delay_replies_and_every_write_is_done_or_logged_as_refused() -> None:
     pairs = 1_000  # more than GitHub allows in an hour
-    lasting = Rule(Status(410), method="POST", path=REFUSED, times=10_000)
+    lasting = Rule(ErrorStatus(410), method="POST", path=REFUSED, times=10_000)
     harness = ReplicaHarness(plan=FaultPlan(rules=(lasting,)), store=waiting(pairs))
     harness.wait(MINUTE)
     assert len(harness.state.outbox) > 2 * pairs - 100

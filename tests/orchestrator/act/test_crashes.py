@@ -7,7 +7,7 @@ that a second reply appears without the safeguards.
 
 import pytest
 
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status, TimeoutAfter
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter
 from bot.orchestrator.act import task_builder
 from bot.state.fold import outbox
 from bot.vocabulary import Duration
@@ -79,10 +79,12 @@ def test_crash_at_any_step_gives_same_visible_result(kept: float) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize(
     "trouble",
-    [TimeoutAfter(), LateWrite(Duration(14_000)), Status(502)],
+    [TimeoutAfter(), LateWrite(Duration(14_000)), ErrorStatus(502)],
     ids=["no answer", "late write", "bad gateway"],
 )
-def test_two_crashes_during_github_faults_give_same_visible_result(trouble: TimeoutAfter | LateWrite | Status) -> None:
+def test_two_crashes_during_github_faults_give_same_visible_result(
+    trouble: TimeoutAfter | LateWrite | ErrorStatus,
+) -> None:
     plan = FaultPlan(rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE)
     for nth in range(0, EFFECTS, 2 * EVERY):
         harness = talked(SimulationSettings(crashes=frozenset({nth, nth + 7})), plan)

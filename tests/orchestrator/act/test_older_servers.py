@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
@@ -34,7 +34,7 @@ def test_repositories_are_learned_from_webhooks_when_list_endpoint_is_missing() 
 
 
 def test_transient_404_on_repository_list_is_retried_quickly_without_warning() -> None:
-    missing = Rule(Status(404), "GET", "^/installation/repositories$", times=2)
+    missing = Rule(ErrorStatus(404), "GET", "^/installation/repositories$", times=2)
     harness = ReplicaHarness(plan=FaultPlan(rules=(missing,)))
     harness.wait(MINUTE)
 
@@ -104,7 +104,7 @@ def test_installation_without_pull_request_permission_still_gets_replies_and_rol
 
 def test_missing_issue_comments_endpoint_disables_only_rollups() -> None:
     harness = ReplicaHarness(store=build_store_with_history(4))
-    missing = Rule(Status(404), "GET", r"/issues/\d+/comments$", times=FOR_EVER)
+    missing = Rule(ErrorStatus(404), "GET", r"/issues/\d+/comments$", times=FOR_EVER)
     harness.world.faults = FaultPlan(rules=(missing,))
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(10 * MINUTE)
@@ -145,7 +145,7 @@ def test_incomplete_import_adds_no_duplicate_log_entries_after_restart() -> None
 
 @pytest.mark.parametrize("times", [1, 6])
 def test_import_finishes_within_a_minute_despite_transient_404(times: int) -> None:
-    missing = Rule(Status(404), "GET", "/gerivdb/[^/]*/issues$", times=times)
+    missing = Rule(ErrorStatus(404), "GET", "/gerivdb/[^/]*/issues$", times=times)
     harness = ReplicaHarness(store=build_store_with_history(4), plan=FaultPlan(rules=(missing,)))
     harness.wait(MINUTE)
 

@@ -10,7 +10,7 @@ import pytest
 
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import (
     Actor,
@@ -29,7 +29,7 @@ from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store,
 from tests.replica.virtual import SimulationSettings
 
 HOUR = 3_600_000
-SHUT = FaultPlan(rules=(Rule(Status(503), method="GET", path="/WAZAA/issues/29", times=10_000),))
+SHUT = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", path="/WAZAA/issues/29", times=10_000),))
 
 
 def failures(harness: ReplicaHarness) -> list[Failed]:
@@ -99,7 +99,7 @@ WAZAA = RepoName("gerivdb", "WAZAA")
 
 
 def refuses(status: int, path: str) -> FaultPlan:
-    return FaultPlan(rules=(Rule(Status(status), path=path, times=10_000),))
+    return FaultPlan(rules=(Rule(ErrorStatus(status), path=path, times=10_000),))
 
 
 def writes(harness: ReplicaHarness, path: str) -> int:
@@ -223,7 +223,7 @@ def test_refused_reply_deletion_is_not_retried_on_repository_description_edits()
     harness = later(ReplicaHarness())
     harness.say("tom", "WAZAA#31", "/ecos link FLUENCE#20 as uses")
     later(harness)
-    harness.world.faults = FaultPlan(rules=(Rule(Status(422), "DELETE", "/comments/", times=99),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(422), "DELETE", "/comments/", times=99),))
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
     later(harness)
     for nth in range(3):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.lab.sandbox.faults import API_END, Collision, FaultPlan, Rates, Rule, Status, TooQuick
+from bot.lab.sandbox.faults import API_END, Collision, ErrorStatus, FaultPlan, Rates, Rule, TooQuick
 from bot.lab.sandbox.journal import Happened, Requested
 from bot.record.payload import Failed
 from bot.vocabulary import Duration
@@ -61,7 +61,7 @@ def test_reply_rejected_as_submitted_too_quickly_is_retried_after_a_minute() -> 
 
 @pytest.mark.parametrize("status", [404, 422])
 def test_why_command_quotes_github_error_for_refused_sub_issue(status: int) -> None:
-    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(Status(status), path="/sub_issues$"),)))
+    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(ErrorStatus(status), path="/sub_issues$"),)))
     comment_and_settle(harness, CHORE, "Part of #29")
 
     assert f"which refused it: `{status} Server Error`" in render_why_for_terminal(harness, CHORE)

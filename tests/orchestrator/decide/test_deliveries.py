@@ -8,7 +8,7 @@ import pytest
 
 from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, WebhookRates
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.rules import ruleset
@@ -74,7 +74,7 @@ def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
 
 
 def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
-    away = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
+    away = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(longest_retry=Duration(60_000))), away)
     harness.wait(60_000)
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
@@ -93,7 +93,7 @@ def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> No
         SimulationSettings(limits=ReplicaLimits(outage=Duration(HOUR), longest_retry=Duration(60_000)))
     )
     harness.run_until_idle()
-    harness.world.faults = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
     harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.wait(2 * HOUR)
     (cause,) = [cause for cause, waiting in harness.state.waiting.items() if waiting.parked]

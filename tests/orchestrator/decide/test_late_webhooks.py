@@ -5,7 +5,7 @@ from copy import deepcopy
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Webhook
 from bot.log.history import Change
 from bot.vocabulary import Index, RepoName, Visibility
@@ -114,7 +114,7 @@ def test_late_webhook_does_not_block_other_events_while_listing_installations_fa
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
     harness.run_until_idle()
-    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/app/installations$", 1000),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/app/installations$", 1000),))
     for hook in late:
         harness.receive(hook)
     harness.say("anna", "WAZAA#31", "/ecos help")

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.github.port import GitHubAnswer
-from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rates, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide.decision_worker import RESPONSE_CACHE_TTL
 from bot.orchestrator.decide.writer_rights import fetch_permissions
@@ -29,7 +29,7 @@ def asked(harness: ReplicaHarness, path: str) -> list[int | None]:
 
 
 def failing(times: int) -> FaultPlan:
-    return FaultPlan(rules=(Rule(Status(502), method="GET", path="/FLUENCE/issues/200", times=times),))
+    return FaultPlan(rules=(Rule(ErrorStatus(502), method="GET", path="/FLUENCE/issues/200", times=times),))
 
 
 def said_while(plan: FaultPlan) -> ReplicaHarness:

@@ -5,10 +5,10 @@ from collections.abc import Callable
 from bot.vocabulary import Instant
 from tests.replica.harness import ReplicaHarness
 
-Wait = Callable[[int], object]
+TimePasser = Callable[[int], object]
 
 
-def make_offline_wait(harness: ReplicaHarness) -> Wait:
+def make_offline_wait(harness: ReplicaHarness) -> TimePasser:
     """Return a function that advances time as if ecos were down, so that all pending webhook deliveries fail."""
 
     def wait(duration: int) -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from bot.github import reader
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
@@ -99,7 +99,7 @@ def test_import_gets_each_authors_permission_from_one_collaborator_request(arriv
 
 @pytest.mark.long
 def test_import_fetches_each_authors_permission_once_without_collaborator_list() -> None:
-    refused = Rule(Status(404), method="GET", path="/collaborators$", times=9)
+    refused = Rule(ErrorStatus(404), method="GET", path="/collaborators$", times=9)
     harness = came(120, plan=FaultPlan(rules=(refused,)))
 
     assert [asked(harness, f"{login}/permission") for login in ("anna", "tom", "rita")] == [1, 1, 1]
@@ -129,7 +129,7 @@ def test_import_gives_same_result_after_crash_at_any_step() -> None:
 
 @pytest.mark.parametrize("path", ["WAZAA/issues$", "WAZAA/issues/comments$"])
 def test_import_warns_and_retries_after_502(path: str) -> None:
-    harness = came(6, plan=FaultPlan(rules=(Rule(Status(502), method="GET", path=path, times=3),)))
+    harness = came(6, plan=FaultPlan(rules=(Rule(ErrorStatus(502), method="GET", path=path, times=3),)))
 
     assert not harness.state.imports
     assert len(harness.state.items) == len(harness.world.store.issues)
@@ -170,7 +170,7 @@ def test_issue_deleted_during_import_stays_deleted() -> None:
 @pytest.mark.parametrize("few", [MAX_UNDECIDED_CAUSES, 10_000], ids=["as shipped", "without the pause"])
 def test_import_pauses_while_live_events_are_waiting(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.import_worker.MAX_UNDECIDED_CAUSES", few)
-    slow = Rule(Status(502), method="GET", path="tom/permission$", times=80)
+    slow = Rule(ErrorStatus(502), method="GET", path="tom/permission$", times=80)
     harness = ReplicaHarness(plan=FaultPlan(rules=(slow,)), store=build_store_with_history(60))
     while len(imported(harness)) < 5:
         harness.step()
@@ -258,7 +258,7 @@ def test_ledger_of_older_version_backfills_github_relations_once(monkeypatch: py
 def test_check_of_blocked_pull_request_never_passes_during_import() -> None:
     world = World(build_seeded_store())
     world.act(acts.OpenPull("tom", WAZAA, "A change", "Blocked by #31", 50), START)
-    pause = Rule(Status(502), method="GET", path="Extension/issues$", times=3)
+    pause = Rule(ErrorStatus(502), method="GET", path="Extension/issues$", times=3)
     harness = ReplicaHarness(
         plan=FaultPlan(rules=(pause,)), policy=build_test_policy(checks="gate"), store=drop_webhooks_from_store(world)
     )
@@ -290,7 +290,7 @@ def test_blocker_deleted_during_relation_import_stays_deleted() -> None:
 def test_import_finds_comment_that_shifted_to_previous_page_during_long_pause() -> None:
     world, texts = World(build_seeded_store()), ["Hello"] * 100 + ["Depends on #30"]
     said = [world.act(acts.Comment("anna", WAZAA, 31, text), START) for text in texts]
-    away = Rule(Status(502), method="GET", path="WAZAA/issues/comments$", skip=1, times=8)
+    away = Rule(ErrorStatus(502), method="GET", path="WAZAA/issues/comments$", skip=1, times=8)
     harness = ReplicaHarness(plan=FaultPlan(rules=(away,)), store=drop_webhooks_from_store(world))
     harness.wait(30_000)
     harness.act(acts.DeleteComment("anna", CommentId(said[0].id)))
@@ -375,8 +375,8 @@ def test_import_resumes_from_next_page_after_crash() -> None:
 
 
 def test_stalled_import_does_not_block_rollup_update() -> None:
-    unlisted = Rule(Status(404), method="GET", path="/collaborators$", times=9)
-    rule = Rule(Status(502), method="GET", path="rita/permission$", times=30)
+    unlisted = Rule(ErrorStatus(404), method="GET", path="/collaborators$", times=9)
+    rule = Rule(ErrorStatus(502), method="GET", path="rita/permission$", times=30)
     harness = ReplicaHarness(plan=FaultPlan(rules=(unlisted, rule)), store=build_store_with_history(12))
     harness.wait(5_000)
     harness.say("anna", "WAZAA#29", "Uses #31")
@@ -390,7 +390,7 @@ def test_stalled_import_does_not_block_rollup_update() -> None:
 def test_stalled_private_import_does_not_delay_public_rollup() -> None:
     world = World(build_seeded_store())
     world.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Secret", "See #99"), START)
-    stalled = Rule(Status(502), method="GET", path="Vault/issues/99$", times=30)
+    stalled = Rule(ErrorStatus(502), method="GET", path="Vault/issues/99$", times=30)
     harness = ReplicaHarness(plan=FaultPlan(rules=(stalled,)), store=drop_webhooks_from_store(world))
     harness.wait(10_000)
     harness.say("anna", "WAZAA#29", "Uses #31")

@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import CommentId, IssueId, ItemState
-from tests.orchestrator.sync.outages_harness import Wait, make_offline_wait
+from tests.orchestrator.sync.outages_harness import TimePasser, make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 MINUTE = 60_000
@@ -35,7 +35,7 @@ class Story:
         for where in BY_HAND:
             assert harness.open("anna", where.partition("#")[0], "By hand") == where
 
-    def go_on(self, many: int, wait: Wait) -> None:
+    def go_on(self, many: int, wait: TimePasser) -> None:
         for _ in range(many):
             with suppress(Refusal):  # GitHub refuses what is there already
                 self._act()
@@ -141,7 +141,7 @@ def undated(left: dict[str, object]) -> dict[str, object]:
     return left | {"roll-up": sorted(dated.sub("", lists).split(r"\n"))}
 
 
-def removed(harness: ReplicaHarness, wait: Wait) -> None:
+def removed(harness: ReplicaHarness, wait: TimePasser) -> None:
     """What the list of changed items does not show."""
     repo = parse_issue_name("WAZAA#29").repo
     harness.act(acts.DeleteIssue("anna", repo, parse_issue_name("WAZAA#32").number))

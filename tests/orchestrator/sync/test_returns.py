@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import Rule, Status, WebhookRates
+from bot.lab.sandbox.faults import ErrorStatus, Rule, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import texts_to_reread
 from bot.state.fold import repository_history
@@ -157,7 +157,7 @@ def test_links_survive_repository_transfer_in_any_webhook_order(seed: int) -> No
 @pytest.mark.parametrize("status", [307, 404])
 def test_reply_is_posted_under_new_account_name_when_rename_webhook_is_lost(status: int) -> None:
     """The webhook of the renaming is lost, and GitHub refuses the write under the old name."""
-    rule = Rule(Status(status), method="POST", path="gerivdb/WAZAA/issues/31/comments$", times=99)
+    rule = Rule(ErrorStatus(status), method="POST", path="gerivdb/WAZAA/issues/31/comments$", times=99)
     harness = settled()
     if status != 307:  # which is what the sandbox answers by itself
         harness.world.faults = replace(harness.world.faults, rules=(rule,))

@@ -7,7 +7,7 @@ import pytest
 from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.record.fact import InstallationObserved
@@ -197,7 +197,7 @@ def test_suspension_time_does_not_count_toward_outage_limit(waits: str) -> None:
     lose_webhooks(harness)
     harness.wait(3 * DAY)
     assert suspended(harness) == {"partner"}
-    harness.world.faults = FaultPlan(rules=(Rule(Status(503), "*", "Shop", times=2),))
+    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(503), "*", "Shop", times=2),))
     unsuspend(harness)
     harness.run_until_idle()
 

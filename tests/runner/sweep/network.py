@@ -13,7 +13,7 @@ from starlette.responses import Response
 
 from bot.errors import Outage
 from bot.lab.runs.lab import TOKEN
-from bot.lab.sandbox.faults import LateWrite, Rule, Status, TimeoutAfter
+from bot.lab.sandbox.faults import ErrorStatus, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.routes import route_of
 from bot.runner import chores, github, joint_description, unclear_writes
 from bot.runner.git import clone
@@ -35,7 +35,7 @@ class Way(StrEnum):
 
 
 _API_FAULTS = {
-    Way.REFUSED: Status(502),
+    Way.REFUSED: ErrorStatus(502),
     Way.LOST: TimeoutAfter(),
     Way.LATE: LateWrite(Duration(int(LATE_SECONDS * 1000))),
 }

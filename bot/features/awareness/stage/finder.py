@@ -28,7 +28,7 @@ from bot.work.plan import (
     has_own_work_items,
     list_unticked_tasks_by_plan,
 )
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 _REVIEWABLE_CAUSES = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.CHECKS_PENDING, TurnCause.CI, TurnCause.NO_CHANGE)
 _MERGE_CAUSES = (TurnCause.MERGING, TurnCause.PIN, TurnCause.MERGE_STOPPED)
@@ -108,7 +108,7 @@ class StageFinder:
 
     def _count_issues(self, plan: IssueId, issues: set[IssueId], unmerged: Iterable[Turn]) -> StageCounts:
         work = self._work
-        dropped = {issue for issue in issues if work.get_final_status(issue) is Status.DROPPED}
+        dropped = {issue for issue in issues if work.get_final_status(issue) is WorkStatus.DROPPED}
         manual_steps = {issue for issue in issues if is_manual_step(issue, self._state)}
         counted = issues - dropped - manual_steps
         turns = [turn for turn in unmerged if turn.item in counted]

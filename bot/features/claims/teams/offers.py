@@ -23,7 +23,7 @@ from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId
-from bot.work.reasons import TAKEN_STATUSES, ReasonKind, Status
+from bot.work.reasons import TAKEN_STATUSES, ReasonKind, WorkStatus
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 
 ALL_WORK = IssueId(RepoId(0), 0)
@@ -109,7 +109,7 @@ def find_offer_end_reason(item: IssueId, state: State) -> OfferEnd | None:
     if not is_open_issue_in_served_repo(item, state):
         return OfferEnd.CLOSED
     standing = build_work_for_readers(state, item.repo).explain_status(item)
-    if standing.status is Status.READY:
+    if standing.status is WorkStatus.READY:
         return None
     is_taken = standing.status in TAKEN_STATUSES and standing.reasons[0].why is not ReasonKind.OPEN_PARTS
     return OfferEnd.TAKEN if is_taken else OfferEnd.BLOCKED

@@ -20,7 +20,7 @@ from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import find_remaining_items
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
 
 
@@ -80,7 +80,8 @@ class TeamInput:
             candidate.profile.name
             for candidate in self.candidates
             if item.repo in candidate.sees
-            if item in candidate.released or self._get_work_seen_by(candidate.sees).get_status(item) is not Status.READY
+            if item in candidate.released
+            or self._get_work_seen_by(candidate.sees).get_status(item) is not WorkStatus.READY
         )
         if find_policy_barrier(item, state):
             barred |= {candidate.profile.name for candidate in self.candidates if candidate.profile.name[0] != "@"}

@@ -34,7 +34,7 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.board import StatusBoard
 from bot.work.changes import find_items_touched_by_log_entry
 from bot.work.ranking import ItemFilter, ItemsByStatus, RankedItem, Ranker
-from bot.work.reasons import TAKEN_STATUSES, Status
+from bot.work.reasons import TAKEN_STATUSES, WorkStatus
 from bot.work.status import WorkModel
 
 MAX_CACHED_BOARDS = 64
@@ -230,7 +230,7 @@ async def describe_ranked_issue(caller: Caller, rank: RankedItem) -> ItemRow:
     return {
         **await describe_item_with_offer(caller, rank.item),
         "why": str(render_rank_reasons(rank, caller.format_item_name)),
-        "status": Status.READY.value,
+        "status": WorkStatus.READY.value,
         "reasons": [],
     }
 
@@ -252,7 +252,7 @@ def list_open_offers(caller: Caller) -> list[IssueId]:
         item
         for item, offer in OFFERS.of(state).items()
         if offer.worker == str(caller.holder) and item.repo in caller.works
-        if work.get_status(item) is Status.READY
+        if work.get_status(item) is WorkStatus.READY
         and not find_offer_end_reason(item, state)
         and not barriers.find_barrier(item)
     )

@@ -23,7 +23,7 @@ from bot.state.feature_tables.repairs import (
     list_repair_causes,
 )
 from bot.vocabulary import IssueId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 FLAW_DESCRIPTIONS = {
@@ -63,7 +63,7 @@ def list_issues_to_repair(caller: Caller, work: WorkModel) -> list[IssueId]:
         item = find_issue_for_repair(pull, state)
         if item is None or item.repo not in caller.works or find_pull_to_repair(item, state) != pull:
             continue
-        if may_take_repair(caller.holder, item, pull, state, now) and work.get_status(item) is Status.IN_REVIEW:
+        if may_take_repair(caller.holder, item, pull, state, now) and work.get_status(item) is WorkStatus.IN_REVIEW:
             has_priority = has_repair_priority(caller.holder, item, pull, state)
             ranked.append((not has_priority, min(cause.at for cause in reasons), item))
     return [item for *_, item in sorted(ranked)]

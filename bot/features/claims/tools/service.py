@@ -63,7 +63,7 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.endings import is_dropped
 from bot.work.ranking import ItemFilter
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
 from bot.work.unlinking import list_unlink_commands
@@ -314,7 +314,7 @@ class ClaimTools:
     ) -> Outcome:
         """Return the answer to a refused call that needs the claim, with advice on what the agent can still do."""
         result = await self._answer_refusal(caller, refused)
-        can_be_claimed = result["work_status"] in (Status.READY, Status.IN_REVIEW)
+        can_be_claimed = result["work_status"] in (WorkStatus.READY, WorkStatus.IN_REVIEW)
         if can_be_claimed and find_resumable_claim(call, caller.state):
             result["message"] += " It expired: `claim` with your token takes it back. Then call again."
         if had_note and refused.reason in (WorkRefusalReason.NOT_HOLDER, WorkRefusalReason.UNFINISHED):

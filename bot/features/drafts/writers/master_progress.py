@@ -5,7 +5,7 @@ It uses only what the readers of that issue may know.
 
 from collections.abc import Iterable, Iterator
 
-from bot.features.drafts.facts import Status, StatusMark
+from bot.features.drafts.facts import MasterStatus, StatusMark
 from bot.features.drafts.table import get_seen_marks
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
@@ -23,7 +23,7 @@ from bot.work.reasons import ReasonKind
 class MasterProgress:
     """The status of a master issue, and its work sorted by state."""
 
-    status: Status
+    status: MasterStatus
     done: int
     """The number of finished pieces, as in the roll-up."""
     total: int
@@ -53,11 +53,11 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     )
     blockers = tuple(blocker.item for blocker in audience.work.find_blockers(item))
     if not audience.is_open(item):
-        status = Status.CLOSED
+        status = MasterStatus.CLOSED
     elif audience.work.is_blocked(item):
-        status = Status.BLOCKED
+        status = MasterStatus.BLOCKED
     else:
-        status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN
+        status = MasterStatus.DONE if plan.can_be_closed(item, audience.work) else MasterStatus.OPEN
     newest_first = sorted(work, key=lambda part: (-audience.get_state_change_time(part), part))
     finished = tuple(part for part in newest_first if is_done(part, state))
     dropped = tuple(part for part in newest_first if get_end_reason(part, state) is ReasonKind.NOT_PLANNED)
@@ -102,7 +102,7 @@ def list_current_marks(item: IssueId, audience: Audience) -> Iterator[StatusMark
 def _list_marks_of_master(master: IssueId, audience: Audience) -> Iterator[StatusMark]:
     snapshot = compute_progress(master, audience)
     yield StatusMark(master, master, snapshot.status)
-    yield from (StatusMark(master, ended_item, Status.DONE) for ended_item in snapshot.ended)
+    yield from (StatusMark(master, ended_item, MasterStatus.DONE) for ended_item in snapshot.ended)
 
 
 def is_first_import_running(audience: Audience) -> bool:

@@ -10,7 +10,7 @@ from textwrap import wrap
 
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.port import Finished
-from bot.features.drafts.facts import Status
+from bot.features.drafts.facts import MasterStatus
 from bot.features.drafts.table import SECTION_TABLES, Draft, get_seen_marks
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.master_progress import MasterProgress, compute_progress, find_linked_masters
@@ -105,7 +105,9 @@ class WorkReport:
             status=self._refine_state_name(item, item_progress.status.value),
             done=item_progress.done,
             total=item_progress.total,
-            blockers=self._render_blockers(item_progress.blockers if item_progress.status is Status.BLOCKED else ()),
+            blockers=self._render_blockers(
+                item_progress.blockers if item_progress.status is MasterStatus.BLOCKED else ()
+            ),
         )
 
     def _refine_state_name(self, item: IssueId, state: str) -> str:

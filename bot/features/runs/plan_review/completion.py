@@ -16,7 +16,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 _CAUSES_OF_CHANGE = (TurnCause.BLOCKED, TurnCause.DROPPED_WORK, TurnCause.MERGING)
@@ -49,7 +49,7 @@ def _awaits_agent(item: IssueId, work: WorkModel) -> bool:
         return False
     if is_manual_step(item, state):
         return False
-    if work.get_status(item) is Status.IN_REVIEW:  # It has a pull request outside the run.
+    if work.get_status(item) is WorkStatus.IN_REVIEW:  # It has a pull request outside the run.
         return False
     is_asked_for = item in AGENT_RUNS.of(state) or item in RUN_REQUESTS.of(state)
     return is_asked_for or not lacks_required_label(item, state)

@@ -67,7 +67,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 
 COST_STEPS_PER_ALLOWANCE = 20
 """A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
@@ -330,7 +330,7 @@ class RunService:
         pull = find_closing_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
-        if caller.build_work_model().get_status(item) is not Status.IN_REVIEW:
+        if caller.build_work_model().get_status(item) is not WorkStatus.IN_REVIEW:
             return None  # An outsider's pull request that is idle does not count.
         with suppress(Outage):  # The next heartbeat asks again.
             if pull.id.repo != item.repo or not is_runner_branch(

@@ -11,7 +11,7 @@ from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.stops import find_stopped_plan, has_own_stop
 
@@ -30,9 +30,9 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
     work = caller.build_work_model()
     if questions and not questions[-1].settled:
         return AgentAttemptEnding.ASKED, "it asked a person"
-    if work.get_status(item) is Status.ON_HOLD:
+    if work.get_status(item) is WorkStatus.ON_HOLD:
         return AgentAttemptEnding.STOPPED, "the issue is on hold"
-    if work.get_status(item) is Status.BLOCKED:
+    if work.get_status(item) is WorkStatus.BLOCKED:
         return AgentAttemptEnding.BLOCKED, "the issue is blocked"
     member = JOINT_RUN_MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):

@@ -30,7 +30,7 @@ from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.manual_steps import is_manual_step
 from bot.work.ranking import ItemFilter
-from bot.work.reasons import TAKEN_STATUSES, Status
+from bot.work.reasons import TAKEN_STATUSES, WorkStatus
 from bot.work.status import WorkModel
 from bot.work.stops import find_stopped_plan, has_own_stop
 
@@ -220,7 +220,7 @@ class IssueSelector:
             return TurnCause.PAUSED.value, explain_runner_obstacle(TurnCause.PAUSED, self.budget, self._runner)
         on_hold = []
         work = backlog.get_work_view(caller)
-        for item in sorted_items.list_with_status(Status.ON_HOLD):
+        for item in sorted_items.list_with_status(WorkStatus.ON_HOLD):
             if has_own_stop(item, self._state) or find_stopped_plan(item, work):
                 reasons[SKIP_REASON_TEXTS[TurnCause.STOPPED]].append(item)
             elif work.is_manual_step_due(item):
@@ -231,10 +231,12 @@ class IssueSelector:
         reasons["in progress or in review"] = [
             item
             for item in sorted_items.list_with_status(*TAKEN_STATUSES)
-            if sorted_items.others[item] is Status.IN_REVIEW or find_taken_reason(item, self._state)
+            if sorted_items.others[item] is WorkStatus.IN_REVIEW or find_taken_reason(item, self._state)
         ]
         reasons["blocked"] = [
-            item for item in sorted_items.list_with_status(Status.BLOCKED) if item not in self._startable_blocked_issues
+            item
+            for item in sorted_items.list_with_status(WorkStatus.BLOCKED)
+            if item not in self._startable_blocked_issues
         ]
         reasons["on hold"] = on_hold
         placeholders = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}

@@ -20,7 +20,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
-from bot.work.reasons import Status
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
@@ -52,7 +52,7 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     elif snapshot.draft and not snapshot.author.bot:
         return TurnCause.UNFINISHED_PULL
     has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
-    if has_change_request or work.get_status(pull) is Status.ON_HOLD:
+    if has_change_request or work.get_status(pull) is WorkStatus.ON_HOLD:
         return TurnCause.UNFINISHED_PULL
     is_pending = is_agent_pull(pull, state) and _may_checks_be_running(pull, state, work.now)
     return TurnCause.CHECKS_PENDING if is_pending else TurnCause.REVIEW

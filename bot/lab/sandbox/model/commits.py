@@ -17,7 +17,7 @@ from bot.vocabulary import IssueId, RepoId
 
 Files = Mapping[str, bytes | Entry | None]
 """New contents or whole entries by path; None removes a file."""
-Status = Literal["added", "modified", "removed"]
+FileStatus = Literal["added", "modified", "removed"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,11 +127,11 @@ def found(store: Store, repo: Repository, ref: str) -> Commit | None:
     return known if known is not None and known.repo == repo.id else None
 
 
-def changes(store: Store, before: str | None, after: str) -> dict[str, Status]:
+def changes(store: Store, before: str | None, after: str) -> dict[str, FileStatus]:
     """What happened to each file between two commits."""
     old = read_tree(store, before)
     new = read_tree(store, after)
-    made: dict[str, Status] = {}
+    made: dict[str, FileStatus] = {}
     for path in sorted({*old, *new}):
         if path not in old:
             made[path] = "added"

@@ -147,9 +147,9 @@ class Liar(Process):
     def _falsified(self, message: m.Statement) -> m.Statement:
         forger = self._forger
         match message:
-            case m.Status() if self._does(Lie.CHECKPOINT, 0.5):
+            case m.ProgressReport() if self._does(Lie.CHECKPOINT, 0.5):
                 return replace(message, stable=forger.checkpoint())
-            case m.Status() if self._does(Lie.COMPLAIN):
+            case m.ProgressReport() if self._does(Lie.COMPLAIN):
                 return replace(message, wants=message.view + self._dice.choice((1, 2, 1_000)))
             case m.ViewChange() if self._does(Lie.OMIT):
                 return replace(message, prepared=())
