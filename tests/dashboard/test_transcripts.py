@@ -1,5 +1,6 @@
 """The transcript of an issue, from a runner's calls to its page. In WAZAA, anna is admin and tom may triage."""
 
+import os
 from dataclasses import replace
 
 import pytest
@@ -9,6 +10,7 @@ from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.runs.transcript import PAGE_BYTES
 from bot.dashboard.web import Dashboard
 from bot.features.runs import arguments as runs
+from bot.features.runs.service.reports import ReportStore
 from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -159,3 +161,32 @@ def test_deleted_comment_erases_only_the_transcripts_that_may_quote_it(tmp_path)
     harness.settle()
 
     assert [path.read_text() for path in tmp_path.rglob("text.log")] == ["before\n"]
+
+
+@pytest.mark.parametrize("restarts", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_erased_output_that_cannot_be_deleted_is_hidden_at_once_and_deleted_later(tmp_path, monkeypatch, restarts):
+    def refuse(*_arguments, **_options):
+        raise PermissionError("The file is open in another process")
+
+    harness = TranscriptHarness(tmp_path)
+    job = harness.job()
+    comment = harness.act(acts.Comment("anna", WAZAA, job.number, "A password"))
+    harness.write(job, "A password\n")
+    harness.end(job, FAILED, output="A password")
+    harness.settle()
+    assert len([*tmp_path.rglob("*.log")]) == 2
+
+    with monkeypatch.context() as system:
+        system.setattr(os, "unlink", refuse)
+        system.setattr(os, "truncate", refuse)
+        harness.act(acts.DeleteComment("anna", comment.id))
+        harness.settle()
+        reports = harness.reports
+        if restarts:
+            reports = ReportStore()
+            reports.save_outputs_in(tmp_path, 0)
+        assert reports.transcripts.list_transcripts(harness.id(harness.issue)) == []
+        assert reports.read_output(harness.id(harness.issue)) == ""
+    reports.on_entry_folded(None)
+
+    assert not [path for path in tmp_path.rglob("*") if path.is_file()]

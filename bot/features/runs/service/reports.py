@@ -60,7 +60,10 @@ class ReportStore:
         return self._saved_outputs.read(item) if self._saved_outputs else ""
 
     def on_entry_folded(self, payload: Payload | None) -> None:
-        """Erase saved output together with the texts of its issue."""
+        """Erase saved output together with the texts of its issue, and delete what was in use at its erasure."""
+        for store in (self._saved_outputs, self.transcripts):
+            if store:
+                store.eraser.retry_pending()
         inbound = payload.inbound if isinstance(payload, Received) else None
         if self.transcripts and isinstance(inbound, CommentWritten):
             self.transcripts.note_comment(inbound.item.id, inbound.comment)

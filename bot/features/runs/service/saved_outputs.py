@@ -6,6 +6,7 @@ from pathlib import Path
 import structlog
 
 from bot.record.text import Place
+from bot.system.erasure import Eraser
 from bot.system.files import remove_file
 from bot.system.private_files import make_private_folder, write_private_file
 from bot.vocabulary import Instant, IssueId
@@ -18,16 +19,21 @@ class SavedOutputs:
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
+        self.eraser = Eraser(folder)
 
     def _get_path(self, item: IssueId) -> Path:
         return self._folder / f"{item.repo}-{item.number}.log"
 
     def read(self, item: IssueId) -> str:
+        if self.eraser.is_pending(self._get_path(item)):
+            return ""
         with suppress(OSError):
             return self._get_path(item).read_text("utf-8", "replace")
         return ""
 
     def write(self, item: IssueId, output: str) -> None:
+        if self.eraser.is_pending(self._get_path(item)):
+            return
         with suppress(OSError, UnicodeError):
             make_private_folder(self._folder)
             write_private_file(self._get_path(item), output)
@@ -36,7 +42,7 @@ class SavedOutputs:
         """Remove the output of the issue or repository of ``place``, whose texts an agent may have repeated."""
         try:
             for path in self._folder.glob(f"{place.repo}-{place.number or '*'}.log"):
-                remove_file(path)
+                self.eraser.erase(path)
         except OSError as error:
             structlog.get_logger().warning(f"an agent's output was not erased: {error}")
 

@@ -6,14 +6,13 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import structlog
-
 from bot.features.runs.arguments import AppendTranscript
 from bot.record.plain import from_plain, to_plain
 from bot.record.snapshots import CommentSnapshot
 from bot.record.text import Place
 from bot.state.feature_tables.repairs import MAX_CLOCK_SKEW_MS
-from bot.system.files import remove_tree, replace_file
+from bot.system.erasure import Eraser
+from bot.system.files import replace_file
 from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
 from bot.vocabulary import DAY, CommentId, Instant, IssueId, RepoId
 
@@ -66,6 +65,7 @@ class TranscriptStore:
 
     def __init__(self, folder: Path, limits: TranscriptLimits) -> None:
         self._folder = folder
+        self.eraser = Eraser(folder)
         self._limits = limits
         self._free_bytes = 0
         self._pruned_at = Instant(0)
@@ -82,6 +82,8 @@ class TranscriptStore:
         """Add ``chunk`` to the transcript that began as ``empty``, unless it is there already. Raises OSError."""
         if self._free_bytes <= 0 or now - self._pruned_at > DAY:
             self.prune(now)
+        if self.eraser.is_pending(self._get_folder(empty)):
+            return
         transcript = _read_record(self._get_folder(empty)) or empty
         expected = transcript.next_chunk if chunk.stream == transcript.stream else 0
         if chunk.number < expected:
@@ -120,10 +122,10 @@ class TranscriptStore:
         """Remove the transcripts that may repeat a text at ``place``."""
         for folder in self._list_folders(f"{place.repo}/{place.number or '*'}/*"):
             if _read_record(folder) is None:
-                _remove_folder(folder)
+                self._remove_folder(folder)
         for transcript in self._read_records(f"{place.repo if place.number else '*'}/*/*"):
             if transcript.may_quote(place):
-                _remove_folder(self._get_folder(transcript))
+                self._remove_folder(self._get_folder(transcript))
 
     def prune(self, now: Instant) -> None:
         """Remove the transcripts that are too old, and the oldest others until a tenth of the room is free."""
@@ -135,7 +137,7 @@ class TranscriptStore:
         for transcript in transcripts:
             is_old = now - transcript.written > limits.days * DAY
             if is_old or self._free_bytes < limits.total_bytes // 10:
-                _remove_folder(self._get_folder(transcript))
+                self._remove_folder(self._get_folder(transcript))
                 self._free_bytes += transcript.size_bytes
 
     def _append_text(self, transcript: AttemptTranscript, data: bytes) -> None:
@@ -150,6 +152,11 @@ class TranscriptStore:
         transcript.size_bytes += len(data)
         self._free_bytes -= len(data)
 
+    def _remove_folder(self, folder: Path) -> None:
+        self.eraser.erase(folder)
+        with suppress(OSError):  # It has other transcripts.
+            folder.parent.rmdir()
+
     def _get_folder(self, transcript: AttemptTranscript) -> Path:
         issue = transcript.issue
         return self._folder / str(issue.repo) / str(issue.number) / str(transcript.token)
@@ -159,7 +166,7 @@ class TranscriptStore:
 
     def _list_folders(self, pattern: str) -> list[Path]:
         with suppress(OSError):
-            return [*self._folder.glob(pattern)]
+            return [folder for folder in self._folder.glob(pattern) if not self.eraser.is_pending(folder)]
         return []
 
 
@@ -167,12 +174,3 @@ def _read_record(folder: Path) -> AttemptTranscript | None:
     with suppress(OSError, ValueError):
         return from_plain(AttemptTranscript, json.loads((folder / _RECORD_FILE).read_bytes()))
     return None
-
-
-def _remove_folder(folder: Path) -> None:
-    try:
-        remove_tree(folder)
-    except OSError as error:
-        structlog.get_logger().warning(f"a transcript was not erased: {error}")
-    with suppress(OSError):  # It has other transcripts.
-        folder.parent.rmdir()
