@@ -272,3 +272,13 @@ async def test_submodule_works_after_a_wrapped_set_up_without_its_settings_and_h
         assert run_git_command(submodule, "status", "--porcelain") == ""
         assert not hook.exists()
         assert not (desk.tree / "nested/.git").exists()
+
+
+@pytest.mark.long
+async def test_rewritten_lock_file_of_an_unknown_package_manager_stays_out_of_commits(desk):
+    commit_files(desk.origin, {"mix.lock": "1"})
+    await desk.update()
+
+    await desk.generate({"mix.lock": "rewritten", "code": "saved meanwhile"})
+
+    assert desk.read_status() == "M code"

@@ -9,7 +9,8 @@ from bot.dashboard.review.remarks.blame import find_issue_of_line
 from bot.dashboard.review.remarks.notices import describe_sending
 from bot.dashboard.review.remarks.showing import map_sent_remarks
 from bot.dashboard.review.remarks.unsent import NO_RIGHT, Remark, UnsentRemarks
-from bot.dashboard.submitting import find_item_by_path, raise_if_refused, submit_for_decision
+from bot.dashboard.review.rows import find_named_item
+from bot.dashboard.submitting import find_item_by_path, format_item_path, raise_if_refused, submit_for_decision
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.checks.review import describe_review
@@ -81,7 +82,7 @@ class RemarkSender:
         self._parts = unsent.parts
         audience = self._viewer.audience
         review = describe_review(unsent.plan, audience, audience.language, self._viewer.live)
-        self._pulls = {_format_path(pull.item): pull for pull in review.pull_requests if pull.repairable}
+        self._pulls = {self._format_path(pull.item): pull for pull in review.pull_requests if pull.repairable}
         self._unreachable = [pull.item for pull in review.pull_requests if not pull.repairable]
         self._unreachable += [issue.item for issue in review.missing]
         self._batches: dict[IssueId, _Batch] = {}
@@ -144,16 +145,19 @@ class RemarkSender:
             if remark.line.in_commit_diff and _is_removed(remark.line.commit, self._parts.state):
                 raise UserMistake(_NO_ISSUE)
             author = await find_issue_of_line(remark.line, pull, review, self._parts)
-            path = _format_path(author) if author else ""
+            path = self._format_path(author) if author else ""
         if not path:
             return ""
-        if path not in (_format_path(issue.item) for issue in review.issues):
+        if path not in (self._format_path(issue.item) for issue in review.issues):
             raise UserMistake(_NO_ISSUE)
         issue = find_item_by_path(self._viewer, path)
         state = self._parts.state
         if issue in DROPS.of(state) or not self._viewer.audience.is_open(issue):
             raise UserMistake(_NO_ISSUE)
         return path if find_joined_pull(issue, state) == pull else ""
+
+    def _format_path(self, item: NamedItem) -> str:
+        return format_item_path(self._viewer, find_named_item(item, self._viewer))
 
     def _get_batch(self, pull: IssueId) -> _Batch:
         if pull not in self._batches:
@@ -202,7 +206,3 @@ def _count_chars(remark: Remark) -> int:
 def _explain_error(error: UserMistake | Outage) -> str:
     # The text of an outage may name what the viewer may not see.
     return _NO_ANSWER if isinstance(error, Outage) else str(error)
-
-
-def _format_path(item: NamedItem) -> str:
-    return f"{item.repository}/{item.number}"
