@@ -48,6 +48,8 @@ class EarlierTestsChecker:
             earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
             run = await self.run_suite(earlier_commit)
             check = self._excuse_failure(run, suite, own_report) or _describe_run(run)
+            if run and _misses_only_coverage(run) and suite.coverage_files:
+                check = await self._check_earlier_threshold(before, commit, suite) or check
             if check.outcome is EarlierTestsOutcome.FAIL and self.confirms_failures:
                 check = await self._confirm_failure(check, before, earlier_commit)
         changed_files = suite.changed_files
@@ -63,16 +65,31 @@ class EarlierTestsChecker:
             adds_no_test=suite.changes_code and not suite.adds_test,
         )
 
+    async def count_without_new_tests(self, before: str, commit: str, own_report: RunReport) -> SuiteCounts | None:
+        """Return the counts of ``commit`` without the test files that it adds. Raises Outage and OSError."""
+        suite = await read_earlier_suite(self.git, before, commit, self.commands)
+        if not suite.removed:
+            return get_counts(own_report)
+        run = await self.run_suite(await build_earlier_commit(self.git, before, commit, suite))
+        return get_counts(run.report) if run and run.is_complete else None
+
+    async def _check_earlier_threshold(self, before: str, commit: str, suite: EarlierSuite) -> EarlierTestsCheck | None:
+        """Run the new tests under the earlier settings of coverage. Return the result, unless they pass."""
+        settings = suite.limit_to(suite.coverage_files)
+        run = await self.run_suite(await build_earlier_commit(self.git, before, commit, settings))
+        if run and _misses_only_coverage(run):
+            return EarlierTestsCheck(EarlierTestsOutcome.FAIL)
+        # The new tests may need another of the new settings.
+        return None if has_passed(_describe_run(run)) else EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+
     def _excuse_failure(
         self, run: SuiteRun | None, suite: EarlierSuite, own_report: RunReport
     ) -> EarlierTestsCheck | None:
         """Return the result of a ``run`` in which no test failed, but the coverage or the build of new code."""
-        if run is None or run.failure is None or not run.is_complete:
+        if run is None or run.failure is None or not run.is_complete or _has_failed_test(run):
             return None
         counts = get_counts(run.report)
-        if run.report.failing or (counts and counts.failed):
-            return None
-        if run.report.misses_coverage and not suite.may_lower_coverage:
+        if run.report.misses_coverage:
             # The failure ends the run, so tests of a later step have not been tried.
             may_have_later_tests = (
                 run.failure.ending.command != self.commands[-1]
@@ -122,3 +139,11 @@ def _describe_run(run: SuiteRun | None) -> EarlierTestsCheck:
     had_no_test = run.report.had_no_test
     outcome = EarlierTestsOutcome.NOT_NEEDED if had_no_test else EarlierTestsOutcome.PASS
     return EarlierTestsCheck(outcome, before=get_counts(run.report))
+
+
+def _has_failed_test(run: SuiteRun) -> bool:
+    return bool(run.report.failing or (run.report.counts and run.report.counts.failed))
+
+
+def _misses_only_coverage(run: SuiteRun) -> bool:
+    return run.failure is not None and run.is_complete and run.report.misses_coverage and not _has_failed_test(run)

@@ -64,8 +64,13 @@ class WorkChecker:
             check = await self._add_tests_of_base(check, start)
         on_new_code = check.before
         on_old_code = await self._count_tests_before(start, check)
-        skips_more = bool(on_new_code and on_old_code and on_new_code.skipped > on_old_code.skipped)
-        return replace(check, before=on_old_code, skips_earlier_tests=skips_more)
+        # A skipped test may be a new one, and new tests that pass may hide the loss of an earlier one.
+        may_hide_skip = on_new_code is None and has_passed(check) and _skips_more(check.after, on_old_code)
+        if may_hide_skip and not self._checker.is_turned_off:
+            on_new_code = await self._checker.count_without_new_tests(start, self._commit, self._own_report)
+            if on_new_code is None:
+                check = replace(check, outcome=EarlierTestsOutcome.COULD_NOT_RUN)
+        return replace(check, before=on_old_code, skips_earlier_tests=_skips_more(on_new_code, on_old_code))
 
     async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
         """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
@@ -112,6 +117,10 @@ class WorkChecker:
                 undone = await self._checker.check(start, weakening, RunReport())
                 check = _excuse_weakened_tests(check, undone)
         return check
+
+
+def _skips_more(now: SuiteCounts | None, then: SuiteCounts | None) -> bool:
+    return bool(now and then and now.skipped > then.skipped)
 
 
 def _find_new_failure(now: EarlierTestsCheck, then: EarlierTestsCheck) -> EarlierTestsCheck | None:

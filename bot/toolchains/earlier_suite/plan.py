@@ -3,7 +3,7 @@
 import posixpath
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.toolchains.earlier_suite.build_changes import is_build_extended
 from bot.toolchains.earlier_suite.layout import SOURCE_SUFFIXES, Layout
@@ -37,8 +37,8 @@ class EarlierSuite:
     """Whether a file that may hold tests has a new line."""
     only_extends_build: bool
     """Whether scripts have changed, but only to build more. The earlier ones may fail to build the new code."""
-    may_lower_coverage: bool
-    """Whether a changed setting or script is about coverage."""
+    coverage_files: tuple[str, ...]
+    """The changed settings and scripts that mention coverage anywhere. Only a run tells whether they demand less."""
     changes_started_file: bool
     """Whether a changed file runs as a program, which it may not do once an earlier step has failed."""
 
@@ -46,6 +46,15 @@ class EarlierSuite:
     def untold_files(self) -> tuple[str, ...]:
         """The changed files in which tests cannot be told from code."""
         return tuple(path for path, role in self.roles.items() if role is FileRole.UNTOLD)
+
+    def limit_to(self, paths: Sequence[str]) -> "EarlierSuite":
+        """Return a copy that undoes only the changes of ``paths``."""
+        return replace(
+            self,
+            restored=tuple(path for path in self.restored if path in paths),
+            removed=tuple(path for path in self.removed if path in paths),
+            edits={path: content for path, content in self.edits.items() if path in paths},
+        )
 
 
 def list_unread_files(change: Change) -> list[str]:
@@ -92,7 +101,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
         adds_test=adds_test,
         only_extends_build=bool(settings)
         and all(is_build_extended(path, change, edits.get(path)) for path in settings),
-        may_lower_coverage=any(_mentions_coverage(path, change) for path in settings),
+        coverage_files=tuple(path for path in settings if _mentions_coverage(path, change)),
         changes_started_file=any(isinstance(step, StartedFile) and step.path in suite_files for step in steps),
     )
 

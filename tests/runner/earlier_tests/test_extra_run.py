@@ -13,6 +13,7 @@ from tests.runner.earlier_tests.harness import (
     publish,
     push_to_base,
     read_last_proof,
+    repair,
     script_agent,
     write_code,
     write_project,
@@ -25,6 +26,9 @@ long = pytest.mark.long
 
 WEAKENED = write_code(price=1, tax=3) | write_tests(price=1)
 EXTENDED = write_project(price=1, tax=2, fee=3)
+SKIPS_MISSING_VALUES = (
+    "import unittest\ndef __getattr__(name):\n    raise AttributeError if '_' in name else unittest.SkipTest\n"
+)
 ONLY_EARLIER = "grep -q fee test_shop.py || ! grep -q fee shop.py ||"
 """Begins a command that runs only with the earlier tests on the code of ``EXTENDED``."""
 
@@ -112,9 +116,7 @@ async def test_failure_on_the_base_excuses_that_test_unless_tests_come_first(mac
 
 @long
 async def test_code_that_makes_all_tests_skip_shows_in_the_counts(machine):
-    code = "import unittest\ndef __getattr__(name):\n    raise AttributeError if '_' in name else unittest.SkipTest\n"
-
-    check = await publish(machine, {"shop.py": code})
+    check = await publish(machine, {"shop.py": SKIPS_MISSING_VALUES})
 
     assert (check.before, check.after) == (SuiteCounts(2), SuiteCounts(0, skipped=2))
     assert check.had_no_test
@@ -195,7 +197,6 @@ LOW_COVERAGE = "FAIL Required test coverage of 100% not reached. Total coverage:
     ("message", "files", "outcome"),
     [
         (LOW_COVERAGE, {}, "pass"),
-        (LOW_COVERAGE, {".coveragerc": "[report]\nfail_under = 1\n"}, "fail"),
         (LOW_COVERAGE, write_project(price=1, tax=3, fee=3), "fail"),
         ("The smoke test has failed", {}, "fail"),
     ],
@@ -222,3 +223,51 @@ async def test_old_build_that_lacks_a_new_source_is_no_weakening(machine, additi
     files = {"Makefile": makefile % addition, "b.sh": "pay() { true; }\n", "main.sh": "pay\n"}
 
     assert (await publish(machine, files, "make test")).outcome == outcome
+
+
+@long
+@pytest.mark.parametrize(
+    ("files", "options", "outcome"),
+    [
+        (EXTENDED, "--cov-fail-under=100 -q", "pass"),
+        (write_code(price=1, tax=2, fee=3), "--cov-fail-under=50", "fail"),
+        (
+            EXTENDED | {"test_new.py": "assert '-q' in open('pytest.ini').read()"},
+            "--cov-fail-under=50 -q",
+            "could-not-run",
+        ),
+    ],
+    ids=["unrelated", "lowered", "needed-by-new-test"],
+)
+async def test_changed_setting_is_flagged_only_if_the_new_tests_miss_the_earlier_coverage(
+    machine, files, options, outcome
+):
+    settings = "[pytest]\naddopts = %s\n"
+    push_to_base(machine, {"pytest.ini": settings % "--cov-fail-under=100"})
+    test = f"{UNITTEST} || exit 1; grep -q =50 pytest.ini || {ONLY_EARLIER} ! echo '{LOW_COVERAGE}'"
+
+    assert (await publish(machine, files | {"pytest.ini": settings % options}, test)).outcome == outcome
+
+
+@long
+@pytest.mark.parametrize(("values", "verdict"), [({"fee": 3}, "worth-a-look"), ({"tax": 2}, "nothing-found")])
+async def test_skip_beside_a_new_test_file_is_flagged_only_in_an_earlier_test(machine, values, verdict):
+    files = {
+        "shop.py": write_code(price=1, **values)["shop.py"] + SKIPS_MISSING_VALUES,
+        "test_new.py": write_tests(price=1, fee=3)["test_shop.py"],
+    }
+
+    await publish(machine, files)
+
+    assert judge_issue([JudgedCommit(1, "", read_last_proof(machine))]).verdict == verdict
+
+
+@long
+async def test_repair_is_not_checked_if_the_tests_of_the_base_give_no_result(machine):
+    machine.lab.person.merges = False
+    await publish(machine, EXTENDED)
+    machine.configure(setup=(("sh", "-c", f"{ONLY_EARLIER} exit 1"),))
+
+    check = await repair(machine, write_code(price=1, tax=2, fee=3, tip=4))
+
+    assert check.outcome == "could-not-run"
