@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from bot.backoff import compute_backoff
 from bot.errors import BrokenInvariant, Outage
 from bot.features.runs.chore import Chore
+from bot.features.runs.chore_arguments import VerdictJob
 from bot.features.runs.drop_arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob
@@ -15,6 +16,7 @@ from bot.runner.merge_tests import run_merge_test
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.job import EarlierTries, run_pin_job
 from bot.runner.revert_job import run_revert_job
+from bot.runner.verdict_job import run_verdict_job
 from bot.vocabulary import PinStage
 
 MIN_PAUSE_SECONDS = 5.0
@@ -41,6 +43,8 @@ class _ChoreHistory:
 async def _run_chore(parts: RunnerParts, chore: Chore, history: _ChoreHistory) -> None:
     """Do ``chore`` once. Raises Outage and OSError."""
     match chore:
+        case VerdictJob():
+            await run_verdict_job(parts.pulls, chore)
         case RevertJob():
             await run_revert_job(parts, chore)
         case PinJob():

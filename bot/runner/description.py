@@ -5,7 +5,7 @@ disarmed, so that it triggers nothing on GitHub.
 """
 
 import json
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import astuple, dataclass
 
 from bot.errors import Outage
@@ -92,7 +92,7 @@ def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVer
     """Return the verdicts that the push changes, by the numbers of their issues."""
     commits = _list_commits(job, report)
     verdicts = {row.issue: _judge_commits(job, row.issue, commits) for row in commits}
-    # Nobody renews the description after a person's push.
+    # No chore may have renewed the description since a person's push.
     stale = {row.issue for row in commits if row.precedes_foreign_commit}
     return {
         issue: verdict
@@ -105,9 +105,14 @@ def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVer
 
 def update_verdicts(job: RunnerJob, report: Report, description: str) -> str:
     """Return ``description`` with the verdicts as they are after the push."""
+    return replace_verdicts(find_changed_verdicts(job, report), Language(job.language), description)
+
+
+def replace_verdicts(verdicts: Mapping[int, WordedVerdict], language: Language, description: str) -> str:
+    """Return ``description`` with ``verdicts``, which are given by the numbers of their issues."""
     updated = description
-    for issue, verdict in find_changed_verdicts(job, report).items():
-        updated = replace_verdict_block(updated, issue, verdict, Language(job.language))
+    for issue, verdict in verdicts.items():
+        updated = replace_verdict_block(updated, issue, verdict, language)
     keeps_links = _parse_link_statements(updated) == _parse_link_statements(description)
     return updated if keeps_links else description
 

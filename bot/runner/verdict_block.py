@@ -1,17 +1,14 @@
 """Renders an issue's verdict for its pull request, and replaces the one that a description has."""
 
-import re
 from collections.abc import Iterable
 from textwrap import indent
 
+from bot.features.runs.verdicts.marks import CUT_LINE, enclose_verdict, find_unedited_verdict
 from bot.features.runs.verdicts.rule import Verdict
 from bot.features.runs.verdicts.wording import Remark, WordedVerdict
-from bot.github.own.agent_mark import render_agent_mark
-from bot.github.writes.marker import hash_text
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.runner.disarm import disarm_text, quote_disarmed
 from bot.text.escape import quote_as_code
-from bot.text.markdown.blocks import normalize_newlines
 from bot.text.markdown.reader import MAX_SOURCE_CHARS
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
@@ -24,7 +21,7 @@ _TEXTS = MessageTemplates(__file__)
 def render_verdict_block(
     issue: int, verdict: WordedVerdict, language: Language, length: int = MAX_VERDICT_CHARS
 ) -> str:
-    """Return the verdict between two hidden lines. The second has its digest, which shows whether it was edited."""
+    """Return the verdict with its reasons, in about ``length`` characters."""
     texts = _TEXTS[language]
     rows = []
     for reason in verdict.reasons:
@@ -33,16 +30,13 @@ def render_verdict_block(
     blocks = [str(texts.verdict_heading(words=verdict.words)), _cut_between_lines("\n".join(rows), length)]
     if verdict.result is Verdict.NOTHING_FOUND:
         blocks.append(str(texts.verdict_scope(issue=issue)))
-    text = "\n\n".join(blocks)
-    return f"{_render_opening_mark(issue)}\n\n{text}\n\n{render_agent_mark(hash_text(text))}"
+    return enclose_verdict(issue, "\n\n".join(blocks))
 
 
 def replace_verdict_block(description: str, issue: int, verdict: WordedVerdict, language: Language) -> str:
     """Return ``description`` with the new verdict on ``issue``, unless a person has edited or removed the old one."""
-    opening = re.escape(_render_opening_mark(issue))
-    pattern = rf"^{opening}(?P<text>.*?)^{render_agent_mark('(?P<digest>[0-9a-f]+)')}"
-    old = re.search(pattern, description, re.MULTILINE | re.DOTALL)
-    if old is None or old["digest"] != hash_text(normalize_newlines(old["text"]).strip()):
+    old = find_unedited_verdict(description, issue)
+    if old is None:
         return description
     room = MAX_SOURCE_CHARS - len(description) + len(old[0])
     # The sections of later issues need room too.
@@ -70,12 +64,8 @@ def _render_name(name: str) -> str:
     return quote_as_code(disarm_text(name).replace("<!--", "＜!--"), MAX_PROOF_TEXT_CHARS)
 
 
-def _render_opening_mark(issue: int) -> str:
-    return render_agent_mark(hash_text(f"verdict {issue}"))
-
-
 def _cut_between_lines(text: str, length: int) -> str:
     """Cut a list to about ``length``. A cut inside a line would leave its words outside of code."""
     if len(text) <= length:
         return text
-    return (text[:length].rpartition("\n")[0] + "\n- …").lstrip()
+    return (text[:length].rpartition("\n")[0] + f"\n{CUT_LINE}").lstrip()

@@ -6,6 +6,8 @@ import sys
 
 import pytest
 
+from bot.features.runs.chore_arguments import ListChores
+from bot.features.runs.operations import CHORES
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
@@ -34,3 +36,24 @@ async def test_description_follows_repairs_that_weaken_and_restore_a_test(tmp_pa
             verdicts += re.findall("## Verdict: (.*)", get_pull(lab, issue).body)
 
         assert verdicts == ["nothing found", "worth a look", "nothing found"]
+
+
+@pytest.mark.parametrize("is_joint", [pytest.param(False, marks=pytest.mark.long), True])
+async def test_description_says_not_checked_after_a_push_of_a_person(tmp_path, is_joint):
+    async with open_machine(tmp_path, shop("api")) as machine:
+        lab = machine.lab
+        lab.person.merges = False
+        issue = lab.open("api", "Add the tax")
+        if is_joint:
+            await plan_together(machine, issue)
+        await machine.run_once("touch test_shop.py", "true")
+        pull = get_pull(lab, issue)
+        assert "## Verdict: nothing found" in pull.body
+
+        lab.act(acts.Push(USER, RepoName("shop", "api"), pull.at.number, {"shop.py": "pass"}))
+        await lab.stage.rest()
+        assert await machine.run_once("false", "true") == []
+
+        assert re.findall("## Verdict: (.*)", get_pull(lab, issue).body) == ["not checked"]
+        await lab.stage.rest()
+        assert not (await machine.parts.bot.call(CHORES, ListChores())).list_all()

@@ -16,8 +16,8 @@ from bot.dashboard.review.progress import ReadingProgress
 from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
 from bot.errors import Outage
 from bot.features.checks.issue_review import describe_verdict
-from bot.features.checks.review import has_untested_commits
 from bot.features.merging.arguments import CheckSummary
+from bot.features.runs.verdicts.stored import has_untested_commits
 from bot.github.files.comparison import ComparedCommit
 from bot.system.tasks import wait_for
 from bot.text.issue_commits import BranchCommit, find_cancelling_commits

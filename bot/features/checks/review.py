@@ -28,12 +28,12 @@ from bot.features.runs.plan_review.report import describe_plan_review
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.texts import describe_turn
+from bot.features.runs.verdicts.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.merges import find_merge_request
@@ -45,7 +45,6 @@ from bot.state.feature_tables.pull_tests import (
     list_stand_ins,
 )
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker, takes_remarks
-from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language
 from bot.work.endings import get_end_reason
@@ -135,7 +134,7 @@ def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, l
     branches = BRANCHES.of(state).get(pull)
     head = find_head_commit(pull, state)
     flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
-    delivered = _list_delivered_commits(pull, state)
+    delivered = list_delivered_commits(pull, state)
     is_untested = has_untested_commits(pull, head, state)
     return PullReview(
         item=name_item(pull, audience),
@@ -165,22 +164,6 @@ def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, l
             for issue in _list_issues_of_pull(pull, audience)
         ],
     )
-
-
-def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
-    """Return whether runners pushed to ``pull``, and none of them has pushed or tested ``head``."""
-    delivered = _list_delivered_commits(pull, state)
-    is_tested = any(head in commits for commits in delivered) or find_commit_result(pull, head, state)
-    return bool(head and delivered) and not is_tested
-
-
-def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
-    """Return the commits that runners pushed to ``pull``, as one list for each issue that has any, oldest first."""
-    by_issue = (
-        [delivery.commit for delivery in deliveries if delivery.pull == pull]
-        for deliveries in RUNNER_DELIVERIES.of(state).values()
-    )
-    return [commits for commits in by_issue if commits]
 
 
 def _describe_merge_request(pull: IssueId, audience: Audience, language: Language) -> MergeProgress | None:

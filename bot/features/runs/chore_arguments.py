@@ -7,6 +7,7 @@ from bot.features.runs.chore import Chore
 from bot.features.runs.drop_arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob
 from bot.features.runs.pin_arguments import PinJob, ProfileName
+from bot.features.runs.verdicts.rule import JudgedCommit
 
 
 class ListChores(Arguments, frozen=True):
@@ -20,9 +21,20 @@ class WaitingReading(Struct, frozen=True):
     profile: str
 
 
+class VerdictJob(Chore, frozen=True, kw_only=True):
+    """The job to renew the verdicts on ``issues`` in a description, while ``head`` is the newest commit."""
+
+    head: str
+    issues: tuple[int, ...]
+    judged_commits: tuple[JudgedCommit, ...]
+    has_untested_commits: bool
+    language: str
+
+
 class Chores(Struct, frozen=True, kw_only=True):
     """The waiting chores. Each kind has a field, so that a runner ignores the kinds that it does not know."""
 
+    verdicts: tuple[VerdictJob, ...] = ()
     reverts: tuple[RevertJob, ...] = ()
     pins: tuple[PinJob, ...] = ()
     merge_tests: tuple[MergeTestJob, ...] = ()
@@ -33,4 +45,4 @@ class Chores(Struct, frozen=True, kw_only=True):
 
     def list_all(self) -> list[Chore]:
         """List the chores in the order in which a runner tries them."""
-        return [*self.reverts, *self.pins, *self.merge_tests]
+        return [*self.verdicts, *self.reverts, *self.pins, *self.merge_tests]

@@ -5,6 +5,7 @@ from bot.features.runs.chore_arguments import Chores, WaitingReading
 from bot.features.runs.service.drops import list_revert_jobs
 from bot.features.runs.service.merge_tests import map_merge_test_jobs
 from bot.features.runs.service.pins import list_pin_jobs
+from bot.features.runs.service.verdicts import list_verdict_jobs
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
 from bot.state.feature_tables.standing_back import is_standing_back
 
@@ -14,6 +15,7 @@ def list_chores(caller: Caller, profile: str) -> Chores:
     if is_standing_back(caller.state):
         return Chores()
     return Chores(
+        verdicts=tuple(list_verdict_jobs(caller, profile)),
         reverts=tuple(list_revert_jobs(caller, profile)),
         pins=tuple(list_pin_jobs(caller, profile)),
         merge_tests=tuple(map_merge_test_jobs(caller, profile).values()),

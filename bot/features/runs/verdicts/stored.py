@@ -7,6 +7,7 @@ from bot.record.proof import CommitProof
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.deliveries import (
+    RUNNER_DELIVERIES,
     Delivery,
     list_leftover_repairs,
     list_pull_deliveries,
@@ -76,3 +77,19 @@ def _has_later_foreign_commit(issue: IssueId, pull: IssueId, state: State) -> bo
         issue in row.earlier_issues and row.commit not in of_runners
         for row in get_branch_reading(pull, state).unreported
     )
+
+
+def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
+    """Return whether runners pushed to ``pull``, and none of them has pushed or tested ``head``."""
+    delivered = list_delivered_commits(pull, state)
+    is_tested = any(head in commits for commits in delivered) or find_commit_result(pull, head, state)
+    return bool(head and delivered) and not is_tested
+
+
+def list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
+    """Return the commits that runners pushed to ``pull``, as one list for each issue that has any, oldest first."""
+    by_issue = (
+        [delivery.commit for delivery in deliveries if delivery.pull == pull]
+        for deliveries in RUNNER_DELIVERIES.of(state).values()
+    )
+    return [commits for commits in by_issue if commits]

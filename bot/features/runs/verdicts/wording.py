@@ -59,7 +59,7 @@ def word_verdict(verdict: IssueVerdict, language: Language) -> WordedVerdict:
     return WordedVerdict(
         result=verdict.verdict,
         words=str(TEXTS[language].verdict(result=verdict.verdict.value)),
-        reasons=tuple(_word_reason(reason, language) for reason in verdict.reasons),
+        reasons=tuple(word_reason(reason, language) for reason in verdict.reasons),
     )
 
 
@@ -104,7 +104,7 @@ def word_findings(findings: Iterable[ReviewFinding], language: Language) -> Iter
         yield Remark(str(TEXTS[language].finding()), places, finding.text)
 
 
-def _word_reason(reason: VerdictReason, language: Language) -> WordedReason:
+def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     cause = reason.cause
     about = reason.about
     check = about.check if about else None
