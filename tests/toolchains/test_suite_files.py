@@ -9,7 +9,7 @@ import pytest
 
 from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
-from bot.toolchains.suites.settings import format_toml, parse_ini
+from bot.toolchains.suites.settings import parse_ini
 
 TEST = "def test_total():\n    assert total()\n"
 
@@ -172,9 +172,11 @@ def test_python_file_gets_its_earlier_settings_and_keeps_new_dependencies(path: 
 
 
 def test_written_toml_has_the_same_values() -> None:
-    text = (Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8")
-    document = tomllib.loads('"é.b" = [2020-01-01T10:00:00Z, inf, "\\u007f😀", {}]\n' + text)
-    assert tomllib.loads(format_toml(document)) == document
+    path = "pyproject.toml"
+    text = '"é.b" = [2020-01-01T10:00:00Z, inf, "\\u007f😀", {}]\n'
+    text += (Path(__file__).parents[2] / path).read_text("utf-8")
+    suite = plan("pytest", {path: text}, {path: text.replace("--strict-markers", "--collect-only")})
+    assert tomllib.loads(suite.edits[path].decode()) == tomllib.loads(text)
 
 
 def test_new_choice_of_compiled_files_may_leave_tests_out() -> None:

@@ -4,10 +4,12 @@ import re
 import tomllib
 from collections.abc import Collection, Iterator
 
+import tomli_w
+
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import Change, FileRole
 from bot.toolchains.suites.conventions import OutputReader, RunCounts, SuiteConventions
-from bot.toolchains.suites.settings import Keys, format_toml, graft_settings
+from bot.toolchains.suites.settings import Keys, graft_settings
 from bot.toolchains.suites.summaries import count_outcomes
 
 _INLINE_TEST = re.compile(r"#!?\[[^\]\n]{0,80}test\b|//[/!] *```")
@@ -27,7 +29,7 @@ def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str 
 
     document = tomllib.loads(new)
     grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
-    return None if grafted == document else format_toml(grafted)
+    return None if grafted == document else tomli_w.dumps(grafted)
 
 
 def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:

@@ -2,10 +2,7 @@
 
 import configparser
 import io
-import json
-import re
-from collections.abc import Callable, Iterator
-from datetime import date, time
+from collections.abc import Callable
 
 from bot.toolchains.unchecked import Table, as_table
 
@@ -54,33 +51,3 @@ class _IniParser(configparser.RawConfigParser):
 
     def optionxform(self, optionstr: str) -> str:
         return optionstr
-
-
-def format_toml(document: Table) -> str:
-    return "".join(_list_toml_lines(document, parents=()))
-
-
-def _list_toml_lines(table: Table, parents: Keys) -> Iterator[str]:
-    if parents:
-        yield f"[{'.'.join(map(_format_key, parents))}]\n"
-    for key, value in table.items():
-        if not isinstance(value, dict):
-            yield f"{_format_key(key)} = {_format_value(value)}\n"
-    for key, value in table.items():
-        if isinstance(value, dict):
-            yield from _list_toml_lines(value, (*parents, key))
-
-
-def _format_key(key: str) -> str:
-    return key if re.fullmatch(r"[A-Za-z0-9_-]+", key) else _format_value(key)
-
-
-def _format_value(value: object) -> str:
-    if isinstance(value, dict):
-        pairs = (f"{_format_key(key)} = {_format_value(item)}" for key, item in value.items())
-        return "{" + ", ".join(pairs) + "}"
-    if isinstance(value, list):
-        return "[" + ", ".join(map(_format_value, value)) + "]"
-    if isinstance(value, date | time | float):
-        return str(value)
-    return json.dumps(value, ensure_ascii=False).replace("\x7f", r"\u007f")
