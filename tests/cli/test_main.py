@@ -177,7 +177,7 @@ def test_running_bot_package_as_main_executes_the_cli(
         runpy.run_module("bot", run_name="__main__")
 
     assert ended.value.code == 0
-    assert capfd.readouterr().out.startswith("ecos 0.2.0, fold ")
+    assert capfd.readouterr().out.startswith("ecos 0.3.0, fold ")
 
 
 @pytest.mark.parametrize("damage", ["open", "no setting"])
