@@ -268,7 +268,7 @@ def test_scheduled_workflow_runs_every_part_of_the_long_tests() -> None:
     assert {"schedule", "workflow_dispatch"} <= workflow[True].keys(), "YAML reads `on` as true"
     assert "make test-long PARTS=${{ matrix.part }} JOBS=4" in [step.get("run") for step in steps]
     parts = workflow["jobs"]["test-long"]["strategy"]["matrix"]["part"]
-    assert f"\nLONG_PARTS := {' '.join(parts)}\n" in (ROOT / "Makefile").read_text("utf-8")
+    assert f"\nLONG_PARTS := {' '.join(parts)}\n" in (ROOT / "make/tests.mk").read_text("utf-8")
     assert workflow["permissions"] == {"contents": "read"}
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
 
