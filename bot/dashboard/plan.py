@@ -16,6 +16,9 @@ from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.endings import get_end_reason
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+)
 from bot.work.plan import find_contained_work, is_finished_plan
 from bot.work.reasons import ReasonKind, WorkStatus
 from bot.work.texts import serialize_status
@@ -161,7 +164,7 @@ class PlanPresenter:
         pulls = [item for item in items if item in state.items and state.items[item].is_open_pull]
 
         def is_waiting(pull: IssueId) -> bool:
-            return any(model.is_blocked_by(pull, dependency) for dependency, _ in model.find_merge_dependencies(pull))
+            return any(model.is_blocked_by(pull, dependency) for dependency, _ in find_merge_dependencies(pull, model))
 
         pulls.sort(key=lambda pull: (not list_latest_failed_runs(state, pull), not is_waiting(pull), pull))
         return {"rows": [*map(self._build_check_row, pulls[:MAX_PLAN_ROWS])], "more": len(pulls[MAX_PLAN_ROWS:])}

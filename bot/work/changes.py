@@ -28,7 +28,8 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId, RepoId
 from bot.work.endings import get_end_reason
 from bot.work.plan import find_items_that_pull_solves_or_mentions
-from bot.work.status import OUTSIDER_PULL_IDLE_DAYS, WorkModel
+from bot.work.status import WorkModel
+from bot.work.status_reasons import OUTSIDER_PULL_IDLE_DAYS
 from bot.work.stops import find_stopped_plan, has_own_stop
 
 _TABLES_AFFECTING_OTHER_ITEMS = (

@@ -118,7 +118,7 @@ class DependencyGraph(Graph):
         its ancestors.
         """
         if (dependencies := self._dependencies.get(item)) is None:
-            stated = self._build_dependencies_from_links(item, self.find_stated_dependencies(item))
+            stated = self.build_dependencies_from_links(item, self.find_stated_dependencies(item))
             dependencies = self._dependencies[item] = (*stated, *self._infer_dependencies_from_plan_order(item))
         return dependencies
 
@@ -158,7 +158,7 @@ class DependencyGraph(Graph):
 
         return {*self.find_stated_dependents(item), *find_reachable(item, find_next_items)}
 
-    def _build_dependencies_from_links(
+    def build_dependencies_from_links(
         self, item: IssueId, stated_links: Mapping[IssueId, Link]
     ) -> tuple[Dependency, ...]:
         """Turn the ``stated_links`` of ``item`` into dependencies, replacing each duplicate by its original.
@@ -190,13 +190,13 @@ class DependencyGraph(Graph):
         for _, entry in self.find_plan_entries_naming_item(item):
             alternative_groups = (group for group in entry.alternatives if named in group)
             alternatives = (other for group in alternative_groups for other in group if self.sees(other.repo))
-            if named in entry.requires and not any(map(self._is_item_or_its_original_done, alternatives)):
+            if named in entry.requires and not any(map(self.is_item_or_its_original_done, alternatives)):
                 return False
         direct_link = self.get_neighbours(item).needs.get(named)
         return (
             self._has_done_alternative(direct_link, item)
             if direct_link
-            else not self._is_item_or_its_original_done(named)
+            else not self.is_item_or_its_original_done(named)
         )
 
     def _has_done_alternative(self, link: Link, item: IssueId) -> bool:
@@ -267,18 +267,18 @@ class DependencyGraph(Graph):
         for dependent in (item, *ancestors):
             if dependent not in self._references:
                 self._references[dependent] = tuple(
-                    read_possibly_unresolved_blocker_references(dependent, self, self._is_item_or_its_original_done)
+                    read_possibly_unresolved_blocker_references(dependent, self, self.is_item_or_its_original_done)
                 )
             yield from self._references[dependent]
 
-    def _is_item_or_its_original_done(self, item: IssueId) -> bool:
+    def is_item_or_its_original_done(self, item: IssueId) -> bool:
         """Return whether ``item`` is done or, if it was closed as a duplicate, whether its original is done."""
         return is_done(self.resolve_duplicate(item), self.state)
 
     def find_unmet_dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
         """Return the dependencies of ``item`` and of its open ancestors that are neither done nor waived."""
         if (unmet := self._unmet_dependencies.get(item)) is None:
-            dependencies = self._list_distinct_dependencies(item)
+            dependencies = self.list_distinct_dependencies(item)
             unmet = self._unmet_dependencies[item] = tuple(
                 dependency for dependency in dependencies if self.is_blocked_by(item, dependency)
             )
@@ -299,7 +299,7 @@ class DependencyGraph(Graph):
                 if not is_inside_ancestor and dependency.item not in ancestors:
                     yield dependency
 
-    def _list_distinct_dependencies(self, item: IssueId) -> Sequence[Dependency]:
+    def list_distinct_dependencies(self, item: IssueId) -> Sequence[Dependency]:
         """List the own and inherited dependencies of ``item``, with only one for each item that it waits for.
 
         A stated dependency is preferred to one that follows from the order of a plan.
@@ -346,3 +346,51 @@ class DependencyGraph(Graph):
             for candidate in candidates
             if any(blocker.item == item for blocker in self.find_blockers(candidate))
         )
+
+    def find_open_child_work_items(self, item: IssueId) -> tuple[IssueId, ...]:
+        """Return the open items in the direct work of ``item``, except those that wait for it and are not its parts.
+
+        Master issues that only coordinate each other do not count as each other's work.
+        """
+        if not (work_items := self.find_child_work_items(item)):
+            return ()
+        parts = self.find_parts(item)
+        dependents = self.find_stated_dependents(item)
+        peers = self.masters if item in self.masters else ()
+        own_work = (
+            work_item
+            for work_item in work_items
+            if work_item in parts or not (work_item in dependents or work_item in peers)
+        )
+        return tuple(sorted(filter(self.is_open, {*map(self.resolve_duplicate, own_work)} - {item})))
+
+    def list_open_containing_items(self, item: IssueId) -> list[IssueId]:
+        """List the open items whose open work includes the open ``item``. This is the inverse of
+        :meth:`find_open_child_work_items`.
+        """
+        containing_items = set[IssueId]()
+        for alias in self.list_item_and_duplicates(item):
+            parents = self.find_parents(alias)
+            dependencies = self.find_stated_dependencies(alias)
+            peers = self.masters if alias in self.masters else ()
+            candidates = filter(self.is_open, self.find_containing_items(alias))
+            containing_items.update(
+                candidate
+                for candidate in candidates
+                if candidate in parents or not (candidate in dependencies or candidate in peers)
+            )
+        return sorted(containing_items - {item})
+
+    def find_dropped_ancestors(self, item: IssueId) -> tuple[IssueId, ...]:
+        """Return the dropped ancestors of ``item``, or nothing if it also belongs to a plan that is still wanted."""
+
+        def is_given_up(candidate: IssueId) -> bool:
+            return is_dropped(self.resolve_duplicate(candidate), self.state)
+
+        dropped = tuple(filter(is_given_up, self.find_ancestors(item)))
+        if not dropped:
+            return ()
+        wanted_ancestors = find_reachable(
+            item, lambda part: (parent for parent in self.find_parents(part) if not is_given_up(parent))
+        )
+        return () if any(not self.find_parents(ancestor) for ancestor in wanted_ancestors) else dropped

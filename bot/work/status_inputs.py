@@ -57,7 +57,7 @@ def _find_predecessors_past_dropped(item: IssueId, work: WorkModel) -> Iterator[
 
 
 def find_items_to_read_for_merge_dependencies(pull: IssueId, state: State) -> Iterator[IssueId]:
-    """Yield the items that a decision must read to compute :meth:`WorkModel.find_merge_dependencies` for ``pull``."""
+    """Yield the items that a decision must read to compute ``find_merge_dependencies`` for ``pull``."""
     closing_links = (link for link in state.links_of.get(pull, ()) if link.relation is Relation.CLOSES)
     dependency_targets = (link.target for link in state.links_of.get(pull, ()) if link.relation is Relation.DEPENDS_ON)
     yield from islice(dependency_targets, MAX_DEPENDENCIES_READ)

@@ -42,6 +42,11 @@ from bot.state.visibility import may_readers_know
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
 from bot.work.closing import determine_how_pull_closes_issues
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+    has_merge_blocker_in_unreachable_repo,
+    list_unresolved_merge_blocker_references,
+)
 
 IMPORT_RECHECK_DELAY = Duration(5_000)
 """How long a check that waits for an import is delayed before it is considered again."""
@@ -91,10 +96,10 @@ def request_refresh_if_outdated(item: IssueId, audience: Audience) -> ItemRefres
     if snapshot is None or not snapshot.is_open_pull or item.repo in audience.state.imports:
         return None
     work = audience.work
-    has_dependencies = any(work.find_merge_dependencies(item)) or work.has_merge_blocker_in_unreachable_repo(item)
+    has_dependencies = any(find_merge_dependencies(item, work)) or has_merge_blocker_in_unreachable_repo(item, work)
     if own_check is None and not (
         has_dependencies
-        or work.list_unresolved_merge_blocker_references(item)
+        or list_unresolved_merge_blocker_references(item, work)
         or determine_how_pull_closes_issues(item, work)
     ):
         return None

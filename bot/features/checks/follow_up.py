@@ -21,6 +21,10 @@ from bot.state.cycles import find_cycles, make_successor_function
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Relation, RepoId
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+    list_unresolved_merge_blocker_references,
+)
 from bot.work.status import build_work_for_readers
 
 CAUSE_PREFIX = "check"
@@ -69,10 +73,10 @@ def _list_rerun_lookups(item: IssueId, state: State) -> Iterator[Inbound]:
     work = build_work_for_readers(state, item.repo)
     origins = {
         *find_dependency_texts(item, state),
-        *(reference.origin for reference in work.list_unresolved_merge_blocker_references(item)),
+        *(reference.origin for reference in list_unresolved_merge_blocker_references(item, work)),
     }
     yield from filter(None, (build_reread_at_origin(origin, state) for origin in sorted(origins)))
-    dependencies = {dependency.item for dependency, _ in work.find_merge_dependencies(item)}
+    dependencies = {dependency.item for dependency, _ in find_merge_dependencies(item, work)}
     yield from (
         ItemPollDue(dependency_id)
         for dependency_id in sorted(dependencies)

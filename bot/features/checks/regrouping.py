@@ -14,6 +14,10 @@ from bot.record.message import Message
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 from bot.work.graph import find_reachable
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+    list_unresolved_merge_blocker_references,
+)
 from bot.work.status import build_work_for_readers
 
 
@@ -49,9 +53,11 @@ def collect_merge_blockers(pull: IssueId, state: State) -> set[object]:
     """
     work = build_work_for_readers(state, pull.repo)
     items = {
-        dependency.named for dependency, _ in work.find_merge_dependencies(pull) if work.is_blocked_by(pull, dependency)
+        dependency.named
+        for dependency, _ in find_merge_dependencies(pull, work)
+        if work.is_blocked_by(pull, dependency)
     }
-    return {*items, *(reference.words for reference in work.list_unresolved_merge_blocker_references(pull))}
+    return {*items, *(reference.words for reference in list_unresolved_merge_blocker_references(pull, work))}
 
 
 def _render_refusal(message: GateKept, audience: Audience) -> str:

@@ -21,6 +21,11 @@ from bot.state.repo_settings import should_notify_when_unblocked
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+    has_merge_blocker_in_unreachable_repo,
+    list_unresolved_merge_blocker_references,
+)
 from bot.work.reasons import WorkStatus
 from bot.work.references import are_unresolved_references_in_text_waived
 from bot.work.status import WorkModel
@@ -83,11 +88,11 @@ def _list_blockers(item: IssueId, work: WorkModel) -> tuple[IssueId, ...]:
     """
     is_pull = work.state.items[item].is_open_pull
     dependencies = (
-        (dependency for dependency, _ in work.find_merge_dependencies(item)) if is_pull else work.find_blockers(item)
+        (dependency for dependency, _ in find_merge_dependencies(item, work)) if is_pull else work.find_blockers(item)
     )
     blockers = {dependency.item for dependency in dependencies if work.is_blocked_by(item, dependency)}
     references = (
-        work.list_unresolved_merge_blocker_references(item)
+        list_unresolved_merge_blocker_references(item, work)
         if is_pull
         else work.list_unresolved_blocker_references(item)
     )
@@ -95,7 +100,7 @@ def _list_blockers(item: IssueId, work: WorkModel) -> tuple[IssueId, ...]:
         are_unresolved_references_in_text_waived(item, reference.origin, work.state) for reference in references
     ):
         blockers.add(item)
-    if work.has_merge_blocker_in_unreachable_repo(item) if is_pull else work.list_blockers_in_unreachable_repos(item):
+    if has_merge_blocker_in_unreachable_repo(item, work) if is_pull else work.list_blockers_in_unreachable_repos(item):
         blockers.add(item)
     return tuple(sorted(blockers))
 

@@ -19,6 +19,10 @@ from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+    has_merge_blocker_in_unreachable_repo,
+)
 from bot.work.references import are_unresolved_references_in_text_waived
 from bot.work.status import WorkModel
 
@@ -152,7 +156,7 @@ def _list_inherited_and_own_dependencies(
 ) -> Iterator[DependencyFinding]:
     """Yield the dependencies of the issues that ``item`` closes, and then its own, which override them."""
     state = audience.state
-    for dependency, closes in audience.work.find_merge_dependencies(item):
+    for dependency, closes in find_merge_dependencies(item, audience.work):
         record = state.links[dependency.link]
         done = audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
         yield DependencyFinding(
@@ -201,7 +205,7 @@ def _has_lost_dependency(item: IssueId, audience: Audience) -> bool:
     deleted repositories.
     """
     state = audience.state
-    if audience.work.has_merge_blocker_in_unreachable_repo(item):
+    if has_merge_blocker_in_unreachable_repo(item, audience.work):
         return True
     lost_repos = {
         repo
@@ -214,6 +218,6 @@ def _has_lost_dependency(item: IssueId, audience: Audience) -> bool:
     work = WorkModel(state, lambda repo: repo in lost_repos or audience.can_name_repo(repo), audience.now)
     return any(
         dependency.item.repo in lost_repos and not work.is_dependency_met(item, dependency)
-        for dependency, _ in work.find_merge_dependencies(item)
+        for dependency, _ in find_merge_dependencies(item, work)
         if dependency.of != item or not state.links[dependency.link].active_proofs
     )

@@ -20,6 +20,9 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.relations import GrammarSettings
 from bot.vocabulary import IssueId, Permission, Relation, TextId
+from bot.work.merge_dependencies import (
+    list_unresolved_merge_blocker_references,
+)
 from bot.work.references import BlockerReference
 
 _POSSIBLE_DEPENDENCY_LINE = re.compile(
@@ -100,7 +103,7 @@ def find_inherited_unresolved(pull: IssueId, audience: Audience) -> Iterator[Unr
     """Yield the unresolved dependencies in other items' texts that block ``pull``, such as in an issue that
     it closes.
     """
-    for reference in audience.work.list_unresolved_merge_blocker_references(pull):
+    for reference in list_unresolved_merge_blocker_references(pull, audience.work):
         if reference.origin.item != pull:
             yield locate_reference(reference, audience)
 

@@ -17,6 +17,9 @@ from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_needed_pulls, list_pull_members
+from bot.work.merge_dependencies import (
+    find_merge_dependencies,
+)
 from bot.work.status import build_work_for_readers
 from tests.features.awareness.needs_harness import find_turn
 from tests.features.claims.harness import MINUTE
@@ -100,7 +103,7 @@ def test_sub_plan_unblocks_dependents_once_all_its_issues_are_in_the_joint_pull_
     assert get_short_item_name(job) == later
     pull = crew.join(job)
     crew.settle()
-    assert not list(build_work_for_readers(crew.state, None).find_merge_dependencies(crew.id(pull)))
+    assert not list(find_merge_dependencies(crew.id(pull), build_work_for_readers(crew.state, None)))
 
 
 def test_open_pull_request_limit_does_not_block_commits_to_an_existing_joint_pull_request():
