@@ -20,7 +20,7 @@ from starlette.routing import Route, WebSocketRoute
 from bot.api.calls import Calls, OperationRunner
 from bot.api.freshness_relay import FreshnessRelay
 from bot.api.handlers import MessagingHandlers, OperatorHandlers
-from bot.api.health import Check, HealthEndpoints
+from bot.api.health import Check, HealthEndpoints, check_log_health, check_task_health
 from bot.api.mcp_route import McpEndpoint
 from bot.api.operation import HandlerParts
 from bot.api.operator import OperatorEndpoint, dispatch_operator_request
@@ -59,7 +59,7 @@ from bot.github.port import GitHub
 from bot.github.user_token import UserTokenGitHub
 from bot.log.history import StoredSnapshot
 from bot.log.ledger import Ledger
-from bot.log.port import ConsensusLog, Log, ReplicaRole
+from bot.log.port import ConsensusLog, Log
 from bot.log.salts import generate_salt
 from bot.log.schema import describe_read_error
 from bot.log.solo import SoloLog
@@ -259,16 +259,22 @@ class Bot:
             self.performers[CREWS_QUEUE] = build_crew_performer(self.crews, settings.crews.model)
         # GitHub cannot derive a narrower token from a user's, so with such a token no worker can read pages.
         github = adapters.github(self._wrap_with_attribution(self._user_client or pages))
-        on_folded = self._notify_parts_of_fold
         self.sessions = self._build_sessions(adapters)
         self._ports = Ports(
-            adapters.now, ledger, log, github, queued_crews, folded=on_folded, session=self.sessions.read_contents
-        )
-        self._ports = replace(self._ports, machine=machine_clock, as_user=settings.user is not None)
-        self._ports = replace(self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector)
-        self._ports = replace(self._ports, copied_upto=ledger.detect_copy())
-        self._ports = replace(
-            self._ports, may_have_model=_may_have_model(settings), planning_profile=settings.planning_profile
+            adapters.now,
+            ledger,
+            log,
+            github,
+            queued_crews,
+            folded=self._notify_parts_of_fold,
+            session=self.sessions.read_contents,
+            machine=machine_clock,
+            as_user=settings.user is not None,
+            pages=settings.item_link_base_url,
+            lookout=self._attribution.rival_detector,
+            copied_upto=ledger.detect_copy(),
+            may_have_model=_may_have_model(settings),
+            planning_profile=settings.planning_profile,
         )
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
@@ -434,7 +440,11 @@ class Bot:
         if self.pbft is not None:
             endpoint = self.pbft.attach_replica(self.replica, self.agreement, self._ports.github, endpoint)
         leader_check = group.check_readiness if group else self._check_leadership
-        checks = {"log": self._check_log_health, "leader": leader_check, "tasks": self._check_task_health}
+        checks = {
+            "log": lambda: check_log_health(self.agreement),
+            "leader": leader_check,
+            "tasks": lambda: check_task_health(self.supervisor),
+        }
         health = HealthEndpoints(checks, self.registry)
         run_operator_act = partial(dispatch_operator_request, OPERATOR_OPERATIONS, self.operations.run)
         operator = OperatorEndpoint(
@@ -479,22 +489,6 @@ class Bot:
         if self.settings.poll:
             sections["polling"] = {**self.build_polling_report()}
         return {"running": True, **sections, **self.replica.build_status_report()}
-
-    def _check_log_health(self) -> Check:
-        status = self.agreement.get_status()
-        return Check(status.role is not ReplicaRole.STOPPED, status.fault or f"index {status.committed}")
-
-    def _check_task_health(self) -> Check:
-        """Return the health check of the background tasks, which fails only if one has ended for good.
-
-        A part that is being restarted does not hold up webhooks. Its name is cut at the colon, since the name
-        of a token follows there.
-        """
-        if ended := self.supervisor.ended_tasks:
-            return Check(ok=False, detail=f"ended: {', '.join(ended)}")
-        failing = ", ".join(dict.fromkeys(part_name.partition(":")[0] for part_name in self.supervisor.faults))
-        detail = f"those for webhooks run; being restarted: {failing}" if failing else "all run"
-        return Check(ok=True, detail=detail)
 
     def _check_leadership(self) -> Check:
         return Check(self.shell.is_leading, f"term {self.agreement.get_status().term}")

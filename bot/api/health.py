@@ -10,6 +10,9 @@ from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_l
 from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, Response
 
+from bot.log.port import ConsensusLog, ReplicaRole
+from bot.system.supervisor import TaskSupervisor
+
 
 @dataclass(frozen=True, slots=True)
 class Check:
@@ -46,3 +49,22 @@ class HealthEndpoints:
     async def serve_metrics(self, request: Request) -> Response:
         """Answer with the registry's metrics in the Prometheus text format."""
         return Response(generate_latest(self.registry), media_type=CONTENT_TYPE_LATEST)
+
+
+def check_log_health(log: ConsensusLog) -> Check:
+    """Return the health check of the log, which fails once the log has stopped."""
+    status = log.get_status()
+    return Check(status.role is not ReplicaRole.STOPPED, status.fault or f"index {status.committed}")
+
+
+def check_task_health(supervisor: TaskSupervisor) -> Check:
+    """Return the health check of the background tasks, which fails only if one has ended for good.
+
+    A part that is being restarted does not hold up webhooks. Its name is cut at the colon, since the name
+    of a token follows there.
+    """
+    if ended := supervisor.ended_tasks:
+        return Check(ok=False, detail=f"ended: {', '.join(ended)}")
+    failing = ", ".join(dict.fromkeys(part_name.partition(":")[0] for part_name in supervisor.faults))
+    detail = f"those for webhooks run; being restarted: {failing}" if failing else "all run"
+    return Check(ok=True, detail=detail)

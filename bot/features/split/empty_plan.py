@@ -9,7 +9,7 @@ from bot.crews.proposal import Verdict
 from bot.features.drafts.inbounds import CrewReported
 from bot.features.split.facts import SPLITS
 from bot.features.split.texts import EmptyPlanClosed
-from bot.features.split.verify import VerifiedProposal
+from bot.features.split.verified import VerifiedProposal
 from bot.github.port import Call
 from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED
 from bot.github.writes.own_comments import build_thread_path

@@ -39,7 +39,7 @@ from bot.features.split.names import list_destination_repos, resolve_item_name, 
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import VerifiedProposal
+from bot.features.split.verified import VerifiedProposal
 from bot.github import reader
 from bot.github.files.tree import FileTree
 from bot.github.port import Call

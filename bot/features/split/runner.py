@@ -21,6 +21,7 @@ from bot.features.split.lookups import SplitLookups
 from bot.features.split.manual_steps import add_manual_steps
 from bot.features.split.outdated.section import add_outdated_section
 from bot.features.split.planner_choice import choose_planning_profile
+from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wish import read_wish
 from bot.features.split.without_model.shares import FilesByRepo
 from bot.features.split.without_model.unit_splitter import UnitSplitter
@@ -30,7 +31,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
-from bot.vocabulary import DraftId
+from bot.vocabulary import DraftId, IssueId
 
 
 class SplitRunner(DraftRunner):
@@ -99,10 +100,7 @@ class SplitRunner(DraftRunner):
         return {repo: tree.sizes for repo in repos if (tree := await lookups.list_files(repo))}
 
     async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
-        """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text.
-
-        The last step records all items that the crew read or the proposal names, so that erasures reach them.
-        """
+        """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text."""
         context = self._context
         item = draft.item
         profile = choose_planning_profile(context.planning_profile, draft.agent)
@@ -112,13 +110,7 @@ class SplitRunner(DraftRunner):
         if len(draft.steps) > 1 and not profile:  # An agent begins anew after a restart.
             await lookups.restore_file_readings(lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP)))
         if not draft.steps:
-            await log_part_matches(item, context)  # The plan may have been edited a moment ago.
-            plan_stamp = stamp_items((item,), item, context.state)
-            if (new_brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
-                raise NoDraft(CrewFault.EMPTY)
-            new_brief = replace(new_brief, wish=read_wish(draft, new_brief, self._build_audience(item)))
-            stands = (*plan_stamp, *stamp_items((work.item for work in new_brief.work), item, context.state))
-            await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(new_brief), stands)
+            await self._log_brief(draft_id, draft, lookups)
         draft, brief = self._require_draft_and_brief(draft_id)
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
@@ -142,9 +134,29 @@ class SplitRunner(DraftRunner):
         if verified is not None or brief.wish is None:  # Only a model can meet a wish.
             split = add_dependency_section(split, verified, draft, self._build_audience(item))
             split = add_outdated_section(split, item, self._build_audience(item))
-        further_items = {*lookups.shown_items, *split.cites} - {cited.item for cited in draft.stands}
+        await self._log_verifier_step(draft_id, draft, verified, {*lookups.shown_items, *split.cites})
+        await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=verified)
+
+    async def _log_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> None:
+        """Build the planner's brief, and log it as the first step. Raises ``NoDraft`` if there is nothing to plan."""
+        context = self._context
+        item = draft.item
+        await log_part_matches(item, context)  # The plan may have been edited a moment ago.
+        plan_stamp = stamp_items((item,), item, context.state)
+        if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
+            raise NoDraft(CrewFault.EMPTY)
+        brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
+        stands = (*plan_stamp, *stamp_items((work.item for work in brief.work), item, context.state))
+        await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(brief), stands)
+
+    async def _log_verifier_step(
+        self, draft_id: DraftId, draft: Draft, verified: VerifiedProposal | None, used_items: set[IssueId]
+    ) -> None:
+        """Log the proposal's flaws, and the items that the crew read or named, so that erasures reach them."""
+        item = draft.item
+        further_items = used_items - {cited.item for cited in draft.stands}
         flaws = (f"{problem.key} {problem.flaw}" for problem in (verified.problems if verified else ()))
-        stands = (*draft.stands, *stamp_items(further_items, item, context.state))
+        stands = (*draft.stands, *stamp_items(further_items, item, self._context.state))
         await self._log_own_step(
             draft_id,
             item,
@@ -152,6 +164,18 @@ class SplitRunner(DraftRunner):
             ", ".join(flaws) or ("no problems" if verified else "no proposal of a model"),
             stands,
         )
+
+    async def _report_split(
+        self,
+        draft_id: DraftId,
+        item: IssueId,
+        split: writer.RenderedProposal,
+        *,
+        brief: Brief,
+        finished: Finished,
+        verified: VerifiedProposal | None,
+    ) -> None:
+        """Log the finished text of the proposal, or why there is none."""
         texts = () if split.text is None else (self._make_stored_text(split.text, item),)
         needs_model = brief.wish is not None and verified is None
         report = CrewReported(

@@ -4,7 +4,6 @@ An issue with a flaw is dropped, and those that needed it inherit its blockers. 
 plan's readers may not see has the same flaw as one that does not exist.
 """
 
-import heapq
 import re
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
@@ -19,70 +18,35 @@ from bot.crews.proposal import (
     MAX_QUOTE_LENGTH,
     LeftOut,
     Proposal,
-    ProposedDependency,
     ProposedIssue,
     Verdict,
 )
+from bot.features.split.duplicates import find_duplicates
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs, list_absent_needs
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.passages.ranges import is_in_plan, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.features.split.text_check import TextChecker, join_quotable_texts
-from bot.features.split.wording import do_titles_differ_in_meaning, normalize_to_words
+from bot.features.split.verified import CheckedIssue, VerifiedProposal
+from bot.features.split.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.visibility import may_readers_know
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import sanitize_quotation, to_plain_line
 from bot.text.skills import normalize_skill_name
-from bot.text.tfidf import TfidfIndex, count_terms
-from bot.vocabulary import FactId, IssueId, RepoId
-from bot.work.endings import is_dropped
+from bot.vocabulary import RepoId
 from bot.work.graph import find_reachable
-from bot.work.plan import compute_progress
 
 MAX_SKILLS_PER_ISSUE = 5
 MAX_NEEDS_PER_ISSUE = 20
-DUPLICATE_TITLE_SIMILARITY = 0.8
-"""Two titles with at least this cosine similarity name the same work, unless something tells them apart."""
-MAX_COMPARED_ITEMS = 10_000
-"""The maximum number of items, newest first, whose titles are compared with the proposed ones."""
 MIN_QUOTE_CHARS = 12
 """The minimum length of a quote from the plan, in code points. A quote of a whole line may be shorter."""
 
 _ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?")
 _SKILL = compile_lazily(r"\w[\w+#.-]{0,29}")
 _LIST_ITEM = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
-
-
-@dataclass(frozen=True, slots=True)
-class CheckedIssue:
-    """A proposed issue that has passed verification, and may be filed in ``repo``."""
-
-    issue: ProposedIssue
-    repo: RepoId
-    after: tuple[str, ...]
-    """The keys of the proposed issues that it depends on."""
-    waits_for: tuple[IssueId, ...]
-    """The existing items that it depends on."""
-    skipped_lines: tuple[FactId, ...] = ()
-    """The plan's lines of the dropped issues that this one needed. It waits for what those lines require."""
-
-
-@dataclass(frozen=True, slots=True)
-class VerifiedProposal:
-    """The result of verifying a proposal: the issues that may be filed, what is left out, and the problems."""
-
-    issues: tuple[CheckedIssue, ...]
-    """The issues that may be filed, each after those that it needs."""
-    left_out: tuple[LeftOut, ...]
-    """Every open line that none of the issues covers, and then the model's verdicts on other parts of the plan."""
-    problems: tuple[ProposalProblem, ...]
-    dependencies: tuple[ProposedDependency, ...] = ()
-    """The proposed dependencies. Only their reasons are verified here; ``dependency_check.py`` does the rest."""
-    proposed_count: int = 0
-    """The number of issues before any was dropped."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,7 +87,7 @@ def verify_proposal(
         else:
             valid_issues[key] = verifier.normalize_issue(issue)
     if by_model:
-        for problem in verifier.find_duplicates([*valid_issues.values()]):
+        for problem in find_duplicates([*valid_issues.values()], brief.target, audience):
             problems.append(problem)
             del valid_issues[problem.key]
     needed_keys = {
@@ -149,24 +113,6 @@ def verify_proposal(
         for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
     )
     return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies, len(proposal.issues))
-
-
-def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> list[CheckedIssue]:
-    """Return the verified ``issues`` without the one called ``key``. Those that needed it inherit its blockers."""
-    dropped = next(checked for checked in issues if checked.issue.key == key)
-    remaining: list[CheckedIssue] = []
-    for heir in issues:
-        if key in heir.after:
-            after = tuple(dict.fromkeys(need for need in (*heir.after, *dropped.after) if need != key))
-            visible_blockers = (
-                blocker for blocker in dropped.waits_for if may_readers_know(audience.state, blocker.repo, heir.repo)
-            )
-            items = tuple(dict.fromkeys((*heir.waits_for, *visible_blockers)))
-            issue = replace(heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items))))
-            remaining.append(replace(heir, issue=issue, after=after, waits_for=items))
-        elif heir is not dropped:
-            remaining.append(heir)
-    return remaining
 
 
 def list_roster_skills(audience: Audience) -> list[str]:
@@ -290,51 +236,6 @@ class _ProposalVerifier:
         line = to_plain_line(reason, MAX_QUOTE_LENGTH)
         without_tags = line.replace("<", " ")  # A reason is shown as code, so it may speak of a tag.
         return "" if any(self._text_checker.find_flaws(without_tags, self._audience)) else line
-
-    def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
-        """Yield a problem for each of ``issues`` whose title repeats other work.
-
-        Each is compared with the plan's work, and with the items and the earlier proposed issues of its own
-        repository. But manual steps such as releases recur. So a step is compared with no item outside the
-        plan, and with nothing if it is for an open line.
-        """
-        audience = self._audience
-        state = self._state
-        plan = self._brief.target
-        repos = {checked.repo for checked in issues}
-        work = compute_progress(plan, audience.work).items
-        same_repo_items = (snapshot for snapshot in state.items.values() if snapshot.id.repo in repos)
-        newest = heapq.nlargest(
-            MAX_COMPARED_ITEMS, same_repo_items, key=lambda snapshot: (snapshot.created_at, snapshot.id)
-        )
-        others = sorted(work.union(snapshot.id for snapshot in newest) - {plan})
-        titles: dict[IssueId | int, str] = {
-            item_id: audience.words(state.items[item_id].title) or ""
-            for item_id in others
-            if item_id in state.items and not is_dropped(item_id, state)
-        }
-        titles |= {position: checked.issue.title for position, checked in enumerate(issues)}
-        index = TfidfIndex((key, count_terms(title)) for key, title in titles.items())
-        for position, checked in enumerate(issues):
-            is_manual = checked.issue.is_manual
-            if is_manual and checked.issue.lines:
-                continue
-            for other, score in index.search(count_terms(checked.issue.title)):
-                if score < DUPLICATE_TITLE_SIMILARITY:
-                    break
-                if isinstance(other, int):
-                    item = None
-                    earlier = issues[other]
-                    are_steps = earlier.issue.key in checked.after or checked.issue.key in earlier.after
-                    are_same_words = count_terms(titles[other]) == count_terms(checked.issue.title)
-                    counts = other < position and earlier.repo == checked.repo
-                    counts = counts and (are_same_words or not are_steps)
-                else:
-                    item = other
-                    counts = other in work or (other.repo == checked.repo and not is_manual)
-                if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
-                    yield ProposalProblem(checked.issue.key, ProposalFlaw.DUPLICATE, item)
-                    break
 
     def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[ProposalFlaw]:
         """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""

@@ -23,7 +23,8 @@ from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.repositories import list_given_repositories, list_plan_repositories
 from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import CheckedIssue, VerifiedProposal, drop_issue, verify_proposal
+from bot.features.split.verified import CheckedIssue, VerifiedProposal, drop_issue
+from bot.features.split.verify import verify_proposal
 from bot.features.split.wish import get_unticked_titles
 from bot.features.split.without_model.shares import FilesByRepo
 from bot.features.split.without_model.unit_splitter import UnitSplitter

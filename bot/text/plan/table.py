@@ -64,78 +64,98 @@ def read_table_rows(
 
     Only the mentions in the column of issues get the role ``FIRST``.
     """
-    header = {find_column_index(cell, source): normalize_words(cell.text) for cell in table[0]}
-    rows = [{find_column_index(cell, source): cell for cell in row} for row in table[1:]]
-    mentions_by_row = [
-        {column_index: [*find_mention_roles(cell, source, grammar)] for column_index, cell in row.items()}
-        for row in rows
-    ]
-    row_by_number = _index_rows_by_number(header, rows)
-    dependency_columns = {column_index for column_index, words in header.items() if _DEPENDENCY_HEADER.search(words)}
-    issue_column = _find_issue_column(header, mentions_by_row, dependency_columns | ({0} if row_by_number else set()))
-    blocks_columns = {column_index for column_index, words in header.items() if _BLOCKS_HEADER.fullmatch(words)}
-    issue_columns = {
-        issue_column,
-        *(column_index for column_index in header if _ISSUE_HEADER.search(header[column_index])),
-    } - dependency_columns
-    row_by_label = {str(number): row_index for number, row_index in row_by_number.items()} | _index_rows_by_name(rows)
-    own_items = [
-        [mention for mention, role in row.get(issue_column, ()) if role in _OWN_ITEM_ROLES] for row in mentions_by_row
-    ]
-    all_own_items = {mention for row in own_items for mention in row}
-    parsed_rows = [PlanTableRow(table[0], (), (), ())]
-    for row_index, row in enumerate(mentions_by_row):
-        row_mentions = [
-            (
-                mention,
-                _adjust_mention_role_for_column(role, column_index, issue_column, dependency_columns, blocks_columns),
-            )
-            for column_index in row
-            for mention, role in row[column_index]
+    reader = _TableReader(table, source, grammar)
+    return [PlanTableRow(table[0], (), (), ()), *map(reader.read_row, range(len(table) - 1))]
+
+
+class _TableReader:
+    """Finds out what the columns of one table mean and how its rows are labelled, and then reads single rows."""
+
+    def __init__(self, table: Sequence[Sequence[VisibleLine]], source: str, grammar: GrammarSettings) -> None:
+        self._source = source
+        self._grammar = grammar
+        self._body = table[1:]
+        header = {find_column_index(cell, source): normalize_words(cell.text) for cell in table[0]}
+        self._rows = [{find_column_index(cell, source): cell for cell in row} for row in self._body]
+        self._mentions_by_row = [
+            {column: [*find_mention_roles(cell, source, grammar)] for column, cell in row.items()} for row in self._rows
         ]
-        numbers = [
-            mention
-            for column_index in row
-            for mention, _ in row[column_index]
-            if mention.repo is None and mention.number in row_by_number and column_index != issue_column
-            if column_index == 0 or mention not in all_own_items
+        self._row_by_number = _index_rows_by_number(header, self._rows)
+        self._row_by_label = {str(number): row_index for number, row_index in self._row_by_number.items()}
+        self._row_by_label |= _index_rows_by_name(self._rows)
+
+        self._dependency_columns = {column for column, words in header.items() if _DEPENDENCY_HEADER.search(words)}
+        self._blocks_columns = {column for column, words in header.items() if _BLOCKS_HEADER.fullmatch(words)}
+        excluded_columns = self._dependency_columns | ({0} if self._row_by_number else set())
+        self._issue_column = _find_issue_column(header, self._mentions_by_row, excluded_columns)
+        headed_as_issues = (column for column, words in header.items() if _ISSUE_HEADER.search(words))
+        self._work_columns = {self._issue_column, *headed_as_issues} - self._dependency_columns
+
+        self._own_items_by_row = [
+            [mention for mention, role in row.get(self._issue_column, ()) if role in _OWN_ITEM_ROLES]
+            for row in self._mentions_by_row
         ]
+        self._all_own_items = {mention for row in self._own_items_by_row for mention in row}
+
+    def read_row(self, row_index: int) -> PlanTableRow:
+        """Read one row. The first row below the header has the index 0."""
+        cells = self._rows[row_index]
+        mentions = self._list_mentions(row_index)
+        numbers = self._find_mentions_of_rows(row_index)
         number_starts = {mention.start for mention in numbers}
         required_numbers = [
             mention.number
-            for mention, role in row_mentions
+            for mention, role in mentions
             if role is MentionRole.REQUIRED and mention.start in number_starts
         ]
-        required_rows = [row_by_number[number] for number in required_numbers if number in row_by_number]
-        bare_references = (
-            word
-            for column_index in dependency_columns & rows[row_index].keys()
-            for word in _read_row_numbers_or_names_in_cell(rows[row_index][column_index])
-        )
-        required_rows += (row_by_label[word] for word in bare_references if word in row_by_label)
-        item_mentions = tuple((mention, role) for mention, role in row_mentions if mention.start not in number_starts)
-        requires = (mention for required_row in required_rows for mention in own_items[required_row])
-        cells = rows[row_index]
         unknown_roles = {
-            column_index: find_roles_of_unresolved_references(cell, source, grammar)
-            for column_index, cell in cells.items()
+            column: find_roles_of_unresolved_references(cell, self._source, self._grammar)
+            for column, cell in cells.items()
         }
-        parsed_rows.append(
-            PlanTableRow(
-                cells=table[row_index + 1],
-                named=item_mentions,
-                numbers=tuple(numbers),
-                requires=tuple(requires),
-                alternatives=tuple(
-                    tuple(mention for mention, _ in row[column_index])
-                    for column_index in sorted(dependency_columns & cells.keys())
-                    if is_joined_by_or(cells[column_index].text)
-                ),
-                unknown=any(MentionRole.FIRST in unknown_roles.get(column_index, ()) for column_index in issue_columns),
-                requires_unknown=any(map(unknown_roles.get, dependency_columns)),
-            )
+        return PlanTableRow(
+            cells=self._body[row_index],
+            named=tuple((mention, role) for mention, role in mentions if mention.start not in number_starts),
+            numbers=numbers,
+            requires=self._find_items_of_required_rows(row_index, required_numbers),
+            alternatives=tuple(
+                tuple(mention for mention, _ in self._mentions_by_row[row_index][column])
+                for column in sorted(self._dependency_columns & cells.keys())
+                if is_joined_by_or(cells[column].text)
+            ),
+            unknown=any(MentionRole.FIRST in unknown_roles.get(column, ()) for column in self._work_columns),
+            requires_unknown=any(map(unknown_roles.get, self._dependency_columns)),
         )
-    return parsed_rows
+
+    def _list_mentions(self, row_index: int) -> list[MentionWithRole]:
+        """List the mentions in a row, each with the role that its column gives it."""
+        columns = (self._issue_column, self._dependency_columns, self._blocks_columns)
+        return [
+            (mention, _adjust_mention_role_for_column(role, column, *columns))
+            for column, mentions in self._mentions_by_row[row_index].items()
+            for mention, role in mentions
+        ]
+
+    def _find_mentions_of_rows(self, row_index: int) -> tuple[ItemMention, ...]:
+        """Return the mentions in a row, such as ``#2``, that mean rows of the table and not items."""
+        return tuple(
+            mention
+            for column, mentions in self._mentions_by_row[row_index].items()
+            for mention, _ in mentions
+            if mention.repo is None and mention.number in self._row_by_number and column != self._issue_column
+            if column == 0 or mention not in self._all_own_items
+        )
+
+    def _find_items_of_required_rows(self, row_index: int, numbers: Sequence[int]) -> tuple[ItemMention, ...]:
+        """Return the items of the rows that a row waits for: those with these ``numbers``, and those it names bare."""
+        cells = self._rows[row_index]
+        labels = (
+            label
+            for column in self._dependency_columns & cells.keys()
+            for label in _read_row_numbers_or_names_in_cell(cells[column])
+        )
+        required_rows = [self._row_by_number[number] for number in numbers if number in self._row_by_number]
+        required_rows += (self._row_by_label[label] for label in labels if label in self._row_by_label)
+        return tuple(mention for row in required_rows for mention in self._own_items_by_row[row])
 
 
 def _adjust_mention_role_for_column(

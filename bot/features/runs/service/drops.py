@@ -10,7 +10,7 @@ from bot.features.runs.drops.effects import fetch_drop_effects
 from bot.features.runs.drops.facts import DropCalled, DropRefusal, RevertCalled
 from bot.features.runs.drops.texts import describe_effects
 from bot.features.runs.service.pins import build_commit_result
-from bot.features.runs.service.starting import get_item_language
+from bot.features.runs.service.questions import get_item_language
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.branch_readings import get_branch_reading

@@ -36,10 +36,11 @@ from bot.features.runs.service.interruptions import (
 from bot.features.runs.service.known_runners import TIME_TO_CONNECT
 from bot.features.runs.service.plan_reviews import PlanReviewService
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
+from bot.features.runs.service.questions import build_question_texts
 from bot.features.runs.service.readings import ReadingService
 from bot.features.runs.service.reports import Report, ReportStore
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
-from bot.features.runs.service.starting import AttemptStarter, build_question_texts
+from bot.features.runs.service.starting import AttemptStarter
 from bot.features.runs.service.transcript_chunks import receive_chunk
 from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.turns.live_facts import LiveFacts

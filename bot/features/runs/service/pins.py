@@ -7,8 +7,8 @@ from bot.api.calls import Calls
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.runs import pin_arguments as types
 from bot.features.runs.pin_facts import PinsCalled, PushAnnounced
+from bot.features.runs.service.questions import get_item_language
 from bot.features.runs.service.runner_calls import RunnerCalls
-from bot.features.runs.service.starting import get_item_language
 from bot.frozen import replace
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch

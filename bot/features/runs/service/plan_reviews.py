@@ -12,8 +12,8 @@ from bot.features.runs.plan_review.arguments import PlanReviewJob, PlanReviewOff
 from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.readings.facts import LOG_INTERVAL
 from bot.features.runs.service import plan_review_material as material
+from bot.features.runs.service.questions import get_item_language
 from bot.features.runs.service.runner_calls import RunnerCalls
-from bot.features.runs.service.starting import get_item_language
 from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.verdicts.stored import read_pull_proofs
 from bot.frozen import replace

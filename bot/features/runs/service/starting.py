@@ -24,17 +24,16 @@ from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim, prepare_run
-from bot.features.runs.service.deliveries import list_commits_to_judge
 from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
-from bot.features.runs.service.joint_selection import build_preview_state, describe_joint_run
+from bot.features.runs.service.job_description import add_attempt_to_job, describe_job
+from bot.features.runs.service.joint_selection import build_preview_state
 from bot.features.runs.service.known_runners import KnownRunners
+from bot.features.runs.service.postponements import Postponements
 from bot.features.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch, was_closed_unmerged
+from bot.features.runs.service.questions import build_question_texts
 from bot.features.runs.service.requesting import validate_joint_run
 from bot.features.runs.service.runner_calls import RunnerCalls
-from bot.features.runs.service.units import compute_remaining
-from bot.features.runs.texts import render_question
-from bot.features.runs.verdicts.stored import read_proof
 from bot.features.runs.watcher import build_vanished_end_call
 from bot.frozen import replace
 from bot.messaging.tokens import GrantIndex, generate_token, hash_token
@@ -43,41 +42,15 @@ from bot.record.clients import BASE_FAULTS
 from bot.record.kind import Fact
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    MICROS_PER_DOLLAR,
     AttemptBooking,
-    InterventionReason,
     get_profile_account,
 )
 from bot.state.feature_tables.claims import find_closing_pull
-from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
-from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
-from bot.state.feature_tables.removed_work import REMOVED_WORK
-from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
-from bot.state.repo_settings import resolve_settings
-from bot.state.visibility import may_readers_know
-from bot.vocabulary import Duration, Index, Instant, IssueId, Language
+from bot.vocabulary import Duration, Index, IssueId
 from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
-
-MAX_DEPENDENCIES_PER_JOB = 20
-START_RETRY_DELAY = Duration(30_000)
-"""How long an issue is skipped after GitHub did not show its pull request as open."""
-
-
-def get_item_language(caller: Caller, item: IssueId) -> Language:
-    """Return the language that is configured for the repository of ``item``."""
-    return resolve_settings(caller.state, caller.state.repositories[item.repo].snapshot).language
-
-
-def build_question_texts(
-    calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
-) -> tuple[Text, ...]:
-    """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
-    return (calls.build_text(render_question(need, get_item_language(caller, item)), item),) if need else ()
 
 
 class AttemptStarter:
@@ -95,8 +68,7 @@ class AttemptStarter:
         self.issue_changes = IssueChangeDetector()
         self._starts_in_progress = Counter[str]()
         self.known_runners = KnownRunners()
-        self._postponed_starts: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
-        """For each profile and issue, until when the issue is skipped, and why."""
+        self._postponements = Postponements(self.runner_calls, self.issue_changes)
 
     def _build_selector(self, caller: Caller, params: types.Next, *, is_preview: bool = False) -> IssueSelector:
         return IssueSelector(caller, params, self._backlog, is_preview=is_preview)
@@ -202,11 +174,11 @@ class AttemptStarter:
         may_find_work_soon = is_looking_for_work and bool(
             is_catching_up
             or self.conflict_poller.find_next_poll_time(caller)
-            or self._map_postponed_starts(caller)
+            or self._postponements.map_postponed_starts(caller)
             or self.issue_changes.list_issues_with_unread_changes(caller)
         )
         if is_looking_for_work:
-            message = self._explain_postponed_issues(caller, message)
+            message = self._postponements.explain_postponed_issues(caller, message)
         return types.NextResult(
             slots=slots,
             reason=reason,
@@ -223,36 +195,6 @@ class AttemptStarter:
             reason in ("backoff", "paused") and not self._build_selector(caller, params).checker.find_runner_obstacle()
         )
 
-    def _explain_postponed_issues(self, caller: Caller, message: str) -> str:
-        """Return ``message``, which says that nothing can start, with the reasons why issues are skipped for now."""
-        if changed_issues := self.issue_changes.list_issues_with_unread_changes(caller):
-            name = caller.format_item_name(changed_issues[0])
-            return f"{name} has changed on GitHub, and waits until ecos has read that."
-        sentences = [message]
-        if postponed_starts := self._map_postponed_starts(caller):
-            sentences.append(min(postponed_starts.values()))
-        for item, advice in self.runner_calls.map_parked_issues().items():
-            if item.repo in caller.works:
-                sentences.append(f"{caller.format_item_name(item)} waits, since {advice}")
-        return " ".join(sentences)
-
-    def _map_postponed_starts(self, caller: Caller) -> dict[IssueId, str]:
-        """Return the issues that the caller's profile skips for now, each with the reason."""
-        now = caller.ports.now()
-        profile = caller.holder.agent
-        self._postponed_starts = {key: entry for key, entry in self._postponed_starts.items() if now < entry[0]}
-        return {item: reason for (name, item), (_, reason) in self._postponed_starts.items() if name == profile}
-
-    def _list_postponed_issues(self, caller: Caller) -> set[IssueId]:
-        """Return the issues to skip for now, since their start is postponed, a call about them is parked, or
-        ecos has not read their last change.
-        """
-        return {
-            *self.runner_calls.map_parked_issues(),
-            *self._map_postponed_starts(caller),
-            *self.issue_changes.list_issues_with_unread_changes(caller),
-        }
-
     async def _prepare_job(self, caller: Caller, item: IssueId, pull: IssueId | None) -> types.RunnerJob | None:
         """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
 
@@ -261,20 +203,16 @@ class AttemptStarter:
         """
         if pull is None and (closed_pull := await _find_just_closed_joint_pull(caller, item)):
             name = caller.format_item_name(closed_pull)
-            self._postpone_start(caller, item, f"{name} was just closed, so its plan waits.")
+            self._postponements.postpone_start(caller, item, f"{name} was just closed, so its plan waits.")
             return None
         try:
             branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
-            return await self._describe_job(caller, item, pull, branch)
+            return await describe_job(caller, item, pull, branch)
         except Outage as outage:
             if pull is None:
                 raise
-            self._postpone_start(caller, item, f"{outage}, so its repair waits.")
+            self._postponements.postpone_start(caller, item, f"{outage}, so its repair waits.")
             return None
-
-    def _postpone_start(self, caller: Caller, item: IssueId, reason: str) -> None:
-        until = Instant(caller.ports.now() + START_RETRY_DELAY)
-        self._postponed_starts[caller.holder.agent, item] = until, reason
 
     def _find_slot_booking(self, caller: Caller) -> AttemptBooking | None:
         """Return the attempt that is running in the caller's slot, or None."""
@@ -298,7 +236,7 @@ class AttemptStarter:
         is_held = is_held and not is_standing_back(caller.state)
         if is_held and ((pull and not booking.turn) or await self._is_text_trusted(caller, item)):
             branch = await fetch_pull_branch(caller, pull.id) if pull else None
-            job = await self._describe_job(caller, item, pull.id if pull else None, branch)
+            job = await describe_job(caller, item, pull.id if pull else None, branch)
             if booking.turn or pull is None or is_runner_branch(job.branch or "", item, caller.state):
                 secret = generate_token()
                 time = estimate_time_of_lost_attempt(booking, now)
@@ -318,7 +256,7 @@ class AttemptStarter:
         if is_standing_back(caller.state):
             return None
         profile = caller.holder.agent
-        tried = self._list_postponed_issues(caller)
+        tried = self._postponements.list_postponed_issues(caller)
         if self._may_slot_start(caller, params):
             await self.conflict_poller.poll_due_pulls(caller)
         while self._may_slot_start(caller, params) and (
@@ -396,45 +334,6 @@ class AttemptStarter:
             call = replace(call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())))
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
-    async def _describe_job(
-        self, caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
-    ) -> types.RunnerJob:
-        """Describe the job for ``item``, without the fields that the log decides.
-
-        A waived dependency is left out, because it would hold back the pull request.
-        """
-        row = await caller.describe_item(item)
-        work = caller.build_work_model()
-        state = caller.state
-        name = str(caller.format_item_name(item))
-        unmerged_basis = [
-            issue
-            for issue in list_unmerged_prerequisites(item, work)
-            if issue.repo != item.repo and issue in JOINT_RUN_MEMBERS.of(state)
-        ]
-        met_dependencies = [
-            dependency.item
-            for dependency in work.find_direct_dependencies(item)
-            if not dependency.order and work.is_dependency_met(item, dependency)
-        ]
-        dependency_names = (
-            str(caller.format_item_name(blocker))
-            for blocker in (*unmerged_basis, *met_dependencies)
-            if may_readers_know(state, blocker.repo, item.repo)
-        )
-        return types.RunnerJob(
-            item=name,
-            repository=name.partition("#")[0],
-            number=item.number,
-            title=row["title"] or "",
-            url=row.get("url", ""),
-            language=get_item_language(caller, item).value,
-            attempt=0,
-            pull_request=pull.number if pull else None,
-            branch=branch,
-            depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
-        )
-
     def _complete_job(self, caller: Caller, job: types.RunnerJob, secret: str) -> types.RunnerJob | None:
         """Return ``job`` completed with its access token and its attempt.
 
@@ -445,7 +344,7 @@ class AttemptStarter:
             return None
         digest = hash_stored_issue_text(caller, booking.item)
         job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
-        return _add_attempt_to_job(caller, caller.state, job, booking)
+        return add_attempt_to_job(caller, caller.state, job, booking)
 
     async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
         """Return the jobs that the runner would start now, without starting any.
@@ -458,7 +357,7 @@ class AttemptStarter:
         state = build_preview_state(caller, params)
         now = caller.ports.now()
         jobs = list[types.RunnerJob]()
-        tried = self._list_postponed_issues(caller)
+        tried = self._postponements.list_postponed_issues(caller)
         while len(jobs) < self._count_allowed_slots(caller, params):
             item = self._build_selector(caller, params, is_preview=True).find_best_issue(tried)
             if item is None or is_standing_back(state):
@@ -466,7 +365,7 @@ class AttemptStarter:
                     break
                 reason, message = await self._explain_no_work(caller, params, is_preview=True)
                 if self._is_looking_for_work(caller, params, reason):
-                    message = self._explain_postponed_issues(caller, message)
+                    message = self._postponements.explain_postponed_issues(caller, message)
                 return types.DryRunResult((), message)
             tried.add(item)
             if not await self._is_text_trusted(caller, item):
@@ -481,7 +380,7 @@ class AttemptStarter:
                 for fact in facts:
                     apply_fact(state, fact, Index(state.applied + 1 + len(jobs)), now)
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
-                job = _add_attempt_to_job(caller, state, prepared_job, booking)
+                job = add_attempt_to_job(caller, state, prepared_job, booking)
                 digest = hash_stored_issue_text(caller, item)
                 jobs += [replace_struct(job, token=0, text_digest=digest)] if job else []
         message = _explain_missing_label(caller, params) if jobs else ""
@@ -528,74 +427,4 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
         for backoff in get_profile_account(caller.holder.agent, state).backoffs
         if backoff.runner == runner and backoff.cause in BASE_FAULTS and backoff.is_in_force(now)
         if backoff.repo in caller.works and backoff.repo in state.repositories
-    )
-
-
-def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.EarlierPush | None:
-    push = PENDING_PUSHES.of(caller.state).get(booking.item)
-    delivery = push.delivery if push else None
-    if delivery is None or delivery.is_repair != booking.turn:
-        return None
-    summary = caller.get_stored_text(delivery.summary) if delivery.summary else None
-    return types.EarlierPush(
-        commit=delivery.commit,
-        summary=summary or "",
-        broke_off=delivery.broke_off,
-        proof=read_proof(delivery, caller.get_stored_text),
-    )
-
-
-def _name_dropped_bases(caller: Caller, issue: IssueId) -> tuple[str, ...]:
-    """Name what ``issue`` and its joint pull request go on without, as far as their readers may know of it."""
-    state = caller.state
-    items = filter(None, (issue, find_joined_pull(issue, state)))
-    bases = {basis for item in items for basis in list_dropped_bases(item, state)}
-    known = (basis for basis in sorted(bases) if may_readers_know(state, basis.repo, issue.repo))
-    return tuple(str(name) for name in map(caller.format_item_name, known) if name)
-
-
-def _find_issue_to_revert(issue: IssueId, state: State) -> int | None:
-    """Return the number of a dropped issue whose revert conflicts in the joint pull request of ``issue``."""
-    pull = find_joined_pull(issue, state)
-    drops = list_pending_drops(pull, state) if pull else {}
-    return next((dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT), None)
-
-
-def _add_attempt_to_job(
-    caller: Caller, state: State, job: types.RunnerJob, booking: AttemptBooking
-) -> types.RunnerJob | None:
-    """Return ``job`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
-    if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
-        return None
-    attempt = run.attempts[-1]
-    budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
-    run_after_failure = replace(run, used=run.used + booking.usage)
-    member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
-    judged = list_commits_to_judge(job, booking.item, caller)
-    return replace_struct(
-        job,
-        judged_commits=judged,
-        weakening_commits=tuple(dict.fromkeys(row.commit for row in judged if row.weakens_tests)),
-        joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
-        dropped=_name_dropped_bases(caller, booking.item),
-        issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
-        repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
-        takes_delivery=True,
-        takes_results=True,
-        takes_pushes=True,
-        takes_proof=True,
-        takes_transcript=True,
-        books_reviews=True,
-        is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
-        earlier_push=_describe_earlier_push(caller, booking),
-        attempt=attempt.number,
-        turn=run.total.turns + 1 if booking.turn else 0,
-        token=booking.token,
-        seconds=booking.time / 1000,
-        dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / MICROS_PER_DOLLAR,
-        seconds_left=compute_remaining(booking.most_time, booking.time, 1000),
-        dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
-        needs_repair=attempt.repairs,
-        is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
-        is_last_today=not budget.has_attempts_left_today,
     )

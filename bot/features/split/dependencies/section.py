@@ -13,7 +13,7 @@ from bot.features.split.dependency_check import DependencyCheck, advise_on_depen
 from bot.features.split.left_out import render_as_code
 from bot.features.split.names import resolve_item_name
 from bot.features.split.texts import TEXTS
-from bot.features.split.verify import VerifiedProposal
+from bot.features.split.verified import VerifiedProposal
 from bot.features.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind
