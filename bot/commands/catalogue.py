@@ -89,11 +89,6 @@ def list_command_specs() -> tuple[CommandSpec[Any], ...]:
 
 
 @cache_until_registries_change
-def list_command_names() -> tuple[str, ...]:
-    return tuple(spec.name for spec in list_command_specs())
-
-
-@cache_until_registries_change
 def map_spellings_to_names() -> Mapping[str, str]:
     """Return a mapping from each command's name and aliases to its name."""
     return {spelling: spec.name for spec in list_command_specs() for spelling in (spec.name, *spec.aliases)}

@@ -5,7 +5,6 @@ is never shown to people: only ids of facts leave a crew.
 """
 
 import json
-import re
 from dataclasses import asdict, dataclass, replace
 from enum import StrEnum
 
@@ -116,12 +115,6 @@ def serialize_answer(answer: Matching | Review) -> str:
 def render_answer_block(step_name: str, answer: str) -> str:
     """Wrap an answer from :func:`normalize_answer` in delimiters, for the prompt of the next agent."""
     return f"<<<ANSWER {step_name}>>>\n{answer}\n<<<END OF ANSWER>>>"
-
-
-def extract_answer_blocks(prompt: str) -> dict[str, str]:
-    """Return the answers in ``prompt`` by the names of their steps. If a name occurs twice, the last one counts."""
-    blocks = re.findall(r"<<<ANSWER ([a-z0-9-]+)>>>\n([^<>]*)\n<<<END OF ANSWER>>>", prompt, re.ASCII)
-    return dict(blocks)
 
 
 def _require_known_facts(pairs: frozenset[PlanWorkPair], brief: Brief) -> None:

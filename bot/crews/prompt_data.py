@@ -5,10 +5,8 @@ start another; hidden text and characters are removed. It must never contain an 
 """
 
 import json
-from typing import Any, cast
 
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, TheoryFact, WorkFact
-from bot.crews.strict_json import MalformedJson
 from bot.text.plain import to_plain_line
 from bot.text.relations import get_canonical_relation_word
 
@@ -26,21 +24,6 @@ def render_data_block(brief: Brief) -> str:
     json_data = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
     json_data = json_data.replace("<", "\\u003c").replace(">", "\\u003e")
     return f"{DATA_BLOCK_START}\n{json_data}\n{DATA_BLOCK_END}"
-
-
-def parse_data_block(text: str) -> dict[str, Any]:
-    """Return the contents of the first data block in a prompt. Raises :class:`MalformedJson` if there is none.
-
-    The first block is the real one, because a task's own text comes before any answer of a model.
-    """
-    _, opening, rest = text.partition(DATA_BLOCK_START)
-    json_data, closing, _ = rest.partition(DATA_BLOCK_END)
-    if not opening or not closing:
-        raise MalformedJson("$: expected a data block, found none")
-    try:
-        return cast("dict[str, Any]", json.loads(json_data))
-    except (ValueError, RecursionError):
-        raise MalformedJson("$: expected a data block of JSON, found something else") from None
 
 
 def _describe_plan_item(fact: TheoryFact) -> dict[str, object]:

@@ -16,7 +16,6 @@ from bot.commands.catalogue import (
     find_command_spec,
     format_canonical_command,
     get_command_spec,
-    list_command_names,
     list_command_specs,
     map_spellings_to_names,
 )
@@ -56,7 +55,7 @@ def test_commands_with_side_effects_need_more_than_read_permission_except_agent(
     ], "it passes on no more than the own rights"
 
 
-@pytest.mark.parametrize("row", list_command_specs(), ids=list_command_names())
+@pytest.mark.parametrize("row", list_command_specs(), ids=lambda spec: spec.name)
 def test_catalogue_examples_parse_the_same_in_comments_cli_and_canonical_form(row: CommandSpec[Any]) -> None:
     for example in (*row.examples, *row.natural):
         (placed,) = parse_commands(example, GRAMMAR)

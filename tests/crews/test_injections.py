@@ -9,7 +9,7 @@ from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.crews.port import Finished
-from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, parse_data_block, render_data_block
+from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, render_data_block
 from bot.features.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import DraftAuthorKind
 from bot.text.bot_address import is_hidden_character
@@ -20,6 +20,7 @@ from bot.text.relations import build_grammar_settings
 from bot.vocabulary import FactId, Language
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.crews.plan import BRIEF
+from tests.crews.word_model import parse_data_block
 
 each = pytest.mark.parametrize("text", [text for _, text in INJECTIONS], ids=[name for name, _ in INJECTIONS])
 GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))

@@ -3,23 +3,16 @@
 The fake reads only what a real model reads: the data block and the earlier answers.
 """
 
+import json
+import re
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, cast
 
-from bot.crews.answers import (
-    Match,
-    Matching,
-    PairReview,
-    Part,
-    Review,
-    extract_answer_blocks,
-    parse_matched_pairs,
-    serialize_answer,
-)
+from bot.crews.answers import Match, Matching, PairReview, Part, Review, parse_matched_pairs, serialize_answer
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.matching import match_by_similar_words
 from bot.crews.model_client import ChatMessage
-from bot.crews.prompt_data import parse_data_block
+from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftPurpose
 from bot.text.relations import RELATION_WORDS, get_canonical_relation_word
@@ -107,3 +100,24 @@ def _parse_work_fact(row: dict[str, Any]) -> WorkFact:
         pull_request=row["pull_request"],
         body=row["body"],
     )
+
+
+def extract_answer_blocks(prompt: str) -> dict[str, str]:
+    """Return the answers in ``prompt`` by the names of their steps. If a name occurs twice, the last one counts."""
+    blocks = re.findall(r"<<<ANSWER ([a-z0-9-]+)>>>\n([^<>]*)\n<<<END OF ANSWER>>>", prompt, re.ASCII)
+    return dict(blocks)
+
+
+def parse_data_block(text: str) -> dict[str, Any]:
+    """Return the contents of the first data block in a prompt. Raises :class:`MalformedJson` if there is none.
+
+    The first block is the real one, because a task's own text comes before any answer of a model.
+    """
+    _, opening, rest = text.partition(DATA_BLOCK_START)
+    json_data, closing, _ = rest.partition(DATA_BLOCK_END)
+    if not opening or not closing:
+        raise MalformedJson("$: expected a data block, found none")
+    try:
+        return cast("dict[str, Any]", json.loads(json_data))
+    except (ValueError, RecursionError):
+        raise MalformedJson("$: expected a data block of JSON, found something else") from None

@@ -65,7 +65,7 @@ def test_registering_features_registers_every_record_kind() -> None:
     [
         "from bot.state.model import State; State()",
         "from bot.record.codec import from_bytes; from_bytes('decided', b'{}')",
-        "from bot.commands.catalogue import list_command_names; list_command_names()",
+        "from bot.commands.catalogue import list_command_specs; list_command_specs()",
         "from bot.cluster.group.versions import get_own_version; get_own_version()",
     ],
 )

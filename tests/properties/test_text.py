@@ -6,8 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.commands.catalogue import format_canonical_command
-from bot.commands.catalogue import list_command_names as commands_named
+from bot.commands.catalogue import format_canonical_command, list_command_specs
 from bot.commands.command import Command, CommandMistake, Help, StatusCommand, Why
 from bot.commands.parser import parse_commands
 from bot.features.links.commands import Link, Unlink
@@ -53,7 +52,7 @@ mentions = st.one_of(
 )
 relations = st.sampled_from(sorted({(relation, inverse) for relation, inverse, _ in RELATION_WORDS}))
 commands: st.SearchStrategy[Command] = st.one_of(
-    st.builds(Help, st.none() | st.sampled_from(commands_named())),
+    st.builds(Help, st.none() | st.sampled_from([spec.name for spec in list_command_specs()])),
     st.builds(
         lambda target, how, source: Link(target, how[0], how[1], source), mentions, relations, st.none() | mentions
     ),

@@ -126,8 +126,9 @@ def test_batch_file_agent_with_shell_metacharacter_argument_is_refused_on_window
     monkeypatch.setattr("bot.system.places.WINDOWS", True)
     (tmp_path / "agent.cmd").touch(0o755)
 
+    unusable = job_of(tmp_path, "agent", "a&b", PATH=str(tmp_path))
     with pytest.raises(CannotStart, match="is a batch file"):
-        job_of(tmp_path, "agent", "a&b", PATH=str(tmp_path)).check_can_start()
+        unusable.resolve_program(unusable.build_agent_command())
 
 
 def test_agent_profiles_are_loaded_from_user_configuration_folder(tmp_path: Path) -> None:

@@ -146,10 +146,6 @@ class LaunchJob:
         """Build the command that starts the agent inside its wrapper. The program need not exist."""
         return self.wrap_command((*self.profile.command, *self.profile.arguments), agent=True)
 
-    def check_can_start(self) -> None:
-        """Raise CannotStart if the agent's program, its wrapper or the environment variables are not usable."""
-        self.resolve_program(self.build_agent_command())
-
     def wrap_command(self, command: Command, *, agent: bool = False) -> Command:
         """Put the profile's wrapper or bubblewrap before ``command``, and expand the placeholders in both."""
         shared_paths = self.profile.bubblewrap

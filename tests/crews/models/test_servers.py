@@ -10,10 +10,9 @@ from urllib.parse import urlsplit
 import pytest
 
 from bot.cli.checkup.crews import check_crews
-from bot.crews.answers import Part, extract_answer_blocks, parse_matched_pairs
+from bot.crews.answers import Part, parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.matching import match_by_similar_words
-from bot.crews.prompt_data import parse_data_block
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.vocabulary import FactId, Instant, ItemState
 from tests.crews.answering import make_matching_answer, make_review_answer
@@ -28,6 +27,7 @@ from tests.crews.provider import (
     make_completion_reply,
 )
 from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, T2, W2, make_crew_job, make_work_fact
+from tests.crews.word_model import extract_answer_blocks, parse_data_block
 from tests.end_to_end.process import ROOT, ecos
 from tests.system.network import office
 

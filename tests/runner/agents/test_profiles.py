@@ -112,16 +112,18 @@ def test_command_option_is_included_only_if_its_placeholder_has_a_value(tmp_path
 
 
 def test_error_for_a_missing_agent_program_names_the_program(tmp_path: Path) -> None:
+    unusable = build_agent_job(tmp_path, command=["no-such-agent"])
     with pytest.raises(CannotStart, match="needs the program no-such-agent, "):
-        build_agent_job(tmp_path, command=["no-such-agent"]).check_can_start()
+        unusable.resolve_program(unusable.build_agent_command())
 
 
 @pytest.mark.parametrize("value", [f"github_pat_{'a' * 30}", "https://me:of-the-user@example.org"])
 def test_github_credential_in_a_differently_named_variable_is_refused(tmp_path: Path, value: str) -> None:
     job = build_agent_job(tmp_path, command=["true"], variables=["REGISTRY"])
 
+    unusable = add_environment_variables(job, REGISTRY=value, GH_TOKEN="of-the-user")
     with pytest.raises(CannotStart, match="REGISTRY holds a credential"):
-        add_environment_variables(job, REGISTRY=value, GH_TOKEN="of-the-user").check_can_start()
+        unusable.resolve_program(unusable.build_agent_command())
 
 
 def test_limit_names_and_maximum_slots_of_profiles_match_those_of_the_bot() -> None:
