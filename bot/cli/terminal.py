@@ -57,7 +57,8 @@ class Terminal:
         """
         with_demo = redirect_to_demo(self.environment, command)
         if with_demo is not self.environment:
-            return {"ECOS_DATA_DIR": with_demo["ECOS_DATA_DIR"], KEEP_AWAKE_VARIABLE: "no"}
+            changed = {name: text for name, text in with_demo.items() if self.environment.get(name) != text}
+            return {**changed, KEEP_AWAKE_VARIABLE: "no"}
         self.use_installation(command)
         return {}
 

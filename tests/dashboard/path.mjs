@@ -67,17 +67,24 @@ try {
   await look("runs", "2. Agents work, and one asks you");
   await question.getByRole("textbox").fill("No, the status 429 is enough.");
   await press("button", "Answer", question);
-  await press("link", /Refuse requests over the budget/);
-  await page.getByText("Writing budget.py").waitFor();
+  await press("link", /Refuse requests over the quota/);
+  await page.getByText("Writing quota.py").waitFor();
   await look("run");
 
   await press("link", "Home");
-  const plan = page.locator("#ready-plans li").filter({ hasText: "daily budget" });
+  const plan = page.locator("#ready-plans li").filter({ hasText: "daily quota" });
   await plan.getByText("3 pull requests").waitFor();
   await look("to-review");
   await press("link", "Review the plan", plan);
   await reloadUntil("All open work has a pull request");
   await look("review", "3. Review the whole plan on one page");
+  await page.locator("tr.added:visible").filter({ hasText: "REQUEST_TOKENS = 4_000" }).first().locator("td").nth(1).click();
+  await page.keyboard.type("Nobody asked for this. Keep the limit.");
+  await look("remark");
+  await press("button", "Send 1 remark");
+  await reloadUntil("back as they were");
+  await reloadUntil("This can be merged");
+  await look("mended");
   await press("link", "Merge");
   await look("merge");
   await press("button", "Merge");

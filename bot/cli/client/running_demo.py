@@ -54,6 +54,8 @@ class Demo(NamedTuple):
     """The address of the demo's simulated GitHub."""
     story: str
     """The story file that the demo plays."""
+    variables: Mapping[str, str] = {}
+    """The variables that lead a command to the demo's GitHub, in place of the real one."""
 
 
 class _DemoAnnouncement(NamedTuple):
@@ -105,7 +107,7 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
         if (announcement := _read_announcement(file)) is None:
             raise Outage("the demo has ended: start it again with `ecos demo`")
         ready = announcement.ready
-    return {**environment, "ECOS_DATA_DIR": demo.folder}
+    return {**environment, **demo.variables, "ECOS_DATA_DIR": demo.folder}
 
 
 def find_running_demo(environment: Mapping[str, str]) -> Demo | None:

@@ -47,7 +47,7 @@ from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.runs import night, showcase, together
-from bot.lab.runs.lab import Lab, run_lab
+from bot.lab.runs.lab import TOKEN, Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
@@ -138,7 +138,7 @@ class DemoOptions:
 )
 @click.option("--keep", metavar="FOLDER", help="Keep the demo's ledger and journal in this folder.")
 def demo_command(**chosen: Any) -> int:
-    """Try ecos on a simulated GitHub with 22 repositories.
+    """Try ecos on a simulated GitHub with 22 repositories, from a sentence to a merge.
 
     With other options than --port and --keep, it plays a story act by act, by default `ecosystem`, and checks the
     result. It then exits with 0 only if everything is as the story expects.
@@ -314,7 +314,8 @@ def _announce_demo(options: DemoOptions, folder: Path, demo: DemoRun) -> Abstrac
 
     It yields a function to call when the demo is ready; those commands wait until then.
     """
-    announcement = Demo(str(folder.absolute()), demo.box.url, str(options.story.absolute()))
+    variables = {"ECOS_GITHUB_API_URL": demo.box.api_url, "GH_TOKEN": TOKEN} if demo.git else {}
+    announcement = Demo(str(folder.absolute()), demo.box.url, str(options.story.absolute()), variables)
     return announce_demo(click.get_current_context().obj.environment, announcement)
 
 

@@ -76,12 +76,23 @@ class Options:
 @click.option("--secret-file", metavar="FILE", help="Sign the webhooks with the secret in this file.")
 @click.option("--no-app", is_flag=True, help="Install no App, to try `ecos init` with a token.")
 @click.option("--git", is_flag=True, help="Serve git repositories, to try `ecos run`.")
+@click.option("--up", is_flag=True, help="Also run `ecos up`, to practise the path from a sentence to a merge.")
+@click.option("--agent", metavar="PROFILE", help="With --up, start this coding agent in place of the scripted one.")
+@click.argument("clones", metavar="[CLONE]...", nargs=-1, type=click.Path(exists=True, file_okay=False, path_type=Path))
 def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
     """Run a simulated GitHub, to try other tools or ecos with.
 
     It has the accounts and repositories of a story, an App, and tokens of people with different rights. What is
     written to it is lost when it ends.
+
+    With --up, it has the two repositories of the tutorial instead, or a copy of each local git CLONE that you name.
+    Your clones and your real installation of ecos stay as they are.
     """
+    if given["up"]:
+        _start_practice(given["clones"], given["agent"], given["port"])
+        return
+    if given["clones"] or given["agent"]:
+        raise click.UsageError("CLONE and --agent need --up: add it.")
     options = Options(
         port=given["port"],
         data=Path(data),
@@ -99,6 +110,18 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
             runner.run(_serve_sandbox(parsed, options))
     except UserMistake as mistake:
         raise build_story_error(path, mistake) from mistake
+
+
+def _start_practice(clones: tuple[Path, ...], agent: str | None, port: int) -> None:
+    """Refuse the options that ``--up`` has no use for, and run it."""
+    context = click.get_current_context()
+    for name in ("story", "data", "webhook", "secret_file"):
+        if context.get_parameter_source(name) is not click.ParameterSource.DEFAULT:
+            raise click.UsageError(f"--up has its own account and folder: leave out --{name.replace('_', '-')}.")
+
+    from bot.cli.lab.practice import run_practice  # noqa: PLC0415 it imports the whole bot
+
+    run_practice(context.obj, clones, agent, port)
 
 
 async def _serve_sandbox(story: Story, options: Options) -> None:

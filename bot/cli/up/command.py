@@ -11,6 +11,7 @@ from bot.cli.up.browser import show_running_dashboard
 from bot.cli.up.data_folder import choose_data_folder, is_hidden_by_scan, is_set_up
 from bot.config.installation import remember_installation
 from bot.config.variables import DEFAULT_DATA_DIR, NOTIFY_VARIABLE
+from bot.system.terminal import substitute_program_name
 
 
 @click.command("up", params=list_options(), context_settings={"allow_extra_args": True})
@@ -64,3 +65,4 @@ def up_command(
     from bot.cli.up.together import run_bot_and_runner  # noqa: PLC0415
 
     run_bot_and_runner(terminal, chosen_agent, in_browser=not no_browser)
+    print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))

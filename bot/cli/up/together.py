@@ -63,7 +63,6 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
         in_browser = False
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
             should_start = runner.run(wait_for_room(settings, environment))
-    print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
 
 
 async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool) -> None:

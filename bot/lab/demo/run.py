@@ -220,7 +220,7 @@ async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Var
     if chaos:
         world.list_deliveries_late(LATE_LISTING)
     async with AsyncExitStack() as stack:
-        box = await _open_box(stack, partial(shell.running, world, None, journal_of(folder), clock), port)
+        box = await open_sandbox(stack, partial(shell.running, world, None, journal_of(folder), clock), port)
         box.silence = SILENCE_S
         git = serve_git(box, folder / "github") if variant.git else None
         settings = Settings(
@@ -288,7 +288,7 @@ def policy_of(story: Story) -> Policy:
     return Policy(owners, adopted=owners)
 
 
-async def _open_box(stack: AsyncExitStack, box: Box, port: int) -> shell.Sandbox:
+async def open_sandbox(stack: AsyncExitStack, box: Box, port: int) -> shell.Sandbox:
     """On ``port``, on the next free one, or on any."""
     for number in chain(range(port, min(port + PORTS_TRIED, 65_536)), (0,)):
         try:

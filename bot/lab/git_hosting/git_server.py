@@ -72,7 +72,7 @@ class GitServer:
             missing_right = find_missing_workflow_right(self.box.world.store, pusher)
             rules = replace(self.rules, missing_workflow_right=missing_right)
             answer = refuse_push(self.git, repo, rules, body) or run()
-            self._read_branches(repo, pusher.user)
+            self.read_branches(repo, pusher.user)
             if self.git.read_refs(repo, TAGS) != tags:
                 self._blame(pusher.user, "tags were changed")
         if lists and (service == PUSH or "version=2" not in version):
@@ -109,7 +109,7 @@ class GitServer:
         self.git.set_branches(repo, deleted | dict(now.items() - written.items()))
         self._written[repo] = now
 
-    def _read_branches(self, repo: RepoId, pusher: UserId) -> None:
+    def read_branches(self, repo: RepoId, pusher: UserId) -> None:
         """Tell the world what a push has changed."""
         world, before, after = self.box.world, self._written[repo], self.git.read_refs(repo, HEADS)
         stamp, self._written[repo] = Stamp(pusher, self.box.clock()), after

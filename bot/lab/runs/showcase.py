@@ -37,7 +37,7 @@ DASHBOARD = Stop(
 COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
 NO_GIT = (
     "No agents work in this demo, because that needs git {}.{} or newer on the PATH.\n"
-    "Install git and start the demo again, to take a plan from its approval to its merge.\n\n"
+    "Install git and start the demo again, to take a plan from a sentence to its merge.\n\n"
     "GitHub is simulated."
 ).format(*OLDEST_GIT)
 
@@ -47,16 +47,18 @@ def invitation(stage: DemoRun) -> str:
     url, ecos = f"{stage.box.url}/try", format_program_invocation()
     path = (
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
-        "2. Press Runs to watch the agents, and answer the question that one of them asks.\n"
-        '3. When all three issues are in review, press Home, then "Review the plan", and then Merge.\n\n'
+        "   An agent has split one sentence into three issues, in three repositories.\n"
+        '2. Answer the question of an agent. When all three issues are ready, press "Review the plan".\n'
+        "3. One is worth a look. Click the number of the new line in limits.py, and send a remark.\n"
+        "4. When the agent has mended it, press Merge. ecos also moves Gateway's pin of Metrics.\n\n"
         "GitHub is simulated, the agents are scripts, and the git repositories are real."
     )
     return (
         f"{path if stage.git else NO_GIT}\n"
         "The issues are invented, and the date is 6 November 2025.\n\n"
         "More to try:\n"
-        + "".join(f"  {stop.title}: {url}/{stop.name}\n    {stop.hint}\n" for stop in (PLAN, GATE, DRAFT))
-        + f"  {DASHBOARD.title}: {stage.run.dashboard}\n    {DASHBOARD.hint}\n\n"
+        + "".join(f"  {stop.title}: {url}/{stop.name}\n" for stop in (PLAN, GATE, DRAFT))
+        + f"  {DASHBOARD.title}: {stage.run.dashboard}\n\n"
         f"In another terminal:\n  {'; '.join(f'{ecos} {command}' for command in COMMANDS)}\n"
     )
 
@@ -77,13 +79,13 @@ async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> GuidedPlan | None:
     """
     world, cast = stage.world, Cast(stage)
     world.tour = Tour(loading=True)
+    guided = GuidedPlan(build_lab(stage, VISITOR)) if stage.git else None
+    if guided:
+        guided.prepare()
     await stage.rest()
     for act in acts[:-1]:
         await cast.perform(act)
         await stage.rest()
-    guided = GuidedPlan(build_lab(stage, VISITOR)) if stage.git else None
-    if guided:
-        await guided.propose()
     await cast.perform(acts[-1])
     held = page_of(world.store, issue_named(world.store, "gerivdb/KIVA#58"))
     plan = replace(PLAN, address=_comment(world.store, "gerivdb/WAZAA#29"))
@@ -93,12 +95,13 @@ async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> GuidedPlan | None:
     world.tour = Tour((*start, plan, gate, DRAFT, dashboard))
     await stage.rest()
     draft = replace(DRAFT, address=_comment(world.store, "gerivdb/KIVA#48"))
+    stage.clock.run()
     if guided:
+        await guided.propose()
         proposal = guided.find_proposal()
         page = f"/drafts/{proposal}" if proposal else "/"
         start = [replace(START, address=f"{stage.run.dashboard}/sign-in?next={page}")]
     world.tour = Tour((*start, plan, gate, draft, dashboard))
-    stage.clock.run()
     return guided
 
 

@@ -17,16 +17,21 @@ def add_submodule(lab: Lab, repo: RepoId, library: RepoId) -> None:
     """Let the default branch of ``repo`` pin the newest commit of ``library``, in a folder with its name."""
     world = lab.stage.world
     store = world.store
-    name = store.repositories[library].name
-    address = _build_clone_url(store, library)
-    files: Files = {
-        _MANIFEST: f'[submodule "{name}"]\n\tpath = {name}\n\turl = {address}\n'.encode(),
-        name: Entry(tip(store, library).encode(), Mode.SUBMODULE),
-    }
+    files = build_submodule_files(store, library)
     now = lab.stage.clock()
     change = write_files(store, By(store.logins[USER]), store.repositories[repo], now, files)
     world.record("AddSubmodule", change, now)
     lab.stage.box.touched()
+
+
+def build_submodule_files(store: Store, library: RepoId) -> Files:
+    """Return the files that pin the newest commit of ``library``, in a folder with its name."""
+    name = store.repositories[library].name
+    address = _build_clone_url(store, library)
+    return {
+        _MANIFEST: f'[submodule "{name}"]\n\tpath = {name}\n\turl = {address}\n'.encode(),
+        name: Entry(tip(store, library).encode(), Mode.SUBMODULE),
+    }
 
 
 def read_pins(lab: Lab, repo: RepoId, commit: str) -> dict[str, str]:

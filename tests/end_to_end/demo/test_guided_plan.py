@@ -1,44 +1,31 @@
 """The plan on which ``ecos demo`` opens, taken from its approval to its merge by links and forms alone."""
 
+import json
 import re
 import shlex
 import signal
 import subprocess
 from pathlib import Path
 
-import httpx
 import pytest
 
-from bot.lab.runs.guided_plan import QUESTION, TITLE
 from tests.end_to_end.beside import Beside, wait_for_output
+from tests.end_to_end.demo.visitor import client as client
 from tests.end_to_end.demo.visitor import open_first_address
-from tests.end_to_end.process import ROOT, get_fork_client_command, get_inherited_environment
+from tests.end_to_end.demo.visitor import terminal as terminal
+from tests.end_to_end.process import get_fork_client_command
 
-
-@pytest.fixture
-def client():
-    with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
-        yield client
-
-
-@pytest.fixture
-def terminal(tmp_path):
-    """A terminal with a home of its own, in a folder that has a package named like that of ecos."""
-    for folder in ("home", "tmp", "here/bot"):
-        (tmp_path / folder).mkdir(parents=True)
-    (tmp_path / "here/bot/__init__.py").write_text("raise SystemExit('not ecos')")
-    own = {
-        "HOME": str(tmp_path / "home"),
-        "TMPDIR": str(tmp_path / "tmp"),
-        "XDG_STATE_HOME": str(tmp_path / "state"),
-        "PYTHONPATH": str(ROOT),
-    }
-    return Beside(tmp_path / "here", get_inherited_environment() | own)
+QUESTION = "Should an agent get a warning"
 
 
 def list_processes_naming(folder: Path) -> list[str]:
     listed = subprocess.check_output(["ps", "-A", "-ww", "-o", "args="], text=True)
     return [line for line in listed.splitlines() if str(folder) in line]
+
+
+def list_verdicts(terminal: Beside, ecos: str) -> list[str]:
+    plan = json.loads(terminal.run(f"{ecos} plan Gateway#10 --json").stdout)
+    return [row["verdict"]["result"] for row in plan["review"]["verdicts"]]
 
 
 @pytest.mark.long
@@ -55,14 +42,23 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
         visitor.follow("Review the plan")
         visitor.wait_for("All open work has a pull request")
         assert "choose_status" in visitor.page.text
+        assert list_verdicts(terminal, ecos) == ["worth-a-look", "nothing-found", "nothing-found"]
+
+        visitor.send_remark("limits.py", 3, "REQUEST_TOKENS = 4_000", "Keep this limit.")
+        visitor.wait_for_repair()
+        assert list_verdicts(terminal, ecos) == ["nothing-found"] * 3
+        checkout = terminal.run(f"{ecos} checkout Gateway#10")
+        assert checkout.returncode == 0, checkout.stderr
+        assert "8_000" in next(terminal.folder.rglob("limits.py")).read_text()
 
         visitor.follow("Merge")
         visitor.press("Merge")
         visitor.wait_for("Merged 3 of 3 pull requests")
+        assert "moved its pins" in visitor.page.text
         visitor.follow("Runs")
         visitor.wait_for(r"(?s)(is-done.*){3}")
         item = re.findall(r"/runs/gerivdb/Docs/(\d+)", visitor.page.text)[0]
-        assert "Writing budget.md" in terminal.run(f"{ecos} run logs 'Docs#{item}'").stdout
+        assert "Writing quota.md" in terminal.run(f"{ecos} run logs 'Docs#{item}'").stdout
 
         assert visitor.page.text.count('href="' + visitor.page.url.path + "/") == 3
 
@@ -91,4 +87,4 @@ def test_demo_without_git_says_so_and_shows_the_rest(client, terminal, tmp_path)
 
         assert printed.startswith("No agents work in this demo, because that needs git 2.38")
         assert "19 of 28 done" in client.get(roll_up).text
-        assert TITLE not in client.get(dashboard).text
+        assert "daily quota" not in client.get(dashboard).text

@@ -65,7 +65,7 @@ class Hosting:
         run_git_command(checkout, "push", "--force", "origin", "HEAD")
         reviewer = self.store.logins[REVIEWER]
         self.lab.git.people.add(reviewer)
-        self.lab.git._read_branches(self.get_id(checkout.name), reviewer)
+        self.lab.git.read_branches(self.get_id(checkout.name), reviewer)
 
     def push_edit(self, repository, script, branch="main"):
         checkout = self.clone(repository, branch)

@@ -1,0 +1,128 @@
+"""``ecos sandbox --up``: runs ``ecos up`` against a simulated GitHub, in an installation that is deleted at the end."""
+
+import re
+from collections.abc import AsyncIterator, Mapping, Sequence
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from secrets import token_hex
+from tempfile import TemporaryDirectory
+
+from anyio.from_thread import start_blocking_portal
+from immutables import Map
+
+from bot.cli.client.running_demo import Demo, announce_demo
+from bot.cli.init.options import Options
+from bot.cli.lab.sandbox_folder import APP_ID
+from bot.cli.lab.stories import SHOWCASE_STORY, resolve_story_path
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.terminal import Terminal
+from bot.cli.up.preparation import prepare_start
+from bot.cli.up.together import run_bot_and_runner
+from bot.config.variables import KEEP_AWAKE_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
+from bot.crews.settings import EXTRACTIVE
+from bot.errors import Misconfigured
+from bot.lab.demo.run import open_sandbox
+from bot.lab.examples.example import Example, build_profile, commit_first_code, install_profile, load_example
+from bot.lab.git_hosting.git_server import serve_git
+from bot.lab.git_hosting.local_clones import import_clone
+from bot.lab.runs.lab import PROFILE
+from bot.lab.sandbox import shell
+from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository
+from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
+from bot.lab.sandbox.stories.story import Story
+from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
+from bot.system.terminal import WINDOWS, has_terminal
+from bot.vocabulary import RepoName, Visibility
+
+OWNER = "noor"
+_KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE)
+"""The user's settings of ecos that count here. The others belong to their real installation."""
+
+
+def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, port: int) -> None:
+    """Serve ``clones``, or else the tutorial's repositories, and run ``ecos up`` for them until Ctrl-C."""
+    clones_by_name = _name_clones(clones)
+    example = load_example("harvest")
+    token = f"ghp_{token_hex(18)}"
+    world = _build_world(list(clones_by_name or example["files"]), token)
+    with ExitStack() as stack:
+        temporary = TemporaryDirectory(prefix="ecos-practice-", ignore_cleanup_errors=WINDOWS)
+        folder = Path(stack.enter_context(temporary)).resolve()
+        # GitHub gets a thread, since `ecos up` needs the main one for its questions and for Ctrl-C.
+        portal = stack.enter_context(start_blocking_portal())
+        server = _serve_code(world, folder / "github", port, clones_by_name, example)
+        github = stack.enter_context(portal.wrap_async_context_manager(server))
+        names = ", ".join(f"{OWNER}/{name}" for name in clones_by_name or example["files"])
+        print_safe_text(f"GitHub is simulated at {github.url}, with {names}. Ctrl-C deletes all of it.")
+        variables = {"ECOS_GITHUB_API_URL": github.api_url, "GH_TOKEN": token, "ECOS_LLM": EXTRACTIVE}
+        variables |= _bypass_proxy(terminal.environment)
+        if agent == PROFILE or not (agent or clones):
+            agent = PROFILE
+            variables |= install_profile(build_profile(example, OWNER, folder), folder)
+            variables |= {PLANNER_VARIABLE: PROFILE, REVIEWER_VARIABLE: PROFILE}
+        demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
+        _run_ecos(terminal, demo, agent, "" if clones else example["sentence"])
+
+
+def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) -> None:
+    """Take the steps of ``ecos up``, and let other terminals find the bot as they find a demo."""
+    original = terminal.environment
+    kept = {name: text for name, text in original.items() if not name.startswith("ECOS_") or name in _KEPT_VARIABLES}
+    environment = {**kept, **demo.variables, "ECOS_DATA_DIR": demo.folder}
+    # The set-up records its installation in the state folder, where the user's real one must stay.
+    terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
+    options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
+    chosen_agent = prepare_start(terminal, options, agent, None)
+    terminal.environment = environment
+    if sentence:
+        print_safe_text(f"\nType this into the dashboard's box: {sentence}")
+    with announce_demo(original, demo) as mark_ready:
+        mark_ready()
+        run_bot_and_runner(terminal, chosen_agent, in_browser=has_terminal())
+
+
+def _name_clones(clones: Sequence[Path]) -> dict[str, Path]:
+    """Return each clone by the name of its repository, which is that of its folder. Raises Misconfigured."""
+    clones_by_name: dict[str, Path] = {}
+    for clone in clones:
+        name = re.sub(r"[^\w.-]+", "-", clone.resolve().name.removesuffix(".git"), flags=re.ASCII)
+        if not name or name.lower() in map(str.lower, clones_by_name):
+            raise Misconfigured(f"{clone} gives its repository no name of its own: name folders with different names")
+        clones_by_name[name] = clone
+    return clones_by_name
+
+
+def _bypass_proxy(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables with which git reaches the simulated GitHub on a machine that has a proxy."""
+    hosts = environment.get("no_proxy") or environment.get("NO_PROXY") or "localhost"
+    return dict.fromkeys(("NO_PROXY", "no_proxy"), hosts if hosts == "*" else f"{hosts},127.0.0.1")
+
+
+def _build_world(names: Sequence[str], token: str) -> World:
+    """Build a GitHub with one person, who has ``token`` and private repositories with these names."""
+    owner = SeedOwner(OWNER, organization=False, enterprise=None, installed=False)
+    repositories = tuple(
+        SeedRepository(RepoName(OWNER, name), Visibility.PRIVATE, roles={}, items=(), installed=False) for name in names
+    )
+    story = Story(OWNER, wall_clock(), Ecosystem("ecos", (owner,), (), repositories), (), (), None)
+    store = seed(story, Identity(APP_ID, public_half(new_key()), token_hex(20)))
+    return World(replace(store, user_tokens=Map({token: store.logins[OWNER]})))
+
+
+@asynccontextmanager
+async def _serve_code(
+    world: World, folder: Path, port: int, clones_by_name: Mapping[str, Path], example: Example
+) -> AsyncIterator[shell.Sandbox]:
+    """Serve ``world`` with the code of the clones, or without any with that of ``example``. Raises Misconfigured."""
+    async with AsyncExitStack() as stack:
+        github = await open_sandbox(stack, partial(shell.running, world, None, None, wall_clock), port)
+        git = serve_git(github, folder)
+        if clones_by_name:
+            for repo in world.store.repositories.values():
+                import_clone(git, repo, clones_by_name[repo.name])
+        else:
+            commit_first_code(example, world, OWNER)
+        yield github

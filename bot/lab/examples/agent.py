@@ -1,0 +1,131 @@
+"""The scripted agent of an example: ``python agent.py EXAMPLE.json``, with the prompt on standard input.
+
+It plans, writes, repairs and reviews without a model. Work that the example lacks becomes a note in a text file.
+To start fast, it imports nothing of ecos.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import sys
+import time
+from pathlib import Path
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from bot.lab.examples.example import Example, ExampleIssue
+
+SECONDS_PER_FILE = 1
+"""How long the agent takes for a file, so that a person can see it at work."""
+
+
+def answer_prompt(example: Example, prompt: str) -> None:
+    """Do the job that ``prompt`` asks for."""
+    heading = _read_section(prompt, "The issue").partition("\n")[0]
+    issue = next((issue for issue in example["issues"] if issue["title"] in heading), None)
+    if summary_file := re.search(r"^Write it to the file `(.+)`\. ", prompt, re.MULTILINE):
+        Path(summary_file[1]).write_text(_do_issue(issue, prompt), "utf-8")
+    elif answer_file := re.search(r"ecos-answer[-\w]*\.json", prompt):
+        answer = _review_work(issue, prompt) if prompt.startswith("# Review") else _propose_issues(example, prompt)
+        Path(answer_file[0]).write_text(json.dumps(answer), "utf-8")
+    else:
+        _write_file("ecos-trial.txt", "ok")
+
+
+def _propose_issues(example: Example, prompt: str) -> dict[str, object]:
+    """Return the example's issues for its sentence, and for any other plan one issue in each repository."""
+    if '{"changed":' in prompt:  # A script cannot revise its proposal.
+        return {"changed": [], "removed": [], "left_out": []}
+    data, _ = json.JSONDecoder().raw_decode(prompt, prompt.index('{\n "plan"'))
+    title = data["plan"]["title"]
+    repositories = sorted(path.name for path in Path().glob("[!.]*") if path.is_dir() and path.name != "ecos-input")
+    issues: list[dict[str, object]]
+    if example["keyword"] in title.lower() and example["files"].keys() <= set(repositories):
+        issues = [
+            {
+                "repository": issue["repository"],
+                "title": issue["title"],
+                "body": f"Acceptance criteria:\n\n- {issue['criterion']}",
+                "needs": issue.get("needs", []),
+            }
+            for issue in example["issues"]
+        ]
+    else:
+        body = "The scripted agent does not know this plan, so it will only write a note."
+        issues = [{"repository": name, "title": f"{name}: {title}", "body": body, "needs": []} for name in repositories]
+    source = {"quote": title, "lines": list(data["open_lines"]), "passages": [], "skills": []}
+    keyed = [{"key": f"N{number}", **issue, **source} for number, issue in enumerate(issues, 1)]
+    return {"issues": keyed, "left_out": []}
+
+
+def _do_issue(issue: ExampleIssue | None, prompt: str) -> str:
+    """Change the files for an issue or its repair, and return the summary."""
+    if "Its pull request needs repair" in prompt:
+        return _repair_work(issue, _read_section(prompt, "Reviews"))
+    if issue is None:
+        return _write_note(_read_section(prompt, "The issue"))
+    if "question" in issue and not _read_section(prompt, "Questions and answers"):
+        return f"QUESTION: {issue['question']}"
+    for path, text in issue["files"].items():
+        _write_file(path, text)
+    if mistake := issue.get("mistake"):
+        _replace_text(mistake["paths"], mistake["right"], mistake["wrong"])
+        return f"{issue['summary']}\n\nCHANGED TESTS: {mistake['excuse']}"
+    return issue["summary"]
+
+
+def _repair_work(issue: ExampleIssue | None, remarks: str) -> str:
+    """Undo the issue's mistake, whatever the remarks say, or else note them. Return the summary."""
+    if not remarks:
+        return "Already done: nobody has made a remark on this work."
+    mistake = issue.get("mistake") if issue else None
+    if mistake and mistake["wrong"] in Path(mistake["paths"][0]).read_text("utf-8"):
+        _replace_text(mistake["paths"], mistake["wrong"], mistake["right"])
+        return f"Put {' and '.join(mistake['paths'])} back as they were."
+    return _write_note(remarks)
+
+
+def _review_work(issue: ExampleIssue | None, prompt: str) -> dict[str, object]:
+    """Return a review without findings. It calls only the example's own criteria met."""
+    if prompt.startswith("# Review the plan"):
+        return {"findings": []}
+    criteria = []
+    for number, criterion in enumerate(_read_section(prompt, "The criteria").splitlines(), 1):
+        result = {"status": "cannot-tell", "place": "", "reason": "A script cannot judge this."}
+        if issue and (issue["criterion"] in criterion or issue["title"] in criterion):
+            path, text = next(iter(issue["files"].items()))
+            result = {"status": "met", "place": f"{path}:{len(text.splitlines())}", "reason": "This line does it."}
+        criteria.append({"number": number, **result})
+    return {"criteria": criteria, "findings": []}
+
+
+def _read_section(prompt: str, heading: str) -> str:
+    """Return the quoted lines under a heading of the prompt, or "" if it has no such heading."""
+    section = prompt.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
+    return "\n".join(line[2:] for line in section.splitlines() if line.startswith(">"))
+
+
+def _write_note(request: str) -> str:
+    """Add ``request`` to a text file of the issue, and return the summary."""
+    note = Path(f"note-{os.environ['ECOS_ITEM'].partition('#')[2]}.txt")
+    earlier = note.read_text("utf-8") if note.exists() else "A real agent would do this:\n"
+    _write_file(note.name, f"{earlier}\n{request}\n")
+    return f"This agent is a script, so it only copied the request into {note}."
+
+
+def _replace_text(paths: list[str], old: str, new: str) -> None:
+    for path in paths:
+        _write_file(path, Path(path).read_text("utf-8").replace(old, new))
+
+
+def _write_file(path: str, text: str) -> None:
+    sys.stdout.write(f"Writing {path}\n")
+    sys.stdout.flush()
+    time.sleep(SECONDS_PER_FILE)
+    Path(path).write_bytes(text.encode())
+
+
+if __name__ == "__main__":
+    answer_prompt(json.loads(Path(sys.argv[1]).read_bytes()), sys.stdin.read())

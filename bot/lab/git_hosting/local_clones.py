@@ -1,0 +1,37 @@
+"""Copies a clone on this machine into a repository of the sandbox. The clone is only read."""
+
+import subprocess
+from pathlib import Path
+
+from bot.errors import Misconfigured
+from bot.lab.git_hosting.git_server import GitServer
+from bot.lab.git_hosting.repositories import HEADS, TAGS
+from bot.lab.sandbox.model.records import Repository
+
+
+def import_clone(server: GitServer, repo: Repository, clone: Path) -> None:
+    """Make the checked-out commit of ``clone`` the default branch of ``repo``. Raises Misconfigured.
+
+    Its history and tags come too. Of a shallow clone only the files come, since nobody could push to a copy of it.
+    """
+    git = server.git
+    source = str(clone.resolve())
+    shallow_file = git.path(repo.id) / "shallow"
+    server.write_branches(repo.id)
+    try:
+        git.run(repo.id, "fetch", "--no-auto-gc", "--no-tags", "--update-shallow", source, "HEAD")
+        if shallow_file.exists():
+            identity = ("-c", "user.name=ecos", "-c", "user.email=ecos@example.org")
+            commit = git.run(repo.id, *identity, "commit-tree", "-m", "Begin", "FETCH_HEAD^{tree}")
+            shallow_file.unlink()
+        else:
+            commit = git.run(repo.id, "rev-parse", "FETCH_HEAD")
+            git.run(repo.id, "fetch", "--no-auto-gc", source, f"{TAGS}*:{TAGS}*")
+        git.run(repo.id, "update-ref", HEADS + repo.default_branch, commit.decode().strip())
+    except subprocess.CalledProcessError as error:
+        reason = error.stderr.decode(errors="replace").strip().partition("\n")[0]
+        raise Misconfigured(
+            f"{clone} cannot be copied ({reason}): name the top folder of a git clone that has a commit, "
+            "and that was made without --filter"
+        ) from None
+    server.read_branches(repo.id, repo.owner)
