@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.features.runs.chore_arguments import VerdictJob
 from bot.features.runs.limits import has_running_attempt
-from bot.features.runs.service.starting import get_item_language
+from bot.features.runs.service.questions import get_item_language
 from bot.features.runs.verdicts.marks import CUT_LINE, find_unedited_verdict
 from bot.features.runs.verdicts.rule import IssueVerdict, JudgedCommit, VerdictCause, VerdictReason, judge_issue
 from bot.features.runs.verdicts.stored import has_untested_commits, list_judged_commits
