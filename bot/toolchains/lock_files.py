@@ -2,9 +2,12 @@
 
 import re
 
-_LOCK_FILE_NAME = re.compile(
-    r"""package-lock\.json | npm-shrinkwrap\.json | pnpm-lock\.yaml | bun\.lockb | go\.(work\.)?sum
-    | ( yarn | bun | deno | uv | poetry | pdm | pixi | Pipfile | Cargo | Gemfile | composer | mix | rebar
+from bot.toolchains.table import TOOLCHAINS
+
+_LOCK_FILES_OF_ROWS = {name for toolchain in TOOLCHAINS for name in toolchain.lock_files}
+_OTHER_LOCK_FILE = re.compile(
+    r"""bun\.lockb
+    | ( yarn | bun | deno | poetry | pdm | pixi | Pipfile | Gemfile | composer | mix | rebar
       | pubspec | Podfile | flake | paket | conan | renv | Gopkg | Chart | stack\.yaml | MODULE\.bazel )\.lock
     | pylock\.([^.]+\.)?toml | conda-lock\.yml | packages\.lock\.json | (Package|Cartfile)\.resolved
     | (\w+-)?gradle\.lockfile | cabal\.project\.freeze | \.terraform\.lock\.hcl""",
@@ -13,4 +16,5 @@ _LOCK_FILE_NAME = re.compile(
 
 
 def is_lock_file(path: str) -> bool:
-    return _LOCK_FILE_NAME.fullmatch(path.rpartition("/")[2]) is not None
+    name = path.rpartition("/")[2]
+    return name in _LOCK_FILES_OF_ROWS or _OTHER_LOCK_FILE.fullmatch(name) is not None

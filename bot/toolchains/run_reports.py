@@ -9,11 +9,7 @@ from bot.toolchains.table import SUITES
 
 _READERS = {name: reader for suite in SUITES for name, reader in suite.readers.items()}
 _COLOUR = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
-_LOW_COVERAGE = re.compile(
-    r"Required test coverage of \S+ not reached|Coverage failure: total of"  # pytest-cov, coverage.py
-    r"|coverage threshold for .* not met|Coverage for .* does not meet"  # Jest; c8, nyc, Vitest
-    r"|coverage does not meet threshold"  # node --test
-)
+_LOW_COVERAGE = re.compile("|".join(pattern for suite in SUITES for pattern in suite.low_coverage_patterns))
 _MAX_LINE_LENGTH = 500
 
 

@@ -16,8 +16,8 @@ from bot.toolchains.toolchain import Command, Library, Link, Pin, ProjectFiles, 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
 
-SUITES = (*dict.fromkeys(toolchain.suite for toolchain in TOOLCHAINS), OTHER_SUITES)
-"""The conventions for tests, once for each language."""
+SUITES = (OTHER_SUITES, *dict.fromkeys(toolchain.suite for toolchain in TOOLCHAINS))
+"""The conventions for tests, once for each language. If two know one program, the later counts."""
 
 
 def get_toolchain(name: str) -> Toolchain | None:

@@ -114,6 +114,12 @@ class Toolchain(ABC):
     name: str
     manifests: tuple[str, ...]
     """The names of its manifests and lock files, as patterns for ``fnmatch``."""
+    lock_files: tuple[str, ...] = ()
+    """Those of ``manifests`` that only a program writes. A review folds their diffs."""
+    installed_folders: tuple[str, ...] = ()
+    """The folders into which it installs packages, at any depth. New files there are never published."""
+    probes: Mapping[str, tuple[str, ...]] = {}
+    """For a program that may be on the PATH and yet be useless, the arguments with which it must succeed."""
     suite = SuiteConventions()
     """How its language keeps, configures, starts and reports tests."""
 

@@ -17,13 +17,13 @@ from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.system.files import replace_file
 from bot.system.places import find_command
-from bot.toolchains.python.pip import PYTHON_PROGRAMS
 from bot.toolchains.suites.task_files import MAKEFILE_NAMES
 from bot.toolchains.table import TOOLCHAINS, is_manifest
 from bot.toolchains.toolchain import Command, ProjectFiles
 
 _TEST_TARGET = re.compile(r"^(?:[\w./-]+ +)*test(?: +[\w./-]+)* *:(?!:?=)", re.MULTILINE)
-_PYTHON_PROBE_SECONDS = 30
+_PROBES = {name: arguments for toolchain in TOOLCHAINS for name, arguments in toolchain.probes.items()}
+_PROBE_SECONDS = 30
 
 
 def is_read_for_proposal(path: str) -> bool:
@@ -47,18 +47,17 @@ def propose_tests(files: ProjectFiles, has_program: Callable[[str], bool]) -> Re
 
 
 def is_program_usable(name: str, environment: Mapping[str, str]) -> bool:
-    """Return whether the program ``name`` is on the PATH. A Python must also be able to make an environment."""
+    """Return whether the program ``name`` is on the PATH, and passes its toolchain's probe if there is one."""
     program = find_command(name, os.get_exec_path(environment))
-    if program is None or name not in PYTHON_PROGRAMS:
+    if program is None or name not in _PROBES:
         return program is not None
-    # Windows has a `python` that only advertises its store, and Debian's lacks ensurepip at first.
     try:
-        probe = subprocess.run(  # noqa: S603 the user's own Python
-            (program, "-I", "-m", "ensurepip", "--version"),
+        probe = subprocess.run(  # noqa: S603 the user's own program
+            (program, *_PROBES[name]),
             env=select_base_variables(environment),
             stdin=subprocess.DEVNULL,
             capture_output=True,
-            timeout=_PYTHON_PROBE_SECONDS,
+            timeout=_PROBE_SECONDS,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired):

@@ -8,11 +8,14 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from pathlib import Path
 
+from bot.toolchains.table import TOOLCHAINS
+
+_INSTALLED_FOLDERS = "|".join(re.escape(folder) for row in TOOLCHAINS for folder in row.installed_folders)
 _GENERATED_PATH_PATTERN = re.compile(
-    r"""(?:^|/)(?:
-        (?: __pycache__ | node_modules | bower_components | site-packages | htmlcov | [^/]+\.egg-info
-          | \.(?:venv|tox|nox|eggs|hypothesis|cache|gradle|terraform|next|nuxt|turbo|svelte-kit|parcel-cache|npm)
-          | \.(?:pnpm-store|nyc_output|dart_tool|ipynb_checkpoints) | \.\w+_cache | \.aider\.tags[^/]* | \.crush
+    rf"""(?:^|/)(?:
+        (?: __pycache__ | {_INSTALLED_FOLDERS} | bower_components | htmlcov | [^/]+\.egg-info
+          | \.(?:tox|nox|eggs|hypothesis|cache|gradle|terraform|next|nuxt|turbo|svelte-kit|parcel-cache)
+          | \.(?:nyc_output|dart_tool|ipynb_checkpoints) | \.\w+_cache | \.aider\.tags[^/]* | \.crush
         )/
       | (?: [^/]+\.(?:py[co]|tsbuildinfo|swp) | \.coverage | \.eslintcache | \.DS_Store | Thumbs\.db | (?i:nul) )$
     )""",

@@ -37,6 +37,7 @@ class Cargo(Toolchain):
     name = "cargo"
     suite = RUST_SUITE
     manifests = (_MANIFEST, _LOCK_FILE, ".cargo/config.toml", ".cargo/config")
+    lock_files = (_LOCK_FILE,)
 
     def is_used(self, files: ProjectFiles) -> bool:
         return _MANIFEST in files.texts

@@ -43,6 +43,7 @@ RUST_SUITE = SuiteConventions(
     source_suffixes=(".rs",),
     configuration_patterns=("nextest.toml", ".cargo/config.toml", ".cargo/config"),
     mixed_files={"Cargo.toml": _restore_manifest},
+    test_call_patterns=("cargo test",),
     readers={"cargo": OutputReader(_list_summaries, r"^test (.+) \.\.\. FAILED$", needs_whole_output=True)},
     refine_role=_refine_role,
 )

@@ -64,5 +64,5 @@ class Layout:
     def _is_at_top(self, folder: PurePosixPath) -> bool:
         """Return whether ``folder`` is in the root of the repository or of a package, or is ``src/test``."""
         parent = posixpath.dirname(folder)
-        manifests = (f"{parent}/package.json", f"{parent}/pyproject.toml")
+        manifests = (f"{parent}/{name}" for suite in SUITES for name in suite.package_manifests)
         return not parent or folder.match("src/test") or any(path in self._paths for path in manifests)

@@ -14,8 +14,9 @@ from bot.toolchains.table import SUITES
 MAX_STEPS = 20_000
 """The number of steps after which a trace ends, since scripts may call each other in ever new folders."""
 
+_ASSIGNMENT = re.compile(r"\w+=")
 _WRAPPER = re.compile(
-    r"\w+=.*|uvx?|poetry|pipenv|pdm|hatch|pixi|conda|npx|bunx|corepack|bundle|cross-env|dotenv|c8?|nyc"
+    r"uvx?|poetry|pipenv|pdm|hatch|pixi|conda|npx|bunx|corepack|bundle|cross-env|dotenv|c8?|nyc"
     r"|env|exec|time|timeout|nice|xvfb-run|call|if|then|else|elif|do|[!{]"
 )
 _WINDOWS_SUFFIXES = (".cmd", ".bat", ".exe", ".com", ".ps1")
@@ -24,9 +25,8 @@ _TOOL_PATH = re.compile(
     r"|manage|gradlew|mvnw)(?![a-z])",
     re.IGNORECASE,
 )
-_STARTS_TESTS = re.compile(
-    r"\b(?:pytest|unittest|tox|jest|vitest|mocha|(?:npm|pnpm|yarn|go|cargo|make) test)\b|--test\b"
-)
+_TEST_CALLS = "|".join(pattern for suite in SUITES for pattern in suite.test_call_patterns)
+_STARTS_TESTS = re.compile(rf"(?<!\w)(?:{_TEST_CALLS}|make test)\b")
 _PROCESS_START = re.compile(
     r"\b(?:run|run_path|call|check_call|check_output|Popen|system|fork|(?:exec|spawn)\w*)\(([^)]{1,500})"
 )
@@ -58,7 +58,8 @@ def _follow_call(call: Call, files: CommitFiles) -> Iterator[Step]:
     for suffix in ("", *_WINDOWS_SUFFIXES):
         yield StartedFile(call.locate(call.words[0] + suffix), call.folder)
     program = name_program(call.words[0])
-    if _WRAPPER.fullmatch(program) or _WRAPPER.fullmatch(call.words[0]):
+    is_wrapper = program not in _PROGRAMS and (_WRAPPER.fullmatch(program) or _WRAPPER.fullmatch(call.words[0]))
+    if is_wrapper or _ASSIGNMENT.match(call.words[0]):
         yield from _follow_wrapper(call, files)
     elif follow := _PROGRAMS.get(program):
         yield from follow(call, files)

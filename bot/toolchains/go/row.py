@@ -46,6 +46,7 @@ class Go(Toolchain):
     name = "go"
     suite = GO_SUITE
     manifests = (_MANIFEST, _WORKSPACE_FILE, *_CHECKSUM_FILES)
+    lock_files = _CHECKSUM_FILES
 
     def is_used(self, files: ProjectFiles) -> bool:
         return _MANIFEST in files.texts or _WORKSPACE_FILE in files.texts

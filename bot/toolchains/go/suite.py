@@ -86,6 +86,7 @@ def _list_ignored(manifest: str) -> list[str]:
 GO_SUITE = SuiteConventions(
     source_suffixes=(".go",),
     test_patterns=("*_test.go",),
+    test_call_patterns=("go test",),
     readers={
         "go": OutputReader(
             _list_summaries,

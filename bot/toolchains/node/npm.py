@@ -58,6 +58,8 @@ class Npm(Toolchain):
     name = "npm"
     suite = NODE_SUITE
     manifests = (MANIFEST, *_LOCK_FILES)
+    lock_files = _LOCK_FILES
+    installed_folders = ("node_modules", ".npm")
 
     def is_used(self, files: ProjectFiles) -> bool:
         if MANIFEST not in files.texts:

@@ -54,6 +54,8 @@ class Pnpm(Toolchain):
     name = "pnpm"
     suite = NODE_SUITE
     manifests = (MANIFEST, _LOCK_FILE, _SETTINGS_FILE)
+    lock_files = (_LOCK_FILE,)
+    installed_folders = ("node_modules", ".pnpm-store")
 
     def is_used(self, files: ProjectFiles) -> bool:
         if manager := get_text(read_manifest(files), "packageManager"):

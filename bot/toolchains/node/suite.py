@@ -232,6 +232,13 @@ NODE_SUITE = SuiteConventions(
         **dict.fromkeys(_TEST_PROGRAMS, _follow_test_program),
         "concurrently": _follow_concurrently,
     },
+    package_manifests=(MANIFEST,),
+    test_call_patterns=("jest", "vitest", "mocha", "(?:npm|pnpm|yarn) test", "--test"),
+    low_coverage_patterns=(
+        "coverage threshold for .* not met",  # Jest
+        "Coverage for .* does not meet",  # c8, nyc, Vitest
+        "coverage does not meet threshold",  # node --test
+    ),
     readers=READERS,
     refine_role=_refine_role,
 )

@@ -38,7 +38,7 @@ from bot.toolchains.toolchain import (
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 from bot.vocabulary import PinKind
 
-PYTHON_PROGRAMS = ("python3", "python", "py")
+_PYTHON_PROGRAMS = ("python3", "python", "py")
 """The names under which Python may be installed."""
 _USUAL_PYTHON = "python" if WINDOWS else "python3"
 _PROJECT_MANIFEST = re.compile(
@@ -57,6 +57,9 @@ class Pip(Toolchain):
     name = "pip"
     suite = PYTHON_SUITE
     manifests = (*("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"), *PYTEST_SETTINGS_FILES)
+    installed_folders = (".venv", "site-packages")
+    # Windows has a `python` that only advertises its store, and Debian's lacks ensurepip at first.
+    probes = dict.fromkeys(_PYTHON_PROGRAMS, ("-I", "-m", "ensurepip", "--version"))
 
     def is_used(self, files: ProjectFiles) -> bool:
         return "uv.lock" not in files.names and (bool(_read_requirements(files)) or has_python_tests(files))
@@ -71,7 +74,7 @@ class Pip(Toolchain):
             create: Command = ("uv", "venv", "--allow-existing")
             python = ("uv", "run", "--no-project", "python")
             install = ("uv", "pip", "install")
-        elif program := next(filter(has_program, PYTHON_PROGRAMS), None):
+        elif program := next(filter(has_program, _PYTHON_PROGRAMS), None):
             create = (program, "-m", "venv", ".venv")
             python = (get_venv_python(Path(".venv")).as_posix(),)
             install = (*python, "-m", "pip", "install")

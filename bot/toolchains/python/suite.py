@@ -171,6 +171,9 @@ PYTHON_SUITE = SuiteConventions(
         "unittest": _follow_unittest,
         "tox": _follow_tox,
     },
+    package_manifests=("pyproject.toml",),
+    test_call_patterns=("pytest", "unittest", "tox"),
+    low_coverage_patterns=(r"Required test coverage of \S+ not reached", "Coverage failure: total of"),
     readers=READERS,
     refine_role=_refine_role,
 )

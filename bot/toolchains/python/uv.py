@@ -41,6 +41,8 @@ class Uv(Toolchain):
     name = "uv"
     suite = PYTHON_SUITE
     manifests = ("pyproject.toml", "uv.lock", "uv.toml")
+    lock_files = ("uv.lock",)
+    installed_folders = (".venv",)
 
     def is_used(self, files: ProjectFiles) -> bool:
         return "uv.lock" in files.names and "pyproject.toml" in files.names

@@ -67,6 +67,12 @@ class SuiteConventions:
     source_suffixes: tuple[str, ...] = ()
     test_patterns: tuple[str, ...] = ()
     configuration_patterns: tuple[str, ...] = ()
+    package_manifests: tuple[str, ...] = ()
+    """The names of the files that mark the root of a package, which has its own folders of tests."""
+    test_call_patterns: tuple[str, ...] = ()
+    """Regular expressions for the words with which a script starts tests."""
+    low_coverage_patterns: tuple[str, ...] = ()
+    """Regular expressions for the output of a run that misses a threshold of coverage."""
     mixed_files: Mapping[str, SettingsRestorer] = field(default_factory=dict)
     """The files that hold test settings among others, by their name."""
     programs: Mapping[str, CallFollower] = field(default_factory=dict)
