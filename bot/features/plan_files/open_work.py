@@ -3,9 +3,11 @@
 import re
 
 from bot.crews.proposal import MAX_PROPOSED_ISSUES
+from bot.features.plan_files.issue_count import count_issues_of_file
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.split.plan_header import lists_work
+from bot.state.model import State
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.units.finder import find_units
 from bot.text.units.layout import PlanLayout
@@ -15,23 +17,23 @@ _TAG = re.compile(r"<[^<>]*>")
 _NOTE_TOPICS = (HeadingTopic.REMARKS, HeadingTopic.DIARY)
 
 
-def require_work(file: PlanFile, *, has_planner: bool) -> int:
-    """Return how many issues the plan's outline gives. Raises FileRefused if no split of it can be filed.
+def require_work(file: PlanFile, state: State, *, has_planner: bool) -> int | None:
+    """Return how many issues the plan gives, if no planner decides that. Raises FileRefused if none can be filed.
 
     A planner finds work in any prose, and groups a long list by itself.
     """
     plan = find_units(file.plan.whole_text)
-    issue_count = len(plan.open_units)
     # A list of open issues needs no new ones, but its master issue shows their progress.
     tracks_items = any(block.has_item and block.is_open_task for block in plan.layout.blocks)
-    if not (issue_count or tracks_items):
+    if not (plan.open_units or tracks_items):
         raise FileRefused(
             file.path,
             FileRefusalReason.NO_WORK,
             "the plan has no open work: all its tasks are done or dropped. Add a task, or untick one",
         )
     if has_planner:
-        return issue_count
+        return None
+    issue_count = count_issues_of_file(file, state)
     if issue_count > MAX_PROPOSED_ISSUES:
         raise FileRefused(
             file.path,

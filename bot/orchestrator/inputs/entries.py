@@ -34,7 +34,7 @@ def resolve_outline(
 
     Items that do not exist yet are included: they count once they are linked.
     """
-    resolver = _OutlineResolver(plan.id, where, state)
+    resolver = OutlineResolver(plan.id, where, state)
     return PlanEntriesParsed(
         item=plan.id,
         text=plan.body,
@@ -46,7 +46,7 @@ def resolve_outline(
 
 
 @dataclass(frozen=True, slots=True)
-class _OutlineResolver:
+class OutlineResolver:
     """Resolves the mentions in the outline of one plan to the ids of items."""
 
     plan: IssueId

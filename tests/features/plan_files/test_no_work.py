@@ -92,3 +92,12 @@ def test_issue_that_a_person_opened_stays_open_without_work():
 
     assert "proposes no issue" in "".join(harness.list_reply_texts(name))
     assert harness.world.store.issues[harness.id(name)].open
+
+
+def test_preview_and_limit_count_a_manual_step_as_an_issue_of_its_own():
+    anna = Visitor(AgentHarness(), "anna")
+    phase = "## Phase {0}\n\n- [ ] Vault: Store card {0}\n- [ ] Sign contract {0} (manual)\n\n"
+    many = "".join(map(phase.format, range(1, MAX_PROPOSED_ISSUES // 2 + 2)))
+
+    assert "more issues than one split" in anna.post(TYPED_PLAN_ROUTE, text=f"# Cards in Vault\n\n{many}").text
+    assert "becomes one issue" in anna.post(TYPED_PLAN_ROUTE, text=SENTENCE).text

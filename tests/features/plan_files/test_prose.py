@@ -10,11 +10,11 @@ from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.plan_text import build_plan_text
 from bot.features.plan_files.shortening import MAX_PLAN_LINES
-from bot.vocabulary import RepoId
 from tests.choice import mark_long_except
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.provider import Provider
 from tests.crews.split.script import build_planner_answer, build_proposed_issue, join_message_contents, reply_in_order
+from tests.features.claims.harness import AgentHarness
 
 pytestmark = pytest.mark.anyio
 PROSE = """# Gift cards
@@ -44,12 +44,13 @@ async def test_prose_file_is_accepted_if_a_model_may_split_it(tmp_path, capfd, s
 
 
 @pytest.mark.parametrize("title", mark_long_except(["Gift cards", "Plan for gift cards", "Roadmap"], "Roadmap"))
-async def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
+def test_prose_needs_a_model_and_is_never_cut_whatever_its_title(title):
     prose = f"# {title}\n\nSell gift cards.\n"
-    file = PlanFile(build_plan_text("cards.md", prose), "cards.md", RepoId(1), None, None)
+    state = AgentHarness().state
+    file = PlanFile(build_plan_text("cards.md", prose), "cards.md", min(state.repositories), None, None)
 
     with pytest.raises(UserMistake, match="needs a language model"):
-        require_work(file, has_planner=False)
+        require_work(file, state, has_planner=False)
     long_prose = prose + "\nMany words about it.\n" * MAX_PLAN_LINES
     assert build_plan_text("cards.md", long_prose).whole_text == long_prose.rstrip()
 

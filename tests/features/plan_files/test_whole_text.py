@@ -126,8 +126,9 @@ def test_changed_file_names_the_open_issue_only_if_its_passage_differs():
 
 def test_file_with_all_its_work_in_tags_is_a_plan():
     plan = build_plan_text("a.md", "# Speed\n\n<task>\n<name>Add a meter</name>\n</task>")
+    state = AgentHarness().state
 
-    assert require_work(PlanFile(plan, "a.md", 1, None, None), has_planner=False) == 1
+    assert require_work(PlanFile(plan, "a.md", min(state.repositories), None, None), state, has_planner=False) == 1
 
 
 @long

@@ -37,7 +37,9 @@ async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     """Return the plan file that the request names. Raises UserMistake if ecos cannot split it, or Outage."""
     file = await _read_named_file(caller, file_named)
     if find_master_issue(file, caller.state, caller.get_stored_text) is None:
-        await asyncio.to_thread(require_work, file, has_planner=has_planner(caller.ports, file_named.agent))
+        await asyncio.to_thread(
+            require_work, file, caller.state, has_planner=has_planner(caller.ports, file_named.agent)
+        )
     return file
 
 

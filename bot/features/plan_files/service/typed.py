@@ -60,7 +60,7 @@ async def prepare_typed_plan(
     home = placement.repos[0]
     file, issue = _identify_plan(PlanFile(plan, "", home, None, None, given=placement.repos), calls)
     is_planned = has_planner(calls.ports, typed.agent)
-    issue_count = await asyncio.to_thread(require_work, file, has_planner=is_planned)
+    issue_count = await asyncio.to_thread(require_work, file, state, has_planner=is_planned)
     split = SPLITS.of(state).get(issue) if issue else None
     drafts = [*list_open_drafts(issue, state, DraftPurpose.SPLIT)] if issue else []
 
@@ -75,7 +75,7 @@ async def prepare_typed_plan(
         exposed=list_names(placement.exposed),
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,
-        is_one_issue=issue_count == 1 and not is_planned,
+        is_one_issue=issue_count == 1,
         issue=str(get_issue_ref(state, issue)) if issue else None,
         draft=drafts[-1] if drafts else None,
         is_filed=split is not None and not split.undone,

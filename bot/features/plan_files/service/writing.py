@@ -53,7 +53,7 @@ async def split_file(calls: Calls, by: Actor, get_permission: PermissionLookup, 
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.get_text)
     if issue is None:
-        await asyncio.to_thread(require_work, file, has_planner=has_planner(calls.ports))
+        await asyncio.to_thread(require_work, file, state, has_planner=has_planner(calls.ports))
     elif issue.item.repo != repo:
         raise FileRefused(
             path, FileRefusalReason.ISSUE_MOVED, "its issue has moved to another repository. Use `ecos split`"

@@ -10,7 +10,7 @@ from bot.crews.proposal import Passage, ProposedIssue
 from bot.features.split.left_out import render_as_code
 from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.passages.ranges import join_ranges
-from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.passages.whole_plan import WholePlan, read_whole_plan
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.split.without_model.line_order import LineGroup, LineOrder
@@ -44,6 +44,20 @@ class UnitIssues:
     """The existing work that an issue may repeat, by the issue's key."""
 
 
+def count_issues(plan: IssueId, whole: WholePlan, audience: Audience) -> int:
+    """Count the issues that ``UnitSplitter`` proposes for ``plan``, if none of its files or its work exists yet."""
+    finder = ShareFinder(plan, whole, find_units(whole.text), audience)
+    shares = finder.list_shares({}, ())
+    _join_and_order_shares(shares, finder, whole, audience)
+    return len(shares)
+
+
+def _join_and_order_shares(shares: list[Share], finder: ShareFinder, whole: WholePlan, audience: Audience) -> LineOrder:
+    open_items = {line: [*filter(audience.work.is_open, items)] for line, items in finder.items_by_line.items()}
+    line_order = renumber_order(finder.plan_lines.order, cache(whole.find_line_at))
+    return order_shares(shares, line_order, {line: items for line, items in open_items.items() if items})
+
+
 class UnitSplitter:
     """Proposes the issues for the plan of one brief."""
 
@@ -69,7 +83,7 @@ class UnitSplitter:
         """Propose an issue for each share. The lines that resemble ``similar_work`` are listed last."""
         similar = {number: similar_work[line] for line, number in self._line_by_id.items() if line in similar_work}
         shares = self._finder.list_shares(files, similar)
-        order = self._build_order(shares)
+        order = _join_and_order_shares(shares, self._finder, self._whole, self._audience)
         cycles = order.break_cycles()
         shares.sort(key=lambda share: share.destination.apart in similar)
         keys = {share.group: f"N{number}" for number, share in enumerate(shares, start=1)}
@@ -98,13 +112,6 @@ class UnitSplitter:
                 if share.destination.apart in similar
             },
         )
-
-    def _build_order(self, shares: list[Share]) -> LineOrder:
-        open_items = {
-            line: [*filter(self._audience.work.is_open, items)] for line, items in self._finder.items_by_line.items()
-        }
-        line_order = renumber_order(self._plan_lines.order, cache(self._whole.find_line_at))
-        return order_shares(shares, line_order, {line: items for line, items in open_items.items() if items})
 
     def _list_starts(self, share: Share) -> list[int]:
         return [self._finder.start_by_task[task] for task in share.tasks]
