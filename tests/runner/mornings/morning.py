@@ -251,7 +251,9 @@ class Morning:
                 self._lab.skip(LEAP_MS)
 
     async def _has_chores(self):
-        return bool((await self._machine.parts.bot.call_with_retry(CHORES, ListChores())).list_all())
+        chores = await self._machine.parts.bot.call_with_retry(CHORES, ListChores())
+        # A renewed verdict stays listed until the bot has read it, for which the clock must move.
+        return any(chore not in chores.verdicts for chore in chores.list_all())
 
     def _print_comments(self):
         store = self._hosting.store
