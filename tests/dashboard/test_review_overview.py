@@ -10,6 +10,7 @@ from bot.features.merging.arguments import ListMerge
 from bot.features.runs import pin_arguments as pins
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.state.feature_tables.merges import find_merge_request
 from bot.vocabulary import PinKind
 from tests.dashboard.night_harness import STUB, WEAKENED, NightHarness, Work, list_works, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor
@@ -217,3 +218,24 @@ def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], head, passed, moved))
     night.wait(1_000)
     assert "<bdi>shop-api</bdi></code> → <code>1.1.0</code>" in read_first_screen(night)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("is_built_on_it", "stage"), [(False, "checks-failed"), (True, "waiting")])
+def test_failed_check_is_excused_only_by_a_library_that_the_work_was_built_on_as_in_a_merge(is_built_on_it, stage):
+    night = NightHarness([Work("Store")])
+    needs_store = f"Depends on gerivdb/{night.issue}"
+    night.issues.append(night.open_issue(Work("Draw", WEB, body=needs_store if is_built_on_it else "")))
+    for _ in night.issues:
+        night.do_next_issue()
+    app = night.pulls[WEB]
+    night.says("anna", app, f"/ecos link gerivdb/{night.pulls[API]} as depends-on")
+    night.act(acts.EndWorkflow("anna", parse_issue_name(app).repo, "build", "failure", night.id(app).number))
+    night.settle()
+
+    answer = read_outlook(night)["answer"]
+    night.says("anna", night.plan, "/ecos merge")
+    night.wait(120_000)
+
+    assert find_merge_request(night.id(app), night.state)[1].stage == stage
+    assert (answer == "no") == (stage == "checks-failed")

@@ -12,37 +12,41 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
-from bot.features.merging.caveats import MergeCaveat, list_missing_issues, list_stored_caveats
-from bot.features.merging.dependencies import map_dependents
-from bot.features.merging.dropped_work import list_dropped_issues
-from bot.features.merging.listing import MergeListing
+from bot.features.merging.caveats import MergeCaveat, list_stored_caveats
+from bot.features.merging.foresight import ForeseenStop, foresee_stops, needs_rerun_by_hand
+from bot.features.merging.listing import MergeListing, judge_completion
 from bot.features.merging.selection import (
     LeftOut,
     OmissionReason,
     find_open_pulls,
-    find_parts,
-    is_by_outsider,
-    list_red_prerequisites,
     select_pulls,
 )
 from bot.features.merging.texts import explain_caveat, explain_omission
 from bot.features.merging.tools.service import fetch_listing_at_once
-from bot.features.merging.whole_plan import do_checks_count_in_advance
-from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
-from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import FOREVER, IssueId, ItemState, Permission, PinStage
+from bot.vocabulary import IssueId, Permission
 
 LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""
 _NO_DIFF_TEXT = message(
     "is shown without its diff, which GitHub did not give. Load this page again, or read it there and run `ecos merge`."
 )
+_RERUN_TEXT = message(
+    "has a check that failed without its dependency, and ecos may not run it again. "
+    "Once that is merged, press Re-run on GitHub."
+)
+_STOP_TEXTS = {
+    ForeseenStop.CONFLICT: message("has a conflict with its base."),
+    ForeseenStop.FAILED_CHECK: message("has a failed check."),
+    ForeseenStop.FAILING_PINS: message("fails its tests with its pins."),
+    ForeseenStop.BEHIND: message("must first be brought up to date with its base."),
+    ForeseenStop.BRANCH_RULES: message("does not meet the rules of its base branch, such as a required review."),
+    ForeseenStop.BROKEN_DEPENDENT: message("is held back, since a pull request that depends on it could not follow."),
+}
 
 
 class MergeAnswer(StrEnum):
@@ -86,6 +90,18 @@ class MergeOutlook:
     """If not, warnings that only GitHub knows of are missing, such as unanswered comments."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class _MergeScope:
+    """What a merge would take and leave out."""
+
+    taken: Sequence[IssueId]
+    left_out: Sequence[LeftOut]
+    caveats: Sequence[MergeCaveat]
+    is_merged: bool
+    is_blocked: bool = False
+    """Whether GitHub is known to block one of ``taken``, be it only until a check has ended."""
+
+
 async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> MergeListing | None:
     """Fetch the listing of ``ecos merge``, if the viewer may merge and GitHub gives it soon."""
     audience = viewer.audience
@@ -111,122 +127,84 @@ def judge_outlook(
     has_unread_pull: bool,
 ) -> MergeOutlook:
     """Judge a merge of ``item``, whose review has ``rows``. Without a ``listing``, use what ecos has read."""
-    state = audience.state
-    if listing:
-        taken = [pull for pull in listing.pulls if pull in rows]
-        left_out = listing.left_out
-        caveats = listing.caveats
-        is_merged = listing.is_merged
-    else:
-        taken, left_out = _select_stored_pulls(item, rows, audience)
-        parts = find_parts(item, audience, FOREVER)
-        missing = list_missing_issues(parts - {item}, taken, audience)
-        caveats = (*list_stored_caveats(taken, state), *missing)
-        has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
-        is_merged = has_merges and not (taken or left_out or missing)
+    scope = _find_scope(item, rows, listing, audience)
+    foreseen = foresee_stops(rows, listing, audience, taken=scope.taken, left_out=scope.left_out)
     stops = [
         MergeNotice(rows[pull].item, words)
-        for pull in taken
-        if (words := _explain_stop(pull, rows[pull], listing, audience))
+        for pull, stop in foreseen.items()
+        if (words := rows[pull].left_out if stop is ForeseenStop.RED_PREREQUISITE else _STOP_TEXTS[stop])
     ]
-    stops = stops or _list_held_back(taken, left_out, rows, audience)
-    requests = [merge for pull in taken if (merge := rows[pull].merge)]
-    running_count = sum(merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for merge in requests)
-    warnings = [_describe_caveat(caveat, audience) for caveat in caveats if audience.can_see_item(caveat.item)]
-    warnings += _list_reruns_by_hand(taken, rows, state)
-    warnings[:0] = [
-        MergeNotice(rows[pull].item, _NO_DIFF_TEXT)
-        for pull in taken
-        if rows[pull].may_read_code and rows[pull].diff is None
-    ]
-    remote_pulls = listing.pulls if listing else {}
-    is_blocked = any(remote.mergeable_state == "blocked" for remote in remote_pulls.values())
-    has_unshown_head = any(
-        pull not in rows or rows[pull].head != remote.head_commit for pull, remote in remote_pulls.items()
-    )
-    if has_unread_pull or has_unshown_head:
+    warnings = _list_warnings(scope, rows, audience) if scope.taken else []
+    if has_unread_pull or (listing and _has_unshown_head(listing, rows)):
         answer = MergeAnswer.INCOMPLETE
-    elif is_merged:
-        answer = MergeAnswer.MERGED
-    elif not taken:
-        answer = MergeAnswer.NO if left_out else MergeAnswer.NO_PULL
-    elif running_count == len(taken):
-        answer = MergeAnswer.MERGING
-    elif stops:
-        answer = MergeAnswer.NO
-    elif _has_stopped_at_same_heads(taken, rows, state):
-        answer = MergeAnswer.STOPPED
-    elif left_out:
-        answer = MergeAnswer.IN_PART
-    elif warnings:
-        answer = MergeAnswer.WITH_WARNINGS
-    elif is_blocked or any(_awaits_checks(rows[pull]) for pull in taken):
-        answer = MergeAnswer.AFTER_CHECKS
     else:
-        answer = MergeAnswer.YES
+        answer = _choose_answer(scope, rows, audience.state, has_stops=bool(stops), has_warnings=bool(warnings))
     return MergeOutlook(
         answer=answer,
-        taken=[rows[pull].item for pull in taken],
-        obstacles=[*stops, *(_describe_omission(row, rows, audience) for row in left_out)],
-        warnings=warnings if taken else [],
-        is_on=state.policy.merge,
+        taken=[rows[pull].item for pull in scope.taken],
+        obstacles=[*stops, *(_describe_omission(row, rows, audience) for row in scope.left_out)],
+        warnings=warnings,
+        is_on=audience.state.policy.merge,
         asked_github=listing is not None,
     )
 
 
-def _select_stored_pulls(
-    item: IssueId, rows: Mapping[IssueId, PullRow], audience: Audience
-) -> tuple[list[IssueId], tuple[LeftOut, ...]]:
-    """Return what a merge takes and leaves out. A review also has the pull requests around ``item``."""
-    own_pulls = find_open_pulls(item, audience)
+def _find_scope(
+    item: IssueId, rows: Mapping[IssueId, PullRow], listing: MergeListing | None, audience: Audience
+) -> _MergeScope:
+    if listing:
+        return _MergeScope(
+            taken=[pull for pull in listing.pulls if pull in rows],
+            left_out=listing.left_out,
+            caveats=listing.caveats,
+            is_merged=listing.is_merged,
+            is_blocked=any(remote.mergeable_state == "blocked" for remote in listing.pulls.values()),
+        )
+    own_pulls = find_open_pulls(item, audience)  # A review also has the pull requests around its item.
     selection = select_pulls(
         [pull for pull in rows if pull in own_pulls],
         audience,
         refused={pull: LeftOut(pull, OmissionReason.WAITS) for pull in rows if rows[pull].left_out},
         side_pulls=[pull for pull in rows if rows[pull].side_branch],
     )
-    return list(selection.taken), selection.left_out
+    missing, is_merged = judge_completion(item, selection, audience)
+    caveats = (*list_stored_caveats(selection.taken, audience.state), *missing)
+    return _MergeScope(taken=selection.taken, left_out=selection.left_out, caveats=caveats, is_merged=is_merged)
 
 
-def _explain_stop(pull: IssueId, row: PullRow, listing: MergeListing | None, audience: Audience) -> str | None:
-    """Say why the merge would stop at ``pull``, as far as that is known before it begins."""
-    remote_pull = listing.pulls[pull] if listing else None
-    mergeable = remote_pull.mergeable if remote_pull else None
-    if mergeable is False or (mergeable is None and row.has_conflict):
-        return message("has a conflict with its base.")
-    if row.checks.failed and not _will_checks_run_again(pull, row, audience.state):
-        return message("has a failed check.")
-    if row.pins and row.pins.stage is PinStage.FAILS:
-        return message("fails its tests with its pins.")
-    if list_red_prerequisites(pull, audience):
-        return row.left_out
-    merge_state = remote_pull.mergeable_state if remote_pull else None
-    if listing and merge_state == "behind" and pull not in listing.updatable:
-        return message("must first be brought up to date with its base.")
-    if row.checks.is_blocked and merge_state in ("blocked", None):  # The listing is newer.
-        return message("does not meet the rules of its base branch, such as a required review.")
-    return None
+def _list_warnings(scope: _MergeScope, rows: Mapping[IssueId, PullRow], audience: Audience) -> list[MergeNotice]:
+    without_diff = (pull for pull in scope.taken if rows[pull].may_read_code and rows[pull].diff is None)
+    to_rerun = (pull for pull in scope.taken if needs_rerun_by_hand(pull, rows[pull], audience.state))
+    return [
+        *(MergeNotice(rows[pull].item, _NO_DIFF_TEXT) for pull in without_diff),
+        *(_describe_caveat(caveat, audience) for caveat in scope.caveats if audience.can_see_item(caveat.item)),
+        *(MergeNotice(rows[pull].item, _RERUN_TEXT) for pull in to_rerun),
+    ]
 
 
-def _list_held_back(
-    taken: Sequence[IssueId], left_out: Sequence[LeftOut], rows: Mapping[IssueId, PullRow], audience: Audience
-) -> list[MergeNotice]:
-    """List those of ``taken`` that would stop since a dependent, which is left out, could not follow them."""
-    state = audience.state
-    broken = {
-        omission.pull
-        for omission in left_out
-        if (row := rows.get(omission.pull)) and not is_by_outsider(omission.pull, state)
-        if omission.dropped
-        or list_dropped_issues(omission.pull, state)
-        or row.has_conflict
-        or (row.checks.failed and do_checks_count_in_advance(omission.pull, state))
-    }
-    if not broken:
-        return []
-    dependents = map_dependents([*rows], audience)
-    words = message("is held back, since a pull request that depends on it could not follow.")
-    return [MergeNotice(rows[pull].item, words) for pull in taken if dependents[pull] & broken]
+def _choose_answer(
+    scope: _MergeScope, rows: Mapping[IssueId, PullRow], state: State, *, has_stops: bool, has_warnings: bool
+) -> MergeAnswer:
+    if scope.is_merged:
+        return MergeAnswer.MERGED
+    if not scope.taken:
+        return MergeAnswer.NO if scope.left_out else MergeAnswer.NO_PULL
+    taken_rows = [rows[pull] for pull in scope.taken]
+    if all(row.merge and row.merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for row in taken_rows):
+        return MergeAnswer.MERGING
+    if has_stops:
+        return MergeAnswer.NO
+    if _has_stopped_at_same_heads(scope.taken, rows, state):
+        return MergeAnswer.STOPPED
+    if scope.left_out:
+        return MergeAnswer.IN_PART
+    if has_warnings:
+        return MergeAnswer.WITH_WARNINGS
+    return MergeAnswer.AFTER_CHECKS if scope.is_blocked or any(map(_awaits_checks, taken_rows)) else MergeAnswer.YES
+
+
+def _has_unshown_head(listing: MergeListing, rows: Mapping[IssueId, PullRow]) -> bool:
+    return any(pull not in rows or rows[pull].head != remote.head_commit for pull, remote in listing.pulls.items())
 
 
 def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State) -> bool:
@@ -235,30 +213,6 @@ def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, 
     return bool(stopped) and all(
         pinned.head == rows[pinned.pull].head and pinned.stage is not MergeStage.CANCELLED for pinned in stopped
     )
-
-
-def _will_checks_run_again(pull: IssueId, row: PullRow, state: State) -> bool:
-    """Tell whether the failed checks ran without a dependency, so that a merge waits for their next run."""
-    if row.waits_for:
-        return not do_checks_count_in_advance(pull, state)
-    causes = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
-    return causes == {CheckFailureCause.DEPENDENCY_MERGED}
-
-
-def _list_reruns_by_hand(taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State) -> list[MergeNotice]:
-    """List those of ``taken`` whose merge would wait for a run of CI that only a person can start."""
-    words = message(
-        "has a check that failed without its dependency, and ecos may not run it again. "
-        "Once that is merged, press Re-run on GitHub."
-    )
-    return [
-        MergeNotice(rows[pull].item, words)
-        for pull in taken
-        if rows[pull].checks.failed and _will_checks_run_again(pull, rows[pull], state)
-        # The commit that moves a pin starts CI by itself.
-        if find_pin_stage(pull, rows[pull].head or "", state) is None
-        if any(needs_person_to_rerun(pull, run, state) for run in list_failed_head_runs(pull, state))
-    ]
 
 
 def _awaits_checks(row: PullRow) -> bool:

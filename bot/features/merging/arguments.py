@@ -211,6 +211,8 @@ class CheckSummary:
     """The commit that GitHub was asked about. If it was not asked, only passed and failed checks are known."""
     is_blocked: bool = False
     """Whether a rule of the base would stop a merge, and no check that is open or has failed explains that."""
+    awaits_rerun: bool = False
+    """Whether checks have failed only without a dependency, so that a merge waits for their next run."""
 
 
 @dataclass(frozen=True, slots=True)

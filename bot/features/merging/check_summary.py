@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from bot.features.merging.arguments import CheckSummary, FailedCheckRow
 from bot.features.merging.check_reports import PullChecks, fetch_pull_checks
-from bot.features.merging.check_verdict import judge_blocked
+from bot.features.merging.check_verdict import judge_blocked, list_final_failures
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
@@ -66,6 +66,7 @@ def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckS
     return CheckSummary(
         passed=len(report.passed),
         failed=tuple(failed),
+        awaits_rerun=bool(failed) and not list_final_failures(pull, report, audience.state),
         running=list_check_names(report.running),
         skipped=list_check_names(report.skipped),
         missing=list_check_names(report.missing),

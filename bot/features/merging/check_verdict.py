@@ -6,10 +6,18 @@ from bot.features.merging.candidate import WAIT, Hold, MergeCandidate
 from bot.features.merging.check_reports import PullChecks
 from bot.features.merging.remote_repository import MergeablePull
 from bot.github.objects import to_instant
-from bot.state.check_judge import CheckOutcome, CheckResult, list_check_names, list_required_checks, make_check_key
+from bot.state.check_judge import (
+    CheckOutcome,
+    CheckReport,
+    CheckResult,
+    list_check_names,
+    list_required_checks,
+    make_check_key,
+)
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
-from bot.vocabulary import Duration
+from bot.state.model import State
+from bot.vocabulary import Duration, IssueId
 
 CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
@@ -52,10 +60,15 @@ def judge_merge_state(candidate: MergeCandidate, remote_pull: MergeablePull, che
     return None if can_merge else WAIT
 
 
+def list_final_failures(pull: IssueId, report: CheckReport, state: State) -> list[CheckResult]:
+    """List the failed checks that stop a merge. One that began before a dependency was merged is run again."""
+    merged_at = find_last_dependency_merge_time(pull, state)
+    return [check for check in report.failed if not merged_at or check.began > merged_at]
+
+
 def _judge_failures(candidate: MergeCandidate, checks: PullChecks) -> Hold:
-    """Stop for the failed checks, unless all began before a dependency was merged, and so are run again."""
-    merged_at = find_last_dependency_merge_time(candidate.pinned.pull, candidate.audience.state)
-    failed = [check for check in checks.report.failed if not merged_at or check.began > merged_at]
+    """Stop for the failed checks, unless all of them are run again."""
+    failed = list_final_failures(candidate.pinned.pull, checks.report, candidate.audience.state)
     if not failed:
         return _wait_for(MergeCause.CHECKS_TO_RERUN, checks.report.failed)
     if required := _list_failed_required(checks):

@@ -115,10 +115,7 @@ async def fetch_merge_listing(
         selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     pulls = {pull: shown[pull] for pull in selection.taken}
     left_out = selection.left_out
-    parts = find_parts(item, audience, FOREVER)
-    missing = list_missing_issues(parts - {item}, [*pulls, *just_merged], audience)
-    has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
-    is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
+    missing, is_merged = judge_completion(item, selection, audience, just_merged)
     caveats = (
         *list_stored_caveats(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
@@ -132,6 +129,16 @@ async def fetch_merge_listing(
     return MergeListing(
         pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted), updatable=frozenset(updatable)
     )
+
+
+def judge_completion(
+    item: IssueId, selection: MergeSelection, audience: Audience, just_merged: Collection[IssueId] = ()
+) -> tuple[list[MergeCaveat], bool]:
+    """Return a warning for each issue of ``item`` that ``selection`` lacks, and whether all work is merged already."""
+    parts = find_parts(item, audience, FOREVER)
+    missing = list_missing_issues(parts - {item}, [*selection.taken, *just_merged], audience)
+    has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
+    return missing, bool(has_merges or just_merged) and not (selection.taken or selection.left_out or missing)
 
 
 async def _may_need_update(pull: IssueId, remote_pull: MergeablePull, state: State, send: Send) -> bool:

@@ -68,16 +68,26 @@ async def _judge_left_out(pull: IssueId, candidate: MergeCandidate, send: Send) 
     remote_pull = await remote.fetch_pull(pull.number) if remote else None
     if remote is None or remote_pull is None or remote_pull.state != "open":
         return None
-    if await fetch_dropped_issues(pull, remote_pull.head_commit, state, send):
-        return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_DROPPED, items=(pull,)))
-    if remote_pull.mergeable is None:
+    has_dropped_work = bool(await fetch_dropped_issues(pull, remote_pull.head_commit, state, send))
+    if remote_pull.mergeable is None and not has_dropped_work:
         return WAIT
     failed: tuple[str, ...] = ()
-    if do_checks_count_in_advance(pull, state) and not candidate.request.despite_checks:
+    if do_checks_count_in_advance(pull, state) and not (has_dropped_work or candidate.request.despite_checks):
         failed = list_check_names((await fetch_pull_checks(remote_pull, remote)).report.failed)
-    if remote_pull.mergeable and not failed:
-        return None
-    return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
+    return judge_left_out_dependent(
+        pull, state, has_dropped_work=has_dropped_work, has_conflict=not remote_pull.mergeable, failed_checks=failed
+    )
+
+
+def judge_left_out_dependent(
+    pull: IssueId, state: State, *, has_dropped_work: bool, has_conflict: bool, failed_checks: tuple[str, ...]
+) -> Hold | None:
+    """Return the stop for the pull requests that ``pull`` depends on, if it is left out and could not follow them."""
+    if has_dropped_work:
+        return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_DROPPED, items=(pull,)))
+    if has_conflict or (failed_checks and do_checks_count_in_advance(pull, state)):
+        return Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed_checks, (pull,)))
+    return None
 
 
 def find_related_pulls(candidate: MergeCandidate) -> set[IssueId]:
