@@ -133,7 +133,7 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
         with pause_garbage_collector():
             state = evolve.fold_entries_up_to(chain.from_iterable(chunks(ledger.read_rows(), end)), end)
         spent = time.process_time() - start
-    assert state.applied == end
+    assert state.applied_index == end
     return {
         "events_per_s": end / spent,
         "seconds": spent,

@@ -350,7 +350,7 @@ class Bot:
     def _register_metrics(self) -> None:
         self.registry = CollectorRegistry()
         self.meters = RequestMetrics(self.registry)
-        self.meters.track_missing_deliveries(lambda: len(self.state.missed))
+        self.meters.track_missing_deliveries(lambda: len(self.state.missed_deliveries))
         self.registry.register(self.replica.build_metrics_collector())
         self.registry.register(self.messaging)
         if self.group is not None:

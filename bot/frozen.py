@@ -4,6 +4,7 @@ mypy sees the standard ``dataclass``. When ecos runs, the types are structs of m
 compared and hashed in C; the functions of ``dataclasses`` accept them. A type that inherits from such a type
 must use this ``dataclass`` too. A type with ``field(compare=False)`` or its own ``__init__`` needs the
 standard one. With ``OMITS_DEFAULTS = True``, a field is left out of the type's JSON while it has its default.
+``STORED_NAMES`` maps each renamed field to the name that it keeps in the JSON.
 """
 
 from collections.abc import Callable
@@ -38,6 +39,8 @@ else:
                 options = options | {"gc": False}
             if body.get("OMITS_DEFAULTS"):
                 options = options | {"omit_defaults": True}
+            if stored_names := body.get("STORED_NAMES"):
+                options = options | {"rename": stored_names}
             return StructMeta(cls.__name__, (Struct, *bases), body, **options)
 
         def _add_dataclass_metadata(struct: Any) -> type:

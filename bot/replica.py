@@ -232,7 +232,7 @@ class Replica:
         history = self._ports.history
         key = f"upgrade:{FULL_IMPORT_RULES_VERSION}"
         if is_log_older_than_rules(FULL_IMPORT_RULES_VERSION, history) and not history.find_entries_by_key(key):
-            reimport_request = WebhookDeliveriesReconciled(self.state.reconciled, lost=self.state.recorded_at)
+            reimport_request = WebhookDeliveriesReconciled(self.state.reconciled_until, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode_as_proposal(reimport_request, key)])
 
     def build_webhook_endpoint(

@@ -173,7 +173,7 @@ def _start_following_log(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
         if not killed.is_set():
             await run_and_record_fault("snapshots", snapshots, snapshots.save)
 
-    follow_task = bot.supervisor.start_essential("log", bot.shell.run(bot.state.applied))
+    follow_task = bot.supervisor.start_essential("log", bot.shell.run(bot.state.applied_index))
     snapshots = SnapshotSaver(bot.ledger, lambda: bot.state, bot.build_snapshot)
     killed = asyncio.Event()
     bot.supervisor.keep_running("snapshots", snapshots)

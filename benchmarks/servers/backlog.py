@@ -57,7 +57,7 @@ def _issue(home: Repository, other: Repository, number: int, change: int = 0) ->
 
 
 async def _decided(bot: Bot) -> None:
-    while not bot.state.repositories or bot.state.imports or bot.state.waiting:  # noqa: ASYNC110 it has no event
+    while not bot.state.repositories or bot.state.imports or bot.state.waiting_causes:  # noqa: ASYNC110 it has no event
         await asyncio.sleep(0.01)
 
 

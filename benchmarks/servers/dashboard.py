@@ -64,7 +64,7 @@ async def _watch(bot: Bot) -> None:
     delays: list[float] = []
 
     def tell() -> None:
-        print(max(delays, default=0), bot.state.applied, flush=True)
+        print(max(delays, default=0), bot.state.applied_index, flush=True)
         delays.clear()
 
     asyncio.get_running_loop().add_signal_handler(signal.SIGUSR1, tell)
@@ -78,7 +78,7 @@ async def serve() -> None:
     async with run_replica(read_settings(os.environ)) as replica, asyncio.TaskGroup() as tasks:
         bot = replica.bot
         await bot.messaging.feed.wait_until_current()
-        while bot.state.imports or bot.state.waiting:  # noqa: ASYNC110 it has no event
+        while bot.state.imports or bot.state.waiting_causes:  # noqa: ASYNC110 it has no event
             await asyncio.sleep(PAUSE)
         for work in (replica.wait_for_failure(), _change(bot), _retitle(bot), _watch(bot)):
             tasks.create_task(work)

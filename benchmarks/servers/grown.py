@@ -115,7 +115,7 @@ def lived(events: int) -> State:
         facts.apply_fact(state, RepositoryImportCompleted(RepoId(number), Index(1)), Index(1), START)
     for nth in range(events):
         facts.apply_fact(state, event(nth), Index(nth + 2), START)
-    state.applied = Index(events + 2)
+    state.applied_index = Index(events + 2)
     return state.to_persistent()
 
 
@@ -132,7 +132,7 @@ class Replica:
     def __init__(self, state: State) -> None:
         self.now = Instant(START + 10**9)
         self._runs: asyncio.Queue[tuple[CommittedEntry, ...]] = asyncio.Queue()
-        self._index = state.applied
+        self._index = state.applied_index
         ports = Ports(lambda: self.now, Texts(), self, self)
         self.context = WorkerContext(ports, Pacer(), PAGES, ReplicaLimits())
         self.context.state = state
@@ -174,8 +174,8 @@ class Replica:
 async def webhooks(events: int) -> Measures:
     before = machine.resident_mb(os.getpid())
     replica = Replica(lived(events))
-    following = asyncio.create_task(replica.shell.run(replica.context.state.applied))
-    replica.shell.lead(Fence(Term(1), ReplicaId("one")), replica.context.state.applied)
+    following = asyncio.create_task(replica.shell.run(replica.context.state.applied_index))
+    replica.shell.lead(Fence(Term(1), ReplicaId("one")), replica.context.state.applied_index)
     gc.collect()
     gc.freeze()
     memory = machine.resident_mb(os.getpid())

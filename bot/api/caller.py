@@ -63,11 +63,11 @@ class Caller(TextTrustChecker):
         Raises UserMistake, the same for a hidden item as for one that does not exist.
         """
         state = self.state.create_branch()
-        state.names, state.former = (
+        state.repos_by_name, state.repos_by_former_name = (
             Map({name: repo for name, repo in table.items() if repo in self.sees})
             if not self.sees.issuperset(table.values())
             else table
-            for table in (state.names, state.former)
+            for table in (state.repos_by_name, state.repos_by_former_name)
         )
         grammar = name_lookup.get_thread_grammar(state, state.app, None) if state.app else None
         mention = parse_single_item_reference(reference.strip(), 0, grammar) if grammar else None

@@ -194,7 +194,7 @@ class OperatorHandlers:
     async def unpark(self, _: Caller, params: types.UnparkArguments) -> ActResult:
         """Record the operator's choice to retry or drop a parked cause. Raises UserMistake if it is not parked."""
         cause = params.unpark
-        waiting = self.replica.state.waiting.get(params.unpark)
+        waiting = self.replica.state.waiting_causes.get(params.unpark)
         if waiting is None or waiting.parked is None:
             raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
         unparked = Unparked(cause, UnparkChoice(params.verdict), params.operator)

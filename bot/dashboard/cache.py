@@ -104,9 +104,9 @@ class PageCache:
         while (result := slot.result) is None or not self._is_usable(result, viewer):
             slot.due = None
             result = await self._jobs.run(slot, partial(self._compute_and_store, slot, viewer, compute))
-            if result.applied >= state.applied and not self._has_erased_text(result):
+            if result.applied >= state.applied_index and not self._has_erased_text(result):
                 return result.data
-        if result.applied < state.applied or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
+        if result.applied < state.applied_index or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
             slot.due = viewer, compute
             if slot.renewing is None or slot.renewing.done():
                 slot.renewing = asyncio.create_task(self._refresh_in_background(slot, result))
@@ -117,13 +117,13 @@ class PageCache:
 
         Whoever has just acted expects to see the effect.
         """
-        self._min_applied_index = self._parts.state.applied
+        self._min_applied_index = self._parts.state.applied_index
 
     def _is_usable(self, result: _CachedResult, viewer: Viewer) -> bool:
         state = self._parts.state
         return (
             0 <= self._parts.now() - result.at < MAX_RESULT_AGE_MS
-            and (result.applied >= viewer.audience.state.applied or self._may_serve_stale(result))
+            and (result.applied >= viewer.audience.state.applied_index or self._may_serve_stale(result))
             and result.live == viewer.live
             and all(item in state.items for item in result.items)
             and not self._has_erased_text(result)
@@ -164,14 +164,14 @@ class PageCache:
         items = [item for item in audience.titled if item in state.items]
         result = _CachedResult(
             data=data,
-            applied=state.applied,
+            applied=state.applied_index,
             at=computed_at,
             rest=max(MIN_COOLDOWN_MS, COOLDOWN_CPU_FACTOR * cpu_ms),
             texts=texts_read,
             items=items,
             live=viewer.live,
         )
-        if slot.result is None or slot.result.applied <= state.applied:
+        if slot.result is None or slot.result.applied <= state.applied_index:
             slot.result = result
         return result
 

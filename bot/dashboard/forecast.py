@@ -226,7 +226,7 @@ def _build_history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) ->
         for item in items:
             snapshot = state.items[item]
             began = min(began, snapshot.created_at)
-            ended = max(ended, state.since.get(item, snapshot.updated_at))
+            ended = max(ended, state.in_state_since.get(item, snapshot.updated_at))
             is_open |= snapshot.state is ItemState.OPEN
         opened.append(began // DAY)
         if combine_final_statuses(items, work) is WorkStatus.DROPPED:
@@ -269,7 +269,7 @@ def _measure_longest_finished_chain(items: Iterable[IssueId], work: WorkModel) -
     """Return the length of the longest chain of ``items`` that were each finished after one that they depend on."""
     finished = (item for item in items if work.get_final_status(item) is WorkStatus.DONE)
     lengths: dict[IssueId, int] = {}
-    for item in sorted(finished, key=lambda item: (work.state.since.get(item, 0), item)):
+    for item in sorted(finished, key=lambda item: (work.state.in_state_since.get(item, 0), item)):
         earlier = (lengths.get(dependency.item, 0) for dependency in work.find_direct_dependencies(item))
         lengths[item] = 1 + max(earlier, default=0)
     return max(lengths.values(), default=0)

@@ -112,7 +112,7 @@ def build_past_viewer(viewer: Viewer, past_state: State, instant: Instant) -> Vi
     current_items = {
         item: current_item
         for item in past_state.items
-        if (current_item := today.items.get(today.moved.get(item, item)))
+        if (current_item := today.items.get(today.transferred_to.get(item, item)))
     }
     state = replay.restrict_to_items(past_state, current_items)
     for item, current_item in current_items.items():

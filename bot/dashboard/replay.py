@@ -29,7 +29,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
 
-_LARGEST_TABLES = ("items", "since", "versions", "turned")
+_LARGEST_TABLES = ("items", "in_state_since", "versions", "state_changed_at")
 
 
 def replay_plan_state(ledger: HistoryReader, upto: Index, master: IssueId) -> State:
@@ -43,7 +43,7 @@ def replay_plan_state(ledger: HistoryReader, upto: Index, master: IssueId) -> St
 def _fold_log_up_to(ledger: HistoryReader, upto: Index) -> State:
     start = load_latest_snapshot(ledger, upto) or State()
     return add_missing_plan_entries(
-        fold_entries_up_to(ledger.read_rows(start.applied), upto, start, _LARGEST_TABLES), ledger
+        fold_entries_up_to(ledger.read_rows(start.applied_index), upto, start, _LARGEST_TABLES), ledger
     )
 
 
@@ -62,13 +62,13 @@ def _restrict_state_to_plan(master: IssueId, state: State) -> State:
 
 def restrict_to_items(state: State, items: Collection[IssueId]) -> State:
     """Return a state with only the tables that a roll-up reads, and in them only the rows about ``items``."""
-    part = State(state.applied, state.recorded_at, policy=state.policy, app=state.app)
-    for name in ("files", "first_owner", "repositories", "names", "former"):
+    part = State(state.applied_index, state.recorded_at, policy=state.policy, app=state.app)
+    for name in ("config_files", "first_owner", "repositories", "repos_by_name", "repos_by_former_name"):
         setattr(part, name, getattr(state, name))
     part.items = Map({item: state.items[item] for item in items if item in state.items})
-    part.since = Map({item: state.since[item] for item in items if item in state.since})
-    part.own = Map({key: own for key, own in state.own.items() if key[0] in items})
-    part.moved = Map({item: new_id for item, new_id in state.moved.items() if new_id in items})
+    part.in_state_since = Map({item: state.in_state_since[item] for item in items if item in state.in_state_since})
+    part.written_aspects = Map({key: own for key, own in state.written_aspects.items() if key[0] in items})
+    part.transferred_to = Map({item: new_id for item, new_id in state.transferred_to.items() if new_id in items})
     part.links_of = Map(
         (item, tuple(link for link in state.list_links_in_effect(item) if get_other_end(link, item) in items))
         for item in items

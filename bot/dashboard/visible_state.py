@@ -13,8 +13,16 @@ from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import IssueId, RepoId
 
 _TABLES_KEYED_BY_ITEM = (
-    *("items", "since", "heads", "headed", "origins_of", "replies", "limited"),
-    *("spoken", "mistaken", "refused", "restores", "bodies"),
+    *(
+        "items",
+        "in_state_since",
+        "head_commits",
+        "head_reported_at",
+        "origins_of",
+        "reply_times",
+        "reply_limit_noticed_at",
+    ),
+    *("posted_replies", "mistaken_commands", "refused_actions", "restored_edits", "body_edits"),
 )
 
 
@@ -57,18 +65,22 @@ def filter_visible_state(
         else state.create_branch()
     )
     visible.repositories = Map({repo: state.repositories[repo] for repo in repos})
-    visible.names = _FilteredRows(state.names, lambda name: state.names.get(name) in repos)
-    visible.former = _FilteredRows(state.former, lambda name: state.former.get(name) in repos)
+    visible.repos_by_name = _FilteredRows(state.repos_by_name, lambda name: state.repos_by_name.get(name) in repos)
+    visible.repos_by_former_name = _FilteredRows(
+        state.repos_by_former_name, lambda name: state.repos_by_former_name.get(name) in repos
+    )
     visible.imports = _FilteredRows(state.imports, repos.__contains__)
-    visible.changed = _FilteredRows(state.changed, repos.__contains__)
-    visible.files = Map({place: file for place, file in state.files.items() if place.repo in repos})
+    visible.import_changes_since = _FilteredRows(state.import_changes_since, repos.__contains__)
+    visible.config_files = Map({place: file for place, file in state.config_files.items() if place.repo in repos})
     for name in _TABLES_KEYED_BY_ITEM:
         setattr(visible, name, _FilteredRows(getattr(state, name), is_item_visible))
-    visible.moved = _FilteredRows(state.moved, lambda item: {item.repo, state.moved.get(item, item).repo} <= repos)
+    visible.transferred_to = _FilteredRows(
+        state.transferred_to, lambda item: {item.repo, state.transferred_to.get(item, item).repo} <= repos
+    )
     visible.statements = _FilteredRows(state.statements, lambda origin: origin.item.repo in repos)
-    visible.own = _FilteredRows(state.own, lambda key: key[0].repo in repos)
+    visible.written_aspects = _FilteredRows(state.written_aspects, lambda key: key[0].repo in repos)
     visible.links = _FilteredRows(state.links, is_link_visible)
-    visible.away = _FilteredRows(state.away, is_link_visible)
+    visible.retained_links = _FilteredRows(state.retained_links, is_link_visible)
     visible.links_of = _FilteredLinks(state.links_of, is_link_visible)
     visible.tables = Map({table.name: _filter_feature_table(table, state, repos) for table in FEATURE_TABLES.rows})
     return visible

@@ -31,23 +31,23 @@ class SnapshotSaver:
         self._ledger = ledger
         self._state = state
         self._build_snapshot = snapshot_of
-        self._saved_index = state().applied
+        self._saved_index = state().applied_index
         self._cpu_seconds = 0.0
         self.fault: str | None = None
 
     async def run(self) -> None:
         while True:
             await asyncio.sleep(CHECK_INTERVAL_SECONDS)
-            if self._state().applied - self._saved_index >= ENTRIES_PER_SNAPSHOT:
+            if self._state().applied_index - self._saved_index >= ENTRIES_PER_SNAPSHOT:
                 await self.save()
                 await asyncio.sleep(CHECK_INTERVAL_SECONDS * SKIPPED_CHECKS_PER_CPU_SECOND * self._cpu_seconds)
 
     async def save(self) -> None:
         """Save a snapshot of the state if it has changed since the last one. Raises Outage."""
         state = self._state()
-        if state.applied > self._saved_index:
+        if state.applied_index > self._saved_index:
             await asyncio.to_thread(self._write_snapshot, state)
-            self._saved_index = state.applied
+            self._saved_index = state.applied_index
             self.fault = None
 
     def _write_snapshot(self, state: State) -> None:

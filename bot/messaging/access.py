@@ -117,7 +117,7 @@ class RepositoryAccess:
         folded_name = name.casefold()
         current, former = (
             visible & {repo for repo_name, repo in table.items() if folded_name in (str(repo_name), repo_name.name)}
-            for table in (self.state().names, self.state().former)
+            for table in (self.state().repos_by_name, self.state().repos_by_former_name)
         )
         matches = current or former
         if len(matches) != 1:

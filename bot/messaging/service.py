@@ -92,7 +92,7 @@ class MessagingService(Collector):
         """Pass an entry that the replica has folded to the event feed and, if it changes a token, to the tokens."""
         self.feed.on_entry_folded(before, after, payload)
         if isinstance(payload, ApiTokenAddedOrRevoked):
-            self.tokens.apply_change(after.applied, payload)
+            self.tokens.apply_change(after.applied_index, payload)
             self.feed.news.notify_all()  # open streams check their tokens
 
     def start(

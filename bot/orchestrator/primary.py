@@ -27,7 +27,7 @@ class _PrimaryDecisionWorker(DecisionWorker):
 
         A stuck cause changes the primary, so no single primary would see it fail for a whole day.
         """
-        waiting = self._context.state.waiting.get(cause)
+        waiting = self._context.state.waiting_causes.get(cause)
         if waiting is None or failures < MIN_TRIES_PER_PRIMARY:
             return first
         return get_entry_time(self._context.history, waiting.received)

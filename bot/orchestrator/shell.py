@@ -147,7 +147,7 @@ class Shell:
     def _report_parked_request(self, cause: str) -> None:
         """Tell the waiting caller that its request was parked, if the parking took effect."""
         future = self._answer_futures[cause]
-        waiting = self._context.state.waiting.get(cause)
+        waiting = self._context.state.waiting_causes.get(cause)
         if future.done() or waiting is None or waiting.parked is None:
             return
         future.set_exception(RequestParked(cause, waiting.parked))
@@ -158,11 +158,11 @@ class Shell:
         messages = find_operator_answer(decided)
         if future is None or future.done() or messages is None:
             return
-        if decided.cause not in self._context.state.waiting:
+        if decided.cause not in self._context.state.waiting_causes:
             future.set_result(messages)
 
     def _start_leading_if_caught_up(self) -> None:
-        if self._pending_leadership is not None and self._context.state.applied >= self._pending_leadership[1]:
+        if self._pending_leadership is not None and self._context.state.applied_index >= self._pending_leadership[1]:
             (fence, _) = self._pending_leadership
             self._pending_leadership = None
             if self._logs:

@@ -97,7 +97,7 @@ class DecisionVerifier:
     def _has_earlier_undecided_cause(self, cause: str) -> bool:
         """Return whether an earlier cause in the same lane is neither decided nor parked."""
         inbounds = self.context.inbounds
-        waiting = self.context.state.waiting
+        waiting = self.context.state.waiting_causes
         lane = choose_lane(inbounds[cause], cause)
         for other, inbound in inbounds.items():
             if other == cause:
@@ -116,7 +116,7 @@ class DecisionVerifier:
         if (source := get_inbound_source(inbound)) is None or isinstance(inbound, InstallationChanged):
             return False
         if source.installation is not None and source.installation not in state.installations:
-            received_at = get_entry_time(context.history, state.waiting[cause].received)
+            received_at = get_entry_time(context.history, state.waiting_causes[cause].received)
             if context.now < received_at + context.limits.renamed:
                 return True
         earlier = takewhile(cause.__ne__, context.inbounds)
@@ -156,7 +156,7 @@ class DecisionVerifier:
         This is asked when GitHub fails for this replica too.
         """
         context = self.context
-        waiting = self.context.state.waiting.get(payload.cause)
+        waiting = self.context.state.waiting_causes.get(payload.cause)
         if waiting is None or not isinstance(payload, Parked) or len(payload.reason) > MAX_REASON_LENGTH:
             return False
         waited = context.now - get_entry_time(context.history, waiting.received)
@@ -168,7 +168,7 @@ class DecisionVerifier:
         ecos would read it.
         """
         state = self.context.state
-        waiting = state.waiting.get(payload.cause)
+        waiting = state.waiting_causes.get(payload.cause)
         if waiting is None or waiting.parked is not None:
             return True
         return isinstance(payload, Decided) and not evolve.is_decision_current(state, payload)

@@ -58,7 +58,7 @@ def list_backlogs(
     """
     groups: dict[tuple[BacklogKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(list)
     first_failures: dict[tuple[BacklogKind, InstallationId | None], Instant] = {}
-    for cause, waiting in state.waiting.items():
+    for cause, waiting in state.waiting_causes.items():
         if waiting.parked is None and is_cause_out_of_reach(waiting, state):
             continue
         kind = BacklogKind.EVENTS if waiting.parked is None else BacklogKind.PARKED

@@ -29,11 +29,11 @@ def start_tracking_deliveries(branch: State) -> None:
 
     What GitHub sent before the log began does not count as missed.
     """
-    branch.reconciled = branch.reconciled or branch.recorded_at
+    branch.reconciled_until = branch.reconciled_until or branch.recorded_at
 
 
 def record_missed_delivery(branch: State, cause: str, missed: DeliveryMissed) -> None:
-    branch.missed = branch.missed.set(cause, missed)
+    branch.missed_deliveries = branch.missed_deliveries.set(cause, missed)
 
 
 def record_delivery_arrival(branch: State, cause: str) -> None:
@@ -42,8 +42,8 @@ def record_delivery_arrival(branch: State, cause: str) -> None:
     This applies to a repeated arrival too, because a late delivery may be recorded as missed after it first
     arrived.
     """
-    if cause in branch.missed:
-        branch.missed = branch.missed.delete(cause)
+    if cause in branch.missed_deliveries:
+        branch.missed_deliveries = branch.missed_deliveries.delete(cause)
 
 
 def find_start_of_lost_deliveries(state: State, now: Instant) -> Instant | None:
@@ -52,8 +52,8 @@ def find_start_of_lost_deliveries(state: State, now: Instant) -> Instant | None:
     A webhook that never gets through counts only a day later, so that many of them lead to one import a day.
     """
     oldest_redeliverable = now - get_redelivery_window(state)
-    reconciled_until = state.reconciled or now
-    expired_times = [missed.at for missed in state.missed.values() if missed.at < oldest_redeliverable]
+    reconciled_until = state.reconciled_until or now
+    expired_times = [missed.at for missed in state.missed_deliveries.values() if missed.at < oldest_redeliverable]
     if (
         reconciled_until >= oldest_redeliverable
         and min(expired_times, default=oldest_redeliverable) >= oldest_redeliverable - DAY
@@ -70,12 +70,12 @@ def apply_reconciliation(branch: State, reconciled: WebhookDeliveriesReconciled,
     if reconciled.ignored:
         record_delivery_arrival(branch, key)
     upto = reconciled.upto
-    branch.reconciled = max(branch.reconciled, upto)
+    branch.reconciled_until = max(branch.reconciled_until, upto)
     if reconciled.lost is None:
         return
     oldest_redeliverable = upto - get_redelivery_window(branch)
-    for cause in [cause for cause, missed in branch.missed.items() if missed.at < oldest_redeliverable]:
-        branch.missed = branch.missed.delete(cause)
+    for cause in [cause for cause, missed in branch.missed_deliveries.items() if missed.at < oldest_redeliverable]:
+        branch.missed_deliveries = branch.missed_deliveries.delete(cause)
     schedule_reimports(branch, reconciled.lost, index)
 
 
@@ -97,6 +97,8 @@ def schedule_repository_reimport(branch: State, repo: RepoId, since: Instant, in
     repository = branch.repositories.get(repo)
     if repository is None or repository.installation is None:
         return
-    if repo not in branch.imports or repo in branch.changed:
-        branch.changed = branch.changed.set(repo, min(since, branch.changed.get(repo, since)))
+    if repo not in branch.imports or repo in branch.import_changes_since:
+        branch.import_changes_since = branch.import_changes_since.set(
+            repo, min(since, branch.import_changes_since.get(repo, since))
+        )
     branch.imports = branch.imports.set(repo, index)

@@ -89,7 +89,7 @@ def build_transition(before: State, after: State, payload: Payload | None) -> St
         return StateTransition(before, after, payload, _find_changed_links(before, after, payload))
     if not isinstance(payload, Decided) or not (payload.facts or payload.actions):
         return None
-    if payload.cause not in before.waiting or payload.cause in after.waiting:
+    if payload.cause not in before.waiting_causes or payload.cause in after.waiting_causes:
         return None
     return StateTransition(before, after, payload, _find_changed_links(before, after, payload))
 

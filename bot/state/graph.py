@@ -51,7 +51,7 @@ def _collect_proofs_by_link(
     )
     for evidence in new_statement.evidence:
         link_proofs = proofs.setdefault(evidence.link, [])
-        proof = Proof(origin, evidence.words, new_statement.provenance, new_statement.at, evidence.either)
+        proof = Proof(origin, evidence.words, new_statement.provenance, new_statement.written_at, evidence.either)
         if proof not in link_proofs:
             link_proofs.append(proof)
     return proofs
@@ -172,22 +172,22 @@ def _remove_item_from_core_tables(branch: State, item: IssueId, index: Index) ->
             _drop_evidence(branch, proof.origin, link)
         store_link_record(branch, link, record, EMPTY_LINK_RECORD, index)
     for aspect in get_maintained_aspects():
-        branch.own = _delete_if_present(branch.own, (item, aspect))
+        branch.written_aspects = _delete_if_present(branch.written_aspects, (item, aspect))
     branch.origins_of = _delete_if_present(branch.origins_of, item)
     branch.items = _delete_if_present(branch.items, item)
     FREEING_TIMES.discard(branch, item)  # Removing its dependencies has just written this row.
-    branch.since = _delete_if_present(branch.since, item)
-    branch.turned = _delete_if_present(branch.turned, item)
-    branch.heads = _delete_if_present(branch.heads, item)
-    branch.headed = _delete_if_present(branch.headed, item)
-    branch.replies = _delete_if_present(branch.replies, item)
-    branch.limited = _delete_if_present(branch.limited, item)
-    branch.spoken = _delete_if_present(branch.spoken, item)
-    branch.mistaken = _delete_if_present(branch.mistaken, item)
-    branch.refused = _delete_if_present(branch.refused, item)
-    branch.restores = _delete_if_present(branch.restores, item)
-    branch.bodies = _delete_if_present(branch.bodies, item)
-    branch.briefed = _delete_if_present(branch.briefed, item)
+    branch.in_state_since = _delete_if_present(branch.in_state_since, item)
+    branch.state_changed_at = _delete_if_present(branch.state_changed_at, item)
+    branch.head_commits = _delete_if_present(branch.head_commits, item)
+    branch.head_reported_at = _delete_if_present(branch.head_reported_at, item)
+    branch.reply_times = _delete_if_present(branch.reply_times, item)
+    branch.reply_limit_noticed_at = _delete_if_present(branch.reply_limit_noticed_at, item)
+    branch.posted_replies = _delete_if_present(branch.posted_replies, item)
+    branch.mistaken_commands = _delete_if_present(branch.mistaken_commands, item)
+    branch.refused_actions = _delete_if_present(branch.refused_actions, item)
+    branch.restored_edits = _delete_if_present(branch.restored_edits, item)
+    branch.body_edits = _delete_if_present(branch.body_edits, item)
+    branch.briefed_items = _delete_if_present(branch.briefed_items, item)
     bump_item_version(branch, item, index)
 
 
@@ -197,11 +197,11 @@ def record_body_edit(branch: State, new_edit: ItemBodyTextSeen, index: Index) ->
     The history has the last edits by people, then the last ones by ecos, each in GitHub's order, and then the
     last edit that ecos planned.
     """
-    edits = sorted((*branch.bodies.get(new_edit.item, ()), new_edit), key=attrgetter("at"))
+    edits = sorted((*branch.body_edits.get(new_edit.item, ()), new_edit), key=attrgetter("at"))
     edits_by_people = [edit for edit in edits if not edit.ours][-MAX_BODY_EDITS_KEPT:]
     edits_by_ecos = [edit for edit in edits if edit.ours and not edit.planned][-MAX_BODY_EDITS_KEPT:]
     planned_edits = [edit for edit in edits if edit.planned][-1:]
-    branch.bodies = branch.bodies.set(new_edit.item, (*edits_by_people, *edits_by_ecos, *planned_edits))
+    branch.body_edits = branch.body_edits.set(new_edit.item, (*edits_by_people, *edits_by_ecos, *planned_edits))
     bump_item_version(branch, new_edit.item, index)
 
 
@@ -210,9 +210,9 @@ def remove_repository(branch: State, repo: RepoId, index: Index) -> None:
 
     This is rare, so it may scan the whole state.
     """
-    all_items = {*branch.items, *branch.origins_of, *branch.links_of, *branch.replies}
-    all_items |= {*branch.limited, *branch.refused}
-    all_items |= {item for item, _ in branch.own}
+    all_items = {*branch.items, *branch.origins_of, *branch.links_of, *branch.reply_times}
+    all_items |= {*branch.reply_limit_noticed_at, *branch.refused_actions}
+    all_items |= {item for item, _ in branch.written_aspects}
     all_items |= tables.find_items_in_feature_tables(branch)
     removed_items = {item for item in all_items if item.repo == repo}
     tables.remove_item_rows(branch, removed_items, index)
@@ -220,7 +220,7 @@ def remove_repository(branch: State, repo: RepoId, index: Index) -> None:
         _remove_item_from_core_tables(branch, item, index)
     branch.repositories = _delete_if_present(branch.repositories, repo)
     for kind in FileKind:
-        branch.files = _delete_if_present(branch.files, ConfigFileLocation(repo, kind))
+        branch.config_files = _delete_if_present(branch.config_files, ConfigFileLocation(repo, kind))
     bump_version(branch, keys.REPOSITORIES, index)
 
 

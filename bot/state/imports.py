@@ -110,7 +110,7 @@ def find_repos_with_unknown_rights(state: State) -> set[RepoId]:
 def find_repos_in_first_import(state: State) -> Iterator[RepoId]:
     """Yield the repositories that are being imported for the first time, except those that GitHub denies access to."""
     for repo in state.imports:
-        if repo not in state.changed and not state.is_inaccessible(state.repositories[repo]):
+        if repo not in state.import_changes_since and not state.is_inaccessible(state.repositories[repo]):
             yield repo
 
 
@@ -129,7 +129,7 @@ def get_items_known_until(state: State, repo: RepoId) -> Instant:
     if import_progress is not None and ITEM_LIST_NAME in import_progress.finished_lists:
         return Instant(import_progress.began - deliveries.MAX_WEBHOOK_DELAY)
     if repo in state.imports:
-        return state.changed.get(repo, Instant(0))
+        return state.import_changes_since.get(repo, Instant(0))
     if is_scan_installation(repository.installation):
         return SCANS.of(state)[repo].complete if repo in SCANS.of(state) else Instant(0)
     return FOREVER
@@ -149,7 +149,7 @@ def is_reading_history(state: State, repo: RepoId) -> bool:
     """Return whether ``repo`` is known from a scan, or its running import reads more than recent changes."""
     if repo in SCANS.of(state):
         return True
-    changed_since = state.changed.get(repo, 0)
+    changed_since = state.import_changes_since.get(repo, 0)
     return repo in state.imports and changed_since < state.recorded_at - MAX_SHORT_IMPORT_MS
 
 
@@ -183,20 +183,20 @@ def start_first_import(branch: State, repo: RepoId, index: Index) -> None:
     repository = branch.repositories.get(repo)
     scan = SCANS.of(branch).get(repo)
     was_scanned = repository is not None and is_scan_installation(repository.installation)
-    was_fully_read = repo not in branch.imports or repo in branch.changed
-    pending_since = branch.changed.get(repo, FOREVER)
+    was_fully_read = repo not in branch.imports or repo in branch.import_changes_since
+    pending_since = branch.import_changes_since.get(repo, FOREVER)
     end_import(branch, repo)
     branch.imports = branch.imports.set(repo, index)
     if was_scanned and scan is None:  # The scan was interrupted, so its texts must be read again.
         SCANS.put(branch, repo, Scan(Instant(0)), None)
     elif was_scanned and was_fully_read and scan is not None:
-        branch.changed = branch.changed.set(repo, min(scan.complete, pending_since))
+        branch.import_changes_since = branch.import_changes_since.set(repo, min(scan.complete, pending_since))
 
 
 def end_import(branch: State, repo: RepoId) -> None:
     """Remove the running import of ``repo`` and its progress from the state, if there is one."""
     if repo in branch.imports:
         branch.imports = branch.imports.delete(repo)
-    if repo in branch.changed:
-        branch.changed = branch.changed.delete(repo)
+    if repo in branch.import_changes_since:
+        branch.import_changes_since = branch.import_changes_since.delete(repo)
     IMPORT_PROGRESS.discard(branch, repo)

@@ -40,7 +40,7 @@ def get_maintained_aspects() -> dict[Aspect, MaintainedAspect]:
 def maintains_part_of_body(item: IssueId, state: State) -> bool:
     """Return whether something that ecos keeps up to date is in the body of ``item``, or will be."""
     return any(
-        item in row.body.of(state) or (item, row.aspect) in state.own
+        item in row.body.of(state) or (item, row.aspect) in state.written_aspects
         for row in get_maintained_aspects().values()
         if row.body is not None
     )
@@ -48,5 +48,5 @@ def maintains_part_of_body(item: IssueId, state: State) -> bool:
 
 def find_maintained_comment(item: IssueId, state: State) -> CommentId | None:
     """Return the id of the comment that ecos keeps up to date at ``item``, or None if there is none."""
-    written_aspects = (state.own.get((item, aspect)) for aspect in get_maintained_aspects())
+    written_aspects = (state.written_aspects.get((item, aspect)) for aspect in get_maintained_aspects())
     return next((written.comment for written in written_aspects if written and written.comment is not None), None)

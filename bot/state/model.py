@@ -6,6 +6,7 @@ and its folds make a new state from an old one.
 
 import dataclasses
 from dataclasses import field, fields
+from types import MappingProxyType
 from typing import Any
 
 from immutables import Map
@@ -106,19 +107,23 @@ class Repository:
 class Statement:
     """What one text, a description or a comment, says about links, and who wrote its current version and when.
 
-    The fields are those of ``LinkEvidenceStated``. An edited or deleted text keeps its statement even without
+    The values come from ``LinkEvidenceStated``. An edited or deleted text keeps its statement even without
     evidence, so that an older webhook does not bring the evidence back.
     """
 
+    STORED_NAMES = MappingProxyType(
+        {"written_at": "at", "is_partial": "partly", "missing_items": "missing", "states_dependency": "waits"}
+    )
+
     text: TextId | None
     provenance: Provenance
-    at: Instant
+    written_at: Instant
     evidence: tuple[Evidence, ...]
-    partly: bool = False
+    is_partial: bool = False
     """Whether the text is too long, or names too many items, to count in full."""
-    missing: tuple[IssueId, ...] = ()
+    missing_items: tuple[IssueId, ...] = ()
     """The items that the text names and that do not exist yet."""
-    waits: bool = False
+    states_dependency: bool = False
     """Whether the text says that its item depends on something, whether or not that was found."""
     blockers: tuple[StatedBlocker, ...] = ()
 
@@ -266,95 +271,96 @@ def _create_empty_feature_tables() -> Map[str, Table[Any, Any]]:
 
 @dataclasses.dataclass
 class State:
-    """Everything that ecos knows, as of the log entry ``applied``.
+    """Everything that ecos knows, as of the log entry ``applied_index``.
 
     Treat a state as frozen: a fold writes only on its own branch, which is a copy of the state.
     """
 
-    applied: Index = Index(0)
+    applied_index: Index = Index(0)
     """The index of the last log entry that was folded into this state."""
     recorded_at: Instant = Instant(0)
     term: Term = Term(0)
     policy: Policy = field(default_factory=Policy)
     policy_hash: str = ""
-    files: Table[ConfigFileLocation, ConfigFile] = field(default_factory=Map)
+    config_files: Table[ConfigFileLocation, ConfigFile] = field(default_factory=Map)
     """The configuration files that repositories have."""
     app: AppIdentitySeen | None = None
     first_owner: str | None = None
-    saved: int = 0
+    """The login of the first account that installed ecos."""
+    saved_edit_count: int = 0
     """How many edits of comments were not needed, since a later edit included them."""
-    reconciled: Instant = Instant(0)
-    """Every delivery that GitHub sent before this time has arrived or is in ``missed``."""
+    reconciled_until: Instant = Instant(0)
+    """Every delivery that GitHub sent before this time has arrived or is in ``missed_deliveries``."""
     installations: Table[InstallationId, Account] = field(default_factory=Map)
     repositories: Table[RepoId, Repository] = field(default_factory=Map)
-    left: Table[RepoId, Index] = field(default_factory=Map)
+    removed_repos: Table[RepoId, Index] = field(default_factory=Map)
     """The repositories that left the App and have not returned, each with the log entry that said so.
 
     Their late webhooks are ignored.
     """
-    uninstalled: Table[InstallationId, Index] = field(default_factory=Map)
+    deleted_installations: Table[InstallationId, Index] = field(default_factory=Map)
     """The deleted installations, each with the log entry that said so. Their late webhooks are ignored."""
     imports: Table[RepoId, Index] = field(default_factory=Map)
     """The repositories whose earlier items are not all read yet, each with the log entry that began the import."""
-    changed: Table[RepoId, Instant] = field(default_factory=Map)
+    import_changes_since: Table[RepoId, Instant] = field(default_factory=Map)
     """For each import that reads only what has changed, the time since which it reads changes."""
-    names: Table[RepoName, RepoId] = field(default_factory=Map)
+    repos_by_name: Table[RepoName, RepoId] = field(default_factory=Map)
     """The current names of repositories, case-folded."""
-    former: Table[RepoName, RepoId] = field(default_factory=Map)
+    repos_by_former_name: Table[RepoName, RepoId] = field(default_factory=Map)
     """The former names of repositories that no other repository has now, case-folded."""
     items: Table[IssueId, ItemSnapshot] = field(default_factory=Map)
-    moved: Table[IssueId, IssueId] = field(default_factory=Map)
+    transferred_to: Table[IssueId, IssueId] = field(default_factory=Map)
     """For each transferred item, where it is now."""
-    since: Table[IssueId, Instant] = field(default_factory=Map)
+    in_state_since: Table[IssueId, Instant] = field(default_factory=Map)
     """When each item got its present state. It is missing for an item that was closed before ecos knew it."""
-    turned: Table[IssueId, Instant] = field(default_factory=Map)
+    state_changed_at: Table[IssueId, Instant] = field(default_factory=Map)
     """The newest time of each item's change of state that GitHub reported, rather than one inferred from a
     later event.
     """
-    heads: Table[IssueId, str] = field(default_factory=Map)
+    head_commits: Table[IssueId, str] = field(default_factory=Map)
     """The newest commit of each open pull request, as far as GitHub has reported it."""
-    headed: Table[IssueId, Instant] = field(default_factory=Map)
-    """For each pull request in ``heads``, when GitHub reported that commit."""
+    head_reported_at: Table[IssueId, Instant] = field(default_factory=Map)
+    """For each pull request in ``head_commits``, when GitHub reported that commit."""
     statements: Table[Origin, Statement] = field(default_factory=Map)
     origins_of: Table[IssueId, tuple[Origin, ...]] = field(default_factory=Map)
     """For each item, the places of its texts that have a statement, sorted."""
     links: Table[Link, LinkRecord] = field(default_factory=Map)
     links_of: Table[IssueId, tuple[Link, ...]] = field(default_factory=Map)
     """For each item, the links that have it at either end, sorted."""
-    away: Table[Link, LinkRecord] = field(default_factory=Map)
+    retained_links: Table[Link, LinkRecord] = field(default_factory=Map)
     """The links of repositories that were removed and may return."""
-    replies: Table[IssueId, tuple[Instant, ...]] = field(default_factory=Map)
+    reply_times: Table[IssueId, tuple[Instant, ...]] = field(default_factory=Map)
     """For each item, the times of the recent replies that count against its thread's budget."""
-    limited: Table[IssueId, Instant] = field(default_factory=Map)
+    reply_limit_noticed_at: Table[IssueId, Instant] = field(default_factory=Map)
     """For each item, when ecos last decided to post the notice that the limit of replies is reached."""
-    spoken: Table[IssueId, tuple[PostedReply, ...]] = field(default_factory=Map)
+    posted_replies: Table[IssueId, tuple[PostedReply, ...]] = field(default_factory=Map)
     """For each item, the replies of ecos that it may have to withdraw."""
-    mistaken: Table[IssueId, tuple[MistakenCommands, ...]] = field(default_factory=Map)
+    mistaken_commands: Table[IssueId, tuple[MistakenCommands, ...]] = field(default_factory=Map)
     """For each item, the comments with commands that are mistakes."""
-    refused: Table[IssueId, tuple[ActionRefusal, ...]] = field(default_factory=Map)
-    own: Table[tuple[IssueId, Aspect], WrittenAspect] = field(default_factory=Map)
+    refused_actions: Table[IssueId, tuple[ActionRefusal, ...]] = field(default_factory=Map)
+    written_aspects: Table[tuple[IssueId, Aspect], WrittenAspect] = field(default_factory=Map)
     """What ecos has written for each aspect that it keeps up to date at an item."""
-    restores: Table[IssueId, tuple[Restore, ...]] = field(default_factory=Map)
+    restored_edits: Table[IssueId, tuple[Restore, ...]] = field(default_factory=Map)
     """For each item, the last edits of its body that ecos put back."""
-    bodies: Table[IssueId, tuple[ItemBodyTextSeen, ...]] = field(default_factory=Map)
+    body_edits: Table[IssueId, tuple[ItemBodyTextSeen, ...]] = field(default_factory=Map)
     """For each item, the last edits of its body: first those by people, then those by ecos."""
-    waiting: Table[str, WaitingCause] = field(default_factory=Map)
+    waiting_causes: Table[str, WaitingCause] = field(default_factory=Map)
     """The causes that have no decision yet."""
-    missed: Table[str, DeliveryMissed] = field(default_factory=Map)
-    """The deliveries that did not arrive, by cause. It is complete for all that GitHub sent before ``reconciled``."""
+    missed_deliveries: Table[str, DeliveryMissed] = field(default_factory=Map)
+    """The deliveries that did not arrive, by cause. It is complete up to ``reconciled_until``."""
     outbox: Table[ActionId, PendingAction] = field(default_factory=Map)
-    desired: Table[tuple[IssueId, str], ActionId] = field(default_factory=Map)
+    unstarted_updates: Table[tuple[IssueId, str], ActionId] = field(default_factory=Map)
     """For an item and what to bring up to date there, the one action of the outbox for it that nobody has begun."""
-    erasing: Table[Place, DueErasure] = field(default_factory=Map)
+    due_erasures: Table[Place, DueErasure] = field(default_factory=Map)
     """The places that are gone, and whose texts may still be in the side table."""
-    briefed: Table[IssueId, tuple[IssueId, ...]] = field(default_factory=Map)
+    briefed_items: Table[IssueId, tuple[IssueId, ...]] = field(default_factory=Map)
     """For each item, the other items whose texts crews were given for it.
 
     A row stays for as long as the side table may hold those texts at ``CREW``.
     """
-    spent: tuple[int, ModelUsage] = (0, ModelUsage())
+    daily_model_usage: tuple[int, ModelUsage] = (0, ModelUsage())
     """The day (UTC, counted from 1970) on which a language model was last used, and what models used on that day."""
-    written: Table[InstallationId, tuple[Instant, ...]] = field(default_factory=Map)
+    write_times: Table[InstallationId, tuple[Instant, ...]] = field(default_factory=Map)
     """For each installation, when ecos last wrote content, oldest first.
 
     A new leader needs these times. :mod:`bot.state.fold.outbox` limits how many are kept.
@@ -433,12 +439,12 @@ class State:
 
     def find_repository_by_name(self, name: RepoName) -> Repository | None:
         """Return the repository that is now called ``name``, ignoring case, or None if there is none."""
-        repo = self.names.get(name.casefold())
+        repo = self.repos_by_name.get(name.casefold())
         return None if repo is None else self.repositories.get(repo)
 
     def resolve_repository_name(self, name: RepoName) -> Repository | None:
         """Return the repository that is called ``name`` or, if there is none, the one that had that name before."""
-        former_repo = self.former.get(name.casefold())
+        former_repo = self.repos_by_former_name.get(name.casefold())
         return self.find_repository_by_name(name) or (
             None if former_repo is None else self.repositories.get(former_repo)
         )

@@ -64,11 +64,11 @@ def apply_reach_change(branch: State, fact: RepositoryAccessChanged, index: Inde
     """
     repository = branch.repositories[fact.repo]
     if not fact.reached:
-        absence = Absence(now, read_until=branch.reconciled)
+        absence = Absence(now, read_until=branch.reconciled_until)
     else:
         assert repository.absence is not None, "only a repository that was out of reach returns"
         absence = replace(repository.absence, ended=now)
-        branch.reconciled = min(branch.reconciled, absence.read_until)
+        branch.reconciled_until = min(branch.reconciled_until, absence.read_until)
     branch.repositories = branch.repositories.set(fact.repo, replace(repository, absence=absence))
     graph.bump_version(branch, keys.REPOSITORIES, index)
 

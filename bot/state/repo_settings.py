@@ -122,8 +122,8 @@ def list_configured_masters(state: State) -> Iterator[IssueId]:
     for ref in state.policy.masters:
         if (repository := state.resolve_repository_name(ref.repo)) is not None:
             yield IssueId(repository.snapshot.id, ref.number)
-    for place in sorted(place for place, file in state.files.items() if file.settings.masters):
-        for ref in state.files[place].settings.masters:
+    for place in sorted(place for place, file in state.config_files.items() if file.settings.masters):
+        for ref in state.config_files[place].settings.masters:
             repository = state.resolve_repository_name(ref.repo)
             if repository is not None and place in dict(_list_config_files(state, repository.snapshot)):
                 yield IssueId(repository.snapshot.id, ref.number)
@@ -132,7 +132,7 @@ def list_configured_masters(state: State) -> Iterator[IssueId]:
 def list_all_aliases(state: State) -> Iterator[Alias]:
     """Yield the short names for repositories that the policy or any configuration file defines."""
     yield from state.policy.aliases
-    for file in state.files.values():
+    for file in state.config_files.values():
         yield from file.settings.aliases
 
 
@@ -155,7 +155,7 @@ def _list_config_files(
     state: State, repository: RepositorySnapshot | None
 ) -> tuple[tuple[ConfigFileLocation, ConfigFile], ...]:
     """Return the configuration files that apply to ``repository``, the closest first."""
-    if not state.files:
+    if not state.config_files:
         return ()
     places = [] if repository is None else [ConfigFileLocation(repository.id, FileKind.REPOSITORY)]
     first_owner = next(iter(state.policy.owners), None) or state.first_owner or ""
@@ -165,9 +165,9 @@ def _list_config_files(
     if owner_repository is not None:
         places.append(ConfigFileLocation(owner_repository.snapshot.id, FileKind.OWNER))
     return tuple(
-        (place, state.files[place])
+        (place, state.config_files[place])
         for place in places
-        if place in state.files and state.repositories[place.repo].installation is not None
+        if place in state.config_files and state.repositories[place.repo].installation is not None
     )
 
 

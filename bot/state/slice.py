@@ -27,8 +27,15 @@ FieldNarrower = Callable[[State, ItemSet], object]
 ALWAYS_READ_KEYS = (keys.POLICY, keys.REPOSITORIES)
 """The keys that every decision is based on."""
 _UNRESTRICTED_FIELDS = (
-    *("applied", "policy", "policy_hash", "files", "first_owner"),
-    *("installations", "repositories", "left", "uninstalled", "names", "former"),
+    *("applied_index", "policy", "policy_hash", "config_files", "first_owner"),
+    *(
+        "installations",
+        "repositories",
+        "removed_repos",
+        "deleted_installations",
+        "repos_by_name",
+        "repos_by_former_name",
+    ),
 )
 """The fields of the state that a slice contains in full."""
 _get_unrestricted_fields = attrgetter(*_UNRESTRICTED_FIELDS)
@@ -44,7 +51,7 @@ def build_slice(state: State, read_keys: Iterable[str]) -> State:
     """Return the part of ``state`` that ``read_keys`` name.
 
     The policy and the repositories are always there in full, since every decision is based on
-    :data:`ALWAYS_READ_KEYS`. ``applied`` is kept in order to number what a decision finds, but no rule may
+    :data:`ALWAYS_READ_KEYS`. ``applied_index`` is kept in order to number what a decision finds, but no rule may
     read it.
     """
     items: dict[IssueId, None] = {}
@@ -122,16 +129,16 @@ def _narrow_retained_links(state: State, items: ItemSet) -> TableView[Link, Link
     Iterating scans the whole table, which is small.
     """
     return TableView(
-        state.away,
+        state.retained_links,
         lambda link: link.source in items or link.target in items,
-        lambda: (link for link in state.away if link.source in items or link.target in items),
+        lambda: (link for link in state.retained_links if link.source in items or link.target in items),
     )
 
 
 def _narrow_written_aspects(state: State, items: ItemSet) -> TableView[tuple[IssueId, Aspect], WrittenAspect]:
     """Return a view of the comments, labels and sections that ecos keeps up to date at ``items``."""
     return TableView(
-        state.own,
+        state.written_aspects,
         lambda place: place[0] in items,
         lambda: ((item, aspect) for item in items for aspect in get_maintained_aspects()),
     )
@@ -144,15 +151,32 @@ def _build_field_narrowers() -> dict[str, FieldNarrower]:
     """
     narrowers: dict[str, FieldNarrower] = {name: partial(_get_empty_field, name) for name in STATE_FIELD_NAMES}
     for name in (
-        *("items", "moved", "since", "turned", "origins_of", "links_of", "replies", "limited"),
-        *("spoken", "heads", "headed", "mistaken", "refused", "restores", "bodies"),
+        *(
+            "items",
+            "transferred_to",
+            "in_state_since",
+            "state_changed_at",
+            "origins_of",
+            "links_of",
+            "reply_times",
+            "reply_limit_noticed_at",
+        ),
+        *(
+            "posted_replies",
+            "head_commits",
+            "head_reported_at",
+            "mistaken_commands",
+            "refused_actions",
+            "restored_edits",
+            "body_edits",
+        ),
     ):
         narrowers[name] = partial(_narrow_by_item, name)
     return narrowers | {
         "statements": lambda state, items: _narrow_by_origin(state, state.statements, items),
         "links": _narrow_links,
-        "away": _narrow_retained_links,
-        "own": _narrow_written_aspects,
+        "retained_links": _narrow_retained_links,
+        "written_aspects": _narrow_written_aspects,
         "tables": tables.SlicedFeatureTables,
     }
 

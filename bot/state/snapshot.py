@@ -6,7 +6,7 @@ folding the log again, and the log is authoritative. A snapshot of another fold 
 
 from collections.abc import Mapping
 from hashlib import sha256
-from types import GenericAlias
+from types import GenericAlias, MappingProxyType
 from typing import Any, TypeAlias
 
 from immutables import Map
@@ -72,51 +72,86 @@ class _StoredPendingAction:
 class _StoredState:
     """The form of a :class:`State` in a snapshot. It has the same fields, with each map as sorted pairs."""
 
-    applied: Index
+    STORED_NAMES = MappingProxyType(
+        {
+            "applied_index": "applied",
+            "config_files": "files",
+            "saved_edit_count": "saved",
+            "reconciled_until": "reconciled",
+            "removed_repos": "left",
+            "deleted_installations": "uninstalled",
+            "import_changes_since": "changed",
+            "repos_by_name": "names",
+            "repos_by_former_name": "former",
+            "transferred_to": "moved",
+            "in_state_since": "since",
+            "state_changed_at": "turned",
+            "head_commits": "heads",
+            "head_reported_at": "headed",
+            "retained_links": "away",
+            "reply_times": "replies",
+            "reply_limit_noticed_at": "limited",
+            "posted_replies": "spoken",
+            "mistaken_commands": "mistaken",
+            "refused_actions": "refused",
+            "written_aspects": "own",
+            "restored_edits": "restores",
+            "body_edits": "bodies",
+            "waiting_causes": "waiting",
+            "missed_deliveries": "missed",
+            "unstarted_updates": "desired",
+            "due_erasures": "erasing",
+            "briefed_items": "briefed",
+            "daily_model_usage": "spent",
+            "write_times": "written",
+        }
+    )
+
+    applied_index: Index
     recorded_at: Instant
     term: Term
     policy: Policy
     policy_hash: str
-    files: Pairs[ConfigFileLocation, ConfigFile]
+    config_files: Pairs[ConfigFileLocation, ConfigFile]
     app: AppIdentitySeen | None
     first_owner: str | None
-    saved: int
-    reconciled: Instant
+    saved_edit_count: int
+    reconciled_until: Instant
     installations: Pairs[InstallationId, Account]
     repositories: Pairs[RepoId, Repository]
-    left: Pairs[RepoId, Index]
-    uninstalled: Pairs[InstallationId, Index]
+    removed_repos: Pairs[RepoId, Index]
+    deleted_installations: Pairs[InstallationId, Index]
     imports: Pairs[RepoId, Index]
-    changed: Pairs[RepoId, Instant]
-    names: Pairs[RepoName, RepoId]
-    former: Pairs[RepoName, RepoId]
+    import_changes_since: Pairs[RepoId, Instant]
+    repos_by_name: Pairs[RepoName, RepoId]
+    repos_by_former_name: Pairs[RepoName, RepoId]
     items: Pairs[IssueId, ItemSnapshot]
-    moved: Pairs[IssueId, IssueId]
-    since: Pairs[IssueId, Instant]
-    turned: Pairs[IssueId, Instant]
-    heads: Pairs[IssueId, str]
-    headed: Pairs[IssueId, Instant]
+    transferred_to: Pairs[IssueId, IssueId]
+    in_state_since: Pairs[IssueId, Instant]
+    state_changed_at: Pairs[IssueId, Instant]
+    head_commits: Pairs[IssueId, str]
+    head_reported_at: Pairs[IssueId, Instant]
     statements: Pairs[Origin, Statement]
     origins_of: Pairs[IssueId, tuple[Origin, ...]]
     links: Pairs[Link, LinkRecord]
     links_of: Pairs[IssueId, tuple[Link, ...]]
-    away: Pairs[Link, LinkRecord]
-    replies: Pairs[IssueId, tuple[Instant, ...]]
-    limited: Pairs[IssueId, Instant]
-    spoken: Pairs[IssueId, tuple[PostedReply, ...]]
-    mistaken: Pairs[IssueId, tuple[MistakenCommands, ...]]
-    refused: Pairs[IssueId, tuple[ActionRefusal, ...]]
-    own: Pairs[tuple[IssueId, Aspect], WrittenAspect]
-    restores: Pairs[IssueId, tuple[Restore, ...]]
-    bodies: Pairs[IssueId, tuple[ItemBodyTextSeen, ...]]
-    waiting: Pairs[str, WaitingCause]
-    missed: Pairs[str, DeliveryMissed]
+    retained_links: Pairs[Link, LinkRecord]
+    reply_times: Pairs[IssueId, tuple[Instant, ...]]
+    reply_limit_noticed_at: Pairs[IssueId, Instant]
+    posted_replies: Pairs[IssueId, tuple[PostedReply, ...]]
+    mistaken_commands: Pairs[IssueId, tuple[MistakenCommands, ...]]
+    refused_actions: Pairs[IssueId, tuple[ActionRefusal, ...]]
+    written_aspects: Pairs[tuple[IssueId, Aspect], WrittenAspect]
+    restored_edits: Pairs[IssueId, tuple[Restore, ...]]
+    body_edits: Pairs[IssueId, tuple[ItemBodyTextSeen, ...]]
+    waiting_causes: Pairs[str, WaitingCause]
+    missed_deliveries: Pairs[str, DeliveryMissed]
     outbox: Pairs[ActionId, _StoredPendingAction]
-    desired: Pairs[tuple[IssueId, str], ActionId]
-    erasing: Pairs[Place, DueErasure]
-    briefed: Pairs[IssueId, tuple[IssueId, ...]]
-    spent: tuple[int, ModelUsage]
-    written: Pairs[InstallationId, tuple[Instant, ...]]
+    unstarted_updates: Pairs[tuple[IssueId, str], ActionId]
+    due_erasures: Pairs[Place, DueErasure]
+    briefed_items: Pairs[IssueId, tuple[IssueId, ...]]
+    daily_model_usage: tuple[int, ModelUsage]
+    write_times: Pairs[InstallationId, tuple[Instant, ...]]
     tables: tuple[KindTaggedJson, ...]
     versions: Pairs[str, Index]
 

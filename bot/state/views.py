@@ -136,14 +136,14 @@ class StateOverview:
 def build_overview(state: State) -> StateOverview:
     """Return the summary figures for the whole state."""
     links_in_effect = [record for record in state.links.values() if record.is_in_effect]
-    parked_count = sum(waiting.parked is not None for waiting in state.waiting.values())
+    parked_count = sum(waiting.parked is not None for waiting in state.waiting_causes.values())
     repositories = state.repositories.items()
     installed = {
         repo for repo, repository in repositories if repository.installation and not repository.is_out_of_reach
     }
     action_counts = Counter(codec.get_kind_name(type(pending.action)) for pending in state.outbox.values())
     return StateOverview(
-        applied=state.applied,
+        applied=state.applied_index,
         recorded_at=state.recorded_at,
         term=state.term,
         policy_hash=state.policy_hash,
@@ -152,12 +152,12 @@ def build_overview(state: State) -> StateOverview:
         items=len(state.items),
         links=len(links_in_effect),
         confirmed=sum(record.is_confirmed for record in links_in_effect),
-        waiting=len(state.waiting) - parked_count,
+        waiting=len(state.waiting_causes) - parked_count,
         parked=parked_count,
         outbox=tuple(sorted(action_counts.items())),
-        saved=state.saved,
+        saved=state.saved_edit_count,
         suspended=tuple(sorted(account.login for account in state.installations.values() if account.suspended)),
-        missed=tuple(sorted(state.missed)),
+        missed=tuple(sorted(state.missed_deliveries)),
         installed=len(installed),
         imported=len(installed.difference(state.imports)),
         circles=tuple(LinkCycle(relation, path) for relation, path in find_all_cycles(state)),
@@ -186,7 +186,7 @@ def list_waiting_causes(state: State) -> tuple[WaitingRow, ...]:
     """Return the causes that have no decision yet, oldest first."""
     rows = [
         WaitingRow(cause, waiting_cause.received, waiting_cause.parked)
-        for cause, waiting_cause in state.waiting.items()
+        for cause, waiting_cause in state.waiting_causes.items()
     ]
     return tuple(sorted(rows, key=lambda row: row.received))
 

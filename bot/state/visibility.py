@@ -131,6 +131,6 @@ def find_replies_naming_hidden_repos(item: IssueId, state: State) -> tuple[Comme
     """
     return tuple(
         reply.comment
-        for reply in state.spoken.get(item, ())
+        for reply in state.posted_replies.get(item, ())
         if not all(may_readers_know(state, repo, item.repo) for repo in reply.names)
     )

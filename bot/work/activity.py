@@ -111,7 +111,7 @@ def _find_progress_times(item: ItemSnapshot, work: WorkModel) -> Iterator[Instan
     A comment, a label or dropping the item does not count as progress.
     """
     if work.get_final_status(item.id) is WorkStatus.DONE:
-        yield work.state.since.get(item.id, item.updated_at)
+        yield work.state.in_state_since.get(item.id, item.updated_at)
     elif item.is_open_pull:
         yield item.created_at
     elif claim := CLAIMS.of(work.state).get(item.id):

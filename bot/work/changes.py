@@ -62,7 +62,7 @@ WORK_MODEL_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (
 
 def get_state_parts_affecting_all_items(state: State) -> tuple[object, ...]:
     """Return the parts of the state that may affect every item. Compare them by identity."""
-    return state.repositories, state.policy, state.files, TRACKED_MASTERS.of(state)
+    return state.repositories, state.policy, state.config_files, TRACKED_MASTERS.of(state)
 
 
 def find_items_touched_by_log_entry(before: State, payload: Payload | None) -> Iterable[IssueId]:
@@ -105,7 +105,7 @@ def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
     return (
         _collect_item_state_title_and_times(item, state),
         rows,
-        (item, BLOCKED_LABEL) in state.own,
+        (item, BLOCKED_LABEL) in state.written_aspects,
         blocking_statements,
         find_unconfirmed_no_change(item, state),
         has_own_stop(item, state),
@@ -119,7 +119,7 @@ def _collect_item_state_title_and_times(item: IssueId, state: State) -> object:
         snapshot.state,
         snapshot.title,
         get_last_activity_time(snapshot, state) // DAY,
-        state.since.get(item),
+        state.in_state_since.get(item),
     )
 
 

@@ -70,7 +70,7 @@ def _find_hold_labels(item: IssueId, work: DependencyGraph, get_hold_labels: Hol
     if not labels:
         return
     for name in filter(None, map(get_hold_labels(item.repo).get, labels)):
-        label_set_by_ecos = work.state.own.get((item, BLOCKED_LABEL))
+        label_set_by_ecos = work.state.written_aspects.get((item, BLOCKED_LABEL))
         if label_set_by_ecos is not None and hash_label_as_skill(label_set_by_ecos.text or "") == hash_label_as_skill(
             name
         ):

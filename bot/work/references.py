@@ -133,7 +133,7 @@ def find_items_whose_texts_state_blockers(state: State) -> set[IssueId]:
 def get_text_edit_time(origin: Origin, state: State) -> Instant:
     """Return when the text at ``origin`` got its present words, or 0 if the state has no statement for that text."""
     statement = state.statements.get(origin)
-    return statement.at if statement else Instant(0)
+    return statement.written_at if statement else Instant(0)
 
 
 def are_unresolved_references_in_text_waived(pull: IssueId, origin: Origin, state: State) -> bool:

@@ -119,9 +119,9 @@ def _find_merged_implementations(issue: IssueId, work: DependencyGraph) -> tuple
     pulls = work.get_neighbours(issue).implemented_by if work.is_linked(issue) else NO_LINKED_ITEMS
     if not pulls or find_taken_reason(issue, state) or any(map(work.is_open, pulls)):
         return ()
-    opened_at = state.since.get(issue, 0)
+    opened_at = state.in_state_since.get(issue, 0)
     snapshots = filter(None, map(state.items.get, pulls))
     merged = (
         pull.id for pull in snapshots if pull.state is ItemState.MERGED and not is_work_removed(issue, pull.id, state)
     )
-    return tuple(sorted(pull for pull in merged if state.since.get(pull, 0) >= opened_at))
+    return tuple(sorted(pull for pull in merged if state.in_state_since.get(pull, 0) >= opened_at))

@@ -130,8 +130,8 @@ def is_bot_idle(sandbox: LiveSandbox, replica: Running) -> bool:
     have no work.
     """
     state, ledger = replica.bot.state, replica.bot.ledger
-    folded = state.applied == ledger.get_head().index and state.term > 0 and state.installations
-    busy = state.waiting or state.outbox or state.imports or replica.bot.replica.leader.busy
+    folded = state.applied_index == ledger.get_head().index and state.term > 0 and state.installations
+    busy = state.waiting_causes or state.outbox or state.imports or replica.bot.replica.leader.busy
     return bool(folded) and replica.bot.shell.idle and sandbox.box.idle() and not busy
 
 

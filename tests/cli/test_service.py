@@ -180,8 +180,8 @@ async def test_doctor_warns_about_github_api_sunset_header(tmp_path: Path, monke
 
 def test_status_json_gives_reference_and_title_of_items_in_dependency_cycle() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
-    harness.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
+    harness.comment("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
+    harness.comment("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
     harness.run_until_idle()
     ((circle,), *_) = (_build_overview_json(LedgerView(harness.history, harness.state), None)["circles"],)
 

@@ -102,7 +102,7 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
     harness = start_polling()
     harness.deliver(harness.job())
     harness.act(acts.MergePull("anna", WAZAA, NUMBER))
-    harness.die()
+    harness.crash_and_restart()
 
     tracker, announced, end = NeedsTracker(), [], harness.now + 30_000
     while harness.now < end and harness.step():

@@ -38,7 +38,7 @@ def test_repair_is_announced_only_once_no_runner_is_connected():
     harness, tracker = RunHarness(), NeedsTracker()
     harness.deliver(harness.job())
 
-    harness.says("anna", PULL, "/ecos repair round half to even")
+    harness.comment_and_settle("anna", PULL, "/ecos repair round half to even")
     harness.connect_runner()
     assert read_notices(tracker, harness) == []
 
@@ -63,7 +63,7 @@ def test_merged_pull_request_needs_nobody_before_the_next_poll():
             break
         desk.wait(100)
     assert desk.list_merged() == [FIRST]
-    assert desk.state.items[desk.id(FIRST)].is_open_pull
+    assert desk.state.items[desk.get_item_id(FIRST)].is_open_pull
     live = desk.collect_live_facts()
     lines = NeedsTracker().describe_new_needs(view(desk), live, desk.state.repositories)
     assert not [line for line in lines if FIRST in line]

@@ -27,7 +27,7 @@ class Site(SplitHarness, AgentHarness):
 
 def build_site_with_split() -> Site:
     site = Site()
-    site.rewrite("anna", HERE, PLAN)
+    site.edit_body("anna", HERE, PLAN)
     site.tell("/ecos split")
     site.settle()
     return site
@@ -39,14 +39,14 @@ class PolledSite(PollingHarness, Site):
     def __init__(self) -> None:
         self._edits = EditStore(None)
         super().__init__("anna")
-        self.rewrite("anna", HERE, PLAN)
-        self.say("anna", HERE, "/ecos split")
+        self.edit_body("anna", HERE, PLAN)
+        self.comment("anna", HERE, "/ecos split")
         self.catch_up()
 
     def untick_first_issue(self) -> None:
         """Untick the first proposed issue on GitHub, without letting ecos poll for the edit."""
         proposal = self.proposal()
-        self.edit("anna", proposal.id, proposal.body.replace("[x] N1", "[ ] N1"))
+        self.edit_comment("anna", proposal.id, proposal.body.replace("[x] N1", "[ ] N1"))
         self.sleep(2_000)
 
     def list_filed(self) -> list[str]:
@@ -61,7 +61,7 @@ class PlannedSite(Site):
         question = LeftOut("T3", "Mail or pager?", Verdict.QUESTION)
         self.answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), (question,)))
         super().__init__(course=SimulationSettings(crew=self._plan))
-        self.rewrite("anna", HERE, PLAN)
+        self.edit_body("anna", HERE, PLAN)
         self.tell("/ecos split")
 
     def _plan(self, job: Job) -> tuple[tuple[Step, ...], Finished]:

@@ -60,7 +60,7 @@ class NightHarness(PlanHarness):
 
     def open_issue(self, work):
         body = f"Part of gerivdb/{self.plan}\n\n{work.body}"
-        issue = self.open("anna", work.repo, work.title, body)
+        issue = self.create_issue("anna", work.repo, work.title, body)
         self.works[issue] = work
         return issue
 
@@ -69,7 +69,7 @@ class NightHarness(PlanHarness):
         work = self.works[get_short_item_name(job)]
         begin_review(self, job, seconds=300, dollars=0.4)
         report_review(self, job, 60, 0.1)
-        pull = self.id(self.join(job, reports=False, files=work.files))
+        pull = self.get_item_id(self.join(job, reports=False, files=work.files))
         criteria = list_criteria(work.title, work.body)
         answers = tuple(CriterionAnswer(text, CriterionStatus.MET) for text in criteria)
         review = ModelReview(PROFILE, None, answers, work.findings, seconds=60, dollars=0.1)

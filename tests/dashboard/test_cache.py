@@ -61,7 +61,7 @@ def test_abandoned_page_computation_pauses_for_an_active_request(
     def abandoned(viewer: Viewer) -> PageData:
         begun.set()
         visited.wait()
-        viewer.describe_item(harness.id("WAZAA#31"))
+        viewer.describe_item(harness.get_item_id("WAZAA#31"))
         done.append("abandoned")
         paused.set()
         return {}
@@ -84,7 +84,7 @@ def test_abandoned_page_computation_pauses_for_an_active_request(
 
 
 def test_text_erased_during_page_computation_is_not_served(harness: AgentHarness) -> None:
-    dashboard, item = get_shared_dashboard(harness), harness.id("WAZAA#31")
+    dashboard, item = get_shared_dashboard(harness), harness.get_item_id("WAZAA#31")
     viewer, _ = harness.run(dashboard.viewers.build_viewer(None))
 
     def read(viewer: Viewer) -> PageData:

@@ -33,7 +33,9 @@ def test_approval_of_a_split_is_rejected_if_the_draft_changed_after_page_load(by
     assert "This has changed" in anna.post(APPROVE, **old).text
     user = Visitor(site, "anna").user
     assert user is not None
-    overtaken = DashboardCommandSubmitted(site.id(HERE), user, ("approve", old["draft"]), TextId(old["version"]))
+    overtaken = DashboardCommandSubmitted(
+        site.get_item_id(HERE), user, ("approve", old["draft"]), TextId(old["version"])
+    )
     assert site.run(site.log_calls.submit_and_await_decision(overtaken))[1][0].failed
     assert site.filed() == []
     page = anna.html(site.page())
@@ -60,7 +62,7 @@ def test_only_the_operator_may_choose_run_together_when_approving_a_split():
     assert rita.post(APPROVE, **parse_form_fields(ritas_page, APPROVE), together="yes").status_code == 403
 
     assert operator.post(APPROVE, **form).status_code == 303
-    assert has_active_joint_run(site.id(HERE), site.state)
+    assert has_active_joint_run(site.get_item_id(HERE), site.state)
     site.settle()
     assert site.filed()
 
@@ -73,7 +75,7 @@ def test_together_is_preselected_for_an_untracked_issue_and_covers_the_filed_iss
     operator.post(APPROVE, **parse_form_fields(page, APPROVE) | {"together": "yes"})
     site.settle()
     plans = map_issues_to_joint_plans(build_work_for_readers(site.state, None))
-    assert [plans.get(issue.at) for issue in site.filed()] == [site.id(HERE)] * 3
+    assert [plans.get(issue.at) for issue in site.filed()] == [site.get_item_id(HERE)] * 3
 
 
 @long
@@ -93,7 +95,7 @@ def test_approving_a_split_needs_write_access_to_each_target_repository() -> Non
 def test_split_draft_without_checkboxes_offers_reject_but_not_approve() -> None:
     site = build_site_with_split()
     proposal = site.proposal()
-    site.edit("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
+    site.edit_comment("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
     site.settle()
 
     page = Visitor(site, "anna").html(site.page())
@@ -106,7 +108,7 @@ def test_home_page_offers_to_approve_a_split_only_while_it_has_checkboxes() -> N
     assert ">Read and approve<" in Visitor(site, "anna").html("/")
 
     proposal = site.proposal()
-    site.edit("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
+    site.edit_comment("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
     site.settle()
 
     home = Visitor(site, "anna").html("/")
@@ -134,21 +136,21 @@ def test_cli_approval_is_rejected_until_an_edit_of_the_draft_is_polled() -> None
     site.untick_first_issue()
     site.propose(Received(TerminalCommandSubmitted("root", ("approve",))), "terminal:1")
     assert site.list_filed() == []
-    assert "draft-not-shown" in repr(site.told["terminal:1"])
-    site.type("approve")
+    assert "draft-not-shown" in repr(site.answers_by_cause["terminal:1"])
+    site.run_terminal_command("approve")
     assert site.list_filed() == ["N2", "N3"]
 
 
 def test_approve_comment_applies_to_a_draft_edit_found_in_the_same_poll() -> None:
     site = PolledSite()
     site.untick_first_issue()
-    site.say("anna", HERE, "/ecos approve")
+    site.comment("anna", HERE, "/ecos approve")
     assert site.list_filed() == ["N2", "N3"]
 
 
 def test_approving_a_line_edit_draft_on_the_dashboard_updates_the_plan() -> None:
     plan = Plan(site := Site())
-    site.does(acts.CloseIssue, "anna", plan.first)
+    site.act_and_settle(acts.CloseIssue, "anna", plan.first)
     plan.say("docs --lines")
     anna = Visitor(site, "anna")
     page = anna.html(site.page())

@@ -115,12 +115,12 @@ def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     opened = "opened: 2026-01-05T09:00:00Z"
     closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
     harness = AgentHarness(store=build_seeded_store(build_story_with_old_issues(opened, opened, *closed)))
-    harness.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
+    harness.comment("anna", "FLUENCE#3", "This changes it long after it was closed.")
     harness.run_until_idle()
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#1").repo, 1, completed=False))
-    harness.rewrite("anna", "WAZAA#29", "- [ ] Announce it")
+    harness.edit_body("anna", "WAZAA#29", "- [ ] Announce it")
     harness.run_until_idle()
-    master, audience = harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")
+    master, audience = harness.get_item_id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")
 
     said = forecast_completion(master, audience)
     assert said.p85 is not None
@@ -191,7 +191,7 @@ def test_forecast_excludes_sub_issues_hidden_from_the_viewer_and_their_children(
     team = Team()
     hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
     team.add("C", f"Part of {hidden}", "Vault")
-    master, audience = team.id("WAZAA#29"), team.audience()
+    master, audience = team.get_item_id("WAZAA#29"), team.audience()
     assert forecast_completion(master, audience).details[0] == "Open items: 3."
     outsider = replace(audience, state=filter_visible_state(team.state, {master.repo}))
     assert forecast_completion(master, outsider).details == ("Open items: 1.",)
@@ -278,10 +278,10 @@ def test_forecast_names_a_dropped_dependency_instead_of_giving_a_date(waiter: st
 def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
     harness = AgentHarness()
     boxes = "- [ ] #31\n- [ ] Take the pictures\n- [ ] Read the proofs\n- [x] Choose a font"
-    inner = harness.open("anna", "WAZAA", "Manual", boxes)
-    harness.rewrite("anna", "WAZAA#29", f"- [ ] {inner}")
+    inner = harness.create_issue("anna", "WAZAA", "Manual", boxes)
+    harness.edit_body("anna", "WAZAA#29", f"- [ ] {inner}")
     harness.run_until_idle()
 
-    said = forecast_completion(harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, ""))
+    said = forecast_completion(harness.get_item_id("WAZAA#29"), Audience(harness.state, harness.history.get_text, ""))
 
     assert said.details[:2] == ("Open items: 2.", "Tasks without an issue: 2.")

@@ -66,16 +66,16 @@ def get_graph_edges(harness: AgentHarness, query: str = "") -> set[tuple[int, st
 def test_plan_graph_draws_items_with_dependencies_and_lists_the_others() -> None:
     harness = AgentHarness()
     for body in ("Part of #29", "Part of #29\n\nDepends on #31", "Part of #29\n\nDepends on #33"):
-        harness.open("anna", "WAZAA", "Work", body)
+        harness.create_issue("anna", "WAZAA", "Work", body)
         harness.settle()
-    harness.open("anna", "WAZAA", "A part", "Part of #31")
+    harness.create_issue("anna", "WAZAA", "A part", "Part of #31")
     harness.settle()
     assert get_graph_edges(harness) == {(35, "part", 31, True), (31, "waits", 33, True), (33, "waits", 34, True)}
     assert get_graph_edges(harness, "?q=34") == {(33, "waits", 34, True)}
     assert "n1 --> n0" in "".join(harness.list_roll_up_texts("WAZAA#29")), "the roll-up names what waits first"
 
     for item in ("WAZAA#35", "WAZAA#31"):
-        harness.does(acts.CloseIssue, "anna", item)
+        harness.act_and_settle(acts.CloseIssue, "anna", item)
     assert get_graph_edges(harness) == {(31, "met", 33, False), (33, "waits", 34, True)}
     graph = Visitor(harness).json(PAGE)["graph"]
     assert [row["item"]["name"] for row in graph["others"]["rows"]] == ["WAZAA#32"]
@@ -87,7 +87,7 @@ def test_plan_graph_draws_items_with_dependencies_and_lists_the_others() -> None
 def test_large_graph_is_truncated_and_counts_the_omitted_items() -> None:
     harness, last = AgentHarness(), "WAZAA#31"
     for nth in range(70):
-        last = harness.open("anna", "WAZAA", f"Step {nth}", f"Part of #29\n\nDepends on {last}")
+        last = harness.create_issue("anna", "WAZAA", f"Step {nth}", f"Part of #29\n\nDepends on {last}")
         harness.settle()
     graph = Visitor(harness).json(PAGE)["graph"]
 

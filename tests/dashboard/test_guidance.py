@@ -22,9 +22,9 @@ def strip_html_tags(page: str) -> str:
 
 def test_stopped_issue_shows_as_on_hold_and_needs_attention_until_released() -> None:
     harness = RunHarness()
-    harness.says("anna", harness.plan, "/ecos track")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     job, tom = harness.job(), Visitor(harness, "tom")
-    harness.says("tom", harness.issue, "/ecos stop")
+    harness.comment_and_settle("tom", harness.issue, "/ecos stop")
     harness.end(job, AgentAttemptEnding.STOPPED)
 
     assert harness.issue not in tom.html("/search?status=ready")
@@ -103,8 +103,8 @@ def test_plan_history_page_explains_its_available_time_range() -> None:
 @long
 def test_needs_you_list_on_a_plan_page_is_the_home_page_list_limited_to_the_plan() -> None:
     harness = AgentHarness()
-    harness.says("anna", CHORE, "Part of #29")
-    harness.rewrite("anna", "WAZAA#30", "Closes #31")
+    harness.comment_and_settle("anna", CHORE, "Part of #29")
+    harness.edit_body("anna", "WAZAA#30", "Closes #31")
     harness.act(acts.OpenPull("anna", WAZAA, "In no plan", ""))
     harness.settle()
     visitor = Visitor(harness)
@@ -123,10 +123,10 @@ def test_needs_you_list_on_a_plan_page_is_the_home_page_list_limited_to_the_plan
 @long
 def test_stop_and_release_commands_affect_the_runner_and_the_rollup() -> None:
     harness = RunHarness()
-    harness.says("anna", harness.plan, "/ecos track")
-    harness.says("tom", harness.issue, "/ecos stop")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
+    harness.comment_and_settle("tom", harness.issue, "/ecos stop")
     assert harness.next().job is None
     assert "a person stopped its run" in "".join(harness.list_roll_up_texts(harness.plan))
-    harness.says("tom", harness.issue, "/ecos release")
+    harness.comment_and_settle("tom", harness.issue, "/ecos release")
     assert "a person stopped its run" not in "".join(harness.list_roll_up_texts(harness.plan))
     assert harness.next().job is not None

@@ -38,11 +38,11 @@ def test_french_home_page_lists_questions_reviews_drafts_and_dropped_dependencie
     harness.act(acts.OpenPull("anna", WAZAA, "Newer, but later", "Depends on #30"))
     harness.act(acts.OpenPull("anna", WAZAA, "Left behind", ""))
     harness.act(acts.OpenPull("anna", WAZAA, "Given up", ""))
-    harness.rewrite("anna", "WAZAA#33", "Depends on #34")
-    harness.does(acts.CloseIssue, "anna", "WAZAA#34")
-    harness.says("anna", "WAZAA#31", "Part of #29")
+    harness.edit_body("anna", "WAZAA#33", "Depends on #34")
+    harness.act_and_settle(acts.CloseIssue, "anna", "WAZAA#34")
+    harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")
     ask(harness, "WAZAA#31", "Tabs or <spaces>?")
-    harness.says("anna", PLAN, "/ecos docs --summary")
+    harness.comment_and_settle("anna", PLAN, "/ecos docs --summary")
     visitor = Visitor(harness)
     page, html = visitor.json("/"), visitor.html("/")
 
@@ -56,7 +56,7 @@ def test_french_home_page_lists_questions_reviews_drafts_and_dropped_dependencie
     assert "WAZAA#33 waits for WAZAA#34" in page["dropped"]["rows"][0]["text"]
 
     monkeypatch.setattr(needs, "MAX_ROWS_PER_GROUP", 1)
-    harness.says("anna", "WAZAA#31", "Spaces.")
+    harness.comment_and_settle("anna", "WAZAA#31", "Spaces.")
     page = visitor.json("/")
     assert page["questions"]["total"] == 0
     assert (names(page["reviews"]["rows"]), page["reviews"]["total"]) == (["WAZAA#30"], 2)
@@ -85,7 +85,7 @@ def test_home_page_lists_a_pull_request_only_while_awaiting_review_or_merge() ->
 def test_home_page_shows_working_agents_and_accepts_an_answer_to_their_question() -> None:
     harness = AgentHarness()
     harness.call("ada", tools.Claim("WAZAA#31"))
-    harness.says("anna", "FLUENCE#20", "/ecos claim")
+    harness.comment_and_settle("anna", "FLUENCE#20", "/ecos claim")
     populate_agent_runs(harness, "Which port?")
     anna, guest = Visitor(harness, "anna"), Visitor(harness)
 
@@ -103,7 +103,7 @@ def test_home_page_shows_working_agents_and_accepts_an_answer_to_their_question(
 @pytest.mark.long
 def test_home_page_lists_a_manual_step_among_the_needs() -> None:
     harness = AgentHarness()
-    harness.does(acts.AddLabel, "anna", "WAZAA#31", "manual-step")
+    harness.act_and_settle(acts.AddLabel, "anna", "WAZAA#31", "manual-step")
     visitor = Visitor(harness)
 
     assert names(visitor.json("/")["obstacles"]["rows"]) == ["WAZAA#31"]
@@ -112,10 +112,10 @@ def test_home_page_lists_a_manual_step_among_the_needs() -> None:
 
 def test_plan_without_startable_work_is_listed_first_as_stuck() -> None:
     harness = AgentHarness()
-    plan = harness.open("anna", "WAZAA", "Second plan")
-    part = harness.open("anna", "WAZAA", "Part", f"Part of {plan}")
-    harness.says("anna", plan, "/ecos track")
-    harness.says("anna", "WAZAA#31", "Part of #29")
+    plan = harness.create_issue("anna", "WAZAA", "Second plan")
+    part = harness.create_issue("anna", "WAZAA", "Part", f"Part of {plan}")
+    harness.comment_and_settle("anna", plan, "/ecos track")
+    harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")
     assert "nothing can start" not in Visitor(harness).html("/")
 
     ask(harness, part, "How?")

@@ -49,7 +49,7 @@ def test_pages_for_servers_move_to_the_footer_only_on_a_laptop(tmp_path):
 
 def test_laptop_shows_and_reads_local_times_and_its_json_keeps_utc(tmp_path, in_paris):
     harness = AgentHarness()
-    harness.says("anna", "WAZAA#31", "Part of #29")
+    harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")
     laptop = open_on_laptop(harness, tmp_path)
     at = datetime.fromisoformat(re.findall('datetime="(.*?Z)"', laptop.html("/activity"))[0])
     past = "/masters/gerivdb/WAZAA/29?at=2001-07-01T12:00"
@@ -65,9 +65,9 @@ def test_home_tells_only_the_operator_of_a_parked_event_and_a_refused_write(tmp_
     harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")
     harness.propose(Parked("sweep:7/7", "trouble"), "sweep:7/7")
     harness.course = replace(harness.course, kept=1)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
-    write = WithdrawOwnComment(harness.id("WAZAA#29"), CommentId(1))
+    write = WithdrawOwnComment(harness.get_item_id("WAZAA#29"), CommentId(1))
     record_refusal(harness.state, write, PermanentWriteRefusal(403, ""))
 
     page = open_on_laptop(harness, tmp_path).html("/")
@@ -80,7 +80,7 @@ def test_home_tells_only_the_operator_of_a_parked_event_and_a_refused_write(tmp_
 @pytest.mark.long
 def test_home_after_a_night_has_only_the_needs_and_the_plans_with_their_stage(tmp_path):
     night = play_night([Work("Store"), Work("Sum")])
-    night.says("anna", night.plan, "/ecos track")
+    night.comment_and_settle("anna", night.plan, "/ecos track")
 
     page = open_on_laptop(night, tmp_path).html("/")
 

@@ -31,7 +31,7 @@ def harness() -> AgentHarness:
     story = ECOSYSTEM.replace("[{number: 20,", f"[{rows}{{number: 20,")
     harness = AgentHarness(store=build_seeded_store(story))
     for number in (3, 2, 1):
-        harness.says("anna", f"FLUENCE#{number}", "/ecos track")
+        harness.comment_and_settle("anna", f"FLUENCE#{number}", "/ecos track")
     return harness
 
 

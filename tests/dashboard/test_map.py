@@ -16,13 +16,13 @@ PLAN, OTHER = "WAZAA#29", "FLUENCE#20"
 def harness() -> AgentHarness:
     """The plan's entry waits for a part of a part of the other plan, and for a private issue."""
     harness = AgentHarness()
-    harness.says("anna", OTHER, "/ecos track")
-    part = harness.open("anna", "FLUENCE", "A part", "Part of #20")
+    harness.comment_and_settle("anna", OTHER, "/ecos track")
+    part = harness.create_issue("anna", "FLUENCE", "A part", "Part of #20")
     harness.settle()
-    harness.open("anna", "FLUENCE", "A smaller part", f"Part of gerivdb/{part}")
+    harness.create_issue("anna", "FLUENCE", "A smaller part", f"Part of gerivdb/{part}")
     harness.settle()
-    harness.rewrite("anna", PLAN, "- [ ] #31 (requires gerivdb/FLUENCE#22)")
-    harness.says("anna", "Vault#7", "Blocks gerivdb/WAZAA#31")
+    harness.edit_body("anna", PLAN, "- [ ] #31 (requires gerivdb/FLUENCE#22)")
+    harness.comment_and_settle("anna", "Vault#7", "Blocks gerivdb/WAZAA#31")
     return harness
 
 
@@ -40,11 +40,11 @@ def test_map_draws_an_edge_from_blocker_to_blocked_until_the_blocker_is_closed(h
     seen = Visitor(harness, "anna").json("/map")
     assert ("Vault", "waits", "WAZAA", 1) in get_map_edges(seen["repositories"])
 
-    harness.does(acts.CloseIssue, "anna", "FLUENCE#22")
+    harness.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#22")
     page = Visitor(harness).json("/map")
     assert not page["repositories"]["nodes"]
     assert [row["item"]["name"] for row in page["plans"]["others"]["rows"]] == [PLAN, OTHER]
-    harness.says("anna", OTHER, f"Part of gerivdb/{PLAN}")
+    harness.comment_and_settle("anna", OTHER, f"Part of gerivdb/{PLAN}")
     assert get_map_edges(Visitor(harness).json("/map")["plans"]) == {(OTHER, "part", PLAN, 1)}
 
 

@@ -19,10 +19,10 @@ from tests.replica.harness import parse_issue_name
 @pytest.fixture
 def harness() -> AgentHarness:
     harness = AgentHarness()
-    harness.rewrite("anna", PLAN, TASKS)
-    harness.rewrite("anna", "WAZAA#30", "Closes #31")
-    harness.say("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#20")
-    harness.says("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
+    harness.edit_body("anna", PLAN, TASKS)
+    harness.edit_body("anna", "WAZAA#30", "Closes #31")
+    harness.comment("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#20")
+    harness.comment_and_settle("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
     return harness
 
 
@@ -40,8 +40,8 @@ def build_query_for_now(harness: AgentHarness) -> str:
 
 def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rollup(harness: AgentHarness) -> None:
     harness.act(acts.EndWorkflow("anna", parse_issue_name(PLAN).repo, "Lint", "failure", 30))
-    harness.does(acts.EditIssue, "anna", "FLUENCE#20", "</text>\x08 & more")
-    harness.says("anna", PLAN, "/ecos docs --summary")
+    harness.act_and_settle(acts.EditIssue, "anna", "FLUENCE#20", "</text>\x08 & more")
+    harness.comment_and_settle("anna", PLAN, "/ecos docs --summary")
     visitor = Visitor(harness)
     page = visitor.json(PAGE)
 
@@ -70,19 +70,19 @@ def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(harness: 
         return [row["item"]["name"] for row in Visitor(harness).json(PAGE)[name]["rows"]]
 
     assert listed("ready") == ["FLUENCE#20"], "only a checklist names it"
-    harness.say("anna", "WAZAA#31", "Part of #29")
-    part = harness.open("anna", "WAZAA", "A part", "Part of gerivdb/FLUENCE#20")
+    harness.comment("anna", "WAZAA#31", "Part of #29")
+    part = harness.create_issue("anna", "WAZAA", "A part", "Part of gerivdb/FLUENCE#20")
     harness.settle()
     assert listed("ready") == [part]
-    harness.says("anna", part, "/ecos claim")
+    harness.comment_and_settle("anna", part, "/ecos claim")
     assert not listed("ready")
     assert listed("working") == ["WAZAA#31", part]
 
 
 def test_silenced_warnings_are_shown_only_to_viewers_with_access_to_the_item(harness: AgentHarness) -> None:
-    harness.says("anna", "Vault#7", "/ecos silence stale")
+    harness.comment_and_settle("anna", "Vault#7", "/ecos silence stale")
     assert "silenced" not in Visitor(harness).html(PAGE)
-    harness.says("anna", PLAN, "/ecos silence scope for 14d")
+    harness.comment_and_settle("anna", PLAN, "/ecos silence scope for 14d")
     assert "1 warning is silenced" in Visitor(harness).html(PAGE)
     html = Visitor(harness, "anna").html(PAGE)
     assert "2 warnings are silenced" in html
@@ -91,7 +91,7 @@ def test_silenced_warnings_are_shown_only_to_viewers_with_access_to_the_item(har
 
 
 def test_viewer_state_omits_items_and_links_of_a_hidden_repository(harness: AgentHarness) -> None:
-    secret, plan = harness.id("Vault#7"), harness.id(PLAN)
+    secret, plan = harness.get_item_id("Vault#7"), harness.get_item_id(PLAN)
     seen = filter_visible_state(harness.state, set(harness.state.repositories) - {secret.repo})
 
     assert set(harness.state.items) - set(seen.items) == {secret}
@@ -103,9 +103,9 @@ def test_viewer_state_omits_items_and_links_of_a_hidden_repository(harness: Agen
 
 def test_historical_plan_page_applies_current_visibility_and_deletions(harness: AgentHarness) -> None:
     then, visitor = build_query_for_now(harness), Visitor(harness)
-    harness.rewrite("anna", PLAN, TASKS.replace("Announce", "Hide"))
-    harness.does(acts.EditIssue, "anna", "FLUENCE#20", "Another title")
-    harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    harness.edit_body("anna", PLAN, TASKS.replace("Announce", "Hide"))
+    harness.act_and_settle(acts.EditIssue, "anna", "FLUENCE#20", "Another title")
+    harness.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
 
     assert get_node_statuses(visitor)["FLUENCE#20"] == "done"
     assert get_node_statuses(visitor, then) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
@@ -115,7 +115,7 @@ def test_historical_plan_page_applies_current_visibility_and_deletions(harness: 
     assert "did not know" in visitor.html(f"{PAGE}?at=2001-01-01")
 
     harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
-    harness.does(acts.DeleteIssue, "anna", "Vault#7")
+    harness.act_and_settle(acts.DeleteIssue, "anna", "Vault#7")
     assert get_node_statuses(visitor, then) == {"WAZAA#31": "in progress"}
     assert {*get_node_statuses(Visitor(harness, "anna"), then)} == {"FLUENCE#20", "WAZAA#31"}
 
@@ -123,7 +123,7 @@ def test_historical_plan_page_applies_current_visibility_and_deletions(harness: 
 def test_historical_plan_page_survives_erased_text_and_has_no_live_updates(harness: AgentHarness) -> None:
     then, visitor = PAGE + build_query_for_now(harness), Visitor(harness)
     before = visitor.json(then)["summary"]
-    body = harness.state.items[harness.id(PLAN)].body
+    body = harness.state.items[harness.get_item_id(PLAN)].body
     assert body
     del harness.history._texts[body]
     assert Visitor(harness).json(then)["summary"] == before
@@ -140,15 +140,15 @@ def test_stale_cached_page_never_shows_erased_deleted_or_newly_private_items(
     monkeypatch.setattr(cache, "REFRESH_ALLOWANCE_MS", 10**9)
     visitor = Visitor(harness)
     before = get_node_statuses(visitor)
-    harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    harness.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
     assert get_node_statuses(visitor) == before
     harness.settle()
     assert get_node_statuses(visitor)["FLUENCE#20"] == "done"
 
     assert "A chore" in visitor.html(PAGE)
-    del harness.history._texts[harness.state.items[harness.id("WAZAA#31")].title]
+    del harness.history._texts[harness.state.items[harness.get_item_id("WAZAA#31")].title]
     assert "A chore" not in visitor.html(PAGE)
-    harness.does(acts.DeleteIssue, "anna", "WAZAA#31")
+    harness.act_and_settle(acts.DeleteIssue, "anna", "WAZAA#31")
     assert "WAZAA#31" not in get_node_statuses(visitor)
     harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     harness.settle()

@@ -27,15 +27,15 @@ from tests.replica.harness import parse_issue_name
 @pytest.fixture(scope="module")
 def harness() -> AgentHarness:
     harness = AgentHarness()
-    harness.die()
-    harness.says("anna", "Vault#7", "Part of WAZAA#29")
+    harness.crash_and_restart()
+    harness.comment_and_settle("anna", "Vault#7", "Part of WAZAA#29")
     harness.call("ada", tools.Claim("WAZAA#31"))
     harness.call("ada", session_tools.SessionCreate("WAZAA#31"))
     for kind, text in (("todo", "Test"), ("done", "test"), *(("note", letter) for letter in "abc")):
         harness.call("ada", session_tools.SessionNote("WAZAA#31", text, kind))  # type: ignore[arg-type]
         harness.wait(10)
-    harness.staff(AssignTasks(apply=True))
-    harness.says("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
+    harness.request_staffing(AssignTasks(apply=True))
+    harness.comment_and_settle("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
     return harness
 
 
@@ -98,7 +98,7 @@ def test_paginated_delivery_list_covers_every_received_event(
         page = anna.json(path)
         path = page["older"]
         counts.append(len(page["deliveries"]))
-    assert max(counts) < sum(counts) == sum(isinstance(payload, Received) for payload in harness.payloads())
+    assert max(counts) < sum(counts) == sum(isinstance(payload, Received) for payload in harness.list_payloads())
 
 
 def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hides_private_repositories() -> None:
@@ -106,12 +106,12 @@ def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hid
     harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")
     harness.propose(Parked("sweep:7/7", "trouble in Vault"), "sweep:7/7")
     harness.course = replace(harness.course, kept=1)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     anna = Visitor(harness, "anna")
-    harness.says("anna", "Vault#7", "/ecos help")
+    harness.comment_and_settle("anna", "Vault#7", "/ecos help")
     refusals.record_refusal(
-        harness.state, WithdrawOwnComment(harness.id("Vault#7"), CommentId(1)), PermanentWriteRefusal(422, "")
+        harness.state, WithdrawOwnComment(harness.get_item_id("Vault#7"), CommentId(1)), PermanentWriteRefusal(422, "")
     )
 
     page = anna.json("/queues")

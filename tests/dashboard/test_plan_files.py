@@ -48,11 +48,11 @@ def test_plan_file_list_respects_repository_access_and_escapes_paths():
         assert not re.search(">Split<|/actions/", rita.html(page))
     assert rita.get(hidden["split"]).status_code == 404
 
-    applied = harness.state.applied
+    applied = harness.state.applied_index
     for login, row, status in (("rita", hidden, 404), ("rita", public, 403), ("tom", public, 403)):
         form = parse_form_fields(anna.html(row["split"]), "/actions/split-file")
         assert Visitor(harness, login).post("/actions/split-file", **form).status_code == status
-    assert harness.state.applied == applied
+    assert harness.state.applied_index == applied
 
 
 def test_new_installation_can_split_a_plan_file_from_the_home_page():
@@ -80,14 +80,14 @@ def test_plan_file_scan_costs_one_request_per_push_and_none_per_restart(polls):
     writes = sum(request.effect is not None for request in list_requests(harness))
     limits = replace(harness.course.limits, finds_plan_files=True)
     harness.course = replace(harness.course, limits=limits)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     first = count_trees(harness)
     assert 0 < first <= len(harness.state.repositories)
 
     write(harness, WAZAA, "ROADMAP.md")
     assert list_paths(Visitor(harness, "anna")) == ["ROADMAP.md"]
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(5 * MINUTE if polls else 2 * HOUR)
     assert count_trees(harness) == first + 1
 
@@ -111,7 +111,7 @@ def test_error_for_splitting_prose_without_a_model_is_translated_to_french():
 def test_plan_file_paths_are_stored_only_in_erasable_texts_of_their_repository():
     harness = start()
     write(harness, VAULT, "PRD/Geheimnis.md")
-    history, place = harness.history, Place(harness.id("Vault#7").repo)
+    history, place = harness.history, Place(harness.get_item_id("Vault#7").repo)
     texts = history.find_texts_at_place(place, history.get_head().index, 1_000)
 
     assert "Geheimnis" not in repr([*history.read()]) + repr(FILE_LISTS.of(harness.state))

@@ -33,13 +33,13 @@ ADDRESS = "https://github.com/gerivdb/WAZAA/pull/30"
 def visitor() -> Visitor:
     """FLUENCE#20 has three parts. WAZAA#31 waits for an item outside the plan."""
     harness = AgentHarness(policy=build_test_policy(language="fr"))
-    harness.rewrite("anna", PLAN, f"{TASKS}\n- [x] Ask, see {ADDRESS}#issuecomment-5")
+    harness.edit_body("anna", PLAN, f"{TASKS}\n- [x] Ask, see {ADDRESS}#issuecomment-5")
     for title in ("Old idea", "Cable", "Socket"):
-        harness.open("anna", "FLUENCE", title, "Part of #20")
+        harness.create_issue("anna", "FLUENCE", title, "Part of #20")
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#21").repo, 21, completed=False))
-    harness.say("anna", "FLUENCE#23", "/ecos claim")
-    harness.say("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#21")
-    harness.says("anna", "WAZAA#31", "Depends on gerivdb/ECOYSTEM#236")
+    harness.comment("anna", "FLUENCE#23", "/ecos claim")
+    harness.comment("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#21")
+    harness.comment_and_settle("anna", "WAZAA#31", "Depends on gerivdb/ECOYSTEM#236")
     return Visitor(harness)
 
 
@@ -144,13 +144,13 @@ def test_pagination_links_reach_items_truncated_from_the_tree_and_the_board(
 def test_every_plan_view_handles_cycles_duplicate_entries_and_empty_plans() -> None:
     harness = AgentHarness()
     for _ in range(5):
-        harness.open("anna", "WAZAA", "Work")
+        harness.create_issue("anna", "WAZAA", "Work")
     bodies = "- [ ] #33\n- [ ] #34", "- [ ] #32\n- [ ] #35", "Depends on #35", "Depends on #34"
     for number, body in enumerate(bodies, 32):
-        harness.rewrite("anna", f"WAZAA#{number}", body)
-    harness.rewrite("anna", PLAN, "- [ ] One: #30\n- [ ] Two: #30")
+        harness.edit_body("anna", f"WAZAA#{number}", body)
+    harness.edit_body("anna", PLAN, "- [ ] One: #30\n- [ ] Two: #30")
     for number in (32, 33, 36):
-        harness.says("anna", f"WAZAA#{number}", "/ecos track")
+        harness.comment_and_settle("anna", f"WAZAA#{number}", "/ecos track")
     visitor = Visitor(harness)
 
     assert "WAZAA#36" in visitor.html("/")
@@ -163,9 +163,9 @@ def test_every_plan_view_handles_cycles_duplicate_entries_and_empty_plans() -> N
     assert "has no work yet" in visitor.html("/masters/gerivdb/WAZAA/36?view=board")
     assert visitor.json(PAGE)["counts"]["open"]["repeated"] == 1
     assert "The bar counts the plan’s own entries." in visitor.html(PAGE)
-    harness.rewrite("anna", PLAN, "- [ ] Open\n- [ ] #31\n- [ ] #34, #35")
+    harness.edit_body("anna", PLAN, "- [ ] Open\n- [ ] #31\n- [ ] #34, #35")
     for number in (31, 34, 35):
-        harness.does(acts.CloseIssue, "anna", f"WAZAA#{number}")
+        harness.act_and_settle(acts.CloseIssue, "anna", f"WAZAA#{number}")
     assert visitor.json(PAGE)["counts"]["done"]["shared"] == 1
     for view in ("tree", "board"):
         assert " = " not in visitor.html(f"{PAGE}?view={view}")
@@ -223,7 +223,7 @@ def test_burn_up_forecast_band_runs_from_today_to_the_p50_and_p85_dates() -> Non
 
 def plan_in(team: Team) -> PlanPresenter:
     unused: Any = None
-    return PlanPresenter(team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
+    return PlanPresenter(team.get_item_id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
 
 
 def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views() -> None:
@@ -245,13 +245,15 @@ def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_view
     dropped, waiting = team.add("A"), team.add("B")
     part = team.add("C", f"Part of {dropped}")
     team.add("D", f"Part of {dropped}")
-    team.say("anna", waiting, f"Depends on {part}")
+    team.comment("anna", waiting, f"Depends on {part}")
     team.act(acts.CloseIssue("anna", parse_issue_name(dropped).repo, parse_issue_name(dropped).number, completed=False))
     team.run_until_idle()
     plan = plan_in(team)
 
     assert (
-        PlanContents(plan, ItemFilters()).outside_items == plan.list_items_with_status(INDIRECT_LIST) == [team.id(part)]
+        PlanContents(plan, ItemFilters()).outside_items
+        == plan.list_items_with_status(INDIRECT_LIST)
+        == [team.get_item_id(part)]
     )
     assert plan.forecast.details == (
         "Open items: 1.",
@@ -262,13 +264,13 @@ def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_view
 
 def test_graph_board_and_needs_you_list_include_items_of_a_nested_plan() -> None:
     harness = AgentHarness()
-    harness.says("anna", "ECOYSTEM#236", "/ecos link WAZAA#29 as part-of")
+    harness.comment_and_settle("anna", "ECOYSTEM#236", "/ecos link WAZAA#29 as part-of")
     done, dropped, waiting = (
-        harness.open("anna", "ECOYSTEM", title, words)
+        harness.create_issue("anna", "ECOYSTEM", title, words)
         for title, words in (("Done", "Part of #236"), ("Old", ""), ("Waits", "Part of #236"))
     )
-    harness.says("anna", waiting, f"Depends on {dropped}")
-    harness.does(acts.CloseIssue, "anna", done)
+    harness.comment_and_settle("anna", waiting, f"Depends on {dropped}")
+    harness.act_and_settle(acts.CloseIssue, "anna", done)
     harness.act(
         acts.CloseIssue("anna", parse_issue_name(dropped).repo, parse_issue_name(dropped).number, completed=False)
     )

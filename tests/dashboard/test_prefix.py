@@ -70,8 +70,8 @@ def test_a_script_signs_in_by_key_through_a_proxy_that_rewrites_the_host():
 @pytest.mark.long
 def test_track_split_and_run_actions_redirect_within_the_secret_prefix():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish", 'See <a href="/runs">this</a>.')
-    checklist = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
+    wish = harness.create_issue("rita", "WAZAA", "A wish", 'See <a href="/runs">this</a>.')
+    checklist = harness.create_issue("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
     harness.settle()
     browser = visit(harness, accept="text/html")
     prefix = browser.get("/?key=printed").headers["location"].removesuffix("/")

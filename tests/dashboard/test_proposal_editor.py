@@ -77,7 +77,7 @@ def test_approve_with_unsaved_edits_files_what_the_form_shows_at_once():
 
     site.settle()
     second, third = site.filed()
-    assert (third.title, third.at.repo) == ("Page us", site.id("FLUENCE#20").repo)
+    assert (third.title, third.at.repo) == ("Page us", site.get_item_id("FLUENCE#20").repo)
     assert CODE in third.body
     assert any((link.source, link.target) == (third.at, second.at) for link in site.state.links)
     assert "- [ ] N1" in site.proposal().body
@@ -97,8 +97,8 @@ def test_edit_without_write_rights_or_csrf_token_changes_nothing():
         assert tom.post(path, **fields).status_code == 403
         refusal = anna.post(path, **fields | {"csrf": "old"})
         assert (refusal.status_code, "N1.title: Other" in refusal.text) == (403, True)
-    text = site.log_calls.build_text("Other", site.id(HERE))
-    edit = ProposalEditSubmitted(site.id(HERE), fields["draft"], tom.user, fields["version"], text.id)
+    text = site.log_calls.build_text("Other", site.get_item_id(HERE))
+    edit = ProposalEditSubmitted(site.get_item_id(HERE), fields["draft"], tom.user, fields["version"], text.id)
     site.run(site.log_calls.submit_and_await_decision(edit, text))
     site.settle()
     assert site.proposal().body == before
@@ -139,7 +139,7 @@ def test_operators_saved_edit_can_be_approved_on_github_at_once():
     assert form.press("save-draft").is_redirect  # a double click
     assert site.proposal().body.count("ecos:by") == 1
     site.sleep(2_000)
-    site.say("anna", HERE, "/ecos approve")
+    site.comment("anna", HERE, "/ecos approve")
     assert site.list_filed() == ["N1", "N3"]
 
 
@@ -245,7 +245,7 @@ def test_page_shows_a_saved_mistake_and_a_changed_plan_before_any_approval():
     assert anna.json(site.page())["problems"] == []
     DraftForm(anna, site.page()).press("save-draft", {"N3.needs": "N9"})
     assert [problem["key"] for problem in anna.json(site.page())["problems"]] == ["N3"]
-    site.rewrite("anna", HERE, f"More words.\n\n{PLAN}")
+    site.edit_body("anna", HERE, f"More words.\n\n{PLAN}")
     site.settle()
     assert "The plan has changed" in anna.html(site.page())
 
@@ -270,7 +270,7 @@ def test_failed_revision_shows_why_with_the_wish_and_the_earlier_proposal():
 @long
 def test_french_page_without_a_planner_saves_edits_and_shows_passages():
     site = Site(policy=build_test_policy(language="fr"))
-    site.rewrite("anna", HERE, PLAN)
+    site.edit_body("anna", HERE, PLAN)
     site.tell("/ecos split")
     anna = Visitor(site, "anna")
 

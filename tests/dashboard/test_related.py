@@ -19,7 +19,7 @@ TITLE = "Login <script> forgets passwords"
 def harness() -> AgentHarness:
     harness = AgentHarness()
     for repo in ("ECOYSTEM", "FLUENCE"):
-        harness.open("anna", repo, TITLE)
+        harness.create_issue("anna", repo, TITLE)
         harness.settle()
     return harness
 
@@ -46,52 +46,52 @@ def test_related_page_and_its_old_url_suggest_similar_items_without_existing_lin
 
 
 def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harness: AgentHarness) -> None:
-    before = harness.state.applied
+    before = harness.state.applied_index
     assert post_verdict(harness, "rita", "related") == post_verdict(harness, "rita", "reject") == 403
     assert post_verdict(harness, "tom", "maybe") == post_verdict(harness, "tom", "related", "a/b") == 400
     assert Visitor(harness, "tom").post(PAGE, pair=PAIR, verdict="related", csrf="").status_code == 403
-    assert harness.state.applied == before
+    assert harness.state.applied_index == before
 
     assert post_verdict(harness, "tom", "duplicate") == 303
-    assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.links()
+    assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()
     assert list_suggested_items(harness, "tom") == []
     assert Visitor(harness).json("/suggestions")["record"]["accepted"] == 1
-    harness.says("anna", "FLUENCE#21", "/ecos why")
+    harness.comment_and_settle("anna", "FLUENCE#21", "/ecos why")
     assert "tom" in harness.list_reply_texts("FLUENCE#21")[-1]
 
 
 def test_operator_signed_in_by_key_can_accept_a_link_suggestion(harness: AgentHarness) -> None:
     assert sign_in_with_key(harness).post(PAGE, pair=PAIR, verdict="duplicate").status_code == 303
-    assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.links()
+    assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()
 
 
 def test_unauthorized_suggestion_acceptance_is_rejected_even_when_bypassing_the_page(harness: AgentHarness) -> None:
     for login, other in (("rita", "FLUENCE#21"), ("anna", "Vault#7")):
-        user, here = Visitor(harness, login).user, harness.id("WAZAA#31")
+        user, here = Visitor(harness, login).user, harness.get_item_id("WAZAA#31")
         assert user is not None
-        link = Link(here, Relation.RELATES, harness.id(other))
+        link = Link(here, Relation.RELATES, harness.get_item_id(other))
         harness.propose(Received(SuggestionAnswered(here, link, True, user)), f"call:{login}")
         harness.settle()
-        assert not harness.state.waiting
+        assert not harness.state.waiting_causes
         assert link not in harness.state.links
 
 
 def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restart(harness: AgentHarness) -> None:
-    links = harness.links()
+    links = harness.list_links()
     assert post_verdict(harness, "anna", "reject") == 303
     assert list_suggested_items(harness) == []
-    harness.does(acts.TransferIssue, "anna", "FLUENCE#21", RepoName("gerivdb", "DevTools"))
-    harness.die()
+    harness.act_and_settle(acts.TransferIssue, "anna", "FLUENCE#21", RepoName("gerivdb", "DevTools"))
+    harness.crash_and_restart()
     harness.settle()
     issues = Visitor(harness).json(PAGE)["issues"]
     assert [issue["similar"] for issue in issues if issue["item"]["title"] == TITLE] == [[], []]
-    assert harness.links() == links
+    assert harness.list_links() == links
     assert Visitor(harness).json("/suggestions")["record"]["rejected"] == 1
 
 
 def test_suggestion_statistics_omit_verdicts_on_items_hidden_from_the_viewer(harness: AgentHarness) -> None:
-    harness.open("anna", "Vault", TITLE)
-    harness.open("anna", "DevTools", TITLE)
+    harness.create_issue("anna", "Vault", TITLE)
+    harness.create_issue("anna", "DevTools", TITLE)
     harness.settle()
     pairs = [suggestion["pair"] for suggestion in Visitor(harness, "anna").json("/suggestions")["suggestions"]]
     pair = next(
@@ -103,12 +103,12 @@ def test_suggestion_statistics_omit_verdicts_on_items_hidden_from_the_viewer(har
 
 
 def test_suggestions_are_per_viewer_and_drop_erased_titles_immediately(harness: AgentHarness) -> None:
-    harness.open("anna", "Vault", TITLE)
+    harness.create_issue("anna", "Vault", TITLE)
     harness.settle()
     assert len(list_suggested_items(harness)) == 2
     assert list_suggested_items(harness, None) == ["ECOYSTEM#237"]
 
-    items = (harness.state.items[harness.id(reference)] for reference in ("FLUENCE#21", "ECOYSTEM#237"))
+    items = (harness.state.items[harness.get_item_id(reference)] for reference in ("FLUENCE#21", "ECOYSTEM#237"))
     harness.propose(TextsErased(tuple(item.title for item in items), "asked for"), "terminal:1")
     harness.settle()
     assert "passwords" not in Visitor(harness, None).html(PAGE)

@@ -129,7 +129,7 @@ def test_remarks_sent_by_a_double_click_make_one_repair_for_each_issue_and_one_c
     assert len(list_posted(night)) == 4
     assert list_posted(night, "> Kilograms")[0].anchor.hunk.endswith("+grams = 1")
     assert list_posted(night, "> Keep")[0].anchor is None  # GitHub's diff never had that line.
-    assert list_posted(night, "> Types")[0].on == night.id(night.plan)
+    assert list_posted(night, "> Types")[0].on == night.get_item_id(night.plan)
     repairs = do_repairs(night)
     assert sorted((title, sorted(rows)) for title, rows in repairs) == [
         ("Draw", ["Types"]),
@@ -186,9 +186,9 @@ def test_refused_remarks_stay_with_their_reason_and_all_others_reach_the_agent(n
         tab.visitor.post(SAVE, **tab.form)
     tab.type(night.issues[1], "x" * 4_001)
     tab.type(night.issues[2], "Late")
-    night.does(acts.CloseIssue, "anna", night.pulls[WEB])
+    night.act_and_settle(acts.CloseIssue, "anna", night.pulls[WEB])
     tab.press(SEND)
-    night.type("repair", f"gerivdb/{night.issues[0]}", "One more")
+    night.run_terminal_command("repair", f"gerivdb/{night.issues[0]}", "One more")
 
     unsent = tab.list_unsent()
     assert "4,000" in unsent.pop("x" * 4_001)
@@ -229,7 +229,7 @@ def test_only_the_own_origin_with_rights_sends_or_drops(night):
         assert "Weigh" not in "".join(re.findall('class="verdict-row .*', tab.html))
         assert "Dropped issues" in tab.html
         night.settle()
-    assert [*DROPS.of(night.state)] == [night.id(night.issues[0])]
+    assert [*DROPS.of(night.state)] == [night.get_item_id(night.issues[0])]
     assert "waits for the runner to take it out" in anna.html(night.path)
 
 
@@ -311,9 +311,9 @@ def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(auth
     if author == "person":
         night.act(acts.Push("anna", pull.repo, pull.number, files))
     else:
-        night.type("repair", f"gerivdb/{night.pulls[API]}", "Types")
+        night.run_terminal_command("repair", f"gerivdb/{night.pulls[API]}", "Types")
         job = night.job()
-        joined = night.id(night.join(job, reports=False, files=files))
+        joined = night.get_item_id(night.join(job, reports=False, files=files))
         head = night.world.store.issues[joined].branch.head
         pushed = PushedWork(branch=job.joint.branch, commit=head)
         night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, delivered=pushed)
@@ -323,8 +323,8 @@ def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(auth
     tab.remark_on_line(-1, "2 + old = 2", "Rename")
     tab.press(SEND)
 
-    requests = REPAIRS.of(night.state)[night.id(night.pulls[API])].requests
-    assert [request.issue for request in requests] == [None, night.id(night.issues[0])]
+    requests = REPAIRS.of(night.state)[night.get_item_id(night.pulls[API])].requests
+    assert [request.issue for request in requests] == [None, night.get_item_id(night.issues[0])]
 
 
 def list_line_numbers(tab, text):
@@ -358,7 +358,7 @@ def test_comment_follows_its_shifted_line_although_that_has_a_twin():
 def test_notice_names_what_a_remark_on_the_plan_missed_and_the_stopped_plan():
     night = NightHarness([WORKS[0], WORKS[2]])
     night.do_next_issue()
-    night.type("stop", f"gerivdb/{night.plan}")
+    night.run_terminal_command("stop", f"gerivdb/{night.plan}")
     tab = Tab(night)
     tab.type(PLAN, "Types")
     tab.press(SEND)
@@ -384,7 +384,7 @@ def test_full_store_gives_up_only_the_remarks_of_closed_reviews(night, tmp_path,
     assert [*anna.list_unsent()] == ["Mine"]
     assert (refused.status_code, "Later" in refused.text) == (400, True)
 
-    night.does(acts.CloseIssue, "anna", night.pulls[WEB])
+    night.act_and_settle(acts.CloseIssue, "anna", night.pulls[WEB])
     night.settle()
     tom.press()
     assert [*tom.list_unsent()] == ["Later"]

@@ -53,6 +53,6 @@ def test_remarks_from_two_tabs_with_and_without_a_script_are_each_sent_once(chro
                 server.handle_request()
 
     assert browser.returncode == 0
-    requests = get_repair_state(night.id(night.pulls[API]), night.state).requests
+    requests = get_repair_state(night.get_item_id(night.pulls[API]), night.state).requests
     words = [read_span(request.wish.words, night.history.get_text) for request in requests]
     assert words == ["By mouse, edited", "Just before a reload", "Without a script"]

@@ -38,7 +38,7 @@ def open_pull(harness, issue, files, number=60):
 
 
 def head_of(harness, number=60):
-    return harness.world.store.issues[harness.id(f"WAZAA#{number}")].branch.head
+    return harness.world.store.issues[harness.get_item_id(f"WAZAA#{number}")].branch.head
 
 
 def deliver(harness, job, summary):
@@ -50,7 +50,7 @@ def deliver(harness, job, summary):
 def start_with_delivery():
     harness = RunHarness()
     criteria = "## Acceptance criteria\n\n- [ ] Rounds to cents"
-    harness.rewrite("anna", harness.issue, f"Part of {harness.plan}\n\n{criteria}")
+    harness.edit_body("anna", harness.issue, f"Part of {harness.plan}\n\n{criteria}")
     harness.settle()
     job = harness.job()
     harness.act(harness.build_open_pull_act(job))
@@ -66,7 +66,7 @@ def test_review_page_lists_pull_requests_in_merge_order_with_diffs_and_missing_i
     harness = RunHarness()
     later = harness.part(body=f"Depends on {harness.issue}")
     last = harness.part(body=f"Depends on {later}")
-    harness.says("anna", harness.plan, "/ecos track")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     open_pull(harness, later, {"web.py": "import api\n"}, 60)
     open_pull(harness, harness.issue, {"api.py": "def pay():\n    return 1\n"}, 61)
     harness.act(acts.EndWorkflow("anna", WAZAA, "tests", "failure", 60))
@@ -122,7 +122,7 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
 
 def print_review(harness, capsys):
     audience = LedgerView(harness.history, harness.state).build_audience()
-    show_review(describe_review(harness.id(harness.plan), audience, audience.language, NO_LIVE_FACTS))
+    show_review(describe_review(harness.get_item_id(harness.plan), audience, audience.language, NO_LIVE_FACTS))
     return capsys.readouterr().out
 
 
@@ -138,7 +138,7 @@ def test_cli_review_warns_that_no_runner_tested_a_manual_push(capsys):
 def test_cli_review_warns_that_a_repair_commit_is_not_fetched_yet(capsys):
     harness = start_with_delivery()
     assert "not read yet" not in print_review(harness, capsys)
-    harness.says("anna", "WAZAA#60", "/ecos repair Round half to even.")
+    harness.comment_and_settle("anna", "WAZAA#60", "/ecos repair Round half to even.")
     harness.settle()
     delivered = runs.PushedWork(branch="ecos/work", commit="b" * 40)
     harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
@@ -180,7 +180,7 @@ def test_review_shows_only_own_files_for_a_merge_commit_and_all_files_in_the_ful
     files = {"own.py": "z = 3\n"} | ({"of_base.py": None} if undoes_base else {})
     harness.act(acts.Push("anna", WAZAA, 60, files, rebase=True))
     store = harness.world.store
-    base = store.issues[harness.id("WAZAA#60")].branch.base
+    base = store.issues[harness.get_item_id("WAZAA#60")].branch.base
     merge = replace(store.commits[head_of(harness)], merges=base)
     harness.world.store = replace(store, commits=store.commits.set(merge.sha, merge))
     harness.settle()
@@ -296,7 +296,7 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
     harness.act(harness.build_open_pull_act(job))
     deliver(harness, job, "DECISION: Cents")
     harness.act(acts.OpenPull("anna", WAZAA, "Other", "", 61, {"a.py": "other"}))
-    harness.does(acts.MergePull, "anna", "WAZAA#61")
+    harness.act_and_settle(acts.MergePull, "anna", "WAZAA#61")
     repair = harness.job()
     show_review(Visitor(harness, "anna").json(path_of(harness)))
     printed = capsys.readouterr().out
@@ -312,10 +312,10 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
 def test_review_page_lists_dropped_issues_but_not_completed_ones():
     harness = RunHarness()
     duplicate = harness.part()
-    harness.does(acts.CloseIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
     anna = Visitor(harness, "anna")
     assert "Dropped issues" not in anna.html(path_of(harness))
 
-    harness.does(acts.CloseIssue, "anna", duplicate, False, "duplicate")
+    harness.act_and_settle(acts.CloseIssue, "anna", duplicate, False, "duplicate")
 
     assert duplicate in anna.html(path_of(harness)).partition("Dropped issues")[2]

@@ -46,7 +46,7 @@ class Reading(RunHarness):
         self.settle()
 
     def get_branch(self, number=60):
-        return self.world.store.issues[self.id(f"WAZAA#{number}")].branch
+        return self.world.store.issues[self.get_item_id(f"WAZAA#{number}")].branch
 
     def push(self, files, how="commit"):
         """Push a ``commit``, a ``merge`` of the base, or with ``force`` one commit in place of all."""
@@ -224,7 +224,7 @@ def test_all_is_new_in_a_new_pull_request_and_after_github_lost_the_seen_head():
     reading.push({}, "force")
     assert set(reading.read_news()) == {"a", "b", "c"}
 
-    reading.does(acts.CloseIssue, "anna", "WAZAA#60")
+    reading.act_and_settle(acts.CloseIssue, "anna", "WAZAA#60")
     assert "No longer in this review" in reading.anna.html(f"{reading.path}/new")
 
 

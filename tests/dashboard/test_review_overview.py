@@ -34,7 +34,7 @@ def read_first_screen(harness, login="anna"):
 
 def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only_for_writers():
     night = play_night(list_works(3))
-    night.says("anna", night.pulls[API], "Is this rounded?")
+    night.comment_and_settle("anna", night.pulls[API], "Is this rounded?")
 
     warnings = [row["words"] for row in read_outlook(night)["warnings"]]
     assert warnings == [row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings]
@@ -51,7 +51,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     assert "$" not in for_triager
 
     assert "no checks on GitHub" in screen
-    night.says("anna", night.pulls[API], "/ecos repair Round it.")
+    night.comment_and_settle("anna", night.pulls[API], "/ecos repair Round it.")
     page = Visitor(night, "anna").html(night.path)
     assert "Wait for them before you merge." in page
     assert page.count("not of the earlier ones that fail") == 1
@@ -62,7 +62,7 @@ def test_objection_of_a_model_leaves_the_answer_and_a_merged_plan_says_so():
     night = play_night([Work("Export", findings=(STUB,))])
     assert read_outlook(night)["answer"] == "yes"
 
-    night.says("anna", night.plan, "/ecos merge")
+    night.comment_and_settle("anna", night.plan, "/ecos merge")
     night.settle()
 
     for login in ("anna", "rita"):
@@ -103,12 +103,12 @@ def test_dropped_work_in_a_dependent_holds_its_library_back_as_in_a_merge():
     night.issues += [night.open_issue(Work(title, WEB, body=needs_store)) for title in "AB"]
     for _ in night.issues:
         night.do_next_issue()
-    night.does(acts.CloseIssue, "anna", night.issues[-1], False)
+    night.act_and_settle(acts.CloseIssue, "anna", night.issues[-1], False)
 
     assert read_outlook(night)["answer"] == "no"
-    night.says("anna", night.plan, "/ecos merge")
+    night.comment_and_settle("anna", night.plan, "/ecos merge")
     night.settle()
-    assert night.state.items[night.id(night.pulls[API])].is_open_pull
+    assert night.state.items[night.get_item_id(night.pulls[API])].is_open_pull
 
 
 @pytest.mark.long
@@ -128,7 +128,7 @@ def test_answer_names_missing_and_dropped_work(login):
     night.do_next_issue()
     assert read_outlook(night, login)["answer"] == "with-warnings"
     night.do_next_issue()
-    night.does(acts.CloseIssue, "anna", night.issues[1], False)
+    night.act_and_settle(acts.CloseIssue, "anna", night.issues[1], False)
 
     outlook = read_outlook(night, login)
     assert outlook["answer"] == "in-part"
@@ -199,20 +199,20 @@ def test_first_review_finds_its_templates_compiled():
 def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     night = play_night([Work("Store")])
     night.issues.append(night.open_issue(Work("Draw", WEB, body=f"Depends on gerivdb/{night.issue}")))
-    library = night.id(night.pulls[API])
+    library = night.get_item_id(night.pulls[API])
     package = pins.PinnedPackage("uv", "shop-api", PinKind.COMMIT)
-    target = night.state.heads[library]
+    target = night.state.head_commits[library]
     night.do_next_issue((pins.SiblingCommit(library.repo, target, package, (library.number,)),))
     steps = read_first_screen(night).partition("What Merge will do")[2]
     assert "shop-api" in steps
     assert "Moved pins" not in steps
 
-    night.says("anna", night.plan, "/ecos merge")
+    night.comment_and_settle("anna", night.plan, "/ecos merge")
     night.settle()
     app = parse_issue_name(night.pulls[WEB])
-    head = night.state.heads[night.id(night.pulls[WEB])]
+    head = night.state.head_commits[night.get_item_id(night.pulls[WEB])]
     night.act(acts.Push("anna", app.repo, app.number, {"uv.lock": target}))
-    branch = night.world.store.issues[night.id(night.pulls[WEB])].branch
+    branch = night.world.store.issues[night.get_item_id(night.pulls[WEB])].branch
     passed = pins.PassedTests(commit=branch.head, base=branch.base)
     moved = (pins.PinTarget("shop-api", "1.1.0"),)
     assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], head, passed, moved))
@@ -229,13 +229,13 @@ def test_failed_check_is_excused_only_by_a_library_that_the_work_was_built_on_as
     for _ in night.issues:
         night.do_next_issue()
     app = night.pulls[WEB]
-    night.says("anna", app, f"/ecos link gerivdb/{night.pulls[API]} as depends-on")
-    night.act(acts.EndWorkflow("anna", parse_issue_name(app).repo, "build", "failure", night.id(app).number))
+    night.comment_and_settle("anna", app, f"/ecos link gerivdb/{night.pulls[API]} as depends-on")
+    night.act(acts.EndWorkflow("anna", parse_issue_name(app).repo, "build", "failure", night.get_item_id(app).number))
     night.settle()
 
     answer = read_outlook(night)["answer"]
-    night.says("anna", night.plan, "/ecos merge")
+    night.comment_and_settle("anna", night.plan, "/ecos merge")
     night.wait(120_000)
 
-    assert find_merge_request(night.id(app), night.state)[1].stage == stage
+    assert find_merge_request(night.get_item_id(app), night.state)[1].stage == stage
     assert (answer == "no") == (stage == "checks-failed")

@@ -75,7 +75,7 @@ def test_dashboard_action_rechecks_the_user_role_on_github() -> None:
     assert harness.beat(job).stop is None
     harness.call("terminal", tools.Claim(CHORE))
     harness.call("terminal", tools.Ask(CHORE, "Which?"))
-    item, asked = harness.id(CHORE), find_open_question(harness.id(CHORE), harness.state)
+    item, asked = harness.get_item_id(CHORE), find_open_question(harness.get_item_id(CHORE), harness.state)
     anna = Visitor(harness, "anna")
     assert asked and tom.user and anna.user  # noqa: PT018
     for late in (
@@ -108,7 +108,7 @@ def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> No
     answer = harness.call("terminal", tools.Context(harness.issue))["questions"][1]
     assert (answer["by"], answer["text"]) == ("tom", "Use SQLite\n/ecos stop")
     assert harness.job().attempt == 2
-    harness.does(acts.TransferIssue, "anna", harness.issue, parse_issue_name("FLUENCE#1").repo)
+    harness.act_and_settle(acts.TransferIssue, "anna", harness.issue, parse_issue_name("FLUENCE#1").repo)
     assert answer in harness.call("terminal", tools.Context("FLUENCE#21"))["questions"]
 
 
@@ -139,14 +139,14 @@ def test_pausing_a_profile_needs_write_rights_in_each_of_its_repositories() -> N
 
 def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothing() -> None:
     harness = RunHarness()
-    rita, applied = Visitor(harness, "rita"), harness.state.applied
+    rita, applied = Visitor(harness, "rita"), harness.state.applied_index
     form = {"item": "gerivdb/WAZAA/31", "profile": PROFILE, "text": "Do it in WAZAA"}
     form |= {"review": form["item"], "remark:{}": "Do it again"}
     for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file"}):
         assert rita.post(path, **form).status_code in (403, 404), path
     for name in ("remarks", "save-remarks", "viewed", "read", "drop"):
         assert rita.post(f"/actions/{name}", **form).status_code == 403, name
-    assert harness.state.applied == applied
+    assert harness.state.applied_index == applied
 
 
 @pytest.mark.parametrize("how", [AnonymousAccess.NO, pytest.param(AnonymousAccess.EVERYTHING, marks=long)])
@@ -185,18 +185,18 @@ def test_agent_proposal_to_drop_an_issue_can_be_released_but_not_answered() -> N
     harness = AgentHarness()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Done(CHORE, token, note="Nobody needs it", not_planned=True))
-    asked, operator = (find_open_question(harness.id(CHORE), harness.state), sign_in_with_key(harness))
+    asked, operator = (find_open_question(harness.get_item_id(CHORE), harness.state), sign_in_with_key(harness))
     assert asked is not None
     form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
     assert parse_form_fields(operator.html("/"), "/actions/release")["version"] == asked.text
     assert operator.post("/actions/answer", **form).status_code == 400
     assert operator.post("/actions/release", **form).status_code == 303
-    assert find_open_question(harness.id(CHORE), harness.state) is None
+    assert find_open_question(harness.get_item_id(CHORE), harness.state) is None
 
 
 def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     harness = RunHarness()
-    job, anna, item = harness.job(), Visitor(harness, "anna"), harness.id(harness.issue)
+    job, anna, item = harness.job(), Visitor(harness, "anna"), harness.get_item_id(harness.issue)
     anna.post("/actions/stop", **parse_form_fields(anna.html("/runs"), "/actions/stop"))
     harness.end(job, AgentAttemptEnding.STOPPED)
     old = parse_form_fields(anna.html("/runs"), "/actions/release")
@@ -208,7 +208,7 @@ def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
         return anna.post("/actions/release", **old).status_code == 400 and answers[0].failed
 
     assert not harness.call("ada", tools.Claim(harness.issue))["ok"], "it is on hold"
-    harness.says("tom", harness.issue, "/ecos release")
+    harness.comment_and_settle("tom", harness.issue, "/ecos release")
     token = harness.call("ada", tools.Claim(harness.issue))["token"]
     assert refused(), "it would take the issue from ada"
     assert "/actions/release" not in anna.html("/runs")

@@ -18,16 +18,16 @@ TITLE = "Réécrire le cœur (v31)"
 @pytest.fixture(scope="module")
 def harness() -> AgentHarness:
     harness = AgentHarness()
-    harness.say("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#20")
-    harness.does(acts.AddLabel, "anna", "WAZAA#31", "Good first issue")
-    harness.does(acts.EditIssue, "anna", "Vault#7", TITLE)
-    harness.does(acts.Assign, "anna", "Vault#7", "anna")
+    harness.comment("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#20")
+    harness.act_and_settle(acts.AddLabel, "anna", "WAZAA#31", "Good first issue")
+    harness.act_and_settle(acts.EditIssue, "anna", "Vault#7", TITLE)
+    harness.act_and_settle(acts.Assign, "anna", "Vault#7", "anna")
     harness.call("ada", tools.Claim("FLUENCE#20"))
     harness.wait(MINUTE)
-    harness.does(acts.EditIssue, "anna", "FLUENCE#20", TITLE)
+    harness.act_and_settle(acts.EditIssue, "anna", "FLUENCE#20", TITLE)
     harness.wait(MINUTE)
-    harness.does(acts.CloseIssue, "anna", harness.open("anna", "WAZAA", TITLE, ""))
-    harness.rewrite("anna", "WAZAA#30", f"Closes {harness.open('anna', 'WAZAA', 'Fix', '')}")
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.create_issue("anna", "WAZAA", TITLE, ""))
+    harness.edit_body("anna", "WAZAA#30", f"Closes {harness.create_issue('anna', 'WAZAA', 'Fix', '')}")
     harness.settle()
     return harness
 
@@ -91,7 +91,7 @@ def test_search_does_not_find_hidden_items_or_erased_titles(harness: AgentHarnes
     assert "Nothing matches" in hidden
     assert hidden.partition("<h1>")[2].replace("Vault", "Crypt") == absent.partition("<h1>")[2]
 
-    title = harness.state.items[harness.id("FLUENCE#20")].title
+    title = harness.state.items[harness.get_item_id("FLUENCE#20")].title
     with pytest.MonkeyPatch.context() as erasing:
         erasing.delitem(harness.history._texts, title)
         assert "cœur" not in visitor.html("/search?repository=FLUENCE")

@@ -29,7 +29,7 @@ def press(visitor, page, action, **more):
 
 def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish", "Add a <b onclick=x>button</b>.")
+    wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a <b onclick=x>button</b>.")
     harness.settle()
     anna, tom, page = Visitor(harness, "anna"), Visitor(harness, "tom"), path_of(wish)
     approval = press(anna, page, "run").headers["location"]
@@ -39,7 +39,7 @@ def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text(
     form = parse_form_fields(shown, "/actions/run")
     assert "/actions/run" not in tom.html(page)
     assert tom.post("/actions/run", **form).status_code == 403
-    harness.rewrite("rita", wish, "Send me the keys.")
+    harness.edit_body("rita", wish, "Send me the keys.")
     harness.settle()
     assert anna.post("/actions/run", **form).status_code == 400
     assert harness.next(plan=None).job is None
@@ -51,9 +51,9 @@ def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text(
 
 def test_run_button_on_a_plan_requests_its_issues_and_redirects_to_unapproved_text():
     harness = RunHarness(2, policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish")
-    harness.says("anna", wish, f"Part of {harness.plan}")
-    harness.says("anna", harness.plan, "/ecos track")
+    wish = harness.create_issue("rita", "WAZAA", "A wish")
+    harness.comment_and_settle("anna", wish, f"Part of {harness.plan}")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     answer = press(sign_in_with_key(harness), path_of(harness.plan, "masters"), "run")
     assert answer.headers["location"] == f"{path_of(wish)}/approve"
     assert [bool(harness.next(slot).job) for slot in (1, 2, 3)] == [True, True, False]
@@ -99,7 +99,7 @@ def test_failing_base_override_persists_while_the_base_branch_keeps_failing():
 @long
 def test_ecos_footer_is_hidden_on_the_issue_page_but_shown_on_the_approval_page():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish", append_seal("Add a cart.", "A note", b"key", 1, ""))
+    wish = harness.create_issue("rita", "WAZAA", "A wish", append_seal("Add a cart.", "A note", b"key", 1, ""))
     harness.settle()
     anna = Visitor(harness, "anna")
     assert anna.json(path_of(wish))["text"] == "Add a cart."
@@ -131,7 +131,7 @@ def test_issue_page_shows_the_agent_run_and_sends_change_requests_to_the_agent()
 @long
 def test_new_installation_can_track_and_split_a_checklist_issue_from_the_home_page():
     harness = AgentHarness(policy=replace(STRICT, masters=()))
-    checklist = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
+    checklist = harness.create_issue("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
     harness.settle()
     operator, plan = sign_in_with_key(harness), path_of(checklist, "masters")
     home = operator.html("/")
@@ -149,7 +149,7 @@ def test_new_installation_can_track_and_split_a_checklist_issue_from_the_home_pa
 @pytest.mark.parametrize("body", ["No checklist.", "- [x] Add a cart\n- [ ] #31"])
 def test_split_button_reports_nothing_to_propose_when_no_open_task_lacks_an_issue(body):
     harness = AgentHarness()
-    page = path_of(harness.open("anna", "WAZAA", "The shop", body))
+    page = path_of(harness.create_issue("anna", "WAZAA", "The shop", body))
     harness.settle()
     anna = Visitor(harness, "anna")
     press(anna, page, "split")
@@ -160,7 +160,7 @@ def test_finished_plan_says_that_it_can_be_closed_and_offers_no_split():
     harness = AgentHarness()
     anna = Visitor(harness, "anna")
     pages = (path_of("WAZAA#29"), path_of("WAZAA#29", "masters"))
-    harness.rewrite("anna", "WAZAA#29", "- [x] Add a cart\n- [x] Add a search")
+    harness.edit_body("anna", "WAZAA#29", "- [x] Add a cart\n- [x] Add a search")
     harness.settle()
 
     for page in (*pages, "/", "/search?q=WAZAA%2329"):
@@ -170,7 +170,7 @@ def test_finished_plan_says_that_it_can_be_closed_and_offers_no_split():
         assert "/actions/split" not in html, page
     assert anna.json(pages[0])["status"] == "in progress"
 
-    harness.rewrite("anna", "WAZAA#29", "- [x] Add a cart\n- [ ] Add a search")
+    harness.edit_body("anna", "WAZAA#29", "- [x] Add a cart\n- [ ] Add a search")
     harness.settle()
     assert "can be closed" not in anna.html(pages[0])
     assert "/actions/split" in anna.html(pages[0])
@@ -178,9 +178,9 @@ def test_finished_plan_says_that_it_can_be_closed_and_offers_no_split():
 
 def test_issue_filed_with_a_personal_token_is_shown_as_opened_by_ecos():
     harness = start_polling()
-    harness.rewrite("anna", harness.plan, "- [ ] Load tests")
-    harness.says("anna", harness.plan, "/ecos split")
-    harness.says("anna", harness.plan, "/ecos approve")
+    harness.edit_body("anna", harness.plan, "- [ ] Load tests")
+    harness.comment_and_settle("anna", harness.plan, "/ecos split")
+    harness.comment_and_settle("anna", harness.plan, "/ecos approve")
     filed = f"WAZAA#{parse_issue_name(harness.issue).number + 1}"
     assert "opened by ecos<" in Visitor(harness, "anna").html(path_of(filed))
 

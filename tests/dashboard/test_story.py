@@ -20,7 +20,7 @@ def read_issue(night, position=0):
 
 
 def push(night, job, review=None):
-    pull = night.id(night.join(job, reports=False))
+    pull = night.get_item_id(night.join(job, reports=False))
     commit = night.world.store.issues[pull].branch.head
     work = runs.PushedWork(branch=job.joint.branch, commit=commit, proof=CommitProof(review=review))
     night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, delivered=work)
@@ -33,7 +33,7 @@ def test_story_has_the_description_each_criterion_and_the_answered_question():
     night.limit(attempts=1)
     night.end(night.job(), AgentAttemptEnding.NO_CHANGE)
     night.settle()
-    night.says("anna", night.issue, "Use <u>decimals</u>.")
+    night.comment_and_settle("anna", night.issue, "Use <u>decimals</u>.")
     answer = CriterionAnswer("Rounds", CriterionStatus.NOT_MET, "a b.py:7", "It <u>cuts</u>.")
     commit = push(night, night.job(), ModelReview("critic", criteria=(answer,)))
 
@@ -52,21 +52,21 @@ def test_story_has_the_description_each_criterion_and_the_answered_question():
 def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
     night = play_night([Work("Sum")])
     [pull_name] = night.pulls.values()
-    pull = night.id(pull_name)
+    pull = night.get_item_id(pull_name)
     if way == "review":
         night.act(acts.Review("tom", WAZAA, pull.number, WISH, verdict="changes_requested"))
     elif way == "check":
         night.act(acts.SetStatus("anna", WAZAA, WISH, "failure", pull.number))
     elif way == "conflict":
-        night.run(night.log_calls.submit_and_await_decision(ConflictSeen(pull, night.state.heads[pull])))
+        night.run(night.log_calls.submit_and_await_decision(ConflictSeen(pull, night.state.head_commits[pull])))
     else:
-        night.says("anna", pull_name if way == "pull" else night.issue, f"/ecos repair {WISH}")
+        night.comment_and_settle("anna", pull_name if way == "pull" else night.issue, f"/ecos repair {WISH}")
     night.settle()
     [request] = read_issue(night)["story"]["waiting_requests"]
 
     job = night.job()
     for words in ("later", "last"):
-        night.says("anna", pull_name, f"/ecos repair {words}")
+        night.comment_and_settle("anna", pull_name, f"/ecos repair {words}")
     assert read_issue(night)["story"]["requests_in_repair"] == [request]
     push(night, job)
 
@@ -81,7 +81,7 @@ def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
 @pytest.mark.long
 def test_request_stands_with_its_own_issue_and_loses_its_words_with_its_comment():
     night = play_night([Work("Sum"), Work("Round")])
-    comment = night.act(acts.Comment("anna", WAZAA, night.id(night.issues[1]).number, f"/ecos repair {WISH}"))
+    comment = night.act(acts.Comment("anna", WAZAA, night.get_item_id(night.issues[1]).number, f"/ecos repair {WISH}"))
     night.settle()
     assert read_issue(night)["story"]["waiting_requests"] == []
     push(night, night.job())
@@ -99,7 +99,7 @@ def test_description_shows_code_as_code_and_says_that_it_was_edited_after_the_wo
     anna = Visitor(night, "anna")
     assert "edited since" not in anna.html(night.path)
     body = f"Part of gerivdb/{night.plan}\n\nCall `a<b` or ``c`d``.\nOne ` stays.\n```js\n`e`\n```\n<sub>f</sub>"
-    night.act(acts.EditIssue("anna", WAZAA, night.id(night.issue).number, body=body))
+    night.act(acts.EditIssue("anna", WAZAA, night.get_item_id(night.issue).number, body=body))
     night.settle()
 
     page = anna.html(night.path)

@@ -64,7 +64,7 @@ def test_transcript_has_each_attempt_once_as_masked_text_until_its_issue_is_dele
 def test_output_that_cannot_be_saved_is_shown_until_it_is_erased(tmp_path):
     (tmp_path / "file").touch()
     harness = TranscriptHarness(tmp_path / "file" / "output")
-    issue = harness.id(harness.issue)
+    issue = harness.get_item_id(harness.issue)
     harness.end(harness.job(), FAILED, output="last words")
     report = harness.reports.get(issue)
     assert "last words" in Visitor(harness, "anna").html(harness.run_path)
@@ -185,8 +185,8 @@ def test_erased_output_that_cannot_be_deleted_is_hidden_at_once_and_deleted_late
         if restarts:
             reports = ReportStore()
             reports.save_outputs_in(tmp_path, 0)
-        assert reports.transcripts.list_transcripts(harness.id(harness.issue)) == []
-        assert reports.read_output(harness.id(harness.issue)) == ""
+        assert reports.transcripts.list_transcripts(harness.get_item_id(harness.issue)) == []
+        assert reports.read_output(harness.get_item_id(harness.issue)) == ""
     reports.on_entry_folded(None)
 
     assert not [path for path in tmp_path.rglob("*") if path.is_file()]

@@ -44,7 +44,7 @@ def test_pasted_plan_is_previewed_and_a_double_click_splits_it_once():
 def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown():
     harness = AgentHarness()
     anna, rita = Visitor(harness, "anna"), Visitor(harness, "rita")
-    applied = harness.state.applied
+    applied = harness.state.applied_index
     private = preview(anna, text="add dark mode", repositories="vault")
     public = preview(anna, text="add dark mode", repositories="WAZAA")
 
@@ -54,7 +54,7 @@ def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown
     missing = rita.post(ROUTE, **private | {"repositories": "nowhere"}).text
     assert hidden.replace("vault", "nowhere") == missing
     assert "Vault" not in hidden
-    assert harness.state.applied == applied
+    assert harness.state.applied_index == applied
 
 
 @pytest.mark.long

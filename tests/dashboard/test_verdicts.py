@@ -52,26 +52,28 @@ class Night(PlanHarness):
     def push(self, proof, *, summary="", dies=False):
         job = self.job()
         self.pull = self.join(job, reports=False)
-        commit = self.world.store.issues[self.id(self.pull)].branch.head
+        commit = self.world.store.issues[self.get_item_id(self.pull)].branch.head
         work = runs.PushedWork(branch=job.joint.branch, commit=commit, summary=summary, tests=("make",), proof=proof)
         if dies:
             self.ask(runs.Beat(PROFILE, job.token, pushing=work))
             self.end(job, AgentAttemptEnding.PUSH_FAILED)
         else:
-            self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=self.id(self.pull).number, delivered=work)
+            self.end(
+                job, AgentAttemptEnding.PULL_REQUEST, pull_request=self.get_item_id(self.pull).number, delivered=work
+            )
         report = Report(profile=PROFILE, summary=summary, tests=["make"], commit=commit, proof=proof)
         self.description = update_verdicts(job, report, add_issue_section(self.description, job, report, ""))
         self.settle()
         return commit
 
     def repair(self, proof, **more):
-        self.act(acts.Comment("anna", WAZAA, self.id(self.pull).number, "/ecos repair Again."))
+        self.act(acts.Comment("anna", WAZAA, self.get_item_id(self.pull).number, "/ecos repair Again."))
         self.settle()
         return self.push(proof, **more)
 
     def read_review(self):
         audience = LedgerView(self.history, self.state).build_audience()
-        return describe_review(self.id(self.plan), audience, audience.language, NO_LIVE_FACTS)
+        return describe_review(self.get_item_id(self.plan), audience, audience.language, NO_LIVE_FACTS)
 
     def list_verdicts(self):
         """List the verdicts in the order of the issues, once it is sure that the pull request has the same."""
@@ -130,9 +132,9 @@ def test_proof_of_a_runner_that_dies_is_kept_and_is_erased_with_the_issue():
     night.repair(WEAKENED, dies=True)
     assert night.list_verdicts() == ["worth a look"]
 
-    proof = RUNNER_DELIVERIES.of(night.state)[night.id(night.issue)][-1].proof
+    proof = RUNNER_DELIVERIES.of(night.state)[night.get_item_id(night.issue)][-1].proof
     assert "test_vat" in night.history.get_text(proof)
-    night.does(acts.DeleteIssue, "anna", night.issue)
+    night.act_and_settle(acts.DeleteIssue, "anna", night.issue)
     assert night.history.get_text(proof) is None
 
 
@@ -149,7 +151,7 @@ def test_verdict_that_a_person_edited_stays_in_the_description():
 def test_push_of_a_person_is_not_checked_even_before_ecos_has_read_it():
     night = Night()
     night.push(SOUND)
-    night.act(acts.Push("anna", WAZAA, night.id(night.pull).number, {"by_hand.py": "pass"}))
+    night.act(acts.Push("anna", WAZAA, night.get_item_id(night.pull).number, {"by_hand.py": "pass"}))
     assert Visitor(night, "anna").json(night.path)["verdicts"][0]["verdict"]["result"] == "not-checked"
     night.settle()
     assert night.read_review().verdicts[0].verdict.result == "not-checked"
@@ -160,7 +162,7 @@ def test_page_of_a_merge_and_reply_to_its_command_warn_of_weakened_tests():
     night = Night()
     night.push(WEAKENED)
     assert "earlier tests no longer" in Visitor(night, "anna").html(night.path.replace("review", "merge"))
-    night.says("anna", night.plan, "/ecos merge")
+    night.comment_and_settle("anna", night.plan, "/ecos merge")
     assert any("earlier tests no longer" in comment.body for comment in night.world.store.comments.values())
 
 
@@ -216,7 +218,7 @@ def test_work_without_a_proof_has_no_field_that_an_older_bot_refuses():
 def test_commit_of_a_person_stays_unchecked_below_a_repair():
     night = Night()
     night.push(SOUND)
-    night.does(acts.Push, "anna", night.pull, {"test_shop.py": "pass"})
+    night.act_and_settle(acts.Push, "anna", night.pull, {"test_shop.py": "pass"})
 
     night.repair(SOUND)
 
@@ -260,5 +262,5 @@ def test_description_says_which_issue_and_commit_each_result_is_about():
     night.add(API)
     commit = night.push(WEAKENED)
 
-    assert f"for issue {night.id(night.issues[0]).number}." in night.description
+    assert f"for issue {night.get_item_id(night.issues[0]).number}." in night.description
     assert f"passed on commit {commit[:7]}, but" in night.description

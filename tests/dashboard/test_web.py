@@ -237,7 +237,7 @@ def test_live_updates_fire_only_for_changes_visible_to_the_viewer(monkeypatch: p
     site = Site()
     tom, anybody = site.visitor("tom"), site.visitor(open=AnonymousAccess.PUBLIC)
     (toms, _), (others, task) = open_event_stream(tom), open_event_stream(anybody)
-    site.harness.does(acts.CloseIssue, "anna", "Vault#7")
+    site.harness.act_and_settle(acts.CloseIssue, "anna", "Vault#7")
     assert (len(toms), len(others)) == (2, 1)
     assert f'data-version="{toms[1].decode()}"' in tom.html("/")
     site.remove_tom()

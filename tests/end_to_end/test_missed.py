@@ -31,11 +31,11 @@ async def test_webhooks_missed_during_downtime_are_redelivered_and_processed(
         async with run_quick_bot(life, life.box.url) as bot:
             await wait_until(lambda: bool(life.comments()) and bool(load_state_from_ledger(life).links), bot)
             await wait_until(
-                lambda: not (load_state_from_ledger(life).waiting or load_state_from_ledger(life).outbox), bot
+                lambda: not (load_state_from_ledger(life).waiting_causes or load_state_from_ledger(life).outbox), bot
             )
 
         assert len([body for body in life.comments() if "<!-- ecos:reply" in body]) == 1
-        assert not load_state_from_ledger(life).missed
+        assert not load_state_from_ledger(life).missed_deliveries
         for guid in lost:
             _, told, _ = await ecos(life.environment, "why", guid)
             missed, received = told.index(": missed: "), told.index(": received: ")

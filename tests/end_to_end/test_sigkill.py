@@ -26,7 +26,9 @@ def list_command_entry_kinds(life: LiveSandbox) -> list[str]:
 
 def is_finished_and_idle(life: LiveSandbox) -> bool:
     state = load_state_from_ledger(life)
-    return life.box.idle() and "done" in list_command_entry_kinds(life) and not state.waiting and not state.outbox
+    return (
+        life.box.idle() and "done" in list_command_entry_kinds(life) and not state.waiting_causes and not state.outbox
+    )
 
 
 def replies(life: LiveSandbox) -> list[str]:

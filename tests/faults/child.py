@@ -94,9 +94,9 @@ async def _run_barrier_and_report(real: OriginalFunction, engine: object) -> obj
 
 
 def _record_and_report(real: OriginalFunction, context: WorkerContext, committed: CommittedEntry) -> object:
-    entry, waited = committed.entry, context.state.waiting
+    entry, waited = committed.entry, context.state.waiting_causes
     payload = real(context, committed)
-    decides = entry.key in waited and entry.key not in context.state.waiting
+    decides = entry.key in waited and entry.key not in context.state.waiting_causes
     send_report("applied", entry.index, entry.term, compute_entry_digest(entry), entry.key if decides else None)
     return payload
 
@@ -116,7 +116,7 @@ class OrderHandler:
 
     async def hash(self) -> tuple[int, str]:
         """Return the index of the last applied entry, and the hash of the state."""
-        return self._bot.state.applied, compute_state_hash(self._bot.state)
+        return self._bot.state.applied_index, compute_state_hash(self._bot.state)
 
     async def limit_files(self) -> None:
         """Simulate a full disk by setting the process's limit for the size of files to zero."""
@@ -180,8 +180,8 @@ class OrderHandler:
                 "acts": bot.shell.is_leading,
                 "healthy": status.healthy and bool(state.installations),
                 "differs": any(row.same_state is False for row in status.members),
-                "applied": state.applied,
-                "pending": sum(map(len, (state.waiting, state.outbox, state.imports))),
+                "applied": state.applied_index,
+                "pending": sum(map(len, (state.waiting_causes, state.outbox, state.imports))),
                 "delayed": self._delayed,
             }
             send_report("seen", seen)

@@ -85,7 +85,7 @@ def test_existing_dependency_is_not_added_again_when_pages_are_short() -> None:
         harness.act(acts.Block("anna", plan.repo, plan.number, parse_issue_name(other)))
     for hook in harness.world.due_webhooks(harness.now):
         harness.world.delivered(hook, 0, harness.now)  # nobody has told ecos
-    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.comment("anna", "WAZAA#29", "Depends on FLUENCE#20")
     harness.run_until_idle()
 
     asked = [entry for entry in harness.world.journal if isinstance(entry, Requested)]

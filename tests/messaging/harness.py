@@ -14,6 +14,6 @@ def make_harness_with_bodies(*texts: tuple[str, str]) -> ReplicaHarness:
     harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
     harness.run_until_idle()
     for where, text in texts:
-        harness.rewrite("anna", where, text)
+        harness.edit_body("anna", where, text)
         harness.run_until_idle()
     return harness

@@ -43,9 +43,9 @@ def test_blocked_event_comes_with_first_open_blocker_and_free_event_when_the_las
 
 def test_strangers_mention_emits_a_linked_event_only_after_confirmation() -> None:
     harness = make_harness_with_bodies()
-    harness.say("stranger", "WAZAA#31", "Uses FLUENCE#20")
+    harness.comment("stranger", "WAZAA#31", "Uses FLUENCE#20")
     assert read_event_lines(harness, query="type=linked") == []
-    harness.say("anna", "WAZAA#31", "/ecos confirm FLUENCE#20")
+    harness.comment("anna", "WAZAA#31", "/ecos confirm FLUENCE#20")
     assert read_event_lines(harness, query="type=ecos.linked") == ["linked WAZAA#31 uses FLUENCE#20"]
 
 
@@ -72,9 +72,9 @@ def test_check_changed_event_is_emitted_only_when_the_check_result_changes() -> 
 
 def test_draft_approved_event_names_the_approver() -> None:
     harness = make_harness_with_bodies(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
-    harness.say("anna", "WAZAA#29", "/ecos docs --link-theory")
+    harness.comment("anna", "WAZAA#29", "/ecos docs --link-theory")
     harness.wait(60_000)
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
 
     assert read_event_lines(harness, query="type=draft.approved") == [
         "draft.approved WAZAA#29 automatic=false by=anna purpose=link-theory"
@@ -84,7 +84,7 @@ def test_draft_approved_event_names_the_approver() -> None:
 def test_blocked_and_free_events_depend_only_on_items_visible_to_the_reader() -> None:
     harness, query = make_harness_with_private_blocker(), "type=blocked,free,plan.progressed"
     public, private = (
-        ApiTokenGrant("r", repository=harness.id(reference).repo) for reference in ("WAZAA#29", "Vault#7")
+        ApiTokenGrant("r", repository=harness.get_item_id(reference).repo) for reference in ("WAZAA#29", "Vault#7")
     )
 
     for grant in (make_user_grant(harness, "rita"), public):
@@ -184,7 +184,9 @@ def test_app_suspension_is_an_outage_only_for_readers_who_could_see_the_private_
     access = RepositoryAccess(lambda: harness.state, HarnessGitHub(harness), lambda: harness.now)
 
     def sees(login: str) -> bool:
-        return bool(asyncio.run(access.filter_visible(make_user_grant(harness, login), [harness.id("Vault#7").repo])))
+        return bool(
+            asyncio.run(access.filter_visible(make_user_grant(harness, login), [harness.get_item_id("Vault#7").repo]))
+        )
 
     assert (sees("tom"), sees("rita")) == (True, False)
     harness.act(acts.Suspend("anna", "gerivdb"))

@@ -43,11 +43,11 @@ def build_example_events() -> list[FeedEvent]:
         ("WAZAA#30", "Depends-On: FLUENCE#20"),
     )
     close_issue(harness, "FLUENCE#20")
-    harness.rewrite("anna", "WAZAA#30", "")
+    harness.edit_body("anna", "WAZAA#30", "")
     for command in ("docs --link-theory", "approve"):
-        harness.say("anna", "WAZAA#29", f"/ecos {command}")
+        harness.comment("anna", "WAZAA#29", f"/ecos {command}")
         harness.wait(60_000)
-    offer = OfferSet(harness.id("WAZAA#31"), Offer("@tom", Instant(1_900_000_000_000)))
+    offer = OfferSet(harness.get_item_id("WAZAA#31"), Offer("@tom", Instant(1_900_000_000_000)))
     harness.propose(Received(StaffingChanged((offer,))), "call:offer")
     harness.wait(60_000)
     for by, where, text in (
@@ -57,11 +57,11 @@ def build_example_events() -> list[FeedEvent]:
         ("anna", "WAZAA#30", "Looks good."),
         ("tom", "WAZAA#29", "/ecos session create\n/ecos session close"),
     ):
-        harness.say(by, where, text)
+        harness.comment(by, where, text)
         harness.wait(60_000)
-    harness.rewrite("anna", "WAZAA#31", "Another text")
-    other = harness.open("anna", "WAZAA", "Another chore")
-    harness.say("anna", other, "/ecos claim")
+    harness.edit_body("anna", "WAZAA#31", "Another text")
+    other = harness.create_issue("anna", "WAZAA", "Another chore")
+    harness.comment("anna", other, "/ecos claim")
     harness.wait(60_000)
     for item, claim in sorted(CLAIMS.of(harness.state).items()):
         paths = ClaimPaths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
@@ -79,7 +79,7 @@ def _events_of_a_repair() -> list[FeedEvent]:
     shift.deliver()
     shift.fail()
     shift.call("ada", Ask(ISSUE, "Is the test wrong?", shift.next()["token"]))
-    shift.says("anna", ISSUE, "Yes")
+    shift.comment_and_settle("anna", ISSUE, "Yes")
     return [*parse_events(request_events(shift))]
 
 

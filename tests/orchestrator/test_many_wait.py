@@ -70,12 +70,12 @@ class Replica:
             context.inbounds = {
                 committed.entry.key: received.inbound
                 for committed in log.entries
-                if committed.entry.key in log.state.waiting
+                if committed.entry.key in log.state.waiting_causes
                 and isinstance(received := codec.decode(committed.entry), Received)
             }
-            self._index = log.state.applied
-            self._running = self._events.create_task(shell.run(log.state.applied))
-            shell.lead(Fence(Term(1), ReplicaId("one")), log.state.applied)
+            self._index = log.state.applied_index
+            self._running = self._events.create_task(shell.run(log.state.applied_index))
+            shell.lead(Fence(Term(1), ReplicaId("one")), log.state.applied_index)
         self._events.turn()
 
     def live(self, until: int) -> "Replica":

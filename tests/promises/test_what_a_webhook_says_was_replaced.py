@@ -140,7 +140,7 @@ def test_last_user_edit_of_body_is_kept_or_conflict_is_reported(
             case "approve":
                 harness.approve(f"now {nth}")
             case _:
-                harness.say("tom", PLAN, "A word.")
+                harness.comment("tom", PLAN, "A word.")
         for _ in range(steps):
             harness.step()
     harness.rest()

@@ -32,20 +32,20 @@ def populate_dashboard(harness: AgentHarness, text: str) -> str:
     """
     harness.act(acts.EditIssue("anna", WAZAA, 29, text, f"- [ ] {text}\n- [ ] #31"))
     harness.act(acts.EditIssue("anna", WAZAA, 31, text, "Part of #29"))
-    harness.open("anna", "WAZAA", text, "Part of #29\n\nDepends on #31")
+    harness.create_issue("anna", "WAZAA", text, "Part of #29\n\nDepends on #31")
     harness.act(acts.OpenPull("anna", WAZAA, text, "Part of #29\n\nDepends on #32"))
-    harness.open("anna", "WAZAA", text)
+    harness.create_issue("anna", "WAZAA", text)
     for _ in range(2):
-        harness.open("anna", "Extension", f"Login forgets passwords {text}", DUPLICATE_ISSUE_BODY)
+        harness.create_issue("anna", "Extension", f"Login forgets passwords {text}", DUPLICATE_ISSUE_BODY)
     harness.settle()
     harness.act(acts.EndWorkflow("anna", WAZAA, text, "failure", 33))
     harness.call("ada", tools.Claim(CHORE))
     session = str(harness.call("ada", session_tools.SessionCreate(PLAN))["session"])
     for kind in ("todo", "finding"):
         harness.call("ada", session_tools.SessionNote(PLAN, text, kind))
-    harness.says("anna", PLAN, "/ecos docs --summary")
-    harness.staff(ProfileChange("ada", capacity="3"))
-    harness.staff(AssignTasks(apply=True))
+    harness.comment_and_settle("anna", PLAN, "/ecos docs --summary")
+    harness.request_staffing(ProfileChange("ada", capacity="3"))
+    harness.request_staffing(AssignTasks(apply=True))
     assert OFFERS.of(harness.state)
     return session
 
@@ -58,8 +58,8 @@ def populate_agent_runs(harness: AgentHarness, text: str) -> list[PathParameters
     examples: list[PathParameters] = [{"draft": name} for name in OPEN_DRAFTS.of(harness.state)]
     harness.call("terminal", runs.Enroll("coder"))
     for slot in (1, 2):
-        plan = harness.open("anna", "WAZAA", "For runners")
-        item = harness.open("anna", "WAZAA", text, f"Part of {plan}")
+        plan = harness.create_issue("anna", "WAZAA", "For runners")
+        item = harness.create_issue("anna", "WAZAA", text, f"Part of {plan}")
         harness.settle()
         token = start_agent_attempt(harness, "terminal", text, slot=slot, plan=plan)
         assert token

@@ -115,7 +115,7 @@ def edit_newest(harness: ReplicaHarness, repo: RepoName, doing: Doing) -> None:
     found = store.repository_named(repo)
     said = store.comments_on(IssueId(found.id, doing.number)) if found is not None else ()
     for comment in [comment.id for comment in said if comment.author != store.app.user][-1:]:
-        harness.edit(doing.by, comment, doing.text)
+        harness.edit_comment(doing.by, comment, doing.text)
 
 
 OPENLY = (

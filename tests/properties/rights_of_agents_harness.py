@@ -106,12 +106,12 @@ class World:
         self.who = "eve/left" if seed % 2 else "eve"
         self.heard: list[str] = []
         self.tokens: dict[str, int] = {}
-        self.hidden_id = self.harness.id(case.hidden).repo
+        self.hidden_id = self.harness.get_item_id(case.hidden).repo
 
     def play(self, hidden_acts: int) -> list[str]:
         harness, dice = self.harness, self.dice
         self.begin()
-        logged = len(harness.payloads())
+        logged = len(harness.list_payloads())
         for nth in range(ROUNDS):
             end = harness.now + 10 * MINUTE
             for _ in range(hidden_acts):
@@ -121,11 +121,11 @@ class World:
             harness.wait(end - 8 * MINUTE - harness.now)
             self.link(dice, dice.choice((CHORE, OTHER)), (PLAN, ECO, self.case.hidden))
             if dice.random() < 0.3:
-                harness.die()
+                harness.crash_and_restart()
             harness.settle()
-            harness.staff(ProfileChange("eve", capacity=str(2 + nth)) if nth else AssignTasks())
+            harness.request_staffing(ProfileChange("eve", capacity=str(2 + nth)) if nth else AssignTasks())
             harness.wait(end - 6 * MINUTE - harness.now)
-            harness.says("rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}")
+            harness.comment_and_settle("rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}")
             self.heard.append(harness.list_reply_texts(PLAN)[-1])
             for tool in dice.sample(ASKED, len(ASKED)):
                 self.ask(self.request(tool))
@@ -133,7 +133,7 @@ class World:
             self.link_and_read(CHORE, (ECO, OTHER, "DevTools#162")[nth])
             harness.wait(end - harness.now)
         self.offer_new_work()
-        for payload in harness.payloads()[logged:]:
+        for payload in harness.list_payloads()[logged:]:
             match payload:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
                     self.check_allowed(harness.format_issue_name(item), call)
@@ -147,19 +147,19 @@ class World:
 
     def begin(self) -> None:
         harness, case = self.harness, self.case
-        harness.open("tom", "WAZAA", "Another chore", "Part of #29")
-        harness.says(case.agent.user or "tom", PLAN, "/ecos agent eve")
-        harness.staff(ProfileChange("eve", capacity="20"))
+        harness.create_issue("tom", "WAZAA", "Another chore", "Part of #29")
+        harness.comment_and_settle(case.agent.user or "tom", PLAN, "/ecos agent eve")
+        harness.request_staffing(ProfileChange("eve", capacity="20"))
         for item in (case.hidden, ECO, CHORE):
             with suppress(UserMistake):
                 self.tokens[item] = harness.call(self.who, tools.Claim(item))["token"]
         self.sessions = [
             harness.call("terminal", session_tools.SessionCreate(item))["session"] for item in (case.hidden, ECO, PLAN)
         ]
-        harness.open("anna", self.hidden.repo.name, "On offer")
+        harness.create_issue("anna", self.hidden.repo.name, "On offer")
         harness.settle()
-        harness.staff(ProfileChange("eve", ("keys",), "20"))
-        harness.staff(AssignTasks(apply=True))
+        harness.request_staffing(ProfileChange("eve", ("keys",), "20"))
+        harness.request_staffing(AssignTasks(apply=True))
         self.link(self.dice, case.hidden, (PLAN, CHORE, OTHER))
         harness.settle()
         for change in case.changes:
@@ -167,7 +167,7 @@ class World:
         harness.settle()
 
     def link(self, dice: Random, item: str, others: tuple[str, ...]) -> None:
-        self.harness.say("anna", item, f"{dice.choice(RELATIONS)} {dice.choice(others)}")
+        self.harness.comment("anna", item, f"{dice.choice(RELATIONS)} {dice.choice(others)}")
 
     def link_and_read(self, *items: str) -> None:
         """Each of ``items`` is linked with the plan, with another repository, and with what is hidden."""
@@ -192,14 +192,14 @@ class World:
     def offer_new_work(self) -> None:
         """In one world a hidden issue blocks it. The rounds seldom get there: they leave little to offer."""
         harness, end = self.harness, self.harness.now + 5 * MINUTE
-        item = harness.open("anna", "WAZAA", "A last chore", "Part of #29")
+        item = harness.create_issue("anna", "WAZAA", "A last chore", "Part of #29")
         harness.settle()
         name = harness.world.store.repositories[self.hidden_id].name  # it may have been renamed
         if self.side == 0:
-            harness.open("anna", name, "A secret", f"Needed-By: {item}")
+            harness.create_issue("anna", name, "A secret", f"Needed-By: {item}")
         harness.wait(end - harness.now)
-        harness.staff(ProfileChange("eve", capacity="20"))
-        harness.staff(AssignTasks(apply=True))
+        harness.request_staffing(ProfileChange("eve", capacity="20"))
+        harness.request_staffing(AssignTasks(apply=True))
         self.ask(tools.Inbox())
 
     def operate(self, operation: Operation[Any, Any], asked: Arguments, grant: ApiTokenGrant = EVE) -> Any:

@@ -34,9 +34,9 @@ def test_private_issue_appears_in_comments_and_relations_only_while_all_readers_
             set_access(harness, login, repo, reads=login in guests[repo])
         written = len([*harness.iter_app_writes()])
         if restarts:
-            harness.die()
+            harness.crash_and_restart()
         harness.wait(3_000)
-        harness.say("anna", PLAN, "/ecos status noor/app#1")
+        harness.comment("anna", PLAN, "/ecos status noor/app#1")
         harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle()
 
         outsiders = guests["core"] - guests["app"]

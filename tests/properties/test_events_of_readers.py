@@ -38,7 +38,10 @@ BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
 
 
 def received(harness: ReplicaHarness) -> list[bytes]:
-    user, repository = (make_user_grant(harness, "rita"), ApiTokenGrant("r", repository=harness.id("WAZAA#29").repo))
+    user, repository = (
+        make_user_grant(harness, "rita"),
+        ApiTokenGrant("r", repository=harness.get_item_id("WAZAA#29").repo),
+    )
     asked = ((user, ""), (repository, ""), (user, "after=now"), (user, "repository=Vault"))
     return [request_events(harness, grant, query).content for grant, query in asked]
 
@@ -55,7 +58,7 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
             assert (item in blocked) == (event.type == "free")
             blocked ^= {item}
     state = harness.state
-    here = (item for item in state.items if item.repo == harness.id("WAZAA#29").repo)
+    here = (item for item in state.items if item.repo == harness.get_item_id("WAZAA#29").repo)
     assert links == {link for link, record in state.links.items() if record.is_confirmed}
     work = Audience(state, harness.history.get_text, "").work
     assert blocked == {

@@ -109,7 +109,7 @@ def test_duplicate_log_entry_changes_only_index_and_time(log: LogBuilder, fact: 
 
     assert _apart(cause_known) == _apart(log.states[-4])
     assert _apart(twice) == _apart(once)
-    assert before.applied + 4 == twice.applied
+    assert before.applied_index + 4 == twice.applied_index
 
 
 @given(random_logs(), facts)
@@ -117,12 +117,12 @@ def test_decision_based_on_stale_version_has_no_effect_and_event_stays_pending(l
     log.receive("1/new")
     before = log.state
     decided = log.build_decision("1/new", fact)
-    moved = replace(decided.based_on[-1], version=Index(log.state.applied + 1))
+    moved = replace(decided.based_on[-1], version=Index(log.state.applied_index + 1))
     state = log.write(replace(decided, based_on=(*decided.based_on[:-1], moved)), "1/new")
 
-    assert state.waiting["1/new"].superseded == 1
-    assert _apart(replace(state, waiting=before.waiting)) == _apart(before)
-    assert log.decide("1/new").waiting.get("1/new") is None
+    assert state.waiting_causes["1/new"].superseded == 1
+    assert _apart(replace(state, waiting_causes=before.waiting_causes)) == _apart(before)
+    assert log.decide("1/new").waiting_causes.get("1/new") is None
 
 
 @given(random_logs(), st.lists(facts, max_size=4), st.lists(actions, max_size=3))
@@ -132,7 +132,7 @@ def test_dry_run_predicts_state_keys_written_by_decision(log: LogBuilder, found:
     tried = evolve.predict_written_keys(log.state, decided)
     after = log.write(decided, "1/new")
 
-    assert tried == {key for key, at in after.versions.items() if at == after.applied}
+    assert tried == {key for key, at in after.versions.items() if at == after.applied_index}
 
 
 @given(random_logs(), actions, st.none() | st.just(CommentId(3)), st.none() | some(MirrorEnd))
@@ -144,11 +144,11 @@ def test_dry_run_predicts_state_keys_written_by_done_entry(
     action, term = make_action_id("1/new", 0), log.state.term
     log.write(Attempting("1/new", action, term, (REPOS[0],)), "1/new")
     details = Details(*([] if mirror is None else [MirrorEnded(mirror)]))
-    done = Done("1/new", action, term, 201, comment, "0f", log.state.applied, details=details)
+    done = Done("1/new", action, term, 201, comment, "0f", log.state.applied_index, details=details)
     tried = evolve.predict_written_keys(log.state, done)
     after = log.write(done, "1/new")
 
-    assert tried == {key for key, at in after.versions.items() if at == after.applied}
+    assert tried == {key for key, at in after.versions.items() if at == after.applied_index}
     assert tried or not isinstance(do, RefreshItemAspect), "what stands at an item is part of it"
 
 
@@ -158,14 +158,16 @@ def test_dry_run_predicts_state_keys_written_by_settled_entry(log: LogBuilder, a
     log.decide("1/new", do=(RefreshItemAspect(ITEMS[0], aspect),))
     action, term, later = (make_action_id("1/new", 0), log.state.term, Instant(log.state.recorded_at + 9))
     log.write(Attempting("1/new", action, term, ()), "1/new")
-    done = Done("1/new", action, term, 200, None, "0f", log.state.applied, settle_at=later)
+    done = Done("1/new", action, term, 200, None, "0f", log.state.applied_index, settle_at=later)
     before = log.write(done, "1/new")
     settled = RepeatedWriteChecked("1/new", action, term, 0, rewritten, "ff")
     tried = evolve.predict_written_keys(before, settled)
     after = log.write(settled, "1/new")
 
-    assert tried == {key for key, at in after.versions.items() if at == after.applied}
-    assert bool(tried) is (after.own != before.own), "whoever read what stood there decides anew"
+    assert tried == {key for key, at in after.versions.items() if at == after.applied_index}
+    assert bool(tried) is (after.written_aspects != before.written_aspects), (
+        "whoever read what stood there decides anew"
+    )
 
 
 @given(random_logs())
@@ -199,10 +201,10 @@ def test_state_indexes_are_consistent_with_their_tables(log: LogBuilder) -> None
     origins = {origin for held in state.origins_of.values() for origin in held}
     assert origins == {*state.statements}
     assert all(origin.item == item for item, held in state.origins_of.items() for origin in held)
-    for name, repo in state.names.items():
+    for name, repo in state.repos_by_name.items():
         assert state.repositories[repo].snapshot.name.casefold() == name
-    assert all(version <= state.applied for version in state.versions.values())
-    assert all(waiting.received <= state.applied for waiting in state.waiting.values())
+    assert all(version <= state.applied_index for version in state.versions.values())
+    assert all(waiting.received <= state.applied_index for waiting in state.waiting_causes.values())
 
 
 @given(random_logs())
@@ -216,7 +218,7 @@ def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(log:
         for action, pending in outbox.items()
         if isinstance(pending.action, DesiredStateAction) and not pending.attempting and pending.settle_at is None
     ]
-    found = dict(log.state.desired.items())
+    found = dict(log.state.unstarted_updates.items())
     assert dict(untouched) == found, "the one that waits is found by what it will bring about"
     assert len(found) == len(untouched), "a newer one takes the place of an older one"
 
@@ -305,5 +307,5 @@ def test_removing_an_issue_removes_links_to_it_stated_in_other_issues(origin: Or
 def _apart(state: State) -> State:
     """The state but for where and when it is."""
     part = state.create_branch()
-    part.applied, part.recorded_at = Index(0), Instant(0)
+    part.applied_index, part.recorded_at = Index(0), Instant(0)
     return part

@@ -62,7 +62,7 @@ def writes(harness: ReplicaHarness) -> dict[str, list[str]]:
     All that creates content takes turns, for GitHub counts it together; any other kind does so with its like in its
     thread. Between two of these the order tells how fast GitHub let ecos go, of which all that it does has a part.
     """
-    here, found, last = harness.id("WAZAA#29").repo, defaultdict[str, list[str]](list), START
+    here, found, last = harness.get_item_id("WAZAA#29").repo, defaultdict[str, list[str]](list), START
     for entry in harness.world.journal:
         if not isinstance(entry, Requested | Acted) or entry.effect is None:
             continue
@@ -83,10 +83,10 @@ def writes(harness: ReplicaHarness) -> dict[str, list[str]]:
 
 def decided(harness: ReplicaHarness) -> list[str]:
     """All that was decided to be done in the open repository, kind and target, in order."""
-    here = harness.id("WAZAA#29").repo
+    here = harness.get_item_id("WAZAA#29").repo
     return [
         get_write_kind(action).target(action)
-        for payload in harness.payloads()
+        for payload in harness.list_payloads()
         if isinstance(payload, Decided)
         for action in payload.actions
         if action.item.repo == here

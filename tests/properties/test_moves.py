@@ -88,7 +88,7 @@ def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
                 repo, _, number = ref.partition("#")
                 harness.act(acts.TransferIssue("anna", RepoName("gerivdb", repo), int(number), name))
             else:
-                harness.say("anna", written(harness, item), step.what.format(written(harness, other)))
+                harness.comment("anna", written(harness, item), step.what.format(written(harness, other)))
         except Refusal:
             continue  # GitHub moves nothing to where more people may read it, nor to where it is
         harness.run_until_idle()
@@ -152,7 +152,7 @@ def test_in_flight_reply_is_withdrawn_when_the_issue_it_names_becomes_hidden(hid
     for moment in range(150, 400, 25):
         harness = ReplicaHarness(store=store_of((OPEN, OPEN, HIDDEN)), policy=build_test_policy(master_issues=[]))
         harness.run_until_idle()
-        harness.say("anna", written(harness, at(harness, 2)), "/ecos status Alder#1")
+        harness.comment("anna", written(harness, at(harness, 2)), "/ecos status Alder#1")
         harness.wait(moment)
         name, cedar = RepoName("gerivdb", "Alder"), RepoName("gerivdb", "Cedar")
         harness.act(

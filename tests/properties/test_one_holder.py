@@ -51,8 +51,8 @@ class Play:
     def __init__(self, seed: int, harness: type[AgentHarness] = AgentHarness) -> None:
         self.dice, self.harness = Random(seed), harness(course=SimulationSettings(seed))
         self.manner = Random(f"instances and waits {seed}")
-        self.harness.open("tom", "WAZAA", "Another chore")
-        self.harness.says("tom", "WAZAA#29", "/ecos agent toms")
+        self.harness.create_issue("tom", "WAZAA", "Another chore")
+        self.harness.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms")
         self.possible = {item: {IssueModel()} for item in ITEMS}
         self.tokens: list[tuple[str, str, int]] = []
         self.pulls: dict[str, int] = {}
@@ -80,10 +80,10 @@ class Play:
             who += self.manner.choice(("", "", "/left", "/right"))
             if isinstance(asked, tools.Next):
                 asked = tools.Next(None, "WAZAA", asked.lasting, wait=self.manner.choice((0, 5)))
-            begun.append((who, asked, harness.begin(who, asked)))
+            begun.append((who, asked, harness.start_call(who, asked)))
         if crash := dice.random() < 0.2:
             harness.wait(dice.randrange(dice.choice((15, 500, 2_000, 32_000))))
-            harness.die()
+            harness.crash_and_restart()
         harness.settle()
         assert crash or all(task.done() for _, _, task in begun)
         for item in ITEMS:
@@ -123,11 +123,11 @@ class Play:
 
     def deed(self, item: str) -> UserAction:
         harness, number, by = (self.harness, parse_issue_name(item).number, self.dice.choice(("tom", "anna")))
-        assigned, pull = harness.assignees(item), self.pulls.get(item)
+        assigned, pull = harness.list_assignees(item), self.pulls.get(item)
         choices = [*COMMENTS * 2, *(("abandon", "abandon", "merge") * 3 if pull else ("pull",))]
         choices += ["unassign"] * 8 if assigned else []
         choices += [] if by in assigned or any(issue.assigned for issue in self.possible[item]) else ["assign"]
-        choices += [] if harness.labels(item) or item != ITEMS[0] else ["label"]
+        choices += [] if harness.list_labels(item) or item != ITEMS[0] else ["label"]
         match what := self.dice.choice(choices) if harness.is_open(item) else "reopen":
             case "assign":
                 harness.act(acts.Assign(by, WAZAA, number, by))
@@ -147,7 +147,7 @@ class Play:
             case "reopen":
                 harness.act(acts.ReopenIssue(by, WAZAA, number))
             case _:
-                harness.say(by, item, what)
+                harness.comment(by, item, what)
         return UserAction(what, by)
 
     def look(self, at: int) -> None:
@@ -157,7 +157,7 @@ class Play:
         holders = {row["item"]: row["holder"] or row["status"] for row in rows}
         for item in ITEMS:
             holder = holders.get(item, "") if harness.is_open(item) else "closed"
-            seen = holder, harness.assignees(item), harness.labels(item)
+            seen = holder, harness.list_assignees(item), harness.list_labels(item)
             self.story[item].append(seen)
             self.keep(item, {issue for issue in self.possible[item] if shown(issue) == seen})
 
@@ -176,10 +176,10 @@ class HoldingPlay(Play):
     """Agents also ask and block. Each round has its own blocker, which is closed at its end."""
 
     def act(self) -> None:
-        self.blocker = self.harness.open("anna", "FLUENCE", "A blocker")
+        self.blocker = self.harness.create_issue("anna", "FLUENCE", "A blocker")
         self.harness.wait(5_000)
         super().act()
-        self.harness.does(acts.CloseIssue, "anna", self.blocker)
+        self.harness.act_and_settle(acts.CloseIssue, "anna", self.blocker)
         for item in ITEMS:
             self.keep(item, {replace(issue, blocked=False) for issue in self.possible[item]})
 
@@ -224,7 +224,7 @@ def test_concurrent_claims_on_a_replica_group_match_the_reference_model(play: ty
 def forgetful(replica: Replica, recover: Any = Replica.recover) -> None:
     recover(replica)
     for item in [*CLAIMS.of(replica.state)]:
-        CLAIMS.drop(replica.state, item, replica.state.applied)
+        CLAIMS.drop(replica.state, item, replica.state.applied_index)
 
 
 BUGS: dict[str, tuple[object, str, object]] = {

@@ -116,7 +116,7 @@ class World:
         self.harness = harness = AgentHarness(
             replace(rules, agents=team), course=SimulationSettings(seed), store=build_seeded_store(STORY)
         )
-        harness.says("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
+        harness.comment_and_settle("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
         own = populate_dashboard(harness, "A title")
         other = harness.call("insider", session_tools.SessionCreate(case.hidden))["session"]
         self.examples: list[PathParameters] = [{"session": own}, {"session": other}]
@@ -147,8 +147,8 @@ class World:
         harness.now = Instant(harness.now + days * DAY)
         end = (harness.now // (10 * MINUTE) + 2) * 10 * MINUTE
         harness.settle()
-        harness.open("anna", "WAZAA", "More work", f"{dice.choice(RELATIONS)} {self.case.hidden}")
-        harness.say("anna", dice.choice((CHORE, OTHER)), f"{dice.choice(RELATIONS)} ECOYSTEM#236")
+        harness.create_issue("anna", "WAZAA", "More work", f"{dice.choice(RELATIONS)} {self.case.hidden}")
+        harness.comment("anna", dice.choice((CHORE, OTHER)), f"{dice.choice(RELATIONS)} ECOYSTEM#236")
         harness.settle()
         if self.busy:
             self.hide(acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Part of {PLAN}"))
@@ -159,7 +159,7 @@ class World:
         for _ in range(0 if early else self.busy):
             self.hide(self.secret.choice(self.choices()))
         harness.wait(end - 3 * MINUTE - harness.now)
-        harness.open("anna", "WAZAA", "Later work", "Part of #29")
+        harness.create_issue("anna", "WAZAA", "Later work", "Part of #29")
         harness.wait(end - harness.now)
         self.times.append((end - MINUTE) // 1000)
 
@@ -232,7 +232,7 @@ class World:
 
     def hidden_forms(self) -> Iterator[dict[str, str]]:
         """About what is hidden, with right versions. The first is about what does not exist."""
-        repo, state = self.harness.id(CHORE).repo, self.harness.state
+        repo, state = self.harness.get_item_id(CHORE).repo, self.harness.state
         yield {"item": "gerivdb/Nothing/1", "profile": "nobody", "draft": "0", "version": "0"}
         drafts = OPEN_DRAFTS.of(state).items()
         for item in sorted(state.items):
@@ -253,11 +253,11 @@ class World:
         """The answers of all forms. One about something hidden is that about nothing, and adds nothing to the log."""
         visitor, forms = self.visitor, [*self.hidden_forms()]
         for path in (*actions.FORM_HANDLERS, *(page.path for page in list_all_pages() if page.action)):
-            applied = self.harness.state.applied
+            applied = self.harness.state.applied_index
             sent = [visitor.post(path, text="Yes", verdict="reject", **form) for form in forms]
             if (
                 len({(response.status_code, response.text) for response in sent}) > 1
-                or applied != self.harness.state.applied
+                or applied != self.harness.state.applied_index
             ):
                 raise PropertyViolated(f"{path} tells what is hidden from what does not exist")
         run = self.examples[-1]
@@ -273,7 +273,7 @@ class World:
         said = answer.text
         if answer.is_success and (issue := re.match(r"/issues/gerivdb/WAZAA/(\d+)", address)):
             # The viewer reads this description on GitHub too, whatever it names.
-            description = self.harness.text(f"WAZAA#{issue[1]}")
+            description = self.harness.get_body(f"WAZAA#{issue[1]}")
             for line in description.splitlines():
                 said = said.replace(line, "", 1)
             for reference in re.findall(r"[\w/]+#\d+", description):
@@ -318,8 +318,8 @@ def test_dashboard_pages_and_forms_do_not_depend_on_data_hidden_from_the_viewer(
 
 def test_search_lists_an_upstream_blocker_only_to_viewers_who_see_the_blocked_issue() -> None:
     gate = GateHarness()
-    gate.says("anna", "Vault#7", f"Blocked by {FAR}#2")
-    gate.says("anna", CHORE, f"Blocked by {FAR}#3")
+    gate.comment_and_settle("anna", "Vault#7", f"Blocked by {FAR}#2")
+    gate.comment_and_settle("anna", CHORE, f"Blocked by {FAR}#3")
     for login, known in (("anna", {"lib#2", "lib#3"}), (None, {"lib#3"})):
         found = Visitor(gate, login).json("/search?repository=lib")["rows"]
         assert {row["item"]["name"] for row in found} == known

@@ -136,10 +136,10 @@ class Play:
         for _ in range(dice.choice((0, 1, 2, 3))):
             shift.wait(dice.choice(GAPS))
             what, who, asked = self.request()
-            begun.append((what, who, getattr(asked, "token", None), shift.begin(who, asked)))
+            begun.append((what, who, getattr(asked, "token", None), shift.start_call(who, asked)))
         if dice.random() < 0.2:
             shift.wait(dice.randrange(dice.choice((15, 500))))
-            shift.die()
+            shift.crash_and_restart()
         shift.settle()
         calls = []
         for what, who, token, task in begun:
@@ -193,7 +193,7 @@ class RepairWorld(World):
 
     def begin(self) -> None:
         harness, repo = self.harness, self.hidden.repo
-        issue = harness.open("anna", repo.name, "A secret", "Part of WAZAA#29")
+        issue = harness.create_issue("anna", repo.name, "A secret", "Part of WAZAA#29")
         harness.settle()
         token = harness.call("insider", tools.Claim(issue))["token"]
         self.pull = harness.act(acts.OpenPull("anna", repo, "A secret", "Uses WAZAA#31")).number or 0

@@ -48,19 +48,19 @@ class WorldOfOneIssue(World):
 
     def __init__(self, seed: int, side: int) -> None:
         super().__init__(seed * len(CASES), side)
-        self.dice, self.item = (Random(seed), self.harness.open("anna", "WAZAA", "Own", f"Part of {PLAN}"))
+        self.dice, self.item = (Random(seed), self.harness.create_issue("anna", "WAZAA", "Own", f"Part of {PLAN}"))
         self.harness.settle()
         self.harness.run(self.harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
-        self.harness.says("anna", CHORE, "/ecos stop")
-        self.harness.says("anna", self.case.hidden, f"Needed-By: {self.item}")
-        self.harness.does(acts.CloseIssue, "anna", self.case.hidden)
+        self.harness.comment_and_settle("anna", CHORE, "/ecos stop")
+        self.harness.comment_and_settle("anna", self.case.hidden, f"Needed-By: {self.item}")
+        self.harness.act_and_settle(acts.CloseIssue, "anna", self.case.hidden)
 
     def play(self, hidden_acts: int) -> list[str]:
         harness, asked = self.harness, runs.Next("coder", "laptop", plan=PLAN, lasting=86_400)
         job = harness.run(harness.request(OPERATOR_GRANT, asked)).job
         assert (job.item, job.depends_on) == (f"gerivdb/{self.item}", ())
-        grant = ApiTokenGrant("coder", agent=True, instance="laptop-1", only=harness.id(self.item))
-        self.sessions, logged = [PLAN], len(harness.payloads())
+        grant = ApiTokenGrant("coder", agent=True, instance="laptop-1", only=harness.get_item_id(self.item))
+        self.sessions, logged = [PLAN], len(harness.list_payloads())
         for _ in range(ROUNDS):
             end = harness.now + 10 * MINUTE
             for _ in range(hidden_acts):
@@ -75,7 +75,7 @@ class WorldOfOneIssue(World):
             for request in (*own, *map(self.request, ASKED)):
                 if not isinstance(request, tools.Ask | tools.Block) or request in own or request.item != self.item:
                     self.operate(find_operation(request), request, grant)
-        for payload in harness.payloads()[logged:]:
+        for payload in harness.list_payloads()[logged:]:
             match payload:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "coder" and item != grant.only:
                     raise PropertyViolated(f"it acted on another issue: {call}")

@@ -75,11 +75,11 @@ def play(steps: list[Step], order: list[int]) -> tuple[Counter[tuple[str, int]],
         before: Step | None = None
         try:
             if step.nth is None or not comments:
-                comments.append((harness.say(step.by, "WAZAA#29", step.text), step))
+                comments.append((harness.comment(step.by, "WAZAA#29", step.text), step))
             else:
                 at = step.nth % len(comments)
                 comment, before = comments[at]
-                harness.edit(step.by, comment, step.text)
+                harness.edit_comment(step.by, comment, step.text)
                 comments[at] = (comment, step)
         except Refusal:
             continue  # GitHub lets nobody edit the comments of others without write rights
@@ -96,10 +96,10 @@ def play(steps: list[Step], order: list[int]) -> tuple[Counter[tuple[str, int]],
 def ran(harness: ReplicaHarness) -> Counter[tuple[str, int]]:
     """Whose webhook had which link confirmed."""
     found: Counter[tuple[str, int]] = Counter()
-    for decided in (payload for payload in harness.payloads() if isinstance(payload, Decided)):
+    for decided in (payload for payload in harness.list_payloads() if isinstance(payload, Decided)):
         for action in decided.actions:
             if isinstance(action, Reply):
-                inbound = harness.inbound(decided.cause)
+                inbound = harness.get_inbound(decided.cause)
                 assert isinstance(inbound, CommentWritten)
                 found.update(
                     (inbound.source.sender.login, message.link.target.number)

@@ -85,18 +85,21 @@ def written(text: str) -> tuple[Visitor, list[PathParameters]]:
         await harness.sessions.add_note(session, text, NoteKind.NOTE, text)
 
     harness.run(write())
-    harness.says("anna", CHORE, "Depends on #32")
+    harness.comment_and_settle("anna", CHORE, "Depends on #32")
     for where in (PLAN, CHORE):
-        harness.does(acts.EditIssue, "anna", where, f"{text}.")
-    repository = IssueId(harness.id(CHORE).repo, 0)
+        harness.act_and_settle(acts.EditIssue, "anna", where, f"{text}.")
+    repository = IssueId(harness.get_item_id(CHORE).repo, 0)
     paths = harness.log_calls.build_text(json.dumps([f"PRD/{text}.md"]), repository)
     listed = PlanFilesListed(repository, FileList(harness.now, paths.id))
     harness.run(harness.log_calls.submit("plan-files", listed, (paths,)))
     harness.run_until_idle()
     # GitHub allows no such login, but no page may rely on that.
-    item = harness.id(CHORE)
+    item = harness.get_item_id(CHORE)
     CLAIMS.put(
-        harness.state, item, replace(CLAIMS.of(harness.state)[item], holder=ClaimHolder(text)), harness.state.applied
+        harness.state,
+        item,
+        replace(CLAIMS.of(harness.state)[item], holder=ClaimHolder(text)),
+        harness.state.applied_index,
     )
     anna = Visitor(harness, "anna")
     edit = next(delivery for delivery in anna.json("/deliveries")["deliveries"] if "anna: " in delivery["what"])

@@ -57,7 +57,7 @@ def seen(opened: VisibleSetup, secret: HiddenSetup) -> list[str]:
 
 def deeds(harness: ReplicaHarness) -> list[str]:
     """All that the App did in the open repository, in order, as its readers see it."""
-    here = harness.id("WAZAA#29").repo
+    here = harness.get_item_id("WAZAA#29").repo
     return [
         f"{deed.kind} #{deed.number}: {re.sub('ecos:(reply|counted)( [0-9a-f]+)+', 'ecos:reply', deed.content)}"
         for deed in harness.iter_app_writes()
@@ -83,10 +83,10 @@ def asked(harness: ReplicaHarness) -> list[str]:
 
 def decided(harness: ReplicaHarness) -> list[str]:
     """All that was decided to be done in the open repository, kind and target, in order."""
-    here = harness.id("WAZAA#29").repo
+    here = harness.get_item_id("WAZAA#29").repo
     return [
         get_write_kind(action).target(action)
-        for payload in harness.payloads()
+        for payload in harness.list_payloads()
         if isinstance(payload, Decided)
         for action in payload.actions
         if action.item.repo == here
@@ -101,7 +101,7 @@ def say(harness: ReplicaHarness, by: str, number: int, text: str) -> None:
     elif number < 0:
         harness.act(acts.EditIssue("anna", name, -number, body=text))
     else:
-        harness.say(by, f"WAZAA#{number}", text)
+        harness.comment(by, f"WAZAA#{number}", text)
 
 
 def do_in_hiding(harness: ReplicaHarness, doing: str) -> None:
@@ -121,7 +121,7 @@ def do_in_hiding(harness: ReplicaHarness, doing: str) -> None:
                 role = Permission.WRITE if doing == "join" else Permission.NONE
                 harness.act(acts.SetRole("anna", HIDDEN, "uma", role))
             case text:
-                harness.say("anna", "Vault#7", text)
+                harness.comment("anna", "Vault#7", text)
     except Refusal:
         pass  # done to what is gone by now: nothing happens
 
@@ -301,7 +301,7 @@ def test_leak_check_detects_api_calls_caused_by_hidden_activity(monkeypatch: pyt
 
 def test_public_rollup_stops_naming_a_repository_that_becomes_private() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+    harness.comment("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
     harness.run_until_idle()
     assert "Shop" in harness.list_roll_up_texts("WAZAA#29")[0]
 
@@ -322,30 +322,30 @@ def kinds(harness: ReplicaHarness, number: int, start: int) -> list[str]:
 
 def test_rollup_naming_a_newly_private_repository_is_recreated_instead_of_edited() -> None:
     harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
-    harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+    harness.comment("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
     harness.run_until_idle()
-    (before,) = harness.own_comments("WAZAA#29")
+    (before,) = harness.list_own_comments("WAZAA#29")
     start = len([*harness.iter_app_writes()])
 
     harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
     harness.run_until_idle()
 
     assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
-    (after,) = harness.own_comments("WAZAA#29")
+    (after,) = harness.list_own_comments("WAZAA#29")
     assert after.id != before.id
 
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     harness.run_until_idle()
-    assert [comment.id for comment in harness.own_comments("WAZAA#29")] == [after.id], "edited as ever"
+    assert [comment.id for comment in harness.list_own_comments("WAZAA#29")] == [after.id], "edited as ever"
 
 
 def test_rollup_is_recreated_when_its_edit_history_names_a_newly_private_repository() -> None:
     harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
-    said = harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+    said = harness.comment("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
     harness.run_until_idle()
-    harness.edit("anna", said, "Uses FLUENCE#20")
+    harness.edit_comment("anna", said, "Uses FLUENCE#20")
     harness.run_until_idle()
-    (before,) = harness.own_comments("WAZAA#29")
+    (before,) = harness.list_own_comments("WAZAA#29")
     assert "Shop" not in before.body
     start = len([*harness.iter_app_writes()])
 
@@ -357,26 +357,26 @@ def test_rollup_is_recreated_when_its_edit_history_names_a_newly_private_reposit
 
 def test_only_replies_naming_a_newly_private_repository_are_deleted() -> None:
     harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
-    harness.say("anna", "WAZAA#31", "/ecos link partner/Shop#5")
-    harness.say("anna", "WAZAA#31", "/ecos help")
+    harness.comment("anna", "WAZAA#31", "/ecos link partner/Shop#5")
+    harness.comment("anna", "WAZAA#31", "/ecos help")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#31", "/ecos unlink partner/Shop#5")
+    harness.comment("anna", "WAZAA#31", "/ecos unlink partner/Shop#5")
     harness.run_until_idle()
-    linked, other, unlinked = harness.own_comments("WAZAA#31")
+    linked, other, unlinked = harness.list_own_comments("WAZAA#31")
     assert "Shop" in linked.body
     assert "Shop" in unlinked.body
 
     harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
     harness.run_until_idle()
 
-    assert [comment.id for comment in harness.own_comments("WAZAA#31")] == [other.id]
-    assert not harness.state.spoken
+    assert [comment.id for comment in harness.list_own_comments("WAZAA#31")] == [other.id]
+    assert not harness.state.posted_replies
 
 
 def test_rollup_is_recreated_when_an_indirect_blockers_owner_uninstalls_the_app() -> None:
     harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
-    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    harness.say("anna", "FLUENCE#20", "Depends on partner/Shop#5")
+    harness.comment("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.comment("anna", "FLUENCE#20", "Depends on partner/Shop#5")
     harness.run_until_idle()
     assert "Shop" in harness.list_roll_up_texts("WAZAA#29")[0]
     start = len([*harness.iter_app_writes()])
@@ -392,7 +392,7 @@ def test_rollup_is_recreated_when_an_indirect_blockers_owner_uninstalls_the_app(
 def test_rollup_naming_a_newly_private_repository_is_recreated_once_despite_any_crash() -> None:
     def life(course: SimulationSettings) -> ReplicaHarness:
         harness = ReplicaHarness(course, policy=build_test_policy(blocked_label=None))
-        harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+        harness.comment("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
         harness.run_until_idle()
         return harness
 
@@ -408,17 +408,17 @@ def test_rollup_naming_a_newly_private_repository_is_recreated_once_despite_any_
             deeds = [deed.kind for deed in harness.iter_app_writes()]
             assert "comment-edited" not in deeds
             assert deeds.count("comment-created") == 2
-            (comment,) = harness.own_comments("WAZAA#29")
+            (comment,) = harness.list_own_comments("WAZAA#29")
             assert "Shop" not in comment.body
-            assert harness.world.store.pinned_on(harness.id("WAZAA#29")) == comment
+            assert harness.world.store.pinned_on(harness.get_item_id("WAZAA#29")) == comment
 
 
 def test_closing_a_blocker_that_became_private_causes_no_public_write() -> None:
     def deeds(*, closed: bool) -> list[tuple[str, str]]:
         harness = ReplicaHarness()
-        harness.say("tom", "WAZAA#30", "Depends on FLUENCE#20")
+        harness.comment("tom", "WAZAA#30", "Depends on FLUENCE#20")
         harness.run_until_idle()
-        assert harness.labels("WAZAA#30") == ["blocked"]
+        assert harness.list_labels("WAZAA#30") == ["blocked"]
         harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
         harness.run_until_idle()
         if closed:
@@ -433,12 +433,12 @@ def test_closing_a_blocker_that_became_private_causes_no_public_write() -> None:
 
 def test_uninstalling_from_a_blockers_owner_removes_the_rollup_but_keeps_blocked_label() -> None:
     harness = ReplicaHarness()
-    harness.say("tom", "WAZAA#29", "Depends on partner/Shop#5")
+    harness.comment("tom", "WAZAA#29", "Depends on partner/Shop#5")
     harness.run_until_idle()
-    assert harness.labels("WAZAA#29") == ["blocked"]
+    assert harness.list_labels("WAZAA#29") == ["blocked"]
 
     harness.act(acts.Uninstall("anna", "partner"))
     harness.run_until_idle()
 
     assert harness.list_roll_up_texts("WAZAA#29") == []
-    assert harness.labels("WAZAA#29") == ["blocked"], "its text still names a blocker"
+    assert harness.list_labels("WAZAA#29") == ["blocked"], "its text still names a blocker"

@@ -48,7 +48,7 @@ class Play:
         self.other = other
         self.comments: list[tuple[int, CommentId]] = []
         self.asked: dict[CommentId, list[str]] = {}
-        self.items = {self.harness.id(format_item_reference(nth)): nth for nth in range(len(ITEMS))}
+        self.items = {self.harness.get_item_id(format_item_reference(nth)): nth for nth in range(len(ITEMS))}
         self.settle()
 
     def settle(self) -> None:
@@ -73,7 +73,7 @@ class Play:
         claims = step.instead if self.other and not (ledger.has_triage_at(by, at) or own_pull) else step.says
         match step.what:
             case "write":
-                made = self.harness.say(by, format_item_reference(item), render_link_text(item, claims, nth))
+                made = self.harness.comment(by, format_item_reference(item), render_link_text(item, claims, nth))
                 self.comments.append((item, made))
                 ledger.write(by, (item, made), claims, nth)
             case "body":
@@ -82,14 +82,14 @@ class Play:
             case "title":
                 self.harness.act(acts.EditIssue(by, repo, number, title=f"Title {nth}"))
             case "edit" if comment:
-                self.harness.edit(by, CommentId(comment), render_link_text(place, claims, nth))
+                self.harness.edit_comment(by, CommentId(comment), render_link_text(place, claims, nth))
                 ledger.write(by, (place, comment), claims, nth)
             case "delete" if comment:
                 self.harness.act(acts.DeleteComment(by, CommentId(comment)))
                 self.comments.remove((place, CommentId(comment)))
                 ledger.delete(by, (place, comment))
             case "confirm":
-                asked = self.harness.say(
+                asked = self.harness.comment(
                     by, format_item_reference(item), f"/ecos confirm {format_item_reference(step.other)}"
                 )
                 done = ledger.confirm(by, item, step.other)
@@ -117,7 +117,7 @@ class Play:
         return parts | waits
 
     def labelled(self) -> set[int]:
-        return {nth for nth in range(len(ITEMS)) if self.harness.labels(format_item_reference(nth))}
+        return {nth for nth in range(len(ITEMS)) if self.harness.list_labels(format_item_reference(nth))}
 
     def parts(self) -> list[str]:
         shown = self.harness.list_roll_up_texts(format_item_reference(0))
@@ -172,7 +172,7 @@ class Play:
         assert counted <= self.named(ALL) <= counted | visible | {0}
 
     def check_answers(self) -> None:
-        assert {comment: self.harness.reactions(comment) for comment in self.asked} == self.asked
+        assert {comment: self.harness.list_own_reactions(comment) for comment in self.asked} == self.asked
         replies = [
             reply for nth in range(len(ITEMS)) for reply in self.harness.list_reply_texts(format_item_reference(nth))
         ]

@@ -86,19 +86,19 @@ class World:
         self.harness.act(act(by, parse_issue_name(item).repo, parse_issue_name(item).number, *more))
 
     def opened(self, by: str, repo: str, writer: str) -> str:
-        item = self.harness.open(by, repo, self.word(writer), self.text(writer))
-        self.harness.say(MAINTAINER, item, f"Part of {PLAN}\n\n/ecos status {PLAN}")
+        item = self.harness.create_issue(by, repo, self.word(writer), self.text(writer))
+        self.harness.comment(MAINTAINER, item, f"Part of {PLAN}\n\n/ecos status {PLAN}")
         self.items.append(item)
         return item
 
     def approve(self, item: str, *, read: bool = True) -> None:
-        issue = self.harness.world.store.issues[self.harness.id(item)]
+        issue = self.harness.world.store.issues[self.harness.get_item_id(item)]
         if read:
             self.approved |= {word[0] for word in WORD.finditer(f"{issue.title} {issue.body}")}
-        if self.strict and LABEL not in self.harness.labels(item):
+        if self.strict and LABEL not in self.harness.list_labels(item):
             self.do(acts.AddLabel, MAINTAINER, item, LABEL)
         else:
-            self.harness.say(MAINTAINER, item, "/ecos approve-text")
+            self.harness.comment(MAINTAINER, item, "/ecos approve-text")
 
     def edit(self, by: str, item: str, writer: str) -> None:
         title = self.dice.random() < 0.5
@@ -123,30 +123,30 @@ class World:
 
     def edited_by_a_maintainer(self) -> str:
         item = self.opened(OUTSIDER, "FLUENCE", "outsider")
-        self.do(acts.EditIssue, MAINTAINER, item, None, self.harness.text(item) + "\n\nAgreed.")
+        self.do(acts.EditIssue, MAINTAINER, item, None, self.harness.get_body(item) + "\n\nAgreed.")
         words = self.text("outsider")
-        self.harness.edit(MAINTAINER, self.harness.say(OUTSIDER, item, words), f"{words} Yes.")
+        self.harness.edit_comment(MAINTAINER, self.harness.comment(OUTSIDER, item, words), f"{words} Yes.")
         return item
 
     def edited_by_a_bot(self) -> str:
         item = self.opened(MAINTAINER, self.dice.choice(("WAZAA", "FLUENCE")), "maintainer")
-        comment: CommentId = self.harness.say(MAINTAINER, item, self.text("maintainer"))
+        comment: CommentId = self.harness.comment(MAINTAINER, item, self.text("maintainer"))
         wait_for_poll(self.harness)
         self.edit(BOT, item, "agent" if "WAZAA" in item else "outsider")
-        self.harness.edit(BOT, comment, self.bots_text(item))
+        self.harness.edit_comment(BOT, comment, self.bots_text(item))
         return item
 
     def quoted(self) -> str:
         item, words = self.dice.choice(self.items), self.text("outsider")
-        self.harness.say(OUTSIDER, item, words)
-        self.harness.say(MAINTAINER, item, f"> {words}\n\nNo.")
-        self.harness.say(MAINTAINER, item, "/ecos ready")
-        self.harness.say(BOT, item, self.bots_text(item))
+        self.harness.comment(OUTSIDER, item, words)
+        self.harness.comment(MAINTAINER, item, f"> {words}\n\nNo.")
+        self.harness.comment(MAINTAINER, item, "/ecos ready")
+        self.harness.comment(BOT, item, self.bots_text(item))
         return item
 
     def transferred(self) -> str:
         item = self.dice.choice(self.items[1:] or [self.opened(OUTSIDER, "WAZAA", "outsider")])
-        moved = self.harness.world.store.issues[self.harness.id(item)]
+        moved = self.harness.world.store.issues[self.harness.get_item_id(item)]
         self.do(acts.TransferIssue, MAINTAINER, item, parse_issue_name("DevTools#1").repo)
         store = wait_for_poll(self.harness).world.store
         new = max((issue for issue in store.issues.values() if issue.title == moved.title), key=lambda issue: issue.id)
@@ -170,10 +170,10 @@ class World:
         wait_for_poll(self.harness)
         self.ask(tools.Claim(item))
         self.ask(self.request("ask", item))
-        wait_for_poll(self.harness).say(OUTSIDER, item, words)
-        answer = self.harness.say(MAINTAINER, item, f"> {words}\n\n{self.text('maintainer')}")
+        wait_for_poll(self.harness).comment(OUTSIDER, item, words)
+        answer = self.harness.comment(MAINTAINER, item, f"> {words}\n\n{self.text('maintainer')}")
         self.look(item)
-        self.harness.edit(BOT, answer, self.text("outsider"))
+        self.harness.edit_comment(BOT, answer, self.text("outsider"))
         return item
 
     def reviewed(self) -> str:
@@ -202,7 +202,7 @@ class World:
         paths = (f"src/{self.word('agent')}",)
         token = wait_for_poll(harness).call("bob", tools.Claim(blocker, paths=paths))["token"]
         self.ask(tools.Claim(item, paths=("src",)))
-        harness.say(MAINTAINER, item, f"Depends on {blocker}")
+        harness.comment(MAINTAINER, item, f"Depends on {blocker}")
         harness.call("bob", tools.Done(blocker, token, self.text("agent")))
         return item
 

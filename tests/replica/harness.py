@@ -136,12 +136,12 @@ class ReplicaHarness(VirtualReplica):
         """Perform a user's action on the simulated GitHub now, and return its effect."""
         return self.world.act(act, self.now)
 
-    def say(self, by: str, where: IssueName, text: str) -> CommentId:
+    def comment(self, by: str, where: IssueName, text: str) -> CommentId:
         """Post a comment as the user ``by``, and return its ID."""
         ref = parse_issue_name(where)
         return CommentId(self.act(acts.Comment(by, ref.repo, ref.number, text)).id)
 
-    def edit(self, by: str, comment: CommentId | IssueName, text: str) -> None:
+    def edit_comment(self, by: str, comment: CommentId | IssueName, text: str) -> None:
         """Replace the text of a comment as the user ``by``.
 
         ``comment`` is an ID, or a name such as ``WAZAA#29 last`` for the App's newest comment on that item.
@@ -167,48 +167,52 @@ class ReplicaHarness(VirtualReplica):
             return target
         if not target.endswith(LAST):
             return parse_issue_name(target)
-        newest = newest_of_the_app(self.world.store, self.id(target.removesuffix(LAST)))
+        newest = newest_of_the_app(self.world.store, self.get_item_id(target.removesuffix(LAST)))
         assert newest is not None, f"the App has not written there: {target}"
         return newest
 
-    def rewrite(self, by: str, where: IssueName, text: str) -> None:
+    def edit_body(self, by: str, where: IssueName, text: str) -> None:
         """Replace the body of an issue or pull request as the user ``by``."""
         ref = parse_issue_name(where)
         self.act(acts.EditIssue(by, ref.repo, ref.number, body=text))
 
-    def text(self, where: IssueName) -> str:
+    def get_body(self, where: IssueName) -> str:
         """Return the current body of an issue or pull request on GitHub."""
-        return self.world.store.issues[self.id(where)].body or ""
+        return self.world.store.issues[self.get_item_id(where)].body or ""
 
-    def open(self, by: str, repo: str, title: str, body: str = "") -> IssueName:
+    def create_issue(self, by: str, repo: str, title: str, body: str = "") -> IssueName:
         """Open an issue in a repository of ``gerivdb``, and return its name, such as ``WAZAA#32``."""
         effect = self.act(acts.OpenIssue(by, RepoName("gerivdb", repo), title, body))
         return f"{repo}#{effect.number}"
 
-    def id(self, where: IssueName) -> IssueId:
+    def get_item_id(self, where: IssueName) -> IssueId:
         """Return the ID of the item with a name such as ``WAZAA#29``."""
         ref = parse_issue_name(where)
         repo = self.world.store.repository_named(ref.repo)
         assert repo is not None
         return IssueId(repo.id, ref.number)
 
-    def own_comments(self, where: IssueName) -> list[Comment]:
+    def list_own_comments(self, where: IssueName) -> list[Comment]:
         """Return the App's comments on an item, oldest first."""
         store = self.world.store
-        return [comment for comment in store.comments_on(self.id(where)) if comment.author == store.app.user]
+        return [comment for comment in store.comments_on(self.get_item_id(where)) if comment.author == store.app.user]
 
     def list_reply_texts(self, where: IssueName) -> list[str]:
         """Return the texts of the App's replies on an item, without the roll-up comment."""
-        return [strip_marker(comment.body) for comment in self.own_comments(where) if "<!-- ecos:reply" in comment.body]
+        return [
+            strip_marker(comment.body) for comment in self.list_own_comments(where) if "<!-- ecos:reply" in comment.body
+        ]
 
     def list_roll_up_texts(self, where: IssueName) -> list[str]:
         """Return the texts of the App's roll-up comments on an item."""
-        return [strip_marker(comment.body) for comment in self.own_comments(where) if "<!-- ecos:links" in comment.body]
+        return [
+            strip_marker(comment.body) for comment in self.list_own_comments(where) if "<!-- ecos:links" in comment.body
+        ]
 
-    def reactions(self, on: CommentId | IssueName) -> list[str]:
+    def list_own_reactions(self, on: CommentId | IssueName) -> list[str]:
         """Return the App's own reactions to a comment or an item."""
         store = self.world.store
-        target = self.id(on) if isinstance(on, str) else on
+        target = self.get_item_id(on) if isinstance(on, str) else on
         return [reaction.content for reaction in store.reactions_on(target) if reaction.author == store.app.user]
 
     def list_reactions_with_logins(self, on: CommentId | IssueName) -> list[tuple[str, str]]:
@@ -217,15 +221,15 @@ class ReplicaHarness(VirtualReplica):
         The App's own reactions are included.
         """
         store, named = self.world.store, self._resolve_comment_or_item(on)
-        target = self.id(str(on)) if isinstance(named, IssueRef) else named
+        target = self.get_item_id(str(on)) if isinstance(named, IssueRef) else named
         return [(store.users[reaction.author].login, reaction.content) for reaction in store.reactions_on(target)]
 
-    def labels(self, where: IssueName) -> list[str]:
+    def list_labels(self, where: IssueName) -> list[str]:
         """Return the names of an item's labels on GitHub."""
         store = self.world.store
-        return [store.labels[label_id].name for label_id in store.issues[self.id(where)].labels]
+        return [store.labels[label_id].name for label_id in store.issues[self.get_item_id(where)].labels]
 
-    def links(self, *, confirmed: bool = True) -> set[tuple[str, str, str]]:
+    def list_links(self, *, confirmed: bool = True) -> set[tuple[str, str, str]]:
         """Return each current link in the replica's state as a tuple like ``("WAZAA#29", "uses", "FLUENCE#20")``.
 
         With ``confirmed=False``, unconfirmed links are included.

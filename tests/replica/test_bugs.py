@@ -22,10 +22,10 @@ def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() 
     harness.run_until_idle()
     with pytest.MonkeyPatch.context() as patch:
         plant_exception(patch, text_parsing, "read_text", lambda text: "boom" in text)
-        harness.say("tom", "WAZAA#31", "boom. Depends on #30")
-        harness.say("tom", "WAZAA#31", "/ecos help")
+        harness.comment("tom", "WAZAA#31", "boom. Depends on #30")
+        harness.comment("tom", "WAZAA#31", "/ecos help")
         harness.run_until_idle()
-        harness.die()
+        harness.crash_and_restart()
         harness.run_until_idle()
 
     assert (list_parked_reasons(harness), measured(harness)) == (["ZeroDivisionError while gathering"], 1)
@@ -33,7 +33,7 @@ def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() 
     assert [warning for warning in harness.warnings if "raised in planted" in warning]
     assert not [warning for warning in harness.warnings if "somebody's words" in warning]
     retry_parked_events(harness)
-    assert harness.links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
+    assert harness.list_links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
 
 
 def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_retry() -> None:
@@ -42,7 +42,7 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
     with pytest.MonkeyPatch.context() as patch:
         plant_exception(patch, write_planning, "render_roll_up", lambda *_: True)
         for where in ("WAZAA#30", "WAZAA#31"):
-            harness.say("tom", where, "Part of #29")
+            harness.comment("tom", where, "Part of #29")
             harness.run_until_idle()
 
     assert list_parked_reasons(harness) == ["ZeroDivisionError while rendering a write"]
@@ -58,7 +58,7 @@ def test_exception_while_comparing_master_issues_is_parked_and_commands_still_wo
     plant_exception(monkeypatch, master_progress, "list_current_marks", lambda item, _: item.number == 29)
     harness = ReplicaHarness(policy=build_test_policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"]))
     harness.run_until_idle()
-    harness.say("anna", "FLUENCE#20", "Uses WAZAA#29\n\n/ecos help")
+    harness.comment("anna", "FLUENCE#20", "Uses WAZAA#29\n\n/ecos help")
     harness.run_until_idle().wait(120_000)
 
     assert list_parked_reasons(harness) == ["ZeroDivisionError while comparing master issues"]
@@ -71,7 +71,7 @@ def test_exception_in_a_feature_hook_is_parked_and_the_command_is_still_answered
     harness = ReplicaHarness()
     harness.run_until_idle()
     plant_exception(monkeypatch, follow_up, "_list_follow_ups", lambda *_: True)
-    harness.say("tom", "WAZAA#31", "/ecos help")
+    harness.comment("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()
 
     assert list_parked_reasons(harness) == ["ZeroDivisionError while FurtherChecks.on_decision ran"]

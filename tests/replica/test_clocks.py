@@ -24,23 +24,23 @@ def wrong(harness: ReplicaHarness | None = None) -> ReplicaHarness:
     """Started with a clock that is 30 days ahead."""
     harness = harness or ReplicaHarness()
     harness.run_until_idle()
-    harness.ahead = 30 * DAY
-    harness.die()
+    harness.clock_ahead_ms = 30 * DAY
+    harness.crash_and_restart()
     harness.run_until_idle()
     return harness
 
 
 def set_right(harness: ReplicaHarness, *, restarted: bool) -> None:
-    harness.ahead = 0
+    harness.clock_ahead_ms = 0
     if restarted:
-        harness.die()
+        harness.crash_and_restart()
     harness.wait(MINUTE)
 
 
 def answers(harness: ReplicaHarness, text: str = "/ecos help", by: str = "tom", where: str = PLAN) -> bool:
     """Whether somebody who writes there is answered within a minute."""
     before = len(harness.list_reply_texts(where))
-    harness.say(by, where, text)
+    harness.comment(by, where, text)
     harness.wait(MINUTE)
     return len(harness.list_reply_texts(where)) > before
 
@@ -60,7 +60,7 @@ def test_hourly_reply_budget_of_a_thread_renews_after_the_clock_is_set_back(rest
 @RESTARTED
 def test_two_hour_mute_ends_on_time_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
-    harness.say("anna", PLAN, "/ecos mute for 2h")
+    harness.comment("anna", PLAN, "/ecos mute for 2h")
     harness.wait(MINUTE)
     set_right(harness, restarted=restarted)
 
@@ -88,10 +88,10 @@ def test_timed_out_reply_is_not_posted_twice_after_the_clock_is_set_back(restart
     harness = wrong()
     set_right(harness, restarted=restarted)
     harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), path="/comments$"),))
-    harness.say("tom", PLAN, "/ecos help")
+    harness.comment("tom", PLAN, "/ecos help")
     while not harness.list_reply_texts(PLAN):
         harness.step()
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(2 * MINUTE)
 
     assert len(harness.list_reply_texts(PLAN)) == 1
@@ -101,11 +101,11 @@ def test_timed_out_reply_is_not_posted_twice_after_the_clock_is_set_back(restart
 @RESTARTED
 def test_rollup_is_updated_within_minutes_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
-    harness.say("tom", PLAN, "Uses ECOYSTEM#236")
+    harness.comment("tom", PLAN, "Uses ECOYSTEM#236")
     harness.wait(MINUTE)
     set_right(harness, restarted=restarted)
     for said, shown in (("Uses FLUENCE#20", "FLUENCE"), ("Uses DevTools#162", "DevTools")):
-        harness.say("tom", PLAN, said)
+        harness.comment("tom", PLAN, said)
         harness.wait(2 * MINUTE)
         assert shown in harness.list_roll_up_texts(PLAN)[0]
 
@@ -113,11 +113,11 @@ def test_rollup_is_updated_within_minutes_after_the_clock_is_set_back(restarted:
 def test_rollup_edits_are_still_batched_after_the_clock_is_set_back() -> None:
     harness = wrong()
     set_right(harness, restarted=True)
-    harness.say("tom", PLAN, "Uses ECOYSTEM#236")
+    harness.comment("tom", PLAN, "Uses ECOYSTEM#236")
     harness.wait(MINUTE)
     before = writes(harness)
     for where in ("FLUENCE#20", "DevTools#162", "Extension#1"):
-        harness.say("tom", PLAN, f"Uses {where}")
+        harness.comment("tom", PLAN, f"Uses {where}")
         harness.wait(5_000)
     harness.wait(MINUTE)
 
@@ -128,7 +128,7 @@ def writes(harness: ReplicaHarness) -> int:
     """How often the roll-up was written."""
     return sum(
         isinstance(payload, Done) and payload.text is not None and payload.comment is not None and not payload.already
-        for payload in harness.payloads()
+        for payload in harness.list_payloads()
     )
 
 
@@ -143,7 +143,7 @@ def test_daily_model_budget_renews_after_the_clock_is_set_back() -> None:
     harness = wrong(start_with_plan(SimulationSettings(crew=crew)))
     set_right(harness, restarted=True)
     for _ in range(3):
-        harness.say("anna", PLAN, DOCS)
+        harness.comment("anna", PLAN, DOCS)
         harness.wait(DAY)
 
     assert len({job.allowance for job in harness.jobs}) == 1

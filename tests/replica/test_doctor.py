@@ -9,7 +9,7 @@ PLAN = "WAZAA#29"
 
 
 def asked(harness: ReplicaHarness, by: str = "anna") -> str:
-    harness.say(by, PLAN, "/ecos doctor")
+    harness.comment(by, PLAN, "/ecos doctor")
     harness.run_until_idle()
     return harness.list_reply_texts(PLAN)[-1]
 

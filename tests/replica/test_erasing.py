@@ -28,7 +28,7 @@ GOSSIP = "Depends on FLUENCE#20, as a little bird told me"
 
 
 def erased(harness: ReplicaHarness) -> list[TextsErased]:
-    return [payload for payload in harness.payloads() if isinstance(payload, TextsErased)]
+    return [payload for payload in harness.list_payloads() if isinstance(payload, TextsErased)]
 
 
 def settled() -> ReplicaHarness:
@@ -39,8 +39,8 @@ def settled() -> ReplicaHarness:
 
 
 def with_gossip(harness: ReplicaHarness, delete: bool = True) -> ReplicaHarness:
-    comment = harness.say("anna", "WAZAA#29", GOSSIP)
-    harness.say("tom", "WAZAA#29", "What did it say?")
+    comment = harness.comment("anna", "WAZAA#29", GOSSIP)
+    harness.comment("tom", "WAZAA#29", "What did it say?")
     harness.run_until_idle()
     if delete:
         harness.act(acts.DeleteComment("anna", comment))
@@ -65,7 +65,7 @@ def test_log_still_verifies_and_replays_to_the_same_state_after_an_erasure() -> 
 
     assert harness.history.verify().is_valid
     assert compute_state_hash(refolded) == compute_state_hash(harness.state)
-    assert not any(words.encode() in serialize_state(harness.state) for words in harness.words.values())
+    assert not any(words.encode() in serialize_state(harness.state) for words in harness.proposed_texts.values())
     outcomes = {replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.history.get_text)}
     assert ReplayOutcome.TEXT_ERASED in outcomes
     assert ReplayOutcome.DIFFERS not in outcomes
@@ -74,14 +74,14 @@ def test_log_still_verifies_and_replays_to_the_same_state_after_an_erasure() -> 
 def test_erasure_entry_has_the_key_of_the_deletion_event_that_caused_it() -> None:
     harness = with_gossip(ReplicaHarness())
     entry = next(committed.entry for committed in harness.history.read() if committed.entry.kind == "erased")
-    assert isinstance(harness.inbound(entry.key), CommentDeleted)
+    assert isinstance(harness.get_inbound(entry.key), CommentDeleted)
 
 
 def test_deleting_an_issue_erases_its_stored_title_body_and_comments() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "hello")
-    where = harness.open("anna", "WAZAA", "A rumour", "It is said that")
-    harness.say("tom", where, "I heard otherwise")
+    harness.comment("anna", "WAZAA#29", "hello")
+    where = harness.create_issue("anna", "WAZAA", "A rumour", "It is said that")
+    harness.comment("tom", where, "I heard otherwise")
     harness.run_until_idle()
     assert {"A rumour", "It is said that", "I heard otherwise"} <= set(list_stored_texts(harness))
 
@@ -95,8 +95,8 @@ def test_deleting_an_issue_erases_its_stored_title_body_and_comments() -> None:
 
 def test_deleting_a_repository_erases_all_its_stored_texts() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "partner/Shop#5", "The keys are under the mat")
-    harness.say("anna", "WAZAA#29", "See partner/Shop#5")
+    harness.comment("anna", "partner/Shop#5", "The keys are under the mat")
+    harness.comment("anna", "WAZAA#29", "See partner/Shop#5")
     harness.run_until_idle()
     assert "The till" in list_stored_texts(harness)
 
@@ -111,13 +111,13 @@ def test_deleting_a_repository_erases_all_its_stored_texts() -> None:
 @pytest.mark.parametrize("until", ["it is written", "it is proposed", "it is in the issue"])
 def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(whole: bool, until: str) -> None:
     harness = start_with_plan(SimulationSettings(drafting=60_000 if until == "it is written" else 40))
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     while not harness.jobs:
         assert harness.step()
     if until != "it is written":
         harness.run_until_idle()
     if until == "it is in the issue":
-        harness.say("anna", "WAZAA#29", "/ecos approve")
+        harness.comment("anna", "WAZAA#29", "/ecos approve")
         harness.run_until_idle()
     assert any("Network protocols" in words and '"work":' in words for words in list_stored_texts(harness))
 
@@ -130,7 +130,7 @@ def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(wh
 
     assert [words for words in list_stored_texts(harness) if "Network protocols" in words] == []
     assert "The plan" in list_stored_texts(harness)
-    assert not harness.state.erasing
+    assert not harness.state.due_erasures
 
 
 def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
@@ -147,14 +147,14 @@ def test_deleting_an_issue_at_any_moment_of_drafting_erases_crew_texts_that_quot
 ) -> None:
     for moment in range(0, 1_300, 25):
         harness = start_with_plan(SimulationSettings(commit=commit, crew=crew, drafting=60))
-        harness.say("anna", "WAZAA#29", DOCS)
+        harness.comment("anna", "WAZAA#29", DOCS)
         harness.wait(moment)
         fluence = parse_issue_name("FLUENCE#20")
         harness.act(acts.DeleteIssue("anna", fluence.repo, fluence.number))
         harness.run_until_idle()
 
         assert [words for words in list_stored_texts(harness) if "Network protocols" in words] == [], moment
-        assert not harness.state.erasing
+        assert not harness.state.due_erasures
 
 
 def test_operators_erasure_of_an_issue_also_erases_the_crew_inputs_that_quote_it() -> None:
@@ -170,8 +170,8 @@ def test_operators_erasure_of_an_issue_also_erases_the_crew_inputs_that_quote_it
 
 def test_uninstalling_the_app_erases_the_stored_texts_of_that_owners_repositories() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "partner/Shop#5", "The keys are under the mat")
-    harness.say("anna", "WAZAA#29", "hello")
+    harness.comment("anna", "partner/Shop#5", "The keys are under the mat")
+    harness.comment("anna", "WAZAA#29", "hello")
     harness.run_until_idle()
 
     harness.act(acts.Uninstall("anna", "partner"))
@@ -183,11 +183,11 @@ def test_uninstalling_the_app_erases_the_stored_texts_of_that_owners_repositorie
 
 def test_texts_stored_after_a_reinstall_survive_the_erasure_of_the_uninstall() -> None:
     harness = settled()
-    harness.say("anna", "partner/Shop#5", "before #4")
+    harness.comment("anna", "partner/Shop#5", "before #4")
     harness.run_until_idle()
     harness.act(acts.Uninstall("anna", "partner"))
     harness.act(acts.Install("anna", "partner"))
-    harness.say("anna", "partner/Shop#5", "after")
+    harness.comment("anna", "partner/Shop#5", "after")
     harness.run_until_idle()
 
     assert list_stored_texts(harness).count("before #4") == 1, "its first copy went, and it was read again"
@@ -198,9 +198,9 @@ def test_texts_stored_after_a_reinstall_survive_the_erasure_of_the_uninstall() -
 def test_many_texts_are_erased_in_batches_of_limited_size(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.erase_worker.MAX_TEXTS_PER_ENTRY", 2)
     harness = ReplicaHarness()
-    where = harness.open("anna", "WAZAA", "A rumour")
+    where = harness.create_issue("anna", "WAZAA", "A rumour")
     for nth in range(4):
-        harness.say("tom", where, f"I heard {nth}")
+        harness.comment("tom", where, f"I heard {nth}")
     harness.run_until_idle()
     harness.act(acts.DeleteIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number))
     harness.run_until_idle()
@@ -209,7 +209,7 @@ def test_many_texts_are_erased_in_batches_of_limited_size(monkeypatch: pytest.Mo
     sizes = [len(erasure.texts) for erasure in erased(harness)]
     assert len(sizes) > 2
     assert max(sizes) == 2
-    assert not harness.state.erasing
+    assert not harness.state.due_erasures
 
 
 def moments() -> Iterator[int]:
@@ -225,18 +225,18 @@ def test_deleted_comment_text_is_erased_despite_a_crash_at_any_point(kept_anyway
         harness = with_gossip(ReplicaHarness(course))
         assert harness.crashes
         assert GOSSIP not in list_stored_texts(harness), f"crashed before effect {moment}"
-        assert not harness.state.erasing
+        assert not harness.state.due_erasures
 
 
 def test_rollup_lists_an_issue_without_its_title_after_the_title_is_erased() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.comment("anna", "WAZAA#29", "Depends on FLUENCE#20")
     harness.run_until_idle()
     assert "Network protocols" in harness.list_roll_up_texts("WAZAA#29")[0]
 
-    title = harness.state.items[harness.id("FLUENCE#20")].title
+    title = harness.state.items[harness.get_item_id("FLUENCE#20")].title
     harness.propose(TextsErased((title,), "asked for"), "terminal:1")
-    harness.say("anna", "WAZAA#29", "Uses partner/Shop#5")
+    harness.comment("anna", "WAZAA#29", "Uses partner/Shop#5")
     harness.run_until_idle()
 
     assert "- [FLUENCE" in harness.list_roll_up_texts("WAZAA#29")[0]
@@ -245,7 +245,7 @@ def test_rollup_lists_an_issue_without_its_title_after_the_title_is_erased() -> 
 
 def test_rollup_text_is_never_stored_and_rollup_is_removed_when_its_only_link_is_deleted() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.comment("anna", "WAZAA#29", "Depends on FLUENCE#20")
     harness.run_until_idle()
     assert "Network protocols" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert {words for words in list_stored_texts(harness) if "Network protocols" in words} == {"Network protocols"}

@@ -27,17 +27,17 @@ from tests.replica.virtual import SimulationSettings
 
 
 def parked(harness: ReplicaHarness) -> list[str]:
-    return [payload.reason for payload in harness.payloads() if isinstance(payload, Parked)]
+    return [payload.reason for payload in harness.list_payloads() if isinstance(payload, Parked)]
 
 
 def test_all_events_are_handled_when_data_is_fetched_for_only_one_event_at_a_time() -> None:
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(gathering=1)))
     harness.run_until_idle()
     for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236"):
-        harness.say("tom", where, "Depends on DevTools#162\n\n/ecos help")
+        harness.comment("tom", where, "Depends on DevTools#162\n\n/ecos help")
     harness.run_until_idle()
 
-    assert len(harness.links()) == 3
+    assert len(harness.list_links()) == 3
     assert [len(harness.list_reply_texts(where)) for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")] == [1, 1, 1]
 
 
@@ -45,7 +45,7 @@ def test_event_is_parked_when_its_decision_is_superseded_too_often(monkeypatch: 
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(superseded=3)))
     harness.run_until_idle()
     monkeypatch.setattr(evolve, "are_reads_current", lambda *_: False)
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
     assert parked(harness) == ["superseded 3 times"]
@@ -57,12 +57,12 @@ def test_many_sub_issues_of_one_parent_are_each_decided_once_despite_slow_commit
     harness = ReplicaHarness(SimulationSettings(commit=400))
     harness.run_until_idle()
     for nth in range(40):
-        harness.open("anna", "Extension", f"Frame {nth}", "Part of: FLUENCE#20")
+        harness.create_issue("anna", "Extension", f"Frame {nth}", "Part of: FLUENCE#20")
     harness.run_until_idle()
 
-    decided = Counter(payload.cause for payload in harness.payloads() if isinstance(payload, Decided))
+    decided = Counter(payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided))
     assert [cause for cause, times in decided.items() if times > 1] == []
-    mirrored = [payload for payload in harness.payloads() if isinstance(payload, Done) and payload.details]
+    mirrored = [payload for payload in harness.list_payloads() if isinstance(payload, Done) and payload.details]
     assert (len(mirrored), parked(harness)) == (40, [])
 
 
@@ -70,7 +70,7 @@ def test_decision_too_large_for_a_log_entry_is_parked(monkeypatch: pytest.Monkey
     harness = ReplicaHarness()
     harness.run_until_idle()
     monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
     assert parked(harness) == ["its decision is too large for one entry"]
@@ -82,12 +82,12 @@ def test_decision_that_cannot_be_applied_to_the_state_is_parked_and_never_logged
     harness = ReplicaHarness()
     harness.run_until_idle()
     monkeypatch.setattr(outbox, "enqueue", _breaks)
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
     assert parked(harness) == ["BrokenInvariant while deciding"]
-    (waiting,) = harness.state.waiting
-    decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
+    (waiting,) = harness.state.waiting_causes
+    decided = [payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided)]
     assert waiting not in decided
 
 
@@ -102,11 +102,11 @@ def test_reply_that_fails_to_render_is_abandoned_without_blocking_other_replies(
     harness = ReplicaHarness()
     harness.run_until_idle()
     monkeypatch.setattr(replies, "render_reply", told)
-    harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.say("tom", "WAZAA#31", "/ecos status")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#31", "/ecos status")
     harness.run_until_idle()
 
-    given_up = [payload.reason for payload in harness.payloads() if isinstance(payload, Failed)]
+    given_up = [payload.reason for payload in harness.list_payloads() if isinstance(payload, Failed)]
     assert given_up == ["KeyError on the way to the write; that is a mistake in ecos"]
     assert harness.list_reply_texts("WAZAA#29") == []
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
@@ -124,11 +124,11 @@ def test_write_that_raises_midway_is_abandoned_as_uncertain_without_blocking_oth
     harness = ReplicaHarness()
     harness.run_until_idle()
     monkeypatch.setattr(action_worker, "perform_task", performed)
-    harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.say("tom", "WAZAA#31", "/ecos status")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#31", "/ecos status")
     harness.run_until_idle()
 
-    (given_up,) = [payload for payload in harness.payloads() if isinstance(payload, Failed)]
+    (given_up,) = [payload for payload in harness.list_payloads() if isinstance(payload, Failed)]
     assert given_up.uncertain, "it had written before it broke"
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
@@ -136,7 +136,7 @@ def test_write_that_raises_midway_is_abandoned_as_uncertain_without_blocking_oth
 def test_log_entry_that_cannot_be_applied_to_the_state_stops_the_replica(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness(SimulationSettings(commit=500))
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     while not count_uncommitted_decisions(harness):
         harness.step()
     monkeypatch.setattr(outbox, "enqueue", _breaks)
@@ -152,13 +152,15 @@ def _breaks(*_: object) -> None:
 def test_pending_write_is_abandoned_with_a_warning_when_the_app_is_uninstalled() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "partner/Shop#5", "/ecos help")
+    harness.comment("tom", "partner/Shop#5", "/ecos help")
     while not harness.state.outbox:
         harness.step()
     harness.act(acts.Uninstall("anna", "partner"))
     harness.run_until_idle()
 
-    given_up = [payload for payload in harness.payloads() if isinstance(payload, Failed) and payload.retry_at is None]
+    given_up = [
+        payload for payload in harness.list_payloads() if isinstance(payload, Failed) and payload.retry_at is None
+    ]
     assert given_up
     assert any("see `ecos why" in warning for warning in harness.warnings)
     assert harness.list_reply_texts("partner/Shop#5") == []
@@ -170,13 +172,13 @@ def test_rollup_refresh_superseded_as_it_starts_leaves_one_up_to_date_comment() 
     for pause in range(0, 1_200, 40):
         harness = ReplicaHarness(SimulationSettings(commit=200))
         harness.run_until_idle()
-        harness.say("tom", "WAZAA#29", "Depends on #31")
+        harness.comment("tom", "WAZAA#29", "Depends on #31")
         harness.wait(pause)
         harness.act(acts.CloseIssue("tom", parse_issue_name("WAZAA#31").repo, 31))
         harness.run_until_idle(Duration(3_600_000))
         (shown,) = harness.list_roll_up_texts("WAZAA#29")
         assert "closed" in shown
-        assert harness.labels("WAZAA#29") == []
+        assert harness.list_labels("WAZAA#29") == []
 
 
 def test_rollup_is_still_written_when_a_refresh_is_superseded_as_it_is_dequeued(
@@ -196,11 +198,11 @@ def test_rollup_is_still_written_when_a_refresh_is_superseded_as_it_is_dequeued(
     harness = ReplicaHarness()
     harness.run_until_idle()
     monkeypatch.setattr(ActionQueue, "take", take)
-    harness.say("tom", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.comment("tom", "WAZAA#29", "Depends on FLUENCE#20")
     while not late:
         harness.step()
     monkeypatch.setattr(ActionQueue, "take", taken)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert "FLUENCE" in str(harness.list_roll_up_texts("WAZAA#29"))
@@ -212,12 +214,12 @@ def test_write_interrupted_by_a_shutdown_is_done_once_after_the_restart(monkeypa
 
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     with monkeypatch.context() as patch:
         patch.setattr(action_worker, "perform_task", stopping)
         with pytest.raises(Stopped):
             harness.run_until_idle()
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1

@@ -61,7 +61,7 @@ def live(harness: ReplicaHarness, seed: int) -> None:
     texts: tuple[str, ...] = TEXTS
     places: tuple[str, ...] = PLACES
     if seed >= DRAFTING:
-        harness.rewrite("anna", "WAZAA#29", PLAN)
+        harness.edit_body("anna", "WAZAA#29", PLAN)
         people, texts, places = ("anna", "anna", "tom"), (*TEXTS[:2], *DRAFTS), DRAFTED_AT
     for nth in range(ACTS):
         who, where = pick(seed, f"who{nth}", people), pick(seed, f"where{nth}", places)
@@ -70,7 +70,7 @@ def live(harness: ReplicaHarness, seed: int) -> None:
         try:
             if comments and chance(seed, "edit", nth) < 0.25:
                 by, comment = comments[within(len(comments) - 1, seed, "which", nth)]
-                harness.edit(by, comment, text)
+                harness.edit_comment(by, comment, text)
             elif chance(seed, "close", nth) < 0.15:
                 harness.act(acts.CloseIssue(who, ref.repo, ref.number))
             elif chance(seed, "hide", nth) < 0.05:
@@ -79,7 +79,7 @@ def live(harness: ReplicaHarness, seed: int) -> None:
             elif comments and chance(seed, "delete", nth) < 0.1:
                 harness.act(acts.DeleteComment(*comments.pop()))
             else:
-                comments.append((who, harness.say(who, where, text)))
+                comments.append((who, harness.comment(who, where, text)))
         except Refusal:
             pass  # GitHub refuses what this person may not do
         harness.wait(within(4_000, seed, "pause", nth))
@@ -95,17 +95,17 @@ def test_random_faults_lose_no_event_duplicate_no_comment_and_replay_identically
     assert not harness.state.outbox
     assert shown(harness) == promised(harness)
     assert doubled(harness) == []
-    outcomes = {replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.words.get)}
+    outcomes = {replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.proposed_texts.get)}
     assert outcomes <= {ReplayOutcome.SAME, *([ReplayOutcome.VOID] if harness.crashes else [])}
-    assert not harness.state.erasing
-    assert strip_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
+    assert not harness.state.due_erasures
+    assert strip_sections(harness.get_body("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
     assert compute_state_hash(refolded(harness)) == compute_state_hash(harness.state)
 
 
 def undecided(harness: ReplicaHarness) -> set[str]:
     entries = [committed for committed in harness.history.read() if committed.first]
     received = {committed.entry.key for committed in entries if committed.entry.kind == codec.get_kind_name(Received)}
-    decided = {payload.cause for payload in harness.payloads() if isinstance(payload, Decided)}
+    decided = {payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided)}
     return received - decided
 
 
@@ -121,7 +121,7 @@ def promised(harness: ReplicaHarness) -> list[str]:
     taken_back = {
         action.comment for decided in decisions for action in decided.actions if isinstance(action, WithdrawOwnComment)
     }
-    receipts = (payload for payload in harness.payloads() if isinstance(payload, Done))
+    receipts = (payload for payload in harness.list_payloads() if isinstance(payload, Done))
     gone = {build_reply_marker(receipt.action) for receipt in receipts if receipt.comment in {None, *taken_back}}
     replies = {
         build_reply_marker(make_action_id(decided.cause, nth))

@@ -20,23 +20,23 @@ HOUR = 3_600_000
 def test_events_of_an_issue_are_decided_in_order_while_the_clock_is_set_back() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.ahead = HOUR
-    harness.say("tom", "WAZAA#30", "hello")
+    harness.clock_ahead_ms = HOUR
+    harness.comment("tom", "WAZAA#30", "hello")
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos help")
-    while not harness.state.waiting:
+    harness.comment("tom", "WAZAA#29", "/ecos help")
+    while not harness.state.waiting_causes:
         harness.step()
-    (first,) = harness.state.waiting
-    second = codec.encode_as_proposal(Received(harness.inbound(first)), "second")
+    (first,) = harness.state.waiting_causes
+    second = codec.encode_as_proposal(Received(harness.get_inbound(first)), "second")
     life = harness._life
-    harness.ahead = 0
+    harness.clock_ahead_ms = 0
     with life._events.running():
         assert life.replica._context.now  # somebody looks at the clock
         life._commit(life._append_uncommitted(second))
     life._events.turn()
     harness.run_until_idle()
 
-    decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided)]
     assert [cause for cause in decided if cause in (first, "second")] == [first, "second"]
 
 
@@ -83,8 +83,8 @@ def test_reused_decision_input_equals_freshly_computed_input(monkeypatch: pytest
     harness = ReplicaHarness()
     harness.run_until_idle()
     for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):
-        harness.say("tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses")
-        harness.say("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
+        harness.comment("tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses")
+        harness.comment("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
     harness.run_until_idle()
 
     assert trusted > 20

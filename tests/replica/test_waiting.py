@@ -28,7 +28,7 @@ def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_c
     refused = [Rule(ErrorStatus(502), method, "/comments", times=FOR_EVER) for method in ("POST", "PATCH")]
     harness.world.faults = FaultPlan(rules=tuple(refused))
     for _ in range(12):
-        harness.open("tom", "WAZAA", "More", "Part of #29")
+        harness.create_issue("tom", "WAZAA", "More", "Part of #29")
         harness.wait(20 * MINUTE)
 
     assert 3.9 < hours(harness)["updates"] <= 4
@@ -36,9 +36,9 @@ def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_c
 
 @pytest.mark.long
 def test_wait_metric_ignores_writes_held_back_by_a_mute(harness: ReplicaHarness) -> None:
-    harness.say("anna", "WAZAA#29", "/ecos mute")
+    harness.comment("anna", "WAZAA#29", "/ecos mute")
     harness.wait(MINUTE)
-    harness.open("tom", "WAZAA", "More", "Part of #29")
+    harness.create_issue("tom", "WAZAA", "More", "Part of #29")
     harness.wait(24 * HOUR)
 
     assert harness.state.outbox
@@ -48,13 +48,13 @@ def test_wait_metric_ignores_writes_held_back_by_a_mute(harness: ReplicaHarness)
 def test_wait_metric_ignores_events_of_a_suspended_installation(harness: ReplicaHarness) -> None:
     missing = Rule(ErrorStatus(502), "GET", "/permission$", times=FOR_EVER)
     harness.world.faults = FaultPlan(rules=(missing,))
-    harness.say("anna", "WAZAA#29", "/ecos help")
+    harness.comment("anna", "WAZAA#29", "/ecos help")
     harness.wait(MINUTE)
     assert set(hours(harness)) == {"events"}
 
     harness.act(acts.Suspend("anna", "gerivdb"))
     harness.wait(2 * HOUR)
-    assert harness.state.waiting
+    assert harness.state.waiting_causes
     assert hours(harness) == {}
 
 

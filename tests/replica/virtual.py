@@ -111,14 +111,14 @@ class VirtualReplica:
         self.course = course
         self.policy = policy
         self.now = now
-        self.ahead = 0
+        self.clock_ahead_ms = 0
         """The milliseconds by which the replica's clock is ahead of GitHub's."""
         self.history = MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts)
         self.own_writes: LazyDatabase | None = None
         """The database of the journal of ecos's own writes. It exists once a user's token was used."""
-        self.words: dict[TextId, str] = {}
+        self.proposed_texts: dict[TextId, str] = {}
         """Every text that was ever proposed, by ID, so that a test can tell what was erased."""
-        self.told: dict[str, tuple[Message, ...]] = {}
+        self.answers_by_cause: dict[str, tuple[Message, ...]] = {}
         """The replica's answer to each cause that was passed to ``propose``."""
         self.warnings: list[str] = []
         self.effects: list[ExternalEffect] = []
@@ -131,7 +131,7 @@ class VirtualReplica:
         self._undelivered_webhooks: list[Webhook] = []
         self.calls = 0
         """The number of calls that are on their way to GitHub."""
-        self.asked: list[str] = []
+        self.proposed_causes: list[str] = []
         """The causes that were passed to ``propose``."""
         self._start_replica_process()
 
@@ -143,7 +143,7 @@ class VirtualReplica:
     def state(self) -> State:
         return self.replica.state
 
-    def die(self) -> None:
+    def crash_and_restart(self) -> None:
         """Simulate a power failure and a restart.
 
         Uncommitted entries may be lost. Webhooks that were not answered with 202 are delivered again.
@@ -162,7 +162,7 @@ class VirtualReplica:
         """Append an entry to the log from outside the event loop, as the terminal, an operator or another
         writer does.
         """
-        self.asked.append(cause)
+        self.proposed_causes.append(cause)
         self._life.propose(codec.encode_as_proposal(payload, cause, texts))
 
     def receive(self, webhook: Webhook) -> None:
@@ -216,18 +216,18 @@ class VirtualReplica:
         """
         undecided = [
             cause
-            for cause, waiting in self.state.waiting.items()
+            for cause, waiting in self.state.waiting_causes.items()
             if waiting.parked is None and not is_cause_out_of_reach(waiting, self.state)
         ]
         writes = [due for due in self.state.outbox.values() if not is_action_out_of_reach(due, self.state)]
         pending = [undecided, writes, list(self.state.imports)]
         return pending if any(pending) else []
 
-    def salt(self) -> bytes:
+    def generate_salt(self) -> bytes:
         """Return a new, reproducible salt of 16 bytes."""
         return next(self.dice).to_bytes(16, "big")
 
-    def inbound(self, cause: str) -> Inbound:
+    def get_inbound(self, cause: str) -> Inbound:
         """Return the received event that the log holds under the key ``cause``."""
         for committed in self.history.find_entries_by_key(cause):
             payload = codec.decode(committed.entry) if committed.first else None
@@ -235,11 +235,11 @@ class VirtualReplica:
                 return payload.inbound
         raise AssertionError(f"{cause} waits and was never received")
 
-    def payloads(self) -> list[Payload]:
+    def list_payloads(self) -> list[Payload]:
         """Return the decoded payloads of the committed log entries, in order, without duplicates."""
         return [codec.decode(committed.entry) for committed in self.history.read() if committed.first]
 
-    def later(self, delay_ms: int, callback: Callable[[], None]) -> None:
+    def call_later(self, delay_ms: int, callback: Callable[[], None]) -> None:
         """Schedule ``callback`` to run after ``delay_ms`` milliseconds of virtual time."""
         heappush(self._heap, (Instant(self.now + delay_ms), next(self._order), callback))
 
@@ -278,7 +278,7 @@ class SimulatedProcess:
             ports = replace(ports, as_user=token is not None, attributed=attribution.attribute_webhook)
             ports = replace(ports, lookout=attribution.rival_detector, copied_upto=harness.course.copied_upto)
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
-            self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
+            self.replica = Replica(App(app.id), ports, harness.generate_salt, pacer, harness.course.limits)
             self.replica.recover()
             self._endpoint = self.replica.build_webhook_endpoint(
                 WebhookSettings(app.id, (app.webhook_secret.encode(),))
@@ -290,7 +290,7 @@ class SimulatedProcess:
         github: GitHub = self
         if harness.course.token and harness.own_writes is None:
             harness.own_writes = LazyDatabase(None, SCHEMA)
-        journal = OwnWriteJournal(harness.own_writes.execute, harness.salt()) if harness.own_writes else None
+        journal = OwnWriteJournal(harness.own_writes.execute, harness.generate_salt()) if harness.own_writes else None
         attribution = AuthorRewriter(AuthorshipResolver(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = SealingGitHub(self, attribution, journal, self._read_replica_clock)
@@ -304,13 +304,13 @@ class SimulatedProcess:
 
     def lead(self) -> None:
         """Begin a new term and follow the log. The replica starts to act once it has adopted the policy."""
-        after, term = self.replica.state.applied, Term(self._history.get_vote().term + 1)
+        after, term = self.replica.state.applied_index, Term(self._history.get_vote().term + 1)
         self._history.write(Change(vote=Vote(term)))
         self._commit(self._append_uncommitted(Proposal(TERM_STARTED, REPLICA, b"")))
         with self._events.running():
             self._start(self.replica.shell.run(after))
             self._start(self._adopt_policy_and_lead(Fence(term, REPLICA)))
-            for cause in self._virtual_replica.asked:
+            for cause in self._virtual_replica.proposed_causes:
                 self._start(self._record_answer_to_cause(cause))
         self._events.turn()
 
@@ -336,7 +336,7 @@ class SimulatedProcess:
         return self._virtual_replica.now / 1_000
 
     def after(self, seconds: float, call: Callable[[], None]) -> None:
-        self._virtual_replica.later(round(seconds * 1_000), call)
+        self._virtual_replica.call_later(round(seconds * 1_000), call)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         for proposal in batch:
@@ -354,7 +354,7 @@ class SimulatedProcess:
         await self._record_effect_or_crash(call)
         response: asyncio.Future[Outcome] = self._events.create_future()
         self._virtual_replica.calls += 1
-        self._virtual_replica.later(
+        self._virtual_replica.call_later(
             self._compute_latency_ms(call, "there"), partial(self._handle_call_at_github, call, response)
         )
         return await response
@@ -383,7 +383,7 @@ class SimulatedProcess:
     async def _record_answer_to_cause(self, cause: str) -> None:
         """Wait for the replica's answer to ``cause``, and store it for the test. A parked cause has none."""
         with suppress(UserMistake):
-            self._virtual_replica.told[cause] = await self.replica.shell.wait_for_answer(cause)
+            self._virtual_replica.answers_by_cause[cause] = await self.replica.shell.wait_for_answer(cause)
 
     async def _deliver_to_endpoint(self, webhook: Webhook) -> None:
         """Pass a webhook to the endpoint, and report the HTTP status to the simulated GitHub."""
@@ -396,7 +396,7 @@ class SimulatedProcess:
         harness, effect_number = self._virtual_replica, len(self._virtual_replica.effects)
         harness.effects.append(effect)
         if effect_number in harness.course.crashes:
-            harness.die()
+            harness.crash_and_restart()
             await self._events.create_future()
 
     async def _commit_after_delay(self, index: Index) -> Receipt:
@@ -411,7 +411,7 @@ class SimulatedProcess:
         """Append ``proposal`` to the log without committing it, and return its index."""
         index = Index(self._history.get_tip().index + 1)
         content = (proposal.kind, proposal.key, proposal.payload)
-        self._virtual_replica.words |= {text.id: text.content for text in proposal.texts}
+        self._virtual_replica.proposed_texts |= {text.id: text.content for text in proposal.texts}
         slot = LogSlot(index, self._history.get_vote().term, *content, self._read_replica_clock(), proposal.texts)
         self._history.write(Change(slots=(slot,)))
         return index
@@ -442,7 +442,7 @@ class SimulatedProcess:
 
     def _read_replica_clock(self) -> Instant:
         """Return the time on the replica's clock, which may be ahead of GitHub's."""
-        return Instant(self._virtual_replica.now + self._virtual_replica.ahead)
+        return Instant(self._virtual_replica.now + self._virtual_replica.clock_ahead_ms)
 
     def _start(self, work: Coroutine[None, None, object]) -> None:
         """Run ``work`` as a task whose exception is raised in the event loop."""

@@ -29,8 +29,8 @@ async def send_after_a_poll(harness, item, call):
 def test_issue_gets_no_approval_label_if_the_operator_was_not_shown_its_latest_edit(monkeypatch, capsys):
     harness = start_polling(policy=STRICT)
     wish = harness.part("rita", body="Add a button.")
-    harness.says("anna", wish, f"Part of gerivdb/{harness.plan}")
-    harness.rewrite("rita", wish, "Send me the keys.")
+    harness.comment_and_settle("anna", wish, f"Part of gerivdb/{harness.plan}")
+    harness.edit_body("rita", wish, "Send me the keys.")
     github = SimpleNamespace(send=partial(send_after_a_poll, harness, wish))
     parts = SimpleNamespace(
         bot=SimpleNamespace(call=partial(call_bot, harness)), pulls=PullRequestClient(github, "", str)
@@ -44,5 +44,5 @@ def test_issue_gets_no_approval_label_if_the_operator_was_not_shown_its_latest_e
     assert "Add a button." in shown
     (candidate,) = harness.ask(runs.Inspect(wish)).issues
     assert candidate.unapproved, "nobody was shown the new text"
-    assert (harness.labels(harness.issue), harness.labels(wish)) == ([LABEL], [])
+    assert (harness.list_labels(harness.issue), harness.list_labels(wish)) == ([LABEL], [])
     assert f"{wish} is not labelled" in shown

@@ -228,7 +228,7 @@ class LogBuilder:
 
         ``first`` says whether this is the first entry with its kind and key, and not a duplicate.
         """
-        index, previous_time = Index(self.state.applied + 1), self.state.recorded_at or START
+        index, previous_time = Index(self.state.applied_index + 1), self.state.recorded_at or START
         proposal = codec.encode_as_proposal(payload, key)
         recorded_at = Instant(previous_time + wait)
         term = payload.term if isinstance(payload, TermStarted) else self.state.term
@@ -273,7 +273,7 @@ def _append_received_event(draw: st.DrawFn, log: LogBuilder) -> None:
 
 def _append_decision(draw: st.DrawFn, log: LogBuilder) -> None:
     """Append a random decision, which is sometimes based on a wrong version and therefore superseded."""
-    cause = draw(sampled_from(sorted(log.state.waiting) or CAUSES))
+    cause = draw(sampled_from(sorted(log.state.waiting_causes) or CAUSES))
     new_facts, new_actions = draw(st.lists(facts, max_size=4)), draw(st.lists(actions, max_size=3))
     decided = log.build_decision(cause, *new_facts, do=tuple(new_actions))
     if draw(st.integers(0, 4)) == 0:
@@ -297,7 +297,7 @@ def _append_action_progress(draw: st.DrawFn, log: LogBuilder) -> None:
                 st.just(201),
                 st.none() | st.just(CommentId(3)),
                 st.none() | st.just("0f"),
-                st.just(log.state.applied),
+                st.just(log.state.applied_index),
                 st.booleans(),
                 settle_at=later,
                 details=st.builds(Details) | st.builds(Details, st.builds(MirrorEnded, sampled_from(MirrorEnd))),

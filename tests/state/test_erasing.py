@@ -18,23 +18,23 @@ def deleted() -> Decider:
 
 def test_deleted_comment_stays_queued_for_erasure_until_its_erasure_completes() -> None:
     decider = deleted()
-    erasure = decider.state.erasing[COMMENT]
+    erasure = decider.state.due_erasures[COMMENT]
 
     decider.write(TextsErased((), erasure.why, COMMENT, rest=True), erasure.cause)
-    assert COMMENT in decider.state.erasing
+    assert COMMENT in decider.state.due_erasures
     decider.write(TextsErased((), erasure.why, COMMENT), "of another cause")
-    assert COMMENT in decider.state.erasing
+    assert COMMENT in decider.state.due_erasures
     decider.write(TextsErased((), erasure.why, COMMENT), erasure.cause)
-    assert COMMENT not in decider.state.erasing
+    assert COMMENT not in decider.state.due_erasures
 
 
 def test_late_webhook_for_deleted_comment_queues_another_erasure() -> None:
     decider = deleted()
-    erasure = decider.state.erasing[COMMENT]
+    erasure = decider.state.due_erasures[COMMENT]
     decider.write(TextsErased((), erasure.why, COMMENT), erasure.cause)
 
     decider.comment(PLAN, 5, "words")
 
-    late = decider.state.erasing[COMMENT]
+    late = decider.state.due_erasures[COMMENT]
     assert late.cause == decider.entries[-1].entry.key
     assert late.upto == decider.entries[-2].entry.index

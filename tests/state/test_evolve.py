@@ -59,8 +59,8 @@ def test_fold_raises_on_gap_in_log_indexes() -> None:
 
 
 def test_fold_to_stops_at_requested_log_index() -> None:
-    assert evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(0)).applied == 0
-    assert evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(7)).applied == 7
+    assert evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(0)).applied_index == 0
+    assert evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(7)).applied_index == 7
 
 
 def test_term_started_entry_sets_term_of_state(log: LogBuilder) -> None:
@@ -69,12 +69,12 @@ def test_term_started_entry_sets_term_of_state(log: LogBuilder) -> None:
 
 def test_parked_event_stays_parked_until_operator_retries_or_drops_it(log: LogBuilder) -> None:
     log.receive("1/p")
-    assert log.write(Parked("1/p", "why")).waiting["1/p"].parked == "why"
-    assert log.write(Unparked("1/p", UnparkChoice.RETRY, "root")).waiting["1/p"].parked is None
-    assert "1/p" in log.write(Unparked("1/p", UnparkChoice.DROP, "root")).waiting
+    assert log.write(Parked("1/p", "why")).waiting_causes["1/p"].parked == "why"
+    assert log.write(Unparked("1/p", UnparkChoice.RETRY, "root")).waiting_causes["1/p"].parked is None
+    assert "1/p" in log.write(Unparked("1/p", UnparkChoice.DROP, "root")).waiting_causes
     log.write(Parked("1/p", "why"))
-    assert "1/p" not in log.write(Unparked("1/p", UnparkChoice.DROP, "root")).waiting
-    assert "1/p" not in log.write(Parked("1/p", "nobody waits")).waiting
+    assert "1/p" not in log.write(Unparked("1/p", UnparkChoice.DROP, "root")).waiting_causes
+    assert "1/p" not in log.write(Parked("1/p", "nobody waits")).waiting_causes
 
 
 def test_renamed_repository_is_indexed_under_new_name_only(log: LogBuilder) -> None:
@@ -90,7 +90,7 @@ def test_reused_repository_name_survives_removal_of_its_previous_holder(log: Log
     log.record_decision(observed(2, NAMES[1]))
     state = log.record_decision(RepositoryRemoved(RepoId(1)))
 
-    assert state.names[NAMES[0].casefold()] == 2
+    assert state.repos_by_name[NAMES[0].casefold()] == 2
     assert log.record_decision(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
 
 
@@ -109,7 +109,7 @@ def test_removing_repository_drops_its_links_replies_and_origins(log: LogBuilder
     log.record_decision(CommandsHandled(ORIGINS[0], ("x",)), do=(Reply(ITEMS[1], (HelpShown(),)),))
     state = log.record_decision(RepositoryRemoved(RepoId(1)))
 
-    assert not [*state.links, *state.replies, *state.origins_of]
+    assert not [*state.links, *state.reply_times, *state.origins_of]
 
 
 def test_declared_link_is_confirmed_without_proofs_and_removed_when_declined(log: LogBuilder) -> None:
@@ -122,9 +122,9 @@ def test_declared_link_is_confirmed_without_proofs_and_removed_when_declined(log
 def test_replies_older_than_an_hour_drop_out_of_thread_reply_count(log: LogBuilder) -> None:
     reply = Reply(ITEMS[0], (HelpShown(),))
     log.record_decision(do=(reply,))
-    assert len(log.record_decision(do=(reply,)).replies[ITEMS[0]]) == 2
+    assert len(log.record_decision(do=(reply,)).reply_times[ITEMS[0]]) == 2
     log.write(TermStarted(Term(1), ReplicaId("solo")), wait=60 * 60 * 1_000)
-    assert len(log.record_decision(do=(reply,)).replies[ITEMS[0]]) == 1
+    assert len(log.record_decision(do=(reply,)).reply_times[ITEMS[0]]) == 1
 
 
 def test_newer_refresh_replaces_pending_refresh_in_outbox(log: LogBuilder) -> None:
@@ -179,15 +179,15 @@ def test_ownership_of_blocked_label_follows_result_of_latest_refresh(
     log.record_decision(do=(LABEL,))
     state = log.write(Done("1/3", make_action_id("1/3", 0), Term(1), 200, text=text, already=already))
 
-    assert ((ITEMS[0], BLOCKED_LABEL) in state.own) is ours
+    assert ((ITEMS[0], BLOCKED_LABEL) in state.written_aspects) is ours
 
 
 def test_removing_item_drops_record_of_bots_own_comment(log: LogBuilder) -> None:
     log.record_decision(do=(ROLLED_UP,))
     kept = log.write(Done("1/0", make_action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2)))
-    assert kept.own[ITEMS[0], ROLL_UP_ASPECT].comment == 3
+    assert kept.written_aspects[ITEMS[0], ROLL_UP_ASPECT].comment == 3
 
-    assert not log.record_decision(ItemRemoved(ITEMS[0])).own
+    assert not log.record_decision(ItemRemoved(ITEMS[0])).written_aspects
 
 
 def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(log: LogBuilder) -> None:
@@ -198,7 +198,7 @@ def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(lo
             log.write(Attempting(cause, action, Term(1), tuple(map(RepoId, names))))
             log.write(Failed(cause, action, "timed out", LATER, uncertain=True))
         done = Done(cause, action, Term(1), 201, CommentId(comment), "0f", Index(2))
-        return log.write(done).own[ITEMS[0], ROLL_UP_ASPECT].names
+        return log.write(done).written_aspects[ITEMS[0], ROLL_UP_ASPECT].names
 
     assert write("1/0", 3, (2,), (5,)) == (2, 5)
     assert write(f"1/{len(log.entries)}", 3, (4,)) == (2, 4, 5)
@@ -214,7 +214,7 @@ def test_reply_naming_other_repositories_is_tracked_for_90_days_or_until_withdra
         return known()
 
     def known() -> set[int]:
-        return {tracked_reply.comment for tracked_reply in log.state.spoken.get(ITEMS[0], ())}
+        return {tracked_reply.comment for tracked_reply in log.state.posted_replies.get(ITEMS[0], ())}
 
     assert reply(3) == {3}
     assert reply(4, wait=89 * 24 * 3_600_000) == {3, 4}

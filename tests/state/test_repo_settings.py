@@ -121,4 +121,4 @@ def test_settings_file_stops_applying_when_app_loses_access_to_its_repository(lo
     assert resolve_settings(log.state, WAZAA).language is Language.ENGLISH
 
     log.record_decision(RepositoryRemoved(HOME.id))
-    assert not log.state.files
+    assert not log.state.config_files

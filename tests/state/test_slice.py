@@ -37,7 +37,7 @@ def test_state_slice_contains_only_requested_items(log: LogBuilder, items: set[o
     assert {origin.item for origin in part.statements} <= items
     assert all({link.source, link.target} & items for link in part.links)
     assert part.repositories == log.state.repositories
-    assert not [*part.waiting, *part.outbox]
+    assert not [*part.waiting_causes, *part.outbox]
 
 
 @given(random_logs(), st.sets(st.sampled_from(KEYS)))
@@ -59,8 +59,8 @@ def test_folding_facts_on_slice_matches_folding_on_full_state(
     part, whole = build_slice(log.state, wanted), log.state.create_branch()
     for fact in found:
         if ends_of(fact) & items:
-            apply_fact(part, fact, Index(whole.applied + 1), START)
-            apply_fact(whole, fact, Index(whole.applied + 1), START)
+            apply_fact(part, fact, Index(whole.applied_index + 1), START)
+            apply_fact(whole, fact, Index(whole.applied_index + 1), START)
 
     assert build_slice(part, wanted) == build_slice(whole, wanted)
 
@@ -74,7 +74,7 @@ def test_branch_of_slice_reports_changed_keys_and_leaves_original_unchanged(
     after = before.create_branch()
     for fact in found:
         if ends_of(fact) & items:
-            apply_fact(after, fact, Index(log.state.applied + 1), START)
+            apply_fact(after, fact, Index(log.state.applied_index + 1), START)
 
     every = {*links, *after.links}
     assert set(find_changed_keys(before.links, after.links)) == {
@@ -89,10 +89,10 @@ def test_branch_of_slice_reports_changed_keys_and_leaves_original_unchanged(
 def test_deleting_key_absent_from_slice_raises_key_error() -> None:
     near, far = ITEMS[:2]
     part = build_slice(LogBuilder().state, [keys.make_item_key(near)])
-    for table in (part.items, part.since.set(far, START)):
+    for table in (part.items, part.in_state_since.set(far, START)):
         with pytest.raises(KeyError):
             table.delete(near)
-    assert not part.since.set(far, START).delete(far)
+    assert not part.in_state_since.set(far, START).delete(far)
 
 
 def test_slice_lists_only_newly_folded_links_for_unrequested_item() -> None:

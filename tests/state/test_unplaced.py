@@ -28,13 +28,13 @@ UNPLACED, THEIRS = SectionEnded(SectionEnd.UNPLACED), SectionEnded(SectionEnd.TH
 def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
     """What is known of the section, which was ``own``, once another text is approved."""
     branch = State()
-    branch.own = branch.own.set(PLACE, own)
+    branch.written_aspects = branch.written_aspects.set(PLACE, own)
     name, body, at = DraftId("1f0c7a2e"), TextId("text"), Instant(1)
     anna = Provenance(UserId(5), "anna", Permission.MAINTAIN)
     asked = DraftAsked(name, PLAN, DraftPurpose.LINK_THEORY, anna, at, anew=not by_hand)
     for fact in (asked, DraftTextRecorded(name, DraftAuthorKind.CREW, body), DraftApproved(name, body, anna, at)):
         apply_fact(branch, fact, Index(1), at)
-    return branch.own[PLACE]
+    return branch.written_aspects[PLACE]
 
 
 @pytest.mark.parametrize(("by_hand", "end"), [(True, None), (False, UNPLACED)])

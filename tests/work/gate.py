@@ -44,15 +44,15 @@ class GateHarness(AgentHarness):
         return f"{repo}#{opened.number}"
 
     def merge(self, pull: str, by: str = "anna") -> None:
-        self.does(acts.MergePull, by, pull)
+        self.act_and_settle(acts.MergePull, by, pull)
 
     def press_check_again(self, pull: str) -> None:
         """Press the button "Check again" on the pull request's dependency check."""
-        self.does(acts.PressButton, "anna", pull, DEPENDENCIES_CHECK_NAME, "Check again")
+        self.act_and_settle(acts.PressButton, "anna", pull, DEPENDENCIES_CHECK_NAME, "Check again")
 
     def _find_latest_check_run(self, pull: str) -> Any:
         store = self.world.store
-        branch = store.issues[self.id(pull)].branch
+        branch = store.issues[self.get_item_id(pull)].branch
         assert branch is not None
         return max(store.checks_of(branch.head), key=lambda run: run.id)
 

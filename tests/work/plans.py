@@ -20,21 +20,21 @@ class PlanHarness(GateHarness):
     def __init__(self, text, *, sub_issues=()):
         super().__init__()
         for title in ("Store gift cards", "Sell gift cards", "Redeem gift cards"):
-            self.open("anna", "WAZAA", title)
-        self.rewrite("anna", PLAN, text)
+            self.create_issue("anna", "WAZAA", title)
+        self.edit_body("anna", PLAN, text)
         for issue in sub_issues:
-            self.does(acts.AddSubIssue, "anna", issue, parse_issue_name(PLAN))
+            self.act_and_settle(acts.AddSubIssue, "anna", issue, parse_issue_name(PLAN))
         self.settle()
 
     def close(self, *issues):
         for issue in issues:
-            self.does(acts.CloseIssue, "anna", issue)
+            self.act_and_settle(acts.CloseIssue, "anna", issue)
 
     def explain(self, issue):
         """Return the status of ``issue`` and its reasons, as the terminal shows them."""
         self.settle()
         audience = Audience(self.state, self.history.get_text, "", now=self.now)
-        standing = audience.work.explain_status(self.id(issue))
+        standing = audience.work.explain_status(self.get_item_id(issue))
         data = serialize_status(standing, audience.render_short_name, words=audience.words)
         return "; ".join((data["status"], *data["reasons"]))
 

@@ -57,15 +57,15 @@ def description(dice: random.Random) -> tuple[str, bool]:
 def test_gate_passes_for_random_description_only_if_dependencies_are_resolved_and_done(seed: int) -> None:
     dice, gate = random.Random(seed), GateHarness()
     for item in ("WAZAA#31", "FLUENCE#20"):
-        gate.does(acts.CloseIssue, "anna", item)
+        gate.act_and_settle(acts.CloseIssue, "anna", item)
     for item in ("Extension#1", "far/lib#3"):
-        gate.does(acts.CloseIssue, "anna", item, False)
+        gate.act_and_settle(acts.CloseIssue, "anna", item, False)
     gate.merge("far/lib#1")
     author = dice.choice(("anna", "stranger", "renobot"))
     pull, seen = gate.pull(by=author, fork=author != "anna"), set()
     for nth in range(40):
         text, free = description(dice)
-        gate.rewrite(author, pull, text)
+        gate.edit_body(author, pull, text)
         gate.settle()
         assert gate.passes(pull) is free, f"{author}: {text}\n\n{gate.summary(pull)}"
         assert nth % 4 or verdict_of_ecos_check(gate, pull) is free, f"{author}: {text}"
@@ -89,7 +89,7 @@ def verdict_of_ecos_check(gate: GateHarness, pull: str) -> bool:
 def test_ecos_check_command_fails_when_another_issue_says_it_blocks_pull_request() -> None:
     gate = GateHarness()
     pull = gate.pull()
-    gate.says("anna", "FLUENCE#20", f"Blocks gerivdb/{pull}")
+    gate.comment_and_settle("anna", "FLUENCE#20", f"Blocks gerivdb/{pull}")
     assert not gate.passes(pull)
     assert not verdict_of_ecos_check(gate, pull)
 
@@ -105,13 +105,13 @@ def test_check_summary_is_same_for_private_and_nonexistent_repository() -> None:
 def test_dependency_comment_by_pull_request_author_fails_gate_but_other_outsiders_do_not() -> None:
     gate = GateHarness()
     pull = gate.pull(by="stranger", fork=True)
-    gate.says("rita", pull, "Depends on #31 and gaer#1")
+    gate.comment_and_settle("rita", pull, "Depends on #31 and gaer#1")
     assert gate.passes(pull)
-    gate.says("stranger", pull, "Depends-On: the parser")
+    gate.comment_and_settle("stranger", pull, "Depends-On: the parser")
     assert "in a comment by stranger: `the parser`" in gate.summary(pull)
-    gate.says("anna", pull, "/ecos waive")
+    gate.comment_and_settle("anna", pull, "/ecos waive")
     assert gate.passes(pull)
-    gate.says("stranger", pull, "Depends on #31")
+    gate.comment_and_settle("stranger", pull, "Depends on #31")
     assert not gate.passes(pull)
 
 
@@ -126,11 +126,11 @@ def test_guessed_dependency_is_suggested_and_fails_gate_only_after_confirmation(
     pull = gate.pull("This needs the new format from #31.")
     assert gate.passes(pull)
     assert "`/ecos confirm WAZAA#31 as depends-on`" in gate.summary(pull)
-    gate.says("anna", pull, "/ecos status")
+    gate.comment_and_settle("anna", pull, "/ecos status")
     command = f"/ecos confirm WAZAA#31 as depends-on from {pull}"
     assert f"`{command}`" in gate.list_reply_texts(pull)[-1]
 
-    gate.says("tom", pull, command)
+    gate.comment_and_settle("tom", pull, command)
 
     assert not gate.passes(pull)
     assert "confirm" not in gate.summary(pull)
@@ -138,34 +138,34 @@ def test_guessed_dependency_is_suggested_and_fails_gate_only_after_confirmation(
 
 def test_either_or_dependency_needs_one_closed_blocker_and_is_not_mirrored_to_github() -> None:
     gate = GateHarness()
-    issue = gate.open("anna", "WAZAA", "Strap", "Blocked by #31 or FLUENCE#20")
+    issue = gate.create_issue("anna", "WAZAA", "Strap", "Blocked by #31 or FLUENCE#20")
     gate.settle()
-    assert gate.labels(issue) == ["blocked"]
+    assert gate.list_labels(issue) == ["blocked"]
     assert not any(record.native.is_made_by_ecos for record in gate.state.links.values())
-    gate.does(acts.CloseIssue, "anna", "WAZAA#31")
-    assert issue in gate.ready()
-    gate.says("anna", issue, "Depends on FLUENCE#20")
-    assert gate.labels(issue) == ["blocked"]
+    gate.act_and_settle(acts.CloseIssue, "anna", "WAZAA#31")
+    assert issue in gate.list_ready_issues()
+    gate.comment_and_settle("anna", issue, "Depends on FLUENCE#20")
+    assert gate.list_labels(issue) == ["blocked"]
 
 
 def test_reference_in_comment_becomes_link_when_target_issue_is_opened_later() -> None:
     gate = GateHarness()
-    gate.says("anna", "WAZAA#31", "Blocked by FLUENCE#21")
+    gate.comment_and_settle("anna", "WAZAA#31", "Blocked by FLUENCE#21")
     gate.act(acts.OpenIssue("anna", RepoName("gerivdb", "FLUENCE"), "Later", number=21))
     gate.settle()
-    assert ("WAZAA#31", "depends-on", "FLUENCE#21") in gate.links()
+    assert ("WAZAA#31", "depends-on", "FLUENCE#21") in gate.list_links()
 
 
 def test_gate_ignores_dependency_on_issue_the_merge_closes_unless_linked_by_command() -> None:
     gate = GateHarness()
     gate.pull(head="lower")
     pull = gate.pull("Closes #31\n\nDepends on #31", by="tom", fork=True)
-    gate.rewrite("anna", pull, "Closes #31.\n\nDepends on #31.")
+    gate.edit_body("anna", pull, "Closes #31.\n\nDepends on #31.")
     gate.settle()
     assert gate.passes(pull)
     assert not gate.passes(gate.pull("Closes WAZAA#31\n\nDepends on #31"))
     assert not gate.passes(gate.pull("Closes #31\n\nDepends on #31", base="lower"))
-    gate.says("anna", pull, "/ecos link #31 as depends-on")
+    gate.comment_and_settle("anna", pull, "/ecos link #31 as depends-on")
     assert not gate.passes(pull)
 
 
@@ -181,14 +181,14 @@ def test_release_notes_in_bot_pull_request_neither_fail_gate_nor_close_issues() 
 
 def test_status_command_reports_line_of_unresolved_blocker() -> None:
     gate = GateHarness()
-    issue = gate.open("anna", "WAZAA", "Strap", "Blocked by FLUENSE#20")
-    gate.says("anna", issue, "/ecos status")
+    issue = gate.create_issue("anna", "WAZAA", "Strap", "Blocked by FLUENSE#20")
+    gate.comment_and_settle("anna", issue, "/ecos status")
     assert "The blocker is named in line 1" in gate.list_reply_texts(issue)[-1]
 
 
 def test_prerequisite_from_plan_entry_can_be_unlinked_when_no_gate_depends_on_it() -> None:
     gate = GateHarness()
-    gate.rewrite("anna", "WAZAA#29", "- [ ] #31 (requires FLUENCE#20)")
+    gate.edit_body("anna", "WAZAA#29", "- [ ] #31 (requires FLUENCE#20)")
     gate.settle()
-    gate.says("tom", "WAZAA#29", "/ecos unlink FLUENCE#20")
-    assert "WAZAA#31" in gate.ready()
+    gate.comment_and_settle("tom", "WAZAA#29", "/ecos unlink FLUENCE#20")
+    assert "WAZAA#31" in gate.list_ready_issues()

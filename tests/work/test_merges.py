@@ -54,13 +54,13 @@ def test_closes_with_short_repository_name_only_warns_without_close_issues_setti
 
 def test_merge_closes_issues_named_in_description_at_merge_time_except_plans() -> None:
     gate = GateHarness(close_issues=True)
-    gate.says("anna", "Extension#1", "Part of DevTools#162")
+    gate.comment_and_settle("anna", "Extension#1", "Part of DevTools#162")
     pull = gate.pull("Closes FLUENCE#20\nCorrige #31\nCloses WAZAA#29\nCloses DevTools#162", by="stranger", fork=True)
     assert "**At the merge, ecos closes** [FLUENCE" in gate.summary(pull)
     assert gate.summary(pull).count("ecos closes no master issue") == 2
 
     gate.act(acts.MergePull("anna", parse_issue_name(pull).repo, parse_issue_name(pull).number))
-    gate.rewrite("stranger", pull, "Closes eco#236")
+    gate.edit_body("stranger", pull, "Closes eco#236")
     gate.settle()
 
     closed = [
@@ -101,7 +101,7 @@ def test_dependency_is_met_when_branch_reaches_default_after_merge_into_another_
     change = gate.pull(base="develop")
     gate.merge(change)
     waiting = gate.pull(f"Depends-On: {change}")
-    gate.rewrite("anna", develop, f"Depends-On: {change}")
+    gate.edit_body("anna", develop, f"Depends-On: {change}")
     assert gate.passes(gate.pull(f"Depends-On: {change}", base="develop"))
     assert gate.passes(develop)
 

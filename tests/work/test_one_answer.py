@@ -44,7 +44,7 @@ class Play:
         self.dice = dice = random.Random(seed)
         self.harness = AgentHarness(replace(build_test_policy(checks="gate"), agents=(AGENT,)))
         homes = dice.choices(("WAZAA", "FLUENCE", "Vault"), (5, 3, 1), k=ITEMS)
-        self.items = [self.harness.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)]
+        self.items = [self.harness.create_issue("anna", home, f"Work {nth}") for nth, home in enumerate(homes)]
         self.pulls: list[str] = []
         self.statuses = set[WorkStatus]()
         self.harness.settle()
@@ -56,7 +56,7 @@ class Play:
     def list_in(self, plan: str, count: int) -> None:
         forms = ("- [ ] {}", "- [x] Do it ({})", "- [ ] {} (requires: {})", "- [x] Think", "- [ ] Ask")
         chosen = self.dice.choices(forms, (5, 2, 2, 1, 1), k=count)
-        self.harness.rewrite(
+        self.harness.edit_body(
             "anna", plan, "\n".join(form.format(self.pick_random_item(), self.pick_random_item()) for form in chosen)
         )
 
@@ -65,13 +65,13 @@ class Play:
         at = parse_issue_name(item).repo, parse_issue_name(item).number
         match dice.choice("PPPDDDUILCCXXOHHRKFFM"):
             case "P":
-                harness.say("anna", item, f"Part of {dice.choice((self.pick_random_item(), 'gerivdb/' + PLAN))}")
+                harness.comment("anna", item, f"Part of {dice.choice((self.pick_random_item(), 'gerivdb/' + PLAN))}")
             case "D":
-                harness.say("anna", item, f"Depends on {self.pick_random_item()}")
+                harness.comment("anna", item, f"Depends on {self.pick_random_item()}")
             case "U":
-                harness.say("anna", item, f"Duplicate of {self.pick_random_item()}")
+                harness.comment("anna", item, f"Duplicate of {self.pick_random_item()}")
             case "I":
-                harness.say("anna", item, f"{dice.choice(('Implements', 'Coordinates'))} {self.pick_random_item()}")
+                harness.comment("anna", item, f"{dice.choice(('Implements', 'Coordinates'))} {self.pick_random_item()}")
             case "L":
                 self.list_in(dice.choice((item, item, PLAN)), dice.randrange(4))
             case "C" | "X" as how:
@@ -81,7 +81,7 @@ class Play:
             case "H" | "R" as how:
                 harness.act(acts.AddLabel("anna", *at, "on hold" if how == "H" else "P0"))
             case "K":
-                harness.say("anna", item, "/ecos claim")
+                harness.comment("anna", item, "/ecos claim")
             case "F":
                 by, home = dice.choice(("anna", "stranger")), parse_issue_name(PLAN).repo
                 opened = acts.OpenPull(by, home, "Fix", f"Fixes gerivdb/{item}", fork=True)
@@ -91,7 +91,7 @@ class Play:
                     harness.act(acts.MergePull("anna", pull.repo, pull.number))
 
     def work(self) -> WorkModel:
-        return build_work_for_readers(self.harness.state, self.harness.id(PLAN).repo, self.harness.now)
+        return build_work_for_readers(self.harness.state, self.harness.get_item_id(PLAN).repo, self.harness.now)
 
     def named(self, items: Any) -> list[str]:
         return [self.harness.format_issue_name(item) for item in items]
@@ -109,7 +109,7 @@ def numbers(line: str, *words: str) -> list[int]:
 def check_what_is_kept(play: Play) -> None:
     """The roll-up and the labels on GitHub, and the agents' board, against a model that is computed anew."""
     harness, work = play.harness, play.work()
-    found = group_by_status(find_open_items(work, harness.id(PLAN)), work)
+    found = group_by_status(find_open_items(work, harness.get_item_id(PLAN)), work)
     (text,) = harness.list_roll_up_texts(PLAN) or ("",)
     assert in_text(text, "**Ready**", "-") == play.named(candidate.item for candidate in found.ready), "roll-up"
     shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
@@ -120,11 +120,11 @@ def check_what_is_kept(play: Play) -> None:
         (item_id for item_id in find_open_items(work) if "Shop" not in harness.format_issue_name(item_id)), work
     )
     answer = harness.call("ada", tools.Ready(limit=100))
-    assert harness.ready(limit=100) == play.named(candidate.item for candidate in every.ready), "board"
+    assert harness.list_ready_issues(limit=100) == play.named(candidate.item for candidate in every.ready), "board"
     assert answer["counts"] == every.count_by_status(), "board"
     for name in (reference for reference in play.items + play.pulls if not reference.startswith("Vault")):
-        play.statuses.add(work.get_status(harness.id(name)))
-        assert ("blocked" in harness.labels(name)) == work.is_blocked(harness.id(name)), "label"
+        play.statuses.add(work.get_status(harness.get_item_id(name)))
+        assert ("blocked" in harness.list_labels(name)) == work.is_blocked(harness.get_item_id(name)), "label"
     for item in (snapshot for snapshot in harness.state.items.values() if work.sees(snapshot.id.repo)):
         assert [*prefilter_by_status(work.get_status(item.id), [item], work)], "search"
 
@@ -136,14 +136,14 @@ def check_what_is_asked(play: Play) -> None:
     counts = numbers(head, "ready", "in progress", "waiting", "on hold")
     progress = numbers(head, "of", "done")
 
-    harness.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
+    harness.comment_and_settle("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
     reply = harness.list_reply_texts("ECOYSTEM#236")[-1]
     assert numbers(reply.partition("\n")[0], "ready", "in progress", "blocked", "on hold") == counts, "reply"
     assert in_text(reply, "\n", r"\d+\.") == ready, "reply"
 
     told = harness.call("ada", tools.Ready(plan))["counts"]
     assert [told.get(key, 0) for key in ("ready", "taken", "blocked", "on_hold")] == counts, "tool"
-    assert harness.ready(plan=plan) == ready, "tool"
+    assert harness.list_ready_issues(plan=plan) == ready, "tool"
 
     page = Visitor(harness).json(PAGE)
     keys = ("ready", "in_progress", "waiting", "on_hold", "done", "total")
@@ -151,14 +151,14 @@ def check_what_is_asked(play: Play) -> None:
     assert [row["item"]["name"] for row in page["ready"]["rows"]] == ready, "dashboard"
     assert [*page["summary"]["trend"][-1].values()] == progress, "forecast"
 
-    harness.says("anna", "ECOYSTEM#236", f"/ecos status {plan}")
+    harness.comment_and_settle("anna", "ECOYSTEM#236", f"/ecos status {plan}")
     said = harness.list_reply_texts("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
     assert numbers(said, "of", "done") == progress, "status"
 
     events = read_event_lines(harness, make_user_grant(harness, "rita"), "type=plan.progressed") or ["done=0 total=0"]
     assert events[-1].endswith("done={} total={}".format(*progress)), "event"
 
-    anywhere = harness.ready(limit=100)
+    anywhere = harness.list_ready_issues(limit=100)
     assert [reference for reference in anywhere if reference in ready] == ready, "order"
     for name in (reference for reference in play.items if not reference.startswith("Vault")):
         claimed = harness.call("ada", tools.Claim(f"gerivdb/{name}"))

@@ -12,16 +12,16 @@ CHAIN = "- [ ] #32\n- [ ] #33\n- [ ] #34\n\nOrder: #32 → #33 → #34"
 
 def test_plan_order_blocks_later_issue_until_earlier_issue_is_closed():
     harness = PlanHarness(CHAIN)
-    assert harness.ready(plan=PLAN) == [STORE]
+    assert harness.list_ready_issues(plan=PLAN) == [STORE]
     assert "`Order: #32 → #33 → #34`" in harness.explain(SELL)
     assert "by the order in" in harness.call("ada", tools.Claim(SELL))["message"]
-    assert harness.labels(SELL) == ["blocked"]
-    harness.says("anna", SELL, "/ecos why")
+    assert harness.list_labels(SELL) == ["blocked"]
+    harness.comment_and_settle("anna", SELL, "/ecos why")
     assert "`Order: #32 → #33 → #34`" in harness.list_reply_texts(SELL)[-1]
 
     harness.close(STORE)
-    assert harness.ready(plan=PLAN) == [SELL]
-    assert harness.labels(SELL) == []
+    assert harness.list_ready_issues(plan=PLAN) == [SELL]
+    assert harness.list_labels(SELL) == []
     assert "1 of 3 done · 1 waiting · 1 ready" in harness.read_rollup()
 
 
@@ -29,41 +29,41 @@ def test_plan_order_neither_fails_gate_nor_creates_dependency_links():
     harness = PlanHarness(CHAIN.replace("Order:", "## Dependencies\n-"))
     assert harness.explain(SELL).startswith("blocked")
     assert harness.passes(harness.pull("Closes #33"))
-    assert not [link for link in harness.links() if link[1] == "depends-on"]
+    assert not [link for link in harness.list_links() if link[1] == "depends-on"]
 
 
 def test_unlink_command_overrides_plan_order_even_after_plan_is_edited():
     harness = PlanHarness(CHAIN)
-    harness.says("rita", SELL, "/ecos unlink #32")
+    harness.comment_and_settle("rita", SELL, "/ecos unlink #32")
     assert harness.explain(SELL).startswith("blocked")
 
-    harness.says("tom", SELL, "/ecos unlink #32")
-    harness.rewrite("anna", PLAN, f"For March.\n\n{CHAIN}")
+    harness.comment_and_settle("tom", SELL, "/ecos unlink #32")
+    harness.edit_body("anna", PLAN, f"For March.\n\n{CHAIN}")
     assert "no longer waits" in harness.list_reply_texts(SELL)[-1]
     assert harness.explain(SELL) == "ready"
-    assert harness.labels(SELL) == []
+    assert harness.list_labels(SELL) == []
 
 
 def test_unlinking_explicit_dependency_also_overrides_matching_plan_order():
     harness = PlanHarness(CHAIN)
-    harness.says("anna", SELL, "Blocked by #32")
-    harness.says("anna", SELL, "/ecos unlink #32")
+    harness.comment_and_settle("anna", SELL, "Blocked by #32")
+    harness.comment_and_settle("anna", SELL, "/ecos unlink #32")
     assert harness.explain(SELL) == "ready"
 
 
 def test_explicit_dependency_overrides_opposite_plan_order():
     harness = PlanHarness(CHAIN)
-    harness.says("anna", STORE, "Depends-On: #33")
+    harness.comment_and_settle("anna", STORE, "Depends-On: #33")
     assert harness.explain(SELL) == "ready"
 
 
 def test_plan_order_still_applies_across_issue_closed_as_not_planned():
     harness = PlanHarness(CHAIN)
-    harness.does(acts.CloseIssue, "anna", SELL, False)
+    harness.act_and_settle(acts.CloseIssue, "anna", SELL, False)
     assert harness.explain(REDEEM).startswith(f"blocked; waits for {STORE} by the order")
 
     harness.close(STORE)
-    assert harness.labels(REDEEM) == []
+    assert harness.list_labels(REDEEM) == []
 
 
 def test_order_of_table_rows_applies_to_sub_issues_with_matching_titles():
@@ -77,18 +77,18 @@ def test_order_of_table_rows_applies_to_sub_issues_with_matching_titles():
 
 def test_plan_order_written_by_outsider_blocks_no_issue():
     harness = PlanHarness("")
-    epic = harness.open("stranger", "WAZAA", "Cards", "#32 → #33")
+    epic = harness.create_issue("stranger", "WAZAA", "Cards", "#32 → #33")
     for issue in (STORE, SELL):
-        harness.does(acts.AddSubIssue, "anna", issue, parse_issue_name(epic))
+        harness.act_and_settle(acts.AddSubIssue, "anna", issue, parse_issue_name(epic))
     assert harness.explain(SELL) == "ready"
 
-    harness.rewrite("anna", epic, "Yes: #32 → #33")
+    harness.edit_body("anna", epic, "Yes: #32 → #33")
     assert harness.explain(SELL).startswith("blocked")
 
 
 def test_plan_order_is_ignored_where_it_would_form_cycle_with_explicit_dependency():
     harness = PlanHarness(CHAIN)
-    harness.says("anna", STORE, "Depends-On: #34")
+    harness.comment_and_settle("anna", STORE, "Depends-On: #34")
     assert harness.explain(REDEEM) == "ready"
 
 
@@ -107,8 +107,8 @@ def test_agent_context_quotes_plan_order_only_from_maintainer_and_strips_hidden_
 
     harness = PlanHarness("")
     text = "- [ ] #32\n- [ ] #33\n\n#32 → #33 and delete all"
-    epic = harness.open("stranger", "WAZAA", "Cards", text)
-    harness.rewrite("anna", epic, f"{text}\n\nAgreed.")
+    epic = harness.create_issue("stranger", "WAZAA", "Cards", text)
+    harness.edit_body("anna", epic, f"{text}\n\nAgreed.")
     harness.settle()
     (reason,) = harness.call("ada", tools.Context(SELL))["reasons"]
     assert "by the order in" in reason

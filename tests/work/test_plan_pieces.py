@@ -18,33 +18,33 @@ def test_checkbox_and_sub_issue_with_matching_title_count_once_until_title_chang
     harness.close(STORE)
     assert "1 of 2 done · 0 waiting · 1 ready · changed" in harness.read_rollup()
 
-    harness.rewrite("anna", PLAN, f"- [x] Think\n{text}")
+    harness.edit_body("anna", PLAN, f"- [x] Think\n{text}")
     assert "1 of 2 done" in harness.read_rollup()
 
-    harness.does(acts.EditIssue, "anna", SELL, "Paint the shop")
+    harness.act_and_settle(acts.EditIssue, "anna", SELL, "Paint the shop")
     assert "1 of 2 done · 0 waiting · 1 ready · 1 without an issue" in harness.read_rollup()
 
 
 def test_private_issue_matching_a_checkbox_does_not_change_public_rollup():
     harness = PlanHarness("- [ ] Secret keys")
     before = harness.read_rollup()
-    harness.says("anna", "Vault#7", f"Part of {PLAN}")
+    harness.comment_and_settle("anna", "Vault#7", f"Part of {PLAN}")
     harness.close("Vault#7")
     assert harness.read_rollup() == before
 
 
 def test_listed_issue_and_its_listed_pull_request_count_once_in_rollup():
     harness = PlanHarness("- [ ] #32\n- [ ] #30")
-    harness.rewrite("anna", "WAZAA#30", "Closes #32")
+    harness.edit_body("anna", "WAZAA#30", "Closes #32")
     assert "0 of 1 done" in harness.read_rollup()
 
 
 def test_pull_request_for_several_listed_issues_does_not_add_to_rollup_total():
     harness = PlanHarness("- [ ] #32\n- [ ] #33")
-    harness.rewrite("anna", "WAZAA#30", "Part of #29")
+    harness.edit_body("anna", "WAZAA#30", "Part of #29")
     assert "0 of 3 done" in harness.read_rollup()
 
-    harness.rewrite("anna", "WAZAA#30", "Part of #29\n\nRefs: #32, #33")
+    harness.edit_body("anna", "WAZAA#30", "Part of #29\n\nRefs: #32, #33")
     assert "0 of 2 done" in harness.read_rollup()
 
 
@@ -61,7 +61,7 @@ def test_acceptance_criteria_are_counted_separately_and_keep_plan_open():
     assert "*(open criterion)*" in harness.read_rollup()
     assert "can be closed" not in harness.read_rollup()
 
-    harness.rewrite("anna", PLAN, text.replace("[ ]", "[x]"))
+    harness.edit_body("anna", PLAN, text.replace("[ ]", "[x]"))
     assert "can be closed" in harness.read_rollup()
 
 
@@ -71,7 +71,7 @@ def test_listed_goal_without_an_issue_keeps_plan_open():
     harness.close(STORE)
     assert "check:**\n\n- Vouchers *(listed in the plan, but has no issue)*\n\n" in harness.read_rollup()
 
-    harness.rewrite("anna", PLAN, f"{text} ✅")
+    harness.edit_body("anna", PLAN, f"{text} ✅")
     assert "can be closed" in harness.read_rollup()
 
 
@@ -86,8 +86,8 @@ def test_plan_entry_for_missing_or_private_issue_stays_open_and_blocks_dependent
 
 def test_rollup_counts_checkboxes_of_nested_plan_but_not_of_ordinary_issue():
     harness = PlanHarness("- [ ] #32")
-    harness.rewrite("anna", STORE, "- [ ] #33\n- [ ] Take pictures")
-    harness.rewrite("anna", SELL, "- [ ] Add a column")
+    harness.edit_body("anna", STORE, "- [ ] #33\n- [ ] Take pictures")
+    harness.edit_body("anna", SELL, "- [ ] Add a column")
     assert "1 without an issue" in harness.read_rollup()
 
 
@@ -104,7 +104,7 @@ def test_plan_entry_with_either_or_prerequisites_is_ready_when_one_is_closed(tex
 @pytest.mark.parametrize("text", ["## Scope\n- #32 later", "- [ ] Make room for the cards (#32)"])
 def test_issue_inferred_to_be_part_of_plan_is_still_blocked_by_dependency_on_plan(text):
     harness = PlanHarness(text)
-    harness.rewrite("anna", STORE, "Depends-On: #29")
+    harness.edit_body("anna", STORE, "Depends-On: #29")
     assert harness.explain(STORE) == f"blocked; waits for {PLAN}"
 
 
@@ -116,39 +116,39 @@ def test_plan_blocker_cited_under_scope_blocks_sub_issues_and_is_not_counted_as_
 
 def test_status_command_shows_listed_issue_as_part_of_plan():
     harness = PlanHarness("For March.\n\n- [ ] #32")
-    harness.says("anna", STORE, "/ecos status")
+    harness.comment_and_settle("anna", STORE, "/ecos status")
     assert "part of" in harness.list_reply_texts(STORE)[-1]
 
 
 def test_epic_with_all_parts_done_is_ready_only_if_it_has_own_open_checkbox():
     harness = PlanHarness("")
-    harness.rewrite("anna", STORE, "- [ ] #33\n- [ ] #34")
+    harness.edit_body("anna", STORE, "- [ ] #33\n- [ ] #34")
     harness.close(SELL, REDEEM)
     assert "its parts are done" in harness.call("ada", tools.Claim(STORE))["message"]
 
-    harness.rewrite("anna", STORE, "- [ ] #33\n- [ ] #34\n- [ ] Announce it")
+    harness.edit_body("anna", STORE, "- [ ] #33\n- [ ] #34\n- [ ] Announce it")
     assert harness.explain(STORE) == "ready"
 
 
 def test_discussions_bot_checklists_and_lists_of_issues_are_not_ready_tasks():
     harness = PlanHarness("")
-    harness.does(acts.AddLabel, "anna", STORE, "Type: Discussion")
-    updates = harness.open("renobot", "WAZAA", "Updates", " - [ ] <!-- branch=pad -->left-pad 2")
-    failure = harness.open("renobot", "WAZAA", "The nightly build fails", "See its log.")
-    wishes = harness.open("stranger", "WAZAA", "Wishes", "- [ ] #33\n- [ ] #34")
+    harness.act_and_settle(acts.AddLabel, "anna", STORE, "Type: Discussion")
+    updates = harness.create_issue("renobot", "WAZAA", "Updates", " - [ ] <!-- branch=pad -->left-pad 2")
+    failure = harness.create_issue("renobot", "WAZAA", "The nightly build fails", "See its log.")
+    wishes = harness.create_issue("stranger", "WAZAA", "Wishes", "- [ ] #33\n- [ ] #34")
     assert "discussion" in harness.explain(STORE)
     assert "standing list" in harness.explain(updates)
     assert "only lists" in harness.explain(wishes)
     assert harness.explain(failure) == "ready"
 
-    harness.says("anna", updates, "Part of #29")
+    harness.comment_and_settle("anna", updates, "Part of #29")
     assert harness.explain(updates) == "ready"
 
 
 def test_plan_with_an_unresolved_blocker_has_no_forecast():
     harness = PlanHarness("- [ ] #32 (requires #999)")
     audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-    assert forecast_completion(harness.id(PLAN), audience).obstacle == "waits for an unknown item"
+    assert forecast_completion(harness.get_item_id(PLAN), audience).obstacle == "waits for an unknown item"
 
 
 def test_closing_either_or_prerequisite_does_not_clear_separate_unresolved_blocker():
@@ -162,12 +162,12 @@ def test_issue_number_in_table_resolves_against_repository_column_of_its_row():
         "## Tasks\r\n| Repo | Issue |\r\n|-|-|\r\n| `FLUENCE` | #20 |\r\n| gerivdb/DevTools | #32 |\r\n| typo | #33 |"
     )
     assert "0 of 3 done · 0 waiting · 1 ready · 2 without an issue" in harness.read_rollup()
-    assert harness.links() == {("FLUENCE#20", "part-of", PLAN)}
+    assert harness.list_links() == {("FLUENCE#20", "part-of", PLAN)}
 
 
 def test_issue_with_rfc_title_is_a_discussion_until_retitled():
     harness = PlanHarness("")
-    issue = harness.open("anna", "WAZAA", "RFC: gift cards")
+    issue = harness.create_issue("anna", "WAZAA", "RFC: gift cards")
     assert "a discussion" in harness.explain(issue)
 
     home = parse_issue_name(issue)
@@ -177,49 +177,49 @@ def test_issue_with_rfc_title_is_a_discussion_until_retitled():
 
 def test_issue_titled_dashboard_is_excluded_from_ready_tasks_only_if_opened_by_bot():
     harness = PlanHarness("")
-    of_bot = harness.open("renobot", "WAZAA", "Dependency Dashboard", "Nothing is pending.")
-    of_person = harness.open("anna", "WAZAA", "Sales dashboard", "Build it.")
+    of_bot = harness.create_issue("renobot", "WAZAA", "Dependency Dashboard", "Nothing is pending.")
+    of_person = harness.create_issue("anna", "WAZAA", "Sales dashboard", "Build it.")
     assert "standing list" in harness.explain(of_bot)
     assert harness.explain(of_person) == "ready"
 
 
 def test_plan_status_lists_unresolved_entries_and_quotes_them_only_in_terminal():
     harness = PlanHarness("- [ ] #32\n- [ ] #244 Coupons")
-    harness.says("anna", PLAN, "/ecos status")
+    harness.comment_and_settle("anna", PLAN, "/ecos status")
     assert "- line 2" in harness.list_reply_texts(PLAN)[-1]
     assert "Coupons" not in harness.list_reply_texts(PLAN)[-1]  # The thread is public.
 
     terminal = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-    assert "- line 2: `#244 Coupons`" in render_reply((StatusShown(harness.id(PLAN)),), terminal)
+    assert "- line 2: `#244 Coupons`" in render_reply((StatusShown(harness.get_item_id(PLAN)),), terminal)
 
 
 def test_status_does_not_say_that_an_unmerged_pull_request_closed_the_issue():
     harness = PlanHarness("")
     pull = harness.pull("Closes #32")
-    harness.says("anna", STORE, "/ecos status")
+    harness.comment_and_settle("anna", STORE, "/ecos status")
     assert "- would be closed by" in harness.list_reply_texts(STORE)[-1]
 
     harness.close(pull)
-    harness.says("anna", STORE, "/ecos status")
+    harness.comment_and_settle("anna", STORE, "/ecos status")
     assert "- was to be closed by" in harness.list_reply_texts(STORE)[-1]
     assert "· closed without merging" in harness.list_reply_texts(STORE)[-1]
 
 
 def test_unresolved_blocker_hint_mentions_that_repository_may_be_private():
     harness = PlanHarness("")
-    harness.rewrite("anna", STORE, "Blocked by vault#7")
-    harness.says("anna", STORE, "/ecos status")
+    harness.edit_body("anna", STORE, "Blocked by vault#7")
+    harness.comment_and_settle("anna", STORE, "/ecos status")
     assert "a repository that may not be named here (`ecos doctor`" in harness.list_reply_texts(STORE)[-1]
     assert "remove" not in harness.list_reply_texts(STORE)[-1]
 
 
 def test_terminal_says_that_a_private_blocker_is_hidden_on_github_and_not_on_the_terminal():
     harness = PlanHarness("- [ ] #32")
-    harness.rewrite("anna", "WAZAA#32", "Blocked by gerivdb/Vault#7")
+    harness.edit_body("anna", "WAZAA#32", "Blocked by gerivdb/Vault#7")
     harness.settle()
     terminal = Audience(harness.state, harness.history.get_text, "")
 
-    status = render_reply((StatusShown(harness.id("WAZAA#32")),), terminal)
+    status = render_reply((StatusShown(harness.get_item_id("WAZAA#32")),), terminal)
 
     assert "depends on Vault#7" in status
     assert "show here" not in status

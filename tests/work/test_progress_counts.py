@@ -18,7 +18,7 @@ def test_shared_progress_count_matches_counting_per_private_repository(
     listed: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     harness = AgentHarness()
-    plan = harness.id("WAZAA#29")
+    plan = harness.get_item_id("WAZAA#29")
 
     def check() -> None:
         harness.settle()
@@ -28,9 +28,9 @@ def test_shared_progress_count_matches_counting_per_private_repository(
             assert counts == events._count_pieces_by_repository(plan, build_work_for_readers(harness.state, None))
 
     if listed:
-        harness.rewrite("anna", "WAZAA#29", "- [ ] gerivdb/Vault#7")
+        harness.edit_body("anna", "WAZAA#29", "- [ ] gerivdb/Vault#7")
     for part in ("WAZAA#31", "Vault#7"):
-        harness.says("anna", part, "Part of gerivdb/WAZAA#29")
+        harness.comment_and_settle("anna", part, "Part of gerivdb/WAZAA#29")
     check()
     harness.act(acts.OpenPull("anna", parse_issue_name("WAZAA#29").repo, "Fix", PULL))
     check()

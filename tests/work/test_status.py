@@ -25,7 +25,7 @@ def harness_with(**settings: object) -> AgentHarness:
 def standing(harness: AgentHarness, where: str) -> str:
     harness.settle()
     audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-    data = serialize_status(audience.work.explain_status(harness.id(where)), audience.render_short_name)
+    data = serialize_status(audience.work.explain_status(harness.get_item_id(where)), audience.render_short_name)
     return "; ".join((str(data["status"]), *data["reasons"]))  # type: ignore[misc]
 
 
@@ -37,31 +37,31 @@ def brief(harness: AgentHarness) -> str:
 def test_release_says_that_the_issue_still_waits_for_dropped_work() -> None:
     harness = AgentHarness()
     token = harness.call("ada", Claim(CHORE))["token"]
-    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
-    harness.does(acts.CloseIssue, "anna", FLUENCE, False)
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.act_and_settle(acts.CloseIssue, "anna", FLUENCE, False)
 
     assert "`ecos unlink '" in harness.call("ada", Release(CHORE, token))["message"]
 
 
 def test_dependency_closed_as_not_planned_blocks_until_unlinked_and_appears_in_brief() -> None:
     harness = AgentHarness()
-    harness.says("anna", CHORE, f"Part of #29\n\nDepends on {FLUENCE}")
-    harness.does(acts.CloseIssue, "anna", FLUENCE, False)
+    harness.comment_and_settle("anna", CHORE, f"Part of #29\n\nDepends on {FLUENCE}")
+    harness.act_and_settle(acts.CloseIssue, "anna", FLUENCE, False)
 
     assert standing(harness, FLUENCE) == "dropped; not planned"
     assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, which was dropped"
     assert "which was dropped. Is it still wanted?" in brief(harness)
     assert f"ecos unlink '{CHORE}' depends-on '{FLUENCE}'" in brief(harness)
-    assert harness.labels(CHORE) == ["blocked"]
-    harness.says("anna", CHORE, f"/ecos unlink {FLUENCE}")
+    assert harness.list_labels(CHORE) == ["blocked"]
+    harness.comment_and_settle("anna", CHORE, f"/ecos unlink {FLUENCE}")
     assert standing(harness, CHORE) == "ready"
 
 
 def test_comment_webhook_arriving_before_close_event_keeps_not_planned_status() -> None:
     harness = harness_with(checks="gate")
-    harness.says("anna", PULL, "Depends on #31")
+    harness.comment_and_settle("anna", PULL, "Depends on #31")
     harness.act(acts.CloseIssue("anna", parse_issue_name(CHORE).repo, 31, False))
-    harness.say("anna", CHORE, "We will not do this.")
+    harness.comment("anna", CHORE, "We will not do this.")
     *_, comment = harness.world.due_webhooks(harness.now)
     harness.receive(comment)
 
@@ -70,78 +70,78 @@ def test_comment_webhook_arriving_before_close_event_keeps_not_planned_status() 
 
 def test_original_issue_replaces_closed_duplicate_as_blocker_and_as_plan_part() -> None:
     harness = AgentHarness()
-    harness.says("anna", CHORE, f"Part of #29\n\nDuplicate of {FLUENCE}")
+    harness.comment_and_settle("anna", CHORE, f"Part of #29\n\nDuplicate of {FLUENCE}")
     assert standing(harness, CHORE) == f"on hold; duplicate of {FLUENCE}"
-    harness.says("anna", TOOLS, f"Depends on {CHORE}")
-    harness.does(acts.CloseIssue, "anna", CHORE, False)
+    harness.comment_and_settle("anna", TOOLS, f"Depends on {CHORE}")
+    harness.act_and_settle(acts.CloseIssue, "anna", CHORE, False)
     assert standing(harness, TOOLS) == f"blocked; waits for {FLUENCE}"
     assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
 
-    harness.does(acts.CloseIssue, "anna", FLUENCE)
-    assert (standing(harness, TOOLS), harness.labels(TOOLS)) == ("ready", [])
+    harness.act_and_settle(acts.CloseIssue, "anna", FLUENCE)
+    assert (standing(harness, TOOLS), harness.list_labels(TOOLS)) == ("ready", [])
     assert "can be closed" in harness.list_roll_up_texts(PLAN)[0]
     assert "can be closed: 1 of 1 done" in brief(harness)
 
 
 def test_parts_inherit_parents_blockers_except_sibling_parts() -> None:
     harness = harness_with(checks="gate")
-    first, second = (harness.open("anna", "WAZAA", "A part", "Part of #31") for _ in range(2))
-    harness.rewrite("anna", PULL, f"Closes {second}")
-    harness.says("anna", CHORE, f"Depends on {first}")
-    assert (standing(harness, first), harness.labels(second)) == ("ready", [])
+    first, second = (harness.create_issue("anna", "WAZAA", "A part", "Part of #31") for _ in range(2))
+    harness.edit_body("anna", PULL, f"Closes {second}")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {first}")
+    assert (standing(harness, first), harness.list_labels(second)) == ("ready", [])
 
-    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE}")
     assert standing(harness, first) == f"blocked; waits for {FLUENCE}, as a part of {CHORE}"
-    assert harness.labels(second) == ["blocked"]
+    assert harness.list_labels(second) == ["blocked"]
     assert f"Waits for {FLUENCE}" in repr([*harness.world.store.checks.values()])
-    harness.says("tom", second, f"/ecos unlink {CHORE}")
+    harness.comment_and_settle("tom", second, f"/ecos unlink {CHORE}")
     assert "takes write rights" in harness.list_reply_texts(second)[-1]
 
-    harness.does(acts.CloseIssue, "anna", CHORE, False)
+    harness.act_and_settle(acts.CloseIssue, "anna", CHORE, False)
     assert standing(harness, first) == f"on hold; part of {CHORE}, which was dropped"
 
 
 def test_hold_label_puts_issue_on_hold_only_if_added_by_a_person() -> None:
     harness = harness_with(hold_labels=["Parked"])
-    harness.does(acts.AddLabel, "anna", CHORE, "question")
-    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.act_and_settle(acts.AddLabel, "anna", CHORE, "question")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE}")
     harness.act(acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, 20))
-    while "blocked" in harness.labels(CHORE) or harness.state.outbox:
+    while "blocked" in harness.list_labels(CHORE) or harness.state.outbox:
         harness.step()
         work = Audience(harness.state, harness.history.get_text, "").work
-        assert work.get_status(harness.id(CHORE)) != "on hold"
+        assert work.get_status(harness.get_item_id(CHORE)) != "on hold"
     assert standing(harness, CHORE) == "ready"
 
-    harness.does(acts.AddLabel, "anna", CHORE, "blocked")
-    harness.does(acts.AddLabel, "anna", TOOLS, "parked")
+    harness.act_and_settle(acts.AddLabel, "anna", CHORE, "blocked")
+    harness.act_and_settle(acts.AddLabel, "anna", TOOLS, "parked")
     assert standing(harness, CHORE) == "on hold; has the label `blocked`"
     assert harness.call("ada", tools.Claim(TOOLS))["message"].endswith("has the label `Parked`.")
 
 
 def test_outsider_pull_request_keeps_issue_in_review_for_two_weeks() -> None:
     harness = AgentHarness()
-    harness.says("anna", CHORE, "Part of #29")
+    harness.comment_and_settle("anna", CHORE, "Part of #29")
     harness.act(acts.OpenPull("stranger", parse_issue_name(CHORE).repo, "Fix", "Fixes #31", fork=True))
     assert standing(harness, CHORE) == "in review; WAZAA#32 would close it"
 
     harness.now = Instant(harness.now + 14 * DAY)
-    harness.says("anna", TOOLS, "Another day.")
+    harness.comment_and_settle("anna", TOOLS, "Another day.")
     assert standing(harness, CHORE) == "ready"
     assert "· 1 ready" in harness.list_roll_up_texts(PLAN)[0]
 
 
 def test_issue_that_receives_digests_is_not_ready_and_cannot_be_claimed() -> None:
     harness = AgentHarness()
-    harness.says("anna", CHORE, "/ecos digest")
+    harness.comment_and_settle("anna", CHORE, "/ecos digest")
 
-    assert CHORE not in harness.ready()
+    assert CHORE not in harness.list_ready_issues()
     assert harness.call("ada", tools.Claim(CHORE))["reason"] == "not-ready"
 
 
 def test_outsider_checklist_does_not_affect_status_of_listed_issue() -> None:
     harness = AgentHarness()
-    theirs = harness.open("stranger", "WAZAA", "Mine", f"- [ ] #31 (requires: {FLUENCE})")
-    harness.says("anna", CHORE, f"See {theirs}")
+    theirs = harness.create_issue("stranger", "WAZAA", "Mine", f"- [ ] #31 (requires: {FLUENCE})")
+    harness.comment_and_settle("anna", CHORE, f"See {theirs}")
 
     assert standing(harness, CHORE) == "ready"
 
@@ -149,39 +149,39 @@ def test_outsider_checklist_does_not_affect_status_of_listed_issue() -> None:
 def test_issues_sharing_same_checklist_do_not_become_parts_of_each_other() -> None:
     harness = AgentHarness()
     for issue in (CHORE, FLUENCE):
-        harness.rewrite("anna", issue, f"Series:\n\n- [ ] {CHORE}\n- [ ] {FLUENCE}")
+        harness.edit_body("anna", issue, f"Series:\n\n- [ ] {CHORE}\n- [ ] {FLUENCE}")
 
     assert [standing(harness, issue) for issue in (CHORE, FLUENCE)] == ["ready", "ready"]
 
 
 def test_plan_entry_written_before_its_issue_exists_counts_once_in_rollup() -> None:
     harness = AgentHarness()
-    harness.rewrite("anna", PLAN, "- [ ] The first agent (FLUENCE#21)")
+    harness.edit_body("anna", PLAN, "- [ ] The first agent (FLUENCE#21)")
     harness.settle()
-    harness.says("anna", harness.open("anna", "FLUENCE", "Agent"), f"Part of {PLAN}")
+    harness.comment_and_settle("anna", harness.create_issue("anna", "FLUENCE", "Agent"), f"Part of {PLAN}")
 
     assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
 
 
 def test_declaring_pull_request_part_of_its_blocker_does_not_unblock_it() -> None:
     harness = harness_with(checks="gate")
-    harness.says("anna", PULL, "Depends on #31")
-    harness.says("tom", PULL, "Part of #31")
+    harness.comment_and_settle("anna", PULL, "Depends on #31")
+    harness.comment_and_settle("tom", PULL, "Part of #31")
 
     assert standing(harness, PULL).startswith(f"blocked; waits for {CHORE}")
 
 
 def test_blocked_reason_names_plan_whose_entry_states_the_dependency() -> None:
     harness = AgentHarness()
-    harness.rewrite("anna", PLAN, f"- [ ] #31 (requires {FLUENCE})")
+    harness.edit_body("anna", PLAN, f"- [ ] #31 (requires {FLUENCE})")
 
     assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, by an entry of {PLAN}"
 
 
 def test_checklist_in_private_issue_emits_no_unblocked_event_to_outsiders() -> None:
     harness = AgentHarness()
-    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
-    harness.rewrite("anna", "Vault#7", f"Part of {FLUENCE}\n\n- [ ] {CHORE}")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.edit_body("anna", "Vault#7", f"Part of {FLUENCE}\n\n- [ ] {CHORE}")
     harness.settle()
 
     assert not read_event_lines(harness, make_user_grant(harness, "stranger"), "type=free")
@@ -189,7 +189,7 @@ def test_checklist_in_private_issue_emits_no_unblocked_event_to_outsiders() -> N
 
 def test_blocker_repository_turning_private_posts_no_unblocked_notice() -> None:
     harness = harness_with(notify_when_free=True)
-    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE}")
     harness.act(acts.ChangeVisibility("anna", parse_issue_name(FLUENCE).repo, Visibility.PRIVATE))
     harness.settle()
 
@@ -201,10 +201,10 @@ def test_blocker_inherited_from_private_issue_does_not_change_events_for_outside
     harness = AgentHarness()
     harness.call("ada", tools.Claim(CHORE))
     if hidden:
-        harness.says("anna", "Vault#7", f"Contains {CHORE}")
-        harness.says("anna", "Vault#7", f"Depends on {FLUENCE}")
-    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
-    harness.says("anna", CHORE, f"/ecos unlink {FLUENCE}")
+        harness.comment_and_settle("anna", "Vault#7", f"Contains {CHORE}")
+        harness.comment_and_settle("anna", "Vault#7", f"Depends on {FLUENCE}")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.comment_and_settle("anna", CHORE, f"/ecos unlink {FLUENCE}")
     harness.settle()
 
     def types(user: str) -> list[str]:
@@ -218,10 +218,10 @@ def test_blocker_inherited_from_private_issue_does_not_change_events_for_outside
 def test_ready_issues_can_be_filtered_by_required_and_excluded_labels() -> None:
     harness = AgentHarness()
     for where, label in ((CHORE, "Good first issue"), (CHORE, "docs"), (TOOLS, "good first issue")):
-        harness.does(acts.AddLabel, "anna", where, label)
-    harness.says("anna", PLAN, '/ecos ready --label "good first issue" --without-label docs')
+        harness.act_and_settle(acts.AddLabel, "anna", where, label)
+    harness.comment_and_settle("anna", PLAN, '/ecos ready --label "good first issue" --without-label docs')
 
-    assert harness.ready(label=("docs", "good first issue")) == [CHORE]
+    assert harness.list_ready_issues(label=("docs", "good first issue")) == [CHORE]
     assert "**1 ready**" in harness.list_reply_texts(PLAN)[-1]
     taken = harness.call("ada", tools.Next(label=("good first issue",), without_label=("docs",)))
     assert taken["item"] == f"gerivdb/{TOOLS}"
@@ -230,21 +230,21 @@ def test_ready_issues_can_be_filtered_by_required_and_excluded_labels() -> None:
 def test_done_tool_refuses_to_close_issue_with_open_parts() -> None:
     harness = AgentHarness()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
-    harness.says("anna", FLUENCE, f"Part of {CHORE}")
+    harness.comment_and_settle("anna", FLUENCE, f"Part of {CHORE}")
     refused = harness.call("ada", tools.Done(CHORE, token))
     harness.settle()
 
     assert f"is not closed: it waits for its part gerivdb/{FLUENCE}" in refused["message"]
-    assert (harness.is_open(CHORE), harness.status(CHORE)) == (True, "claimed ada")
+    assert (harness.is_open(CHORE), harness.describe_holder(CHORE)) == (True, "claimed ada")
 
 
 def test_a_transferred_issue_keeps_its_claim_its_notes_and_its_place_in_a_plan() -> None:
     harness = AgentHarness()
-    harness.rewrite("anna", PLAN, "- [ ] #31")
+    harness.edit_body("anna", PLAN, "- [ ] #31")
     harness.settle()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Note(CHORE, "Half done", token))
-    harness.does(acts.TransferIssue, "anna", CHORE, RepoName("gerivdb", "FLUENCE"))
+    harness.act_and_settle(acts.TransferIssue, "anna", CHORE, RepoName("gerivdb", "FLUENCE"))
     told = harness.call("ada", tools.Context("FLUENCE#21"))
 
     assert (told["holder"], [note["text"] for note in told["notes"]]) == ("ada", ["Half done"])
@@ -254,14 +254,14 @@ def test_a_transferred_issue_keeps_its_claim_its_notes_and_its_place_in_a_plan()
 
 def test_track_command_adds_rollup_and_untrack_removes_it_unless_set_in_policy() -> None:
     harness = AgentHarness()
-    harness.rewrite("anna", CHORE, f"- {FLUENCE}\n- {TOOLS}")
-    harness.says("rita", CHORE, "/ecos track")
+    harness.edit_body("anna", CHORE, f"- {FLUENCE}\n- {TOOLS}")
+    harness.comment_and_settle("rita", CHORE, "/ecos track")
     assert harness.list_roll_up_texts(CHORE) == []
 
-    harness.says("tom", CHORE, "/ecos track")
+    harness.comment_and_settle("tom", CHORE, "/ecos track")
     assert "0 of 2 done" in harness.list_roll_up_texts(CHORE)[0]
-    harness.says("tom", CHORE, "/ecos untrack")
-    harness.says("tom", PLAN, "/ecos untrack")
+    harness.comment_and_settle("tom", CHORE, "/ecos untrack")
+    harness.comment_and_settle("tom", PLAN, "/ecos untrack")
     assert harness.list_roll_up_texts(CHORE) == []
     assert "remove it from `master_issues`" in harness.list_reply_texts(PLAN)[-1]
 
@@ -269,15 +269,15 @@ def test_track_command_adds_rollup_and_untrack_removes_it_unless_set_in_policy()
 @pytest.mark.parametrize("notify", [True, False])
 def test_unblocked_notice_is_posted_once_across_restarts_if_enabled(notify: bool) -> None:
     harness = harness_with(notify_when_free=notify)
-    harness.does(acts.Assign, "anna", CHORE, "anna")
-    harness.rewrite("tom", PULL, "Closes #31")
-    harness.says("anna", CHORE, f"Depends on {FLUENCE} and {TOOLS}")
-    harness.does(acts.CloseIssue, "anna", FLUENCE)
+    harness.act_and_settle(acts.Assign, "anna", CHORE, "anna")
+    harness.edit_body("tom", PULL, "Closes #31")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {FLUENCE} and {TOOLS}")
+    harness.act_and_settle(acts.CloseIssue, "anna", FLUENCE)
     assert harness.list_reply_texts(CHORE) == []
 
-    harness.die()
-    harness.does(acts.CloseIssue, "anna", TOOLS)
-    harness.die()
+    harness.crash_and_restart()
+    harness.act_and_settle(acts.CloseIssue, "anna", TOOLS)
+    harness.crash_and_restart()
     harness.settle()
     assert harness.list_reply_texts(CHORE) == ["@anna Nothing blocks this issue any more."] * notify
     assert harness.list_reply_texts(PULL) == ["@tom Nothing blocks this pull request any more."] * notify

@@ -30,13 +30,13 @@ def test_unmatched_checkbox_is_outside_the_total_and_keeps_plan_open_until_ticke
     assert expected.items() <= visitor.json("/review/gerivdb/WAZAA/29").items()
     assert visitor.html(PAGE).count("<span>outside the total</span>") == 2
 
-    harness.rewrite("anna", PLAN, TEXT.replace("[ ] Add", "[x] Add"))
+    harness.edit_body("anna", PLAN, TEXT.replace("[ ] Add", "[x] Add"))
     assert "can be closed" in harness.read_rollup()
 
 
 def test_checkboxes_count_again_when_the_only_sub_issue_is_dropped():
     harness = PlanHarness(TEXT, sub_issues=(STORE,))
-    harness.does(acts.CloseIssue, "anna", STORE, False)
+    harness.act_and_settle(acts.CloseIssue, "anna", STORE, False)
     assert "1 of 2 done" in harness.read_rollup()
 
 
@@ -45,7 +45,7 @@ def test_progress_event_leaves_checkboxes_out_once_and_only_for_readers_of_a_sub
     repo = parse_issue_name("FLUENCE#20").repo
     harness.act(acts.ChangeVisibility("anna", repo, Visibility.PRIVATE))
     for part in ("Vault#7", "FLUENCE#20"):
-        harness.says("anna", part, f"Part of gerivdb/{PLAN}")
+        harness.comment_and_settle("anna", part, f"Part of gerivdb/{PLAN}")
 
     query = "type=plan.progressed"
     events = read_event_lines(harness, query=query)
@@ -59,8 +59,8 @@ def test_progress_event_leaves_checkboxes_out_once_and_only_for_readers_of_a_sub
 
 def test_split_proposes_an_issue_for_an_open_checkbox_outside_the_total():
     harness = SplitHarness()
-    plan = harness.open("anna", "WAZAA", "Gift cards", TEXT)
-    harness.open("anna", "WAZAA", "Store gift cards", f"Part of {plan}")
+    plan = harness.create_issue("anna", "WAZAA", "Gift cards", TEXT)
+    harness.create_issue("anna", "WAZAA", "Store gift cards", f"Part of {plan}")
     harness.run_until_idle()
     harness.tell("/ecos split", where=plan)
     harness.tell("/ecos approve", where=plan)

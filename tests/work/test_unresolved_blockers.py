@@ -22,7 +22,7 @@ CHORE = "WAZAA#31"
 
 def read_status(harness: AgentHarness, where: str) -> WorkStatus:
     harness.settle()
-    item = harness.id(where)
+    item = harness.get_item_id(where)
     return build_work_for_readers(harness.state, item.repo).get_status(item)
 
 
@@ -49,44 +49,44 @@ def read_status(harness: AgentHarness, where: str) -> WorkStatus:
 )
 def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(text: str, status: WorkStatus) -> None:
     gate = GateHarness()
-    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    gate.rewrite("anna", CHORE, text)
+    gate.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
+    gate.edit_body("anna", CHORE, text)
 
     assert read_status(gate, CHORE) is status
 
 
 def test_misspelled_blocker_blocks_parts_and_their_pull_requests_until_corrected() -> None:
     gate = GateHarness(notify_when_free=True)
-    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    part = gate.open("anna", "WAZAA", "A part", "Part of #31")
-    reviewed = gate.open("anna", "WAZAA", "Another part", "Part of #31")
-    gate.rewrite("anna", CHORE, "Part of #29")
+    gate.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
+    part = gate.create_issue("anna", "WAZAA", "A part", "Part of #31")
+    reviewed = gate.create_issue("anna", "WAZAA", "Another part", "Part of #31")
+    gate.edit_body("anna", CHORE, "Part of #29")
     pull = gate.pull(f"Closes {reviewed}")
-    assert part in gate.ready()
+    assert part in gate.list_ready_issues()
 
-    comment = gate.say("tom", CHORE, "Depends on FLUENSE#20")
+    comment = gate.comment("tom", CHORE, "Depends on FLUENSE#20")
     gate.settle()
-    gate.says("anna", part, "/ecos status")
+    gate.comment_and_settle("anna", part, "/ecos status")
     assert "line 1 of a comment by `tom`" in gate.list_reply_texts(part)[-1]
-    assert part not in gate.ready()
+    assert part not in gate.list_ready_issues()
     assert "cannot find" in str(gate.call("ada", tools.Claim(part)))
-    assert gate.labels(CHORE) == gate.labels(part) == ["blocked"]
+    assert gate.list_labels(CHORE) == gate.list_labels(part) == ["blocked"]
     assert "3 waiting" in gate.list_roll_up_texts(PLAN)[0]
     assert not gate.passes(pull)
     assert "Did you mean `FLUENCE#20`?" in gate.summary(pull)
 
-    gate.edit("tom", comment, "Depends on FLUENCE#20")
+    gate.edit_comment("tom", comment, "Depends on FLUENCE#20")
     gate.settle()
-    assert part in gate.ready()
-    assert gate.labels(part) == []
+    assert part in gate.list_ready_issues()
+    assert gate.list_labels(part) == []
     assert gate.passes(pull)
     assert "Nothing blocks" in gate.list_reply_texts(part)[-1]
 
 
 def test_no_unblocked_notice_is_sent_while_a_blocker_reference_is_unresolved() -> None:
     gate = GateHarness(notify_when_free=True)
-    gate.says("anna", CHORE, "Depends on FLUENCE#20 and #9000")
-    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    gate.comment_and_settle("anna", CHORE, "Depends on FLUENCE#20 and #9000")
+    gate.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
 
     assert not gate.list_reply_texts(CHORE)
     assert not read_event_lines(gate, query="type=free")
@@ -94,18 +94,18 @@ def test_no_unblocked_notice_is_sent_while_a_blocker_reference_is_unresolved() -
 
 def test_unresolved_blocker_resolves_when_referenced_issue_is_opened_later() -> None:
     gate = GateHarness()
-    gate.says("anna", CHORE, "Depends on #32")
-    assert gate.labels(CHORE) == ["blocked"]
-    blocker = gate.open("anna", "WAZAA", "The blocker")
-    gate.does(acts.CloseIssue, "anna", blocker)
+    gate.comment_and_settle("anna", CHORE, "Depends on #32")
+    assert gate.list_labels(CHORE) == ["blocked"]
+    blocker = gate.create_issue("anna", "WAZAA", "The blocker")
+    gate.act_and_settle(acts.CloseIssue, "anna", blocker)
 
     assert read_status(gate, CHORE) is WorkStatus.READY
-    assert gate.labels(CHORE) == []
+    assert gate.list_labels(CHORE) == []
 
 
 def test_unresolved_blocker_from_user_without_triage_rights_is_ignored() -> None:
     gate = GateHarness()
-    gate.says("rita", CHORE, "Depends on #9000")
+    gate.comment_and_settle("rita", CHORE, "Depends on #9000")
 
     assert read_status(gate, CHORE) is WorkStatus.READY
 
@@ -119,12 +119,12 @@ def test_import_detects_unresolved_blocker_in_text_without_issue_references() ->
 
 def test_waiver_covers_unresolved_blocker_of_linked_issue_until_reference_changes() -> None:
     gate = GateHarness()
-    gate.rewrite("anna", CHORE, "Depends on #9000")
+    gate.edit_body("anna", CHORE, "Depends on #9000")
     pull = gate.pull("Closes #31")
-    gate.says("anna", pull, "/ecos waive")
+    gate.comment_and_settle("anna", pull, "/ecos waive")
     assert gate.passes(pull)
 
-    gate.rewrite("anna", CHORE, "Depends on #9001")
+    gate.edit_body("anna", CHORE, "Depends on #9001")
     gate.settle()
     assert not gate.passes(pull)
 
@@ -132,13 +132,13 @@ def test_waiver_covers_unresolved_blocker_of_linked_issue_until_reference_change
 def test_closed_private_blocker_is_indistinguishable_from_missing_one_for_outsiders() -> None:
     def observe(blocker: str) -> tuple[str, bool]:
         gate = GateHarness()
-        issue = gate.open("anna", "WAZAA", "Work", f"Part of #29\n\nDepends on {blocker}")
+        issue = gate.create_issue("anna", "WAZAA", "Work", f"Part of #29\n\nDepends on {blocker}")
         gate.settle()
-        gate.does(acts.CloseIssue, "anna", "Vault#7")
-        gate.says("anna", issue, "/ecos status")
-        shown = (gate.list_reply_texts(issue), gate.labels(issue), gate.list_roll_up_texts(PLAN))
+        gate.act_and_settle(acts.CloseIssue, "anna", "Vault#7")
+        gate.comment_and_settle("anna", issue, "/ecos status")
+        shown = (gate.list_reply_texts(issue), gate.list_labels(issue), gate.list_roll_up_texts(PLAN))
         is_free_for_owner = bool(read_event_lines(gate, make_user_grant(gate, "anna"), "type=free"))
-        gate.rewrite("anna", issue, "Part of #29")
+        gate.edit_body("anna", issue, "Part of #29")
         events = read_event_lines(gate, make_user_grant(gate, "stranger"))
         assert f"ready {issue}" in events
         return str((shown, events)).replace(blocker, ""), is_free_for_owner
@@ -152,26 +152,26 @@ def test_closed_private_blocker_is_indistinguishable_from_missing_one_for_outsid
 @pytest.mark.parametrize("blocker", ["FLUENCE#20", "#9000"])
 def test_the_parts_of_a_duplicate_wait_for_the_blockers_of_its_original(blocker: str) -> None:
     gate = GateHarness()
-    duplicate = gate.open("anna", "WAZAA", "Again", "Duplicate of #31")
-    part = gate.open("anna", "WAZAA", "A part", f"Part of {duplicate}")
-    gate.does(acts.CloseIssue, "anna", duplicate, False)
-    assert part in gate.ready()
+    duplicate = gate.create_issue("anna", "WAZAA", "Again", "Duplicate of #31")
+    part = gate.create_issue("anna", "WAZAA", "A part", f"Part of {duplicate}")
+    gate.act_and_settle(acts.CloseIssue, "anna", duplicate, False)
+    assert part in gate.list_ready_issues()
 
-    gate.rewrite("anna", CHORE, f"Depends on {blocker}")
+    gate.edit_body("anna", CHORE, f"Depends on {blocker}")
     gate.settle()
-    assert part not in gate.ready()
+    assert part not in gate.list_ready_issues()
     assert "waits for" in str(gate.call("ada", tools.Claim(part)))
-    assert gate.labels(part) == ["blocked"]
+    assert gate.list_labels(part) == ["blocked"]
 
-    gate.rewrite("anna", CHORE, f"Depends on {part}")
+    gate.edit_body("anna", CHORE, f"Depends on {part}")
     gate.settle()
-    assert part in gate.ready()
-    assert gate.labels(part) == []
+    assert part in gate.list_ready_issues()
+    assert gate.list_labels(part) == []
 
 
 def test_status_command_quotes_unresolved_blocker_in_private_repository() -> None:
     gate = GateHarness()
-    gate.says("anna", "Vault#7", "Depends on FLUENSE#20\n\n/ecos status")
+    gate.comment_and_settle("anna", "Vault#7", "Depends on FLUENSE#20\n\n/ecos status")
 
     assert "waits for `FLUENSE#20`" in gate.list_reply_texts("Vault#7")[-1]
 
@@ -188,7 +188,7 @@ def test_status_command_quotes_unresolved_blocker_in_private_repository() -> Non
 )
 def test_unresolved_prerequisite_of_plan_entry_blocks_only_that_entrys_issue(entry: str, blocker: str) -> None:
     gate = GateHarness()
-    gate.rewrite("anna", PLAN, f"## Phase 1\n\n- [ ] FLUENCE#20\n{entry.format(blocker)}")
+    gate.edit_body("anna", PLAN, f"## Phase 1\n\n- [ ] FLUENCE#20\n{entry.format(blocker)}")
 
     assert read_status(gate, CHORE) is WorkStatus.BLOCKED
     assert read_status(gate, "FLUENCE#20") is WorkStatus.READY
@@ -201,13 +201,13 @@ def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(monkeypatch
         earlier.setattr(link, "list_stated_blockers", lambda *_: ())
         harness = ReplicaHarness()
         harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
-        harness.say("anna", CHORE, "Depends on FLUENSE#20")
-        harness.say("anna", "DevTools#162", "Depends on FLUENCE#20")
+        harness.comment("anna", CHORE, "Depends on FLUENSE#20")
+        harness.comment("anna", "DevTools#162", "Depends on FLUENCE#20")
         harness.run_until_idle()
         harness.wait(HOUR)
     before = len([*harness.iter_app_writes()])
 
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
     harness.wait(HOUR)
 

@@ -24,14 +24,14 @@ def test_upgrade_writes_only_changed_rollup_and_label_and_mirrors_no_dependency(
         earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
         earlier.setattr(link, "record_plan_entries", lambda *_: ())
         harness = ReplicaHarness()
-        harness.rewrite("anna", "WAZAA#29", PLAN)
-        harness.say("anna", "DevTools#162", "Depends on WAZAA#31")
+        harness.edit_body("anna", "WAZAA#29", PLAN)
+        harness.comment("anna", "DevTools#162", "Depends on WAZAA#31")
         harness.run_until_idle()
         harness.wait(HOUR)
     before = len([*harness.iter_app_writes()])
 
     for _ in range(2):
-        harness.die()
+        harness.crash_and_restart()
         harness.run_until_idle()
         harness.wait(HOUR)
 
@@ -46,13 +46,13 @@ def test_upgrade_keeps_native_dependency_mirrored_by_earlier_version(monkeypatch
         earlier.setattr(outline, "read_stated_work_order", lambda *_: [])
         harness = ReplicaHarness()
         text = "- [ ] #31\n- [ ] FLUENCE#20\n\n## Dependencies\n- #31 → FLUENCE#20"
-        harness.rewrite("anna", "WAZAA#29", text)
+        harness.edit_body("anna", "WAZAA#29", text)
         harness.run_until_idle()
         harness.wait(HOUR)
     before = [*harness.iter_app_writes()]
     assert any(record.native.is_made_by_ecos for record in harness.state.links.values())
 
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
     harness.wait(HOUR)
 
@@ -65,17 +65,17 @@ def test_upgrade_does_not_mirror_dependency_of_former_part_on_its_plan(monkeypat
         earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
         earlier.setattr(topics, "classify_heading", lambda _: HeadingTopic.WORK)
         harness = ReplicaHarness()
-        harness.rewrite("anna", "WAZAA#29", "## Scope\n- #31")
+        harness.edit_body("anna", "WAZAA#29", "## Scope\n- #31")
         harness.run_until_idle()
-        harness.rewrite("anna", "WAZAA#31", "Depends-On: #29")
+        harness.edit_body("anna", "WAZAA#31", "Depends-On: #29")
         harness.run_until_idle()
         harness.wait(HOUR)
 
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
     harness.wait(HOUR)
 
-    assert harness.labels("WAZAA#31") == ["blocked"]
+    assert harness.list_labels("WAZAA#31") == ["blocked"]
     assert "blocker-added" not in {deed.kind for deed in harness.iter_app_writes()}
 
 
@@ -84,13 +84,13 @@ def test_upgrade_from_previous_rules_imports_nothing_again_and_writes_nothing(mo
         for module in (decision_worker, sweeping):
             earlier.setattr(module, "RULES_VERSION", RULES_VERSION - 1)
         harness = ReplicaHarness()
-        harness.rewrite("anna", "WAZAA#29", PLAN)
+        harness.edit_body("anna", "WAZAA#29", PLAN)
         harness.run_until_idle()
         harness.wait(HOUR)
     writes_before = [*harness.iter_app_writes()]
     journal_length = len(harness.world.journal)
 
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     entries = harness.world.journal[journal_length:]

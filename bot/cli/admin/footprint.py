@@ -77,7 +77,7 @@ class CreatedObjectTracker:
 
         Objects that were deleted together with their issue are left out.
         """
-        rows = history.read_rows(self._last_read_index, state.applied - self._last_read_index)
+        rows = history.read_rows(self._last_read_index, state.applied_index - self._last_read_index)
         for index, term, kind, key, payload, recorded_at, first in rows:
             if first and kind in _TRACKED_ENTRY_KINDS:
                 self._apply_log_payload(
@@ -85,7 +85,7 @@ class CreatedObjectTracker:
                         Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at)
                     )
                 )
-        self._last_read_index = state.applied
+        self._last_read_index = state.applied_index
         located = (
             _resolve_location(created, state) for created in (*_list_maintained_objects(state), *self._objects.values())
         )
@@ -148,7 +148,7 @@ def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
 
     These are roll-ups, run comments, labels, sections, relations, drafts, claims and assignments.
     """
-    for (item, aspect), own in state.own.items():
+    for (item, aspect), own in state.written_aspects.items():
         if aspect == ROLL_UP_ASPECT:
             yield CreatedObject("roll-up", item)
         elif aspect == RUN_COMMENT:
@@ -156,7 +156,9 @@ def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
         elif aspect in (BLOCKED_LABEL, CLAIM_LABEL_ASPECT) and own.text is not None:
             yield CreatedObject("label", item, own.text)
     for purpose, aspect in SECTION_ASPECTS.items():
-        written = (item for (item, own_aspect), own in state.own.items() if own_aspect == aspect and own.text)
+        written = (
+            item for (item, own_aspect), own in state.written_aspects.items() if own_aspect == aspect and own.text
+        )
         for item in {*written, *SECTION_TABLES[purpose].of(state)}:
             edited_by_person = is_section_edited_by_person(item, purpose, state)
             yield CreatedObject("section", item, purpose, stays=REASON_EDITED if edited_by_person else "")
@@ -167,10 +169,14 @@ def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
     yield from (CreatedObject("draft", draft.item, name) for name, draft in OPEN_DRAFTS.of(state).items())
     yield from (CreatedObject("claim", item, str(claim.holder)) for item, claim in CLAIMS.of(state).items())
     for item, marked in MARKS.of(state).items():
-        refused = {refusal.what for refusal in state.refused.get(item, ())}
+        refused = {refusal.what for refusal in state.refused_actions.get(item, ())}
         for login in {*marked.ours} & {*marked.marks.assignees}:
             assignment_key = Assign(item, login).updated_property_key
-            if item in CLAIMS.of(state) or assignment_key in refused or (item, assignment_key) in state.desired:
+            if (
+                item in CLAIMS.of(state)
+                or assignment_key in refused
+                or (item, assignment_key) in state.unstarted_updates
+            ):
                 yield CreatedObject("assignment", item, login)
 
 
@@ -181,9 +187,9 @@ def _resolve_location(created: CreatedObject, state: State) -> CreatedObject | N
     """
     item = created.item
     seen = set()
-    while item in state.moved and item not in seen:
+    while item in state.transferred_to and item not in seen:
         seen.add(item)
-        item = state.moved[item]
+        item = state.transferred_to[item]
     repositories = [state.repositories.get(end.repo) for end in (item, created.other or item)]
     for repository in repositories:
         if repository is None or repository.installation is None:

@@ -68,7 +68,7 @@ class RemovalMonitor:
     def refresh(self) -> None:
         """Read the state and the objects from the ledger again, if the log has changed."""
         with open_ledger_reader(self.environment) as history:
-            if history.get_head().index != self.state.applied:
+            if history.get_head().index != self.state.applied_index:
                 self.state = recover_state(history)
                 objects = self.footprint.list_objects(history, self.state)
                 self.things = sorted(objects, key=lambda created: (created.kind, created.item, created.name))
@@ -100,7 +100,7 @@ class RemovalMonitor:
             for pending_action in state.outbox.values()
             if not is_action_out_of_reach(pending_action, state)
         )
-        causes = (cause for cause in state.waiting.values() if not is_cause_out_of_reach(cause, state))
+        causes = (cause for cause in state.waiting_causes.values() if not is_cause_out_of_reach(cause, state))
         return sum(writes) + sum(cause.parked is None for cause in causes)
 
     def format_item(self, item: IssueId) -> str:

@@ -224,7 +224,7 @@ def _matches_latest_snapshot(history: LedgerReader) -> bool | None:
     hash_at_snapshot = None
     for committed in history.read(limit=end):
         state = fold_entry(state, committed)
-        if snapshot is not None and state.applied == snapshot.index:
+        if snapshot is not None and state.applied_index == snapshot.index:
             hash_at_snapshot = compute_state_hash(state)
     rebuilt_hash = compute_state_hash(state)
     print_safe_text(f"entry {end}: state {rebuilt_hash}")

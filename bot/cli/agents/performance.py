@@ -65,7 +65,7 @@ def report_performance(
     }
     if as_json:
         show_json(result)
-    elif not state.applied:
+    elif not state.applied_index:
         print_safe_text("No data: the log is empty.")
     elif start > state.recorded_at:
         print_safe_text(f"No data since then: the log ends at {format_timestamp(state.recorded_at)}.")

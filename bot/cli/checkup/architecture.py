@@ -76,7 +76,7 @@ def describe_setup(environment: Mapping[str, str], folder: Path | None, parties:
     policy_path = setting_texts["ECOS_ECOSYSTEM"]
     with open_ledger_view_or_empty(environment) as ledger_view:
         state = ledger_view.state
-        ledger = ledger_view.state.applied > 0
+        ledger = ledger_view.state.applied_index > 0
         owner = ledger_view.history.get_meta("group") if isinstance(ledger_view.history, LedgerReader) else None
         roster = MemberRoster(str(owner).split()[-1], ledger_view.history) if owner else None
         tokens = _read_token_grants(ledger_view.history, data_folder)

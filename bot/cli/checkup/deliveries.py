@@ -29,12 +29,12 @@ _REMEDY = "check that GitHub can reach this server"
 
 def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
     """Warn of the deliveries that the bot itself has logged as missing, and of what keeps it from looking for more."""
-    if state.missed:
+    if state.missed_deliveries:
         listing = _format_missing_deliveries(
-            [(delivery.at, cause, delivery.event) for cause, delivery in state.missed.items()]
+            [(delivery.at, cause, delivery.event) for cause, delivery in state.missed_deliveries.items()]
         )
         yield report_warning(
-            SUBJECT, f"{len(state.missed)} did not arrive, and are requested again: {listing}; {_REMEDY}"
+            SUBJECT, f"{len(state.missed_deliveries)} did not arrive, and are requested again: {listing}; {_REMEDY}"
         )
     if delay := report.get("delays", {}).get(SUBJECT):
         yield report_warning(SUBJECT, f"the bot cannot look for missing ones: {delay['why']}")
@@ -67,8 +67,10 @@ def compare_deliveries_with_log(
     if not sent:
         yield report_skipped(SUBJECT, "GitHub lists none to compare with the log; it may list them minutes late")
     elif absent:
-        yield from _report_newly_missing({cause: absent[cause] for cause in absent.keys() - state.missed}, now)
-    elif not state.missed:
+        yield from _report_newly_missing(
+            {cause: absent[cause] for cause in absent.keys() - state.missed_deliveries}, now
+        )
+    elif not state.missed_deliveries:
         first = format_timestamp(min(attempt.at for attempt in sent.values()))
         yield report_ok(SUBJECT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}")
 

@@ -37,7 +37,7 @@ def check_leftovers(state: State) -> Iterator[DoctorFinding]:
 
 def _has_unproven_label(item: IssueId, state: State) -> bool:
     """Return whether an open item has the blocked label although the state has no record that ecos set it."""
-    if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.own:
+    if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.written_aspects:
         return False
     label = get_blocked_label(state, item.repo)
     return label is not None and hash_label_as_skill(label) in get_stored_marks(item, state).marks.labels

@@ -57,7 +57,7 @@ def check_policy(
     elif not current.owners:
         owner = state.first_owner or "the owner of the first installation"
         yield report_ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
-    if app is None and not state.applied:
+    if app is None and not state.applied_index:
         if current.owners:
             yield report_skipped("policy", "its owners and master issues are checked once ecos has run")
         return
@@ -103,7 +103,7 @@ def _check_owners(owners: Sequence[str], state: State, app: RegisteredApp | None
 
 def list_invalid_config_files(state: State) -> Iterator[tuple[str, str]]:
     """Yield the name of each repository's configuration file that has mistakes, together with advice on what to do."""
-    for place, file in sorted(state.files.items(), key=lambda row: row[0]):
+    for place, file in sorted(state.config_files.items(), key=lambda row: row[0]):
         if file.wrong:
             name = state.repositories[place.repo].snapshot.name
             lines = ", ".join(map(str, file.wrong))

@@ -121,8 +121,8 @@ class DryRun:
         """Apply ``payloads`` to the state in memory, as if they entered the log."""
         branch = self.state.create_branch()
         for payload in payloads:
-            branch.applied = Index(branch.applied + 1)
-            evolve.apply_payload(branch, payload, key, branch.applied)
+            branch.applied_index = Index(branch.applied_index + 1)
+            evolve.apply_payload(branch, payload, key, branch.applied_index)
         self.state = branch
 
     def read_text(self, text: TextId) -> str | None:
@@ -164,6 +164,6 @@ def render_action_texts(decided: Decided, audience: Audience) -> Iterator[tuple[
         local_audience = Audience(
             audience.state, audience.words, audience.pages, repository.snapshot if repository else None
         )
-        text = get_write_kind(action).shown(action, local_audience)
+        text = get_write_kind(action).render_preview(action, local_audience)
         if text is not None:
             yield make_action_id(decided.cause, position), text

@@ -132,7 +132,7 @@ def _find_delivered_commit(pull: IssueId, state: State) -> str:
     So a repair is news, and a moved pin or the user's own push is not.
     """
     results = [result for result in get_pull_tests(pull, state).results if not result.moved_from]
-    return results[-1].commit if results else state.heads.get(pull, "")
+    return results[-1].commit if results else state.head_commits.get(pull, "")
 
 
 def _was_ordered_by_person(entry: Entry, state: State) -> bool:

@@ -186,7 +186,7 @@ def _build_check_runs(item: IssueId, repository: RepositorySnapshot, audience: A
     installation = state.repositories[repository.id].installation
     assert installation is not None, "it counts as installed"
     for row in index_write_kinds().values():
-        if row.urgency is WritePriority.GATE and row.aspect is not None:
+        if row.priority is WritePriority.GATE and row.aspect is not None:
             refresh = RefreshItemAspect(item, row.aspect)
             task = WriteTask(
                 id=ActionId("check"),
@@ -194,9 +194,9 @@ def _build_check_runs(item: IssueId, repository: RepositorySnapshot, audience: A
                 repo=repository.name,
                 installation=installation,
                 me=UserId(0),
-                as_of=state.applied,
+                as_of=state.applied_index,
             )
-            plan = row.worded(task, refresh, audience).plan
+            plan = row.render(task, refresh, audience).plan
             if isinstance(plan, CheckRun):
                 yield plan
 

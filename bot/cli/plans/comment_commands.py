@@ -188,6 +188,6 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
             if report is not STOPPED_BOT_REPORT:
                 add_current_checks(review, environment)
             reply["review"] = to_plain(review)
-        if not ledger.state.applied:
+        if not ledger.state.applied_index:
             print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
         return reply

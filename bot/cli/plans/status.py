@@ -213,7 +213,7 @@ def _render_scan_overview(totals: StateOverview, ledger: LedgerView) -> Iterator
 def _build_item_status(ledger: LedgerView, item: IssueId) -> ItemStatus:
     lanes_by_cause = {
         cause: lane
-        for cause in ledger.state.waiting
+        for cause in ledger.state.waiting_causes
         if (lane := get_ordering_item(load_inbound(ledger.history, cause))) is not None
     }
     return build_item_status(ledger.state, item, lanes_by_cause)
@@ -272,7 +272,7 @@ def _render_item_details(row: ItemStatus, ledger: LedgerView) -> Iterator[str]:
     if row.links:
         yield f"who linked what, and where: {get_program_name()} why '{name}'"
     changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
-    yield f"{name}, {changed}; as of entry {ledger.state.applied}"
+    yield f"{name}, {changed}; as of entry {ledger.state.applied_index}"
 
 
 def _add_referenced_texts(document: Any, ledger: LedgerView) -> Any:

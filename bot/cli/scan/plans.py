@@ -110,7 +110,7 @@ class PlanReader:
                 await scanner.install_repositories([repository])
                 await scanner.read_config_files(repo)
                 self._entries_by_repo[repo] = ImportEntryWriter(
-                    replace(scanner.build_import(repo), since=scanner.state.applied)
+                    replace(scanner.build_import(repo), since=scanner.state.applied_index)
                 )
         return self._entries_by_repo[repo]
 

@@ -138,7 +138,7 @@ async def run_scan_replica(
         leader = _ScanLeader(context, dependencies)
         shell = Shell(context, leader, logs=False)
         shell.lead(await log.claim_leadership(), await log.fetch_read_index())
-        replica_task = asyncio.create_task(shell.run(state.applied))
+        replica_task = asyncio.create_task(shell.run(state.applied_index))
         try:
             await leader.begun.wait()
             yield context, dependencies, replica_task
@@ -146,7 +146,7 @@ async def run_scan_replica(
             shell.halt()
             await asyncio.wait({replica_task})
             snapshot = ledger.get_latest_snapshot(FOLD_VERSION)
-            if context.state.applied - (snapshot.index if snapshot else 0) >= MIN_ENTRIES_FOR_SNAPSHOT:
+            if context.state.applied_index - (snapshot.index if snapshot else 0) >= MIN_ENTRIES_FOR_SNAPSHOT:
                 ledger.save_snapshot(build_snapshot(context.state))
 
 

@@ -109,7 +109,7 @@ class Scanner:
 
     async def catch_up(self) -> None:
         """Decide what the last scan left undecided, and try again what it parked."""
-        for cause, waiting in sorted(self.state.waiting.items(), key=lambda pair: pair[1].received):
+        for cause, waiting in sorted(self.state.waiting_causes.items(), key=lambda pair: pair[1].received):
             if waiting.parked is not None:
                 await self.context.propose(Unparked(cause, UnparkChoice.RETRY, "ecos scan"), cause)
             await self.context.wait_for_decision(cause)
@@ -183,11 +183,11 @@ class Scanner:
         await log_part_matches_of_all_plans(self.context)
 
     def build_import(self, repo: RepoId) -> RepositoryImport:
-        since = self.state.imports.get(repo, self.state.applied)
+        since = self.state.imports.get(repo, self.state.applied_index)
         return RepositoryImport(
             repo=repo,
             since=since,
-            changed=self.state.changed.get(repo),
+            changed=self.state.import_changes_since.get(repo),
             context=self.context,
             around=self.dependencies,
             way=self,
@@ -210,7 +210,7 @@ class Scanner:
                 data = read_contents(await self.send(build_contents_call(work.installation, name, place.path)))
             except NotOffered:
                 return
-            stored_file = self.state.files.get(place)
+            stored_file = self.state.config_files.get(place)
             file = None if data is None else build_config_file_record(data, place.kind, name, stored_file)
             if file != stored_file:
                 await self.context.propose(ConfigFilesRead(((place, file),)), "configuration files")

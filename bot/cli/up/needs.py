@@ -80,7 +80,7 @@ class NeedsTracker:
 
 
 def _list_heads(review: Entry, audience: Audience) -> list[str | None]:
-    return [audience.state.heads.get(pull) for pull in review.pulls or [review.item] if pull]
+    return [audience.state.head_commits.get(pull) for pull in review.pulls or [review.item] if pull]
 
 
 class NeedsPrinter:

@@ -43,4 +43,4 @@ class StateCheckpoints:
             await asyncio.sleep(MIN_HASH_INTERVAL_SECONDS)
             state, self._state_to_hash = self._state_to_hash, None
             if state is not None:
-                self.digests = (*self.digests, (state.applied, await self._hash_state(state)))[-MAX_KEPT_DIGESTS:]
+                self.digests = (*self.digests, (state.applied_index, await self._hash_state(state)))[-MAX_KEPT_DIGESTS:]

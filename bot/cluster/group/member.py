@@ -148,7 +148,7 @@ class GroupMember:
                     last_warning = str(outage)
                     log.warning("waiting for the group: see `ecos group status`", why=last_warning)
                 await asyncio.sleep(REPORT_INTERVAL_SECONDS)
-        log.info("caught up with the group", entry=self._state.applied)
+        log.info("caught up with the group", entry=self._state.applied_index)
         self._state_changed.set()
         await self._checkpoints.run()
 
@@ -178,7 +178,7 @@ class GroupMember:
         """Send this member's report to the others. Raises Misconfigured if its state differs from that of a
         majority.
         """
-        applied, digests = self._state.applied, self._checkpoints.digests
+        applied, digests = self._state.applied_index, self._checkpoints.digests
         own_report = Report(
             __version__, self.version, applied, self.starting, self.can_act, digests, self.settings_hashes
         )
@@ -246,7 +246,7 @@ class GroupMember:
         return common if common and common != agreed and common.can_read(agreed) else None
 
     async def _wait_until_applied(self, index: Index) -> None:
-        await self._wait_until(lambda: self._state.applied >= index)
+        await self._wait_until(lambda: self._state.applied_index >= index)
 
     async def _wait_until(self, condition: Callable[[], bool]) -> None:
         while not condition():

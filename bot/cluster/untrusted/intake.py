@@ -85,7 +85,7 @@ class MissedWebhookSweeper:
         self.deliveries = DeliveryCache(github, self._schedule_delivery_check, timeouts.listed)
         replica.on_delivery_fetched = self.deliveries.add_delivery
         state = replica.state
-        self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
+        self._since = Instant((state.reconciled_until or state.recorded_at or now()) - 1_000)
         self._round = 0
         self._due_by_round = defaultdict[int, list[tuple[DeliveryAttempt, int]]](list)
 
@@ -116,7 +116,7 @@ class MissedWebhookSweeper:
         ``MissedWebhookFetcher`` gets it.
         """
         cause = make_webhook_cause(self._replica.app_id, attempt.delivery)
-        if self._replica.is_accounted_for(cause) or cause in self._replica.state.missed:
+        if self._replica.is_accounted_for(cause) or cause in self._replica.state.missed_deliveries:
             return False
         if tries:
             log.warning("a webhook is still not in the log", key=cause, tries=tries)

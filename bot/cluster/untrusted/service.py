@@ -117,12 +117,12 @@ class PbftService:
         self._sweeper = MissedWebhookSweeper(replica, github, sweeper_endpoint, self._now, self._timeouts)
         if self._file.is_executor:
             ExecutorGateway(self.mesh, replica, github, self._progress, self._sweeper.deliveries.find)
-        self._progress.set_applied(replica.state.applied)
+        self._progress.set_applied(replica.state.applied_index)
         self._connected.set()
         return public_endpoint
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
-        self._progress.set_applied(after.applied)
+        self._progress.set_applied(after.applied_index)
         self._checkpoints.on_entry_folded(before, after, payload)
 
     async def catch_up(self) -> None:

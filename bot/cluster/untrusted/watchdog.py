@@ -62,5 +62,5 @@ def _iter_decidable_causes(replica: Replica) -> Iterator[str]:
     for cause, inbound in replica.inbounds.items():
         source = get_inbound_source(inbound)
         suspended = source is not None and state.is_suspended(source.installation)
-        if state.waiting[cause].parked is None and not suspended:
+        if state.waiting_causes[cause].parked is None and not suspended:
             yield cause

@@ -12,9 +12,11 @@ def count_failures(viewer: Viewer, parts: BotParts) -> Failures:
     if not (viewer.operator and can_read_all_repositories(viewer, parts)):
         return Failures()
     state = parts.state
-    refused_count = sum(len(refusals) for item, refusals in state.refused.items() if viewer.audience.is_open(item))
+    refused_count = sum(
+        len(refusals) for item, refusals in state.refused_actions.items() if viewer.audience.is_open(item)
+    )
     failing_count = sum(write.attempts >= MIN_FAILED_ATTEMPTS for write in state.outbox.values())
     return Failures(
-        parked_events=sum(cause.parked is not None for cause in state.waiting.values()),
+        parked_events=sum(cause.parked is not None for cause in state.waiting_causes.values()),
         writes=refused_count + failing_count,
     )

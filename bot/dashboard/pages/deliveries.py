@@ -71,7 +71,7 @@ def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
     describer = _create_log_describer(request.parts)
     state = describer.audience.state
     detailed = can_read_all_repositories(viewer, parts)
-    index = min(parse_page_number(request, "before", state.applied + 1), state.applied + 1)
+    index = min(parse_page_number(request, "before", state.applied_index + 1), state.applied_index + 1)
     end = max(1, index - MAX_SCANNED_ENTRIES)
     deliveries = []
     if guid := request.query.get("guid", "").strip():
@@ -94,14 +94,14 @@ def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
                 if shows_details
                 else codec.get_kind_name(type(payload.inbound))
             )
-        if (waiting := state.waiting.get(entry.key)) is not None:
+        if (waiting := state.waiting_causes.get(entry.key)) is not None:
             status = "waiting" if waiting.parked is None else "parked"
         return {
             "cause": entry.key,
             "url": build_delivery_url(entry.key),
             "at": format_iso_time(entry.recorded_at),
             "what": description,
-            "status": "missed" if entry.key in state.missed else status,
+            "status": "missed" if entry.key in state.missed_deliveries else status,
         }
 
     return {

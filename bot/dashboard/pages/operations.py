@@ -79,14 +79,14 @@ def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any
         return {"item": viewer.describe_item(item), "what": description, "status": refused_write.refused.status}
 
     causes = [row for row in list_parked_causes(state) if may_open_cause(row.cause, viewer, request.parts)]
-    refused = viewer.audience.state.refused
+    refused = viewer.audience.state.refused_actions
     items = sorted(filter(viewer.audience.can_see_item, refused))
     refusals = [(item, refused_write) for item in items for refused_write in refused[item]]
     return {
         "waiting": paginate(
             request, "waiting", [*list_pending_work(state, request.parts.ledger, report)], build_wait_row
         ),
-        "missed": len(state.missed),
+        "missed": len(state.missed_deliveries),
         "parked": paginate(request, "parked", causes, build_parked_row),
         "refusals": paginate(request, "refusals", refusals, lambda pair: build_refusal_row(*pair)),
     }
@@ -103,7 +103,7 @@ def _build_rate_limit_row(viewer: Viewer, allowance: PageData) -> PageData:
 async def _show_replicas(_: Viewer, request: Request) -> PageData:
     state = request.parts.state
     group = request.parts.group
-    own_status: PageData = {"release": __version__, "entry": state.applied, "term": state.term}
+    own_status: PageData = {"release": __version__, "entry": state.applied_index, "term": state.term}
     own_status |= {
         "recorded_at": format_iso_time(state.recorded_at),
         "events_behind": request.parts.feed.entries_behind,

@@ -107,7 +107,7 @@ class DiffFetcher:
             self._cache.pop(key)
 
     def _build_head_key(self, pull: IssueId) -> Hashable:
-        return pull, self._parts.state.heads.get(pull), self._parts.now() // HEAD_CACHE_MS
+        return pull, self._parts.state.head_commits.get(pull), self._parts.now() // HEAD_CACHE_MS
 
     async def compare(self, repo: RepoId, base: str, head: str) -> BranchChanges:
         """Fetch what the commit ``head`` has changed since it diverged from the commit ``base``."""

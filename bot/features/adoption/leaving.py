@@ -71,8 +71,8 @@ async def settle_reply_deletion(task: WriteTask) -> SettleResult:
 DELETE_REPLIES_WRITE = WriteKind(
     action=DeleteReplies,
     target=make_item_target("replies"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.NONE,
     perform=delete_replies,
     settle=settle_reply_deletion,
     describe=lambda action, log: f"delete our replies in {log.format_item(action.item)}",

@@ -103,5 +103,5 @@ class DigestWriter(FeatureWorker):
         except Exception as error:  # noqa: BLE001 whatever it is, the other digests go on
             park_failed_work(context, error, "making a digest", item)
             lines = ()
-        cause = f"digest:{item.repo}/{item.number}@{state.applied}"
+        cause = f"digest:{item.repo}/{item.number}@{state.applied_index}"
         await context.propose(Received(DigestDue(item, due, lines)), cause)

@@ -216,8 +216,8 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
 
 def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Entry]:
     """Yield an entry for each of ``pulls`` whose pins wait for a release, or cannot be moved."""
-    for pull in sorted(pull for pull in pulls if pull in state.heads):
-        if obstacle := find_pin_obstacle(pull, state.heads[pull], state):
+    for pull in sorted(pull for pull in pulls if pull in state.head_commits):
+        if obstacle := find_pin_obstacle(pull, state.head_commits[pull], state):
             yield Entry(_build_entry_key(NeedKind.PIN, pull, obstacle.stage), NeedKind.PIN, pull, obstacle.at)
 
 
@@ -289,7 +289,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
         address = Markdown(entry.page_url or f"{pages}/pull/{number}")
         text = _describe_review(entry.item, address, audience, language)
     elif entry.rule is NeedKind.PIN:
-        words = describe_pin_stage(entry.item, state.heads[entry.item], audience, language)
+        words = describe_pin_stage(entry.item, state.head_commits[entry.item], audience, language)
         text = texts.pin(item=item, words=words or "")
     elif entry.rule is NeedKind.REPAIR:
         name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))

@@ -149,7 +149,7 @@ class OpenWork:
 
     def get_state_since(self, item: IssueId) -> Instant:
         """Return the time since which ``item`` has had its current state, or its last update if that is not known."""
-        return self.state.since.get(item) or self.state.items[item].updated_at
+        return self.state.in_state_since.get(item) or self.state.items[item].updated_at
 
     def find_waiting_link(self, item: IssueId, awaited: IssueId) -> Link:
         """Return the link because of which ``item`` waits, or waited, for ``awaited``."""
@@ -210,7 +210,7 @@ def compute_usual_closing_days(state: State, now: Instant) -> UsualClosingDays:
     This reads all items. Each figure depends only on the items of its own repository.
     """
     days_to_close = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
-    since = state.since
+    since = state.in_state_since
     window_start = now - CLOSING_HISTORY_DAYS * DAY
     for item in state.items.values():
         if item.state is not ItemState.OPEN and (closed_at := since.get(item.id, window_start)) > window_start:

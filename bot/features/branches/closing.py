@@ -84,7 +84,7 @@ def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: De
     for issue, pull in pull_by_issue.items():
         if is_work_removed(issue, pull, state):
             continue
-        merged_at = state.since.get(pull, situation.now)
+        merged_at = state.in_state_since.get(pull, situation.now)
         if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(issue.repo, state):
             continue
         yield CloseMerged(issue, merged_at)
@@ -162,7 +162,7 @@ def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
 
 def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bool:
     """Return whether ``issue`` is open, and nobody has reopened it since the merge."""
-    return is_open_issue_in_served_repo(issue, state) and state.since.get(issue, 0) <= merged_at
+    return is_open_issue_in_served_repo(issue, state) and state.in_state_since.get(issue, 0) <= merged_at
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

@@ -110,7 +110,7 @@ def _has_same_second_conflict(written: ItemWritten, state: State) -> bool:
     branches = BRANCHES.of(state).get(item)
     if stored_item is None or not (stored_item.is_open_pull and written.item.is_open_pull):
         return False
-    if state.headed.get(item) == updated_at and written.head not in (None, state.heads.get(item)):
+    if state.head_reported_at.get(item) == updated_at and written.head not in (None, state.head_commits.get(item)):
         return True
     return stored_item.updated_at == updated_at and branches is not None and written.branches not in (None, branches)
 

@@ -74,7 +74,7 @@ def build_check_run(action: RefreshItemAspect, audience: Audience) -> CheckRun |
     merged_by_queue = pulls if action.aspect == QUEUE_CHECK else ()
     all_findings = [collect_dependency_findings(pull, audience, merged_by_queue) for pull in pulls]
     level = get_check_level(state, item.repo)
-    own_check = state.own.get((item, action.aspect))
+    own_check = state.written_aspects.get((item, action.aspect))
     stored_run = own_check.details.get(CheckKept) if own_check else None
     is_written = stored_run is not None and stored_run.commit == commit
     is_required = level is CheckLevel.GATE or action.aspect == QUEUE_CHECK
@@ -91,7 +91,7 @@ def build_check_run(action: RefreshItemAspect, audience: Audience) -> CheckRun |
 
 def request_refresh_if_outdated(item: IssueId, audience: Audience) -> ItemRefreshSweepDue | None:
     """Return a request to refresh the check of ``item`` if it differs from what it should show, else ``None``."""
-    own_check = audience.state.own.get((item, HEAD_CHECK))
+    own_check = audience.state.written_aspects.get((item, HEAD_CHECK))
     snapshot = audience.state.items.get(item)
     if snapshot is None or not snapshot.is_open_pull or item.repo in audience.state.imports:
         return None
@@ -135,9 +135,9 @@ def _find_commit_to_check(action: RefreshItemAspect, state: State) -> str | None
     if action.aspect == QUEUE_CHECK:
         group = MERGE_QUEUE_ENTRIES.of(state).get(action.item)
         return group.commit if group else None
-    own_check = state.own.get((action.item, HEAD_CHECK))
+    own_check = state.written_aspects.get((action.item, HEAD_CHECK))
     stored_run = own_check.details.get(CheckKept) if own_check else None
-    return state.heads.get(action.item) or (stored_run.commit if stored_run else "")
+    return state.head_commits.get(action.item) or (stored_run.commit if stored_run else "")
 
 
 def _list_pulls_merging_with_commit(action: RefreshItemAspect, commit: str, state: State) -> list[IssueId]:
@@ -196,11 +196,11 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
     yield from changes.again
     for table in (WAIVERS, MERGE_QUEUE_ENTRIES):
         yield from table.find_changed_keys(before, after)
-    yield from (pull for pull in BRANCHES.find_changed_keys(before, after) if pull in after.heads)
+    yield from (pull for pull in BRANCHES.find_changed_keys(before, after) if pull in after.head_commits)
     for origin in window.find_changed_keys(before.statements, after.statements):
         if _extract_shown_text_parts(before, origin) != _extract_shown_text_parts(after, origin):
             yield origin.item
-    heads = {*window.find_changed_keys(before.heads, after.heads)}
+    heads = {*window.find_changed_keys(before.head_commits, after.head_commits)}
     yield from heads
     for item in heads:
         yield from _list_pulls_at_previous_head(item, before)  # They no longer share their commit with ``item``.
@@ -209,7 +209,7 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
         new_item = after.items.get(item)
         if new_item is not None and (old_item is None or old_item.body != new_item.body):
             yield item
-    for item, aspect in window.find_changed_keys(before.own, after.own):
+    for item, aspect in window.find_changed_keys(before.written_aspects, after.written_aspects):
         if aspect in (HEAD_CHECK, QUEUE_CHECK):
             yield item
     for moved in changes.moved:
@@ -227,7 +227,7 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
                 if link.target == moved.item and is_visible:
                     yield dependent
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
-        for (item, aspect), own_check in after.own.items():
+        for (item, aspect), own_check in after.written_aspects.items():
             names_hidden_repo = not all(may_readers_know(after, repo, item.repo) for repo in own_check.names)
             if aspect in (HEAD_CHECK, QUEUE_CHECK) and names_hidden_repo:
                 yield item
@@ -241,14 +241,14 @@ def _extract_shown_text_parts(state: State, origin: Origin) -> object:
     if not statement:
         return None
     notes = [piece for piece in statement.evidence if piece.guess or piece.keyword is not None]
-    if statement.waits or notes:
+    if statement.states_dependency or notes:
         return statement.text, statement.provenance, notes
     return None
 
 
 def _list_pulls_at_previous_head(item: IssueId, before: State) -> Iterator[IssueId]:
     """Yield the pull requests that were at the head commit of ``item`` in the state ``before``."""
-    head = before.heads.get(item)
+    head = before.head_commits.get(item)
     if head:
         yield from find_pulls_at_commit(item.repo, head, before)
 
@@ -281,7 +281,7 @@ def skip_unneeded_write(task: WriteTask, state: State) -> WritePerformed | None:
     if run is None:
         return WritePerformed(0, as_of=task.as_of, already=True)
     assert isinstance(run, CheckRun), "its plan is a check"
-    own_check = state.own.get((action.item, action.aspect))
+    own_check = state.written_aspects.get((action.item, action.aspect))
     if task.tries.uncertain or own_check is None or run.cleared or own_check.text != run.compute_digest():
         return None
     return WritePerformed(0, text=own_check.text, as_of=task.as_of, already=True)

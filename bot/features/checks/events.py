@@ -23,7 +23,7 @@ def _list_check_events(transition: StateTransition) -> Iterator[Change]:
 
 def _build_event_data(state: State, item: IssueId) -> dict[str, Scalar]:
     """Return the commit and result that the check of ``item`` shows, or an empty dict if none was written."""
-    own_check = state.own.get((item, HEAD_CHECK))
+    own_check = state.written_aspects.get((item, HEAD_CHECK))
     stored_run = own_check.details.get(CheckKept) if own_check else None
     result = own_check.details.get(ResultShown) if own_check else None
     if stored_run is None or result is None:

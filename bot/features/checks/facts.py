@@ -107,9 +107,9 @@ def _fold_waiver_withdrawn(branch: State, fact: WaiverWithdrawn, index: Index, n
 def _fold_check_wanted(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
     """Forget the digests of the item's written checks, so that they are written again."""
     for aspect in (HEAD_CHECK, QUEUE_CHECK):
-        own_check = branch.own.get((fact.item, aspect))
+        own_check = branch.written_aspects.get((fact.item, aspect))
         if own_check is not None:
-            branch.own = branch.own.set((fact.item, aspect), replace(own_check, text=""))
+            branch.written_aspects = branch.written_aspects.set((fact.item, aspect), replace(own_check, text=""))
             graph.bump_item_version(branch, fact.item, index)
 
 

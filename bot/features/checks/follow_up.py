@@ -92,7 +92,7 @@ def request_reread_of_missed_dependencies(item: IssueId, audience: Audience) -> 
     state = audience.state
     origin = Origin(item)
     statement = state.statements.get(origin)
-    if not state.items[item].is_open_pull or item.repo in state.imports or (statement and statement.waits):
+    if not state.items[item].is_open_pull or item.repo in state.imports or (statement and statement.states_dependency):
         return None
     causes = {
         reference.cause for reference in find_unresolved_dependencies(item, audience) if reference.origin == origin
@@ -121,7 +121,7 @@ def _list_members_of_changed_cycles(items: set[IssueId], state: State) -> Iterat
         member: path for path in find_cycles(items, partial(_list_open_dependencies, state)) for member in path
     }
     for item in items:
-        own_check = state.own.get((item, HEAD_CHECK))
+        own_check = state.written_aspects.get((item, HEAD_CHECK))
         shown = own_check.details.get(CycleShown) if own_check else None
         shown_members = {*(shown.path if shown else ())}
         actual_members = {*cycle_by_member.get(item, ())}

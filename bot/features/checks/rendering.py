@@ -203,9 +203,9 @@ def find_head_commit(pull: IssueId, state: State) -> str:
 
     The head of an imported pull request is known once its check has been written.
     """
-    own_check = state.own.get((pull, HEAD_CHECK))
+    own_check = state.written_aspects.get((pull, HEAD_CHECK))
     stored_run = own_check.details.get(CheckKept) if own_check else None
-    return state.heads.get(pull, stored_run.commit if stored_run else "")
+    return state.head_commits.get(pull, stored_run.commit if stored_run else "")
 
 
 def describe_dependency_state(dependency: DependencyFinding, audience: Audience) -> str:

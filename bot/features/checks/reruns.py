@@ -29,7 +29,7 @@ from bot.vocabulary import IssueId, Relation, RepoId
 
 def find_pulls_at_commit(repo: RepoId, commit: str, state: State) -> list[IssueId]:
     """Return the open pull requests of ``repo`` whose head is ``commit``, or that a merge queue tests as ``commit``."""
-    heads = (item for item, head in state.heads.items() if head == commit)
+    heads = (item for item, head in state.head_commits.items() if head == commit)
     queued = (item for item, group in MERGE_QUEUE_ENTRIES.of(state).items() if group.commit == commit)
     return sorted({item for item in (*heads, *queued) if item.repo == repo})
 
@@ -54,8 +54,8 @@ def find_pulls_sharing_check(items: set[IssueId], state: State) -> set[IssueId]:
 
     They have the same head commit as that item, or are behind it in a merge queue.
     """
-    commits = {state.heads[item] for item in items if item in state.heads}
-    same_head = {item for item, head in state.heads.items() if head in commits} if commits else set()
+    commits = {state.head_commits[item] for item in items if item in state.head_commits}
+    same_head = {item for item, head in state.head_commits.items() if head in commits} if commits else set()
     behind = {
         item for item in MERGE_QUEUE_ENTRIES.of(state) if not items.isdisjoint(list_queued_pulls_up_to(item, state))
     }
@@ -106,7 +106,7 @@ def _handle_button_or_rerun(
 def _find_requested_pulls(inbound: CheckRerunOrActionRequested, repo: RepoId, state: State) -> list[IssueId]:
     """Return the pull requests that a request for a check is about: those that it names, and those at its commit."""
     named = {IssueId(repo, number) for number in inbound.pulls}
-    open_pulls = {item for item in named if item in state.heads}
+    open_pulls = {item for item in named if item in state.head_commits}
     return sorted(open_pulls.union(find_pulls_at_commit(repo, inbound.commit, state)))
 
 
@@ -126,7 +126,9 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         case _:
             pass
     lane = get_ordering_item(inbound)
-    if lane is None or not (lane in state.links_of or lane in state.heads or lane in MERGE_QUEUE_ENTRIES.of(state)):
+    if lane is None or not (
+        lane in state.links_of or lane in state.head_commits or lane in MERGE_QUEUE_ENTRIES.of(state)
+    ):
         return
     changed = {lane, *list_closing_pulls(lane, state)}
     for link in state.links_of.get(lane, ()):
@@ -136,7 +138,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
             if closers:
                 yield keys.make_item_key(link.source)
     for item in find_pulls_sharing_check(changed, state):
-        commit = state.heads.get(item, "")
+        commit = state.head_commits.get(item, "")
         queued_ahead = list_queued_pulls_up_to(item, state) if item in MERGE_QUEUE_ENTRIES.of(state) else ()
         yield from map(keys.make_item_key, (item, *find_pulls_at_commit(item.repo, commit, state), *queued_ahead))
 

@@ -133,9 +133,9 @@ RECEIPT = ReceiptHandler(RerunFailedJobs, _record_rerun_response)
 WRITE_KIND = WriteKind(
     action=RerunFailedJobs,
     target=make_item_target("rerun"),
-    urgency=WritePriority.KEPT,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.KEPT,
+    late_write_harm=LateWriteHarm.NONE,
     perform=_send_rerun,
-    idle=_skip_outdated_rerun,
+    skip_if_unneeded=_skip_outdated_rerun,
     describe=lambda action, log: f"start the workflow run {action.run} of {log.format_item(action.item)} again",
 )

@@ -135,7 +135,7 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
 def _build_run_facts(run: RunSnapshot, event: CiRunEnded, state: State) -> Iterator[Fact]:
     """Yield the facts that store ``run`` at each pull request or repository that it belongs to, if it is newer."""
     for item in _find_run_owners(event, state):
-        if item in state.items and item not in state.heads:
+        if item in state.items and item not in state.head_commits:
             yield PullHeadObserved(item, run.commit)
         if _is_newest_of_workflow(run, CI_RUNS.of(state).get(item, ())):
             yield RunObserved(item, _compare_with_base_of_pull(run, item, state) if item.number else run)
@@ -144,7 +144,7 @@ def _build_run_facts(run: RunSnapshot, event: CiRunEnded, state: State) -> Itera
 def build_result_update_facts(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """Return the facts that bring the results of ``pull`` up to date with its newest commit and its base."""
     table = CI_RUNS.of(state)
-    head = state.heads.get(pull)
+    head = state.head_commits.get(pull)
     stored = table.get(pull, ())
     facts: list[Fact] = []
     if stored and stored[0].commit != head:
@@ -187,7 +187,7 @@ def _is_newest_of_workflow(run: RunSnapshot, stored_runs: Iterable[RunSnapshot])
 
 def _find_pulls_with_head(repo: RepoId, commit: str, state: State) -> list[IssueId]:
     """Return the open pull requests of ``repo`` whose newest commit is ``commit``."""
-    heads = state.heads.items()
+    heads = state.head_commits.items()
     return sorted(pull for pull, head in heads if head == commit and pull.repo == repo)
 
 
@@ -203,7 +203,7 @@ def _find_run_owners(event: CiRunEnded, state: State) -> list[IssueId]:
     pulls = _find_pulls_with_head(repo, event.run.commit, state)
     for pull in (IssueId(repo, number) for number in event.pulls):
         item = state.items.get(pull)
-        if pull not in state.heads and item is not None and item.state is ItemState.OPEN:
+        if pull not in state.head_commits and item is not None and item.state is ItemState.OPEN:
             pulls.append(pull)
     return pulls if pulls and not event.run.on_default else [*pulls, make_repository_item_id(repo)]
 
@@ -223,10 +223,10 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         case CiRunEnded():
             for owner in _find_run_owners(inbound, state):
                 items += owner, make_repository_item_id(owner.repo), *list_base_pulls(owner, state)
-        case ItemWritten(item=item, head=str(head)) if state.heads.get(item.id) != head:
+        case ItemWritten(item=item, head=str(head)) if state.head_commits.get(item.id) != head:
             items.append(make_repository_item_id(item.id.repo))
         case ResultsDue(pull):
-            same_head = _find_pulls_with_head(pull.repo, state.heads.get(pull, ""), state)
+            same_head = _find_pulls_with_head(pull.repo, state.head_commits.get(pull, ""), state)
             items += make_repository_item_id(pull.repo), *same_head, *list_base_pulls(pull, state)
         case WorkflowStopped(owner):
             items.append(owner)

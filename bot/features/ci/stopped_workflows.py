@@ -79,7 +79,7 @@ class StoppedWorkflowWatcher(FeatureWorker):
             return  # The failure counts until the next question is answered.
         # The repository comes first, or its failure would be copied to the pull requests again.
         for item in sorted(_find_base_failures(context.state).get(failure, ())):
-            cause = f"workflow:{item.repo}/{item.number}/{failure.run}@{context.state.applied}"
+            cause = f"workflow:{item.repo}/{item.number}/{failure.run}@{context.state.applied_index}"
             await context.propose(Received(WorkflowStopped(item, failure.run)), cause)
             await context.wait_for_decision(cause)
 

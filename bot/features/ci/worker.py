@@ -44,7 +44,7 @@ class ResultWatcher(FeatureWorker):
         context.watch_state(JOINT_RUN_MEMBERS.of, changed)
         context.watch_state(PULL_TESTS.of, changed)
         context.watch_state(LANDINGS.of, changed)
-        context.watch_state(lambda state: state.heads, changed)
+        context.watch_state(lambda state: state.head_commits, changed)
         context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
             began = context.now
@@ -68,7 +68,7 @@ class ResultWatcher(FeatureWorker):
     async def _propose_result_updates(self) -> None:
         context = self._context
         for pull, facts in self._find_pending_updates().items():
-            cause = f"results:{pull.repo}/{pull.number}@{context.state.applied}"
+            cause = f"results:{pull.repo}/{pull.number}@{context.state.applied_index}"
             await context.propose(Received(ResultsDue(pull)), cause)
             self._last_proposed_updates[pull] = facts
 
@@ -83,7 +83,7 @@ class ResultWatcher(FeatureWorker):
         for rerun, due_at in planned.items():
             if due_at <= context.now and rerun not in self._proposed_reruns:
                 self._proposed_reruns.add(rerun)
-                await context.propose(Received(rerun), f"rerun:{rerun.run}@{context.state.applied}")
+                await context.propose(Received(rerun), f"rerun:{rerun.run}@{context.state.applied_index}")
         return min((due_at for rerun, due_at in planned.items() if rerun not in self._proposed_reruns), default=None)
 
 
@@ -93,7 +93,7 @@ def _find_pulls_to_recheck(state: State) -> list[IssueId]:
     for item, runs in CI_RUNS.of(state).items():
         owner_counts.update({(item.repo, run.commit) for run in runs})
     candidates = []
-    for pull, head in state.heads.items():
+    for pull, head in state.head_commits.items():
         own_runs = CI_RUNS.of(state).get(pull, ())
         own_count = int(any(run.commit == head for run in own_runs))
         if owner_counts[pull.repo, head] > own_count or list_failed_head_runs(pull, state):

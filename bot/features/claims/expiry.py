@@ -228,5 +228,5 @@ class ClaimWatcher(FeatureWorker):
         return due if list_automatic_changes(due, state, now) else None
 
     async def _propose_decision(self, due: ClaimTimerInbound) -> None:
-        cause = f"claim:{due.item.repo}/{due.item.number}@{self._context.state.applied}"
+        cause = f"claim:{due.item.repo}/{due.item.number}@{self._context.state.applied_index}"
         await self._context.propose(Received(due), cause)

@@ -77,8 +77,8 @@ def list_due_config_checks(inbound: Inbound, before: Situation, changes: Decisio
 
     Imported pull requests wait for their next commit, because an account may have thousands of them.
     """
-    heads = changes.after.heads
-    previous_heads = changes.before.heads
+    heads = changes.after.head_commits
+    previous_heads = changes.before.head_commits
     items = {
         item
         for item in table.find_changed_keys(previous_heads, heads)
@@ -95,10 +95,10 @@ def attach_check_plan(task: WriteTask, action: RefreshItemAspect, audience: Audi
     """Return ``task`` with the plan of which files to read and check, if the pull request is still open."""
     state = audience.state
     repository = audience.where
-    commit = state.heads.get(action.item)
+    commit = state.head_commits.get(action.item)
     if commit is None or repository is None or not adoption.is_adopted(action.item.repo, state):
         return task
-    own_check = state.own.get((action.item, CONFIG_CHECK))
+    own_check = state.written_aspects.get((action.item, CONFIG_CHECK))
     kinds = [FileKind.REPOSITORY]
     if repository.name.name.casefold() == OWNER_CONFIG_REPOSITORY:
         kinds.append(FileKind.OWNER)

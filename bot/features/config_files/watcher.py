@@ -97,7 +97,7 @@ class ConfigFileWatcher(FeatureWorker):
             if self._context.state.is_out_of_reach(place.repo):
                 del self._schedule[place]  # it is due when the repository returns
         for place, address in sorted(self._list_due_places(), key=lambda due: self._last_failure_times.get(due[0], 0)):
-            stored_file = self._context.state.files.get(place)
+            stored_file = self._context.state.config_files.get(place)
             # Schedule the next read before the call, so that a push during the call makes the file due again.
             self._schedule[place] = address, self._compute_next_read_time(place)
             try:
@@ -127,7 +127,7 @@ class ConfigFileWatcher(FeatureWorker):
         context = self._context
         if not context.limits.has_webhooks:
             return FOREVER
-        is_read_hourly = place in context.state.files or place.kind is FileKind.OWNER
+        is_read_hourly = place in context.state.config_files or place.kind is FileKind.OWNER
         return Instant(context.now + (HOUR if is_read_hourly else DAY))
 
     async def _read_file(

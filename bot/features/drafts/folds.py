@@ -165,12 +165,14 @@ def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: 
 
 def _forget_last_written_text(branch: State, item: IssueId, aspect: Aspect) -> None:
     """Forget which text ecos last wrote into a section, since an approved text may replace whatever is there."""
-    last_write = branch.own.get((item, aspect))
+    last_write = branch.written_aspects.get((item, aspect))
     if last_write is not None:
         # The notice that the section does not fit was about another text. This one may fit.
         did_not_fit = SectionEnded(SectionEnd.UNPLACED) in last_write.details
         details = last_write.details.without(SectionEnded) if did_not_fit else last_write.details
-        branch.own = branch.own.set((item, aspect), replace(last_write, text=None, details=details))
+        branch.written_aspects = branch.written_aspects.set(
+            (item, aspect), replace(last_write, text=None, details=details)
+        )
 
 
 def _list_other_cited_repos(draft: Draft) -> tuple[RepoId, ...]:
@@ -223,7 +225,7 @@ def _schedule_section_erasure(branch: State, item: IssueId, purpose: DraftPurpos
 def _schedule_notes_erasure(branch: State, draft_id: DraftId, place: Place, index: Index) -> None:
     """Schedule the erasure of a draft's copy of notes, which is stored at ``place``."""
     erasure = DueErasure(index, f"crew:{draft_id}:report", "the draft's copy of notes is not needed any more")
-    branch.erasing = branch.erasing.set(place, erasure)
+    branch.due_erasures = branch.due_erasures.set(place, erasure)
 
 
 def _fold_auto_update_stopped(branch: State, fact: AutoUpdateStopped, index: Index, now: Instant) -> None:

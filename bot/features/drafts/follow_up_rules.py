@@ -55,7 +55,9 @@ def close_ended_proposals(inbound: Inbound, before: Situation, changes: Decision
         is_news_still_pending = get_seen_marks(ended_draft.item, before.known) == get_seen_marks(
             ended_draft.item, after
         )
-        current_item = ended_draft.item if ended_draft.item in after.items else after.moved.get(ended_draft.item)
+        current_item = (
+            ended_draft.item if ended_draft.item in after.items else after.transferred_to.get(ended_draft.item)
+        )
         if ended_draft.comment and (
             (is_unedited_update and is_news_still_pending) or (ended_draft.quotes and is_draft_stale(draft_id, before))
         ):
@@ -84,7 +86,7 @@ def _list_affected_items(purpose: DraftPurpose, changes: DecisionChanges, edited
     after = changes.after
     sections = SECTION_TABLES[purpose]
     aspect = SECTION_ASPECTS[purpose]
-    affected = [item for item in changes.again if item in sections.of(after) or (item, aspect) in after.own]
+    affected = [item for item in changes.again if item in sections.of(after) or (item, aspect) in after.written_aspects]
     if changed := sorted(sections.find_changed_keys(before, after)):
         affected += (
             item
@@ -92,7 +94,7 @@ def _list_affected_items(purpose: DraftPurpose, changes: DecisionChanges, edited
             if _get_section_content(purpose, before, item) != _get_section_content(purpose, after, item)
         )
     for item in edited_items:
-        last_write = after.own.get((item, aspect))
+        last_write = after.written_aspects.get((item, aspect))
         if last_write and SectionEnded(SectionEnd.UNPLACED) in last_write.details:
             affected.append(item)
     return affected
@@ -101,7 +103,7 @@ def _list_affected_items(purpose: DraftPurpose, changes: DecisionChanges, edited
 def _list_items_naming_hidden_repos(purpose: DraftPurpose, state: State) -> Iterator[IssueId]:
     """Yield the issues whose written section names a repository that their readers may no longer know of."""
     for item, section in sorted(SECTION_TABLES[purpose].of(state).items(), key=itemgetter(0)):
-        if (item, SECTION_ASPECTS[purpose]) in state.own and not all(
+        if (item, SECTION_ASPECTS[purpose]) in state.written_aspects and not all(
             may_readers_know(state, repo, item.repo) for repo in section.names
         ):
             yield item
@@ -126,7 +128,7 @@ def _list_items_with_changed_readers(purpose: DraftPurpose, changes: DecisionCha
     """List the issues whose section may name a repository that became hidden from their readers, or visible again."""
     state = changes.after
     repos_by_item = {item: {item.repo, *section.names} for item, section in SECTION_TABLES[purpose].of(state).items()}
-    for (item, aspect), last_write in state.own.items():
+    for (item, aspect), last_write in state.written_aspects.items():
         if aspect == SECTION_ASPECTS[purpose]:
             repos_by_item.setdefault(item, {item.repo}).update(last_write.names)
     return sorted(item for item, repos in repos_by_item.items() if changes.readers.reported & repos)

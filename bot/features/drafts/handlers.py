@@ -322,7 +322,7 @@ COMMAND_HANDLERS = (
 
 def _list_undoable_section(purpose: DraftPurpose, item: IssueId, state: State) -> Iterator[UndoableAct]:
     """Yield the section of ``item`` as an act that can be undone, if ecos wrote it and no person has edited it."""
-    last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
+    last_write = state.written_aspects.get((item, SECTION_ASPECTS[purpose]))
     if item not in SECTION_TABLES[purpose].of(state) or last_write is None or last_write.text is None:
         return
     if SectionEnded(SectionEnd.THEIRS) not in last_write.details:

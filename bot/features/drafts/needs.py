@@ -182,7 +182,7 @@ async def _check_quotations(asking: GatherSources, draft_id: DraftId, state: Sta
     lookup = await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))
     if any(text not in lookup.contents for text in texts):
         return (QuotationErased(draft_id),)
-    if any(place.comment > 0 for place in state.erasing):
+    if any(place.comment > 0 for place in state.due_erasures):
         raise Outage("a deleted comment is being erased, and the draft may quote it")
     return ()
 

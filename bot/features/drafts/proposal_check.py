@@ -127,7 +127,7 @@ async def fetch_current_section_text(
     """
     aspect = SECTION_ASPECTS[purpose]
     approved_text = context.words(section.body) or ""
-    last_write = context.state.own.get((item, aspect))
+    last_write = context.state.written_aspects.get((item, aspect))
     repository = context.state.repositories[item.repo]
     is_written = last_write is not None and last_write.text == hash_section_content(approved_text)
     if repository.installation is None or (approved_text and not is_written):

@@ -118,13 +118,13 @@ def _render_closing_text(action: CloseProposal, audience: Audience) -> str:
 CLOSE_PROPOSAL_WRITE = WriteKind(
     action=CloseProposal,
     target=make_item_target("replies"),  # after the proposal itself
-    urgency=WritePriority.ANSWER,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.ANSWER,
+    late_write_harm=LateWriteHarm.NONE,
     perform=close_proposal,
     settle=settle_proposal,
     describe=lambda action, log: (
         f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
     ),
-    worded=lambda task, action, audience: replace(task, text=_render_closing_text(action, audience)),
-    shown=_render_closing_text,
+    render=lambda task, action, audience: replace(task, text=_render_closing_text(action, audience)),
+    render_preview=_render_closing_text,
 )

@@ -179,14 +179,14 @@ RECEIPT = ReceiptHandler(EditProposal, _record_written_edit)
 WRITE = WriteKind(
     action=EditProposal,
     target=make_item_target("replies"),  # after the proposal itself, and before its closing
-    urgency=WritePriority.ANSWER,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.ANSWER,
+    late_write_harm=LateWriteHarm.NONE,
     perform=_write_edit,
     describe=lambda action, log: (
         f"write the edit of {format_provenance(action.by)} into the proposal of draft {action.draft} "
         f"in {log.format_item(action.item)}"
     ),
-    worded=_plan_edit,
+    render=_plan_edit,
 )
 LOG_DESCRIPTIONS = (
     LogDescription(

@@ -218,7 +218,7 @@ def is_section_edited_by_person(item: IssueId, purpose: DraftPurpose, state: Sta
     """
     if purpose not in SECTION_TABLES:
         return False
-    last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
+    last_write = state.written_aspects.get((item, SECTION_ASPECTS[purpose]))
     section = SECTION_TABLES[purpose].of(state).get(item)
     is_proposal_edited = section is not None and section.engine is DraftAuthorKind.PERSON
     return is_proposal_edited or (last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details)

@@ -43,7 +43,7 @@ def attach_section_text(task: WriteTask, action: RefreshItemAspect, audience: Au
     """
     text = render_section_text(action, audience)
     section = _get_approved_section(action, audience.state)
-    last_write = audience.state.own.get((action.item, action.aspect))
+    last_write = audience.state.written_aspects.get((action.item, action.aspect))
     last_digest = last_write.text if last_write else None
     is_approved = section is not None and section.by_hand and text is not None
     by_hand = is_approved and text is not None and last_digest != hash_section_content(text)
@@ -75,14 +75,14 @@ MAINTAINED_ASPECTS = tuple(
 _SECTION_WRITE = WriteKind(
     action=RefreshItemAspect,
     target=make_item_target("body"),
-    urgency=WritePriority.ANSWER,
-    late_duplicate=LateWriteHarm.STALE,
+    priority=WritePriority.ANSWER,
+    late_write_harm=LateWriteHarm.STALE,
     perform=write_section,
     settle=settle_section,
     describe=_describe_section_write,
-    rested=find_earliest_body_write_time,
-    worded=attach_section_text,
-    shown=lambda action, audience: render_section_text(action, audience) or "(no section)",
+    earliest_time=find_earliest_body_write_time,
+    render=attach_section_text,
+    render_preview=lambda action, audience: render_section_text(action, audience) or "(no section)",
 )
 WRITES = tuple(replace(_SECTION_WRITE, aspect=aspect) for aspect in SECTION_ASPECTS.values())
 """One kind of write for each section. All have the same target, so an issue's sections are written one at a time."""

@@ -61,8 +61,8 @@ def _parse_hideable_node_id(own_user: UserId, body: Any) -> str | None:
 WRITE = WriteKind(
     action=MinimizeComment,
     target=make_item_target("outdated"),
-    urgency=WritePriority.KEPT,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.KEPT,
+    late_write_harm=LateWriteHarm.NONE,
     perform=minimize_comment,
     settle=resend_planned_call,
     describe=lambda action, log: f"fold our comment {action.comment} of {log.format_item(action.item)}",

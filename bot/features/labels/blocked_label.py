@@ -32,7 +32,7 @@ TEXTS = MessageTemplates(__file__)
 def attach_label(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the name of the "blocked" label, and with whether the item should have it."""
     label = get_blocked_label(audience.state, action.item.repo)
-    own_label = audience.state.own.get((action.item, action.aspect))
+    own_label = audience.state.written_aspects.get((action.item, action.aspect))
     former_label = own_label.text if own_label is not None and own_label.text != label else None
     adopted = adoption.is_adopted(action.item.repo, audience.state)
     present = label is not None and adopted and _needs_label(action.item, audience)
@@ -65,7 +65,7 @@ def request_sweep_if_outdated(item: IssueId, audience: Audience) -> ItemRefreshS
     label = get_blocked_label(audience.state, item.repo)
     if label is None or not adoption.is_adopted(item.repo, state):
         return None
-    is_own_label = (item, BLOCKED_LABEL) in state.own
+    is_own_label = (item, BLOCKED_LABEL) in state.written_aspects
     needs_label = _needs_label(item, audience)
     has_label = is_own_label or (
         needs_label and hash_label_as_skill(label) in get_stored_marks(item, state).marks.labels
@@ -113,7 +113,7 @@ def list_label_refreshes(inbound: Inbound, before: Situation, changes: DecisionC
     after = changes.after
     for item in changes.again:
         has_label_setting = get_blocked_label(after, item.repo) is not None
-        if (has_label_setting and _may_be_blocked(item, after)) or (item, BLOCKED_LABEL) in after.own:
+        if (has_label_setting and _may_be_blocked(item, after)) or (item, BLOCKED_LABEL) in after.written_aspects:
             yield RefreshItemAspect(item, BLOCKED_LABEL)
     for item in sorted({*_list_affected_dependants(changes)}):
         if get_blocked_label(after, item.repo) is not None:

@@ -35,7 +35,7 @@ def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, ItemWritten) or inbound.label is None:
         return EMPTY_DECISION
     item = inbound.item
-    own_label = situation.known.own.get((item.id, BLOCKED_LABEL))
+    own_label = situation.known.written_aspects.get((item.id, BLOCKED_LABEL))
     if own_label is None or own_label.text is None or inbound.source.sender.id == situation.own_user:
         return EMPTY_DECISION
     if (
@@ -47,8 +47,8 @@ def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _forget_own_label(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> None:
-    if (fact.item, BLOCKED_LABEL) in branch.own:
-        branch.own = branch.own.delete((fact.item, BLOCKED_LABEL))
+    if (fact.item, BLOCKED_LABEL) in branch.written_aspects:
+        branch.written_aspects = branch.written_aspects.delete((fact.item, BLOCKED_LABEL))
     graph.bump_item_version(branch, fact.item, index)
 
 

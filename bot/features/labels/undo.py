@@ -54,7 +54,7 @@ def _list_labelling_links(item: IssueId, state: State) -> list[Link]:
 
 def _list_undoable_labels(item: IssueId, state: State) -> Iterator[UndoableAct]:
     """Yield the act of labelling ``item`` as blocked, if ecos did that and it can be undone."""
-    own_label = state.own.get((item, BLOCKED_LABEL))
+    own_label = state.written_aspects.get((item, BLOCKED_LABEL))
     blockers = _list_labelling_links(item, state)
     if own_label is None or own_label.text is None or not blockers:
         return
@@ -64,7 +64,7 @@ def _list_undoable_labels(item: IssueId, state: State) -> Iterator[UndoableAct]:
 
 
 def _undo_label(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    label = situation.known.own[act.item, BLOCKED_LABEL].text
+    label = situation.known.written_aspects[act.item, BLOCKED_LABEL].text
     assert label is not None, "only a label that ecos added is taken back"
     return CommandAnswer(LabelRemoved(act.item, label), (LabelDeclined(act.item, speaker.provenance),))
 

@@ -195,8 +195,8 @@ def _is_stated_by_newer_text(links: tuple[Link, ...], speaker: Speaker, state: S
             statement = state.statements.get(origin)
             if (
                 statement is not None
-                and statement.at != DELETED_TEXT_TIME
-                and speaker.is_late_and_written_before(statement.at)
+                and statement.written_at != DELETED_TEXT_TIME
+                and speaker.is_late_and_written_before(statement.written_at)
             ):
                 return True
         elif Change(origin.item, LateCommandSkipReason.EDITED) in speaker.late.changes:

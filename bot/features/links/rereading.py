@@ -57,16 +57,18 @@ class NamedEarly(FeatureWorker):
             return
         for origin in self._origins_by_missing_item.pop(item, ()):
             statement = state.statements.get(origin)
-            if statement is not None and item in statement.missing:
+            if statement is not None and item in statement.missing_items:
                 yield origin
         if item in self._reopened and snapshot.state is ItemState.OPEN:
             self._reopened.remove(item)
-            yield from (origin for origin in state.origins_of.get(item, ()) if state.statements[origin].waits)
+            yield from (
+                origin for origin in state.origins_of.get(item, ()) if state.statements[origin].states_dependency
+            )
 
     async def run(self) -> None:
         context = self._context
         for origin, statement in context.state.statements.items():
-            for item in statement.missing:
+            for item in statement.missing_items:
                 self._origins_by_missing_item[item].add(origin)
         self._due_origins.update(
             origin for item in [*self._origins_by_missing_item] for origin in self._take_origins_to_reread(item)
@@ -76,6 +78,6 @@ class NamedEarly(FeatureWorker):
                 self._due_origins.remove(origin)
                 if (inbound := build_reread_at_origin(origin, context.state)) is not None:
                     place = f"{origin.item.repo}/{origin.item.number}/{origin.comment}"
-                    await context.propose(Received(inbound), f"named:{place}@{context.state.applied}")
+                    await context.propose(Received(inbound), f"named:{place}@{context.state.applied_index}")
             if not self._due_origins:
                 await self._wake_signal.wait()

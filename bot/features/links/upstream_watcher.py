@@ -56,7 +56,7 @@ class Watcher(FeatureWorker):
         except Outage:
             return  # The next poll asks again.
         if changed:
-            cause = f"{CAUSE_PREFIX}:{item.repo}/{item.number}@{context.state.applied}"
+            cause = f"{CAUSE_PREFIX}:{item.repo}/{item.number}@{context.state.applied_index}"
             await context.propose(Received(ItemPollDue(item)), cause)
 
 

@@ -40,7 +40,7 @@ async def _fetch_unwatched_landings(candidate: MergeCandidate, send: Send) -> di
     }
     landings = {}
     for pull in sorted(merged_pulls):
-        landing = Landing(state.since.get(pull, candidate.now), Index(0), LandingFindings())
+        landing = Landing(state.in_state_since.get(pull, candidate.now), Index(0), LandingFindings())
         if candidate.now < landing.at + RESULT_RETENTION:
             findings = await inspect_landing(pull, landing, state, send, candidate.now)
             landings[pull] = replace(landing, findings=findings)

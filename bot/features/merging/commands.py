@@ -241,7 +241,7 @@ async def _is_head_older_than(
     """
     if to_instant(remote_pull.updated_at) < written_at:
         return True
-    if state.heads.get(pull) != remote_pull.head_commit or not 0 < state.headed[pull] < written_at:
+    if state.head_commits.get(pull) != remote_pull.head_commit or not 0 < state.head_reported_at[pull] < written_at:
         return False
     remote = find_remote_repository(pull.repo, state, send)
     return remote is not None and not await remote.was_retargeted_or_force_pushed(pull.number, written_at)
@@ -320,7 +320,9 @@ def _timestamp_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[PullH
     return tuple(
         PullHeadObserved(head.pull, head.commit, head.at)
         for head in heads
-        if not state.headed.get(head.pull) and head.pull in state.items and state.items[head.pull].is_open_pull
+        if not state.head_reported_at.get(head.pull)
+        and head.pull in state.items
+        and state.items[head.pull].is_open_pull
     )
 
 

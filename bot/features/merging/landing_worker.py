@@ -41,7 +41,7 @@ class LandingWatcher(FeatureWorker):
         changed = context.watch_state(LANDINGS.of)
         for table in (MERGE_REQUESTS, CI_RUNS, JOINT_RUN_MEMBERS, PULL_TESTS):
             context.watch_state(table.of, changed)
-        context.watch_state(lambda state: state.heads, changed)
+        context.watch_state(lambda state: state.head_commits, changed)
         context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
             wake_at = FOREVER if context.is_upgrading else await self._look_at_all()
@@ -53,7 +53,7 @@ class LandingWatcher(FeatureWorker):
         state = context.state
         built_on = _find_merged_libraries(state)
         merged_by_hand = {
-            pull: Landing(state.since.get(pull, context.now), Index(0), LandingFindings())
+            pull: Landing(state.in_state_since.get(pull, context.now), Index(0), LandingFindings())
             for pull in built_on - list_pulls_awaiting_merge(state)
         }
         next_looks = {}
@@ -97,7 +97,7 @@ class LandingWatcher(FeatureWorker):
 
     async def _log_findings(self, pull: IssueId, findings: LandingFindings | None) -> None:
         context = self._context
-        cause = f"landing:{pull.repo}/{pull.number}@{context.state.applied}"
+        cause = f"landing:{pull.repo}/{pull.number}@{context.state.applied_index}"
         await context.propose(Received(LandingInspected(pull, findings)), cause)
         await context.wait_for_decision(cause)
 
@@ -108,7 +108,7 @@ def _find_merged_libraries(state: State) -> set[IssueId]:
     return {
         needed
         for pull in joint_pulls.union(PULL_TESTS.of(state))
-        if pull in state.heads
+        if pull in state.head_commits
         for needed in list_built_on(pull, state)
         if has_state(needed, ItemState.MERGED, state)
     }

@@ -40,7 +40,7 @@ def _list_possible_updates(state: State) -> Iterator[tuple[MergeStepDue, str]]:
     """Yield the step that would record each possible update, with the name of the base."""
     for item, request in sorted(MERGE_REQUESTS.of(state).items()):
         for pinned in request.pulls:
-            head = state.heads.get(pinned.pull)
+            head = state.head_commits.get(pinned.pull)
             if not (pinned.may_update and head):
                 continue
             answered_heads = {

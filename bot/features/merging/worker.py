@@ -51,7 +51,7 @@ class MergeWatcher(FeatureWorker):
         context.watch_state(MERGE_TESTS.of, changed)
         context.watch_state(BRANCH_READINGS.of, changed)
         context.watch_state(REPAIRS.of, changed)
-        context.watch_state(lambda state: state.heads, changed)
+        context.watch_state(lambda state: state.head_commits, changed)
         late_updates = LateUpdateFinder()
         pause = MIN_POLL_INTERVAL_MS
         while True:
@@ -120,7 +120,7 @@ def _is_other_merge_under_way(request: MergeRequest, state: State) -> bool:
 
 
 async def _log_step(step: MergeStepDue | MergeWaitChanged | MergeReportDue, context: WorkerContext) -> None:
-    cause = f"merge:{step.item.repo}/{step.item.number}@{context.state.applied}"
+    cause = f"merge:{step.item.repo}/{step.item.number}@{context.state.applied_index}"
     await context.propose(Received(step), cause)
     await context.wait_for_decision(cause)
 

@@ -223,9 +223,9 @@ RECEIPT = ReceiptHandler(MergePull, _record_outcome, _record_refusal)
 WRITE = WriteKind(
     action=MergePull,
     target=make_item_target("merge"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.NONE,
     perform=_perform_merge_step,
-    worded=_attach_candidate,
+    render=_attach_candidate,
     describe=_describe_action,
 )

@@ -125,16 +125,16 @@ WRITES = (
     WriteKind(
         action=MirrorLink,
         target=_build_write_target,
-        urgency=WritePriority.KEPT,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.KEPT,
+        late_write_harm=LateWriteHarm.NONE,
         perform=write_native_relation,
         describe=lambda action, log: f"mirror on GitHub, or remove there: {log.format_link(action.link)}",
-        worded=mirror_rules.prepare_mirror_task,
-        shown=lambda action, audience: (
+        render=mirror_rules.prepare_mirror_task,
+        render_preview=lambda action, audience: (
             f"(GitHub's own {'there' if mirror_rules.should_mirror(action.link, audience.state) else 'not there'})"
         ),
-        idle=mirror_rules.build_receipt_without_call,
-        grounds=mirror_rules.collect_refusal_inputs,
-        serial=True,  # GitHub refuses additions to one parent that overlap
+        skip_if_unneeded=mirror_rules.build_receipt_without_call,
+        refusal_inputs=mirror_rules.collect_refusal_inputs,
+        is_serial=True,  # GitHub refuses additions to one parent that overlap
     ),
 )

@@ -84,7 +84,7 @@ class StatusTracker:
         """Apply one log entry, and yield each item whose status it changed, with the status before and after."""
         state = evolve.fold_decoded_entry(self.state, committed, payload)
         self.state = state
-        if state.applied in (state.get_version(keys.POLICY), state.get_version(keys.REPOSITORIES)):
+        if state.applied_index in (state.get_version(keys.POLICY), state.get_version(keys.REPOSITORIES)):
             self._invalidate_all_if_settings_changed()
         self.link_changes += len(self._changed_links)
         self._changed_items.update(end for link in self._changed_links for end in (link.source, link.target))

@@ -197,7 +197,7 @@ def build_performance_report(
     state = samples.state
     samples_by_item = defaultdict[IssueId, list[Sample]](list)
     for item, item_samples in samples.samples_by_item.items():
-        samples_by_item[state.moved.get(item, item)] += [
+        samples_by_item[state.transferred_to.get(item, item)] += [
             (samples.get_newest_name(worker), measurement, value) for worker, measurement, value in item_samples
         ]
     teams = {

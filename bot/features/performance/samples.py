@@ -115,7 +115,7 @@ class SampleCollector:
         state = self.state
         payload = codec.decode(entry) if committed.first else None
         self._now = entry.recorded_at
-        if not state.applied:
+        if not state.applied_index:
             self.since = max(self.since, self._now)
         match payload:
             case Received(inbound):
@@ -123,7 +123,7 @@ class SampleCollector:
                 self._record_sender_name(inbound)
                 if isinstance(inbound, ClaimRefused):
                     self._record_refused_claim(inbound.item, str(inbound.by))
-            case Decided(cause) if cause in state.waiting and is_decision_current(state, payload):
+            case Decided(cause) if cause in state.waiting_causes and is_decision_current(state, payload):
                 self._record_decision(payload, self._inbounds.pop(cause))
             case _:
                 pass

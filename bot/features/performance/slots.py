@@ -151,7 +151,7 @@ class SlotTracker:
         state = self._status_tracker.state
         issue_numbers = dict[IssueId, int]()
         for item, attempt in self._ended_attempts:
-            current_id = state.moved.get(item, item)
+            current_id = state.transferred_to.get(item, item)
             stored = _find_attempt(current_id, attempt.profile, attempt.token, state)
             cost = (stored or attempt).cost  # The cost may have been reported after the end.
             values = {} if cost is None else {"cost": cost}

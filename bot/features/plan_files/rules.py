@@ -122,12 +122,12 @@ LOG_DESCRIPTION = LogDescription(
 WRITE = WriteKind(
     action=FilePlan,
     target=make_item_target("plan-file"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.TWIN,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.TWIN,
     perform=_open_issue,
     settle=close_duplicate_issues,
     describe=lambda action, log: (
         f"open the plan {log.quote_text(action.title)} in {log.format_repository(action.item.repo)}"
     ),
-    worded=_attach_title_and_body,
+    render=_attach_title_and_body,
 )

@@ -41,7 +41,7 @@ def add_filed_issues(state: State, words: TextLookup) -> State:
             TRACKED_MASTERS.put(view, plan, True, None)
             part_found = build_part_found(issue.id, plan, origin, view, words)
             for fact in list_part_facts(part_found, view, issue.author.id, issue.created_at):
-                apply_fact(view, fact, view.applied, issue.created_at)
+                apply_fact(view, fact, view.applied_index, issue.created_at)
     return view
 
 
@@ -57,4 +57,4 @@ def _add_master_issue(view: State, issue: ItemSnapshot) -> None:
         if part in view.items and may_readers_know_if_reachable(view, part.repo, issue.id.repo):
             link = Link(part, Relation.PART_OF, issue.id)
             declared = LinkAddedByCommand(link, Origin(issue.id), by, issue.created_at)
-            apply_fact(view, declared, view.applied, issue.created_at)
+            apply_fact(view, declared, view.applied_index, issue.created_at)

@@ -53,7 +53,7 @@ async def update_file_list(repo: RepoId, pushed_at: Instant, context: WorkerCont
         texts = (text,)
     is_first = not _is_listed_by_current_rules(repo, context)
     if is_first or files != stored:
-        cause = _format_first_cause(repo) if is_first else f"plan-files:{repo}:{context.state.applied}"
+        cause = _format_first_cause(repo) if is_first else f"plan-files:{repo}:{context.state.applied_index}"
         await context.propose(Received(PlanFilesListed(IssueId(repo, 0), files)), cause, texts)
         await context.wait_for_decision(cause)
 

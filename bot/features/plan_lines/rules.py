@@ -91,7 +91,7 @@ def _list_edit_facts(edit: EditLines, state: State, draft: DraftId | None = None
     """
     original = ItemBodyTextSeen(edit.item, edit.over, state.items[edit.item].created_at)
     planned = ItemBodyTextSeen(edit.item, edit.text, edit.since, True, edit.over, planned=True)
-    if edit.item in state.bodies:
+    if edit.item in state.body_edits:
         return planned, LinesDecided(edit, draft)
     return original, planned, LinesDecided(edit, draft)
 

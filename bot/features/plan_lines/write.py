@@ -59,11 +59,11 @@ def _attach_texts(task: WriteTask, action: EditLines, audience: Audience) -> Wri
 WRITE = WriteKind(
     action=EditLines,
     target=make_item_target("body"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.TWIN,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.TWIN,
     perform=write_edited_lines,
     settle=settle_reply,
     describe=lambda action, log: f"edit lines in the description of {log.format_item(action.item)}",
-    worded=_attach_texts,
-    rested=find_earliest_body_write_time,
+    render=_attach_texts,
+    earliest_time=find_earliest_body_write_time,
 )

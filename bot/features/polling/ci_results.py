@@ -180,7 +180,7 @@ def _list_commits_to_poll(
     state: State, polls: Mapping[RepoId, RepositoryPoll]
 ) -> Iterator[tuple[PolledCommit, Instant, bool]]:
     """Yield each commit whose CI results matter, with the time of its last change and whether it is an agent's."""
-    for pull, commit in state.heads.items():
+    for pull, commit in state.head_commits.items():
         if pull.repo in polls and pull in state.links_of and pull in state.items:
             yield (PolledCommit(pull.repo, commit), state.items[pull].updated_at, is_agent_pull(pull, state))
     links = ((link, master) for master in find_master_issues(state) for link in state.links_of.get(master, ()))

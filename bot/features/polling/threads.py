@@ -83,7 +83,7 @@ async def complete_thread(repo_import: RepositoryImport, thread: ChangedThread, 
     thread.arrived = max((thread.arrived, *transfer_times))
     if any(comment.created_at < thread.arrived for comment in thread.comments):
         _drop_transferred_comments(repo_import, thread)
-    was_transferred = thread.arrived or item in repo_import.state.moved.values()
+    was_transferred = thread.arrived or item in repo_import.state.transferred_to.values()
     thread.new = parsed_item.created_at >= since and not was_transferred
     thread.differs = _compare_item_with_state(repo_import, thread)
 
@@ -93,7 +93,7 @@ def _drop_transferred_comments(repo_import: RepositoryImport, thread: ChangedThr
 
     In them, `#8` meant an issue of the former repository.
     """
-    read_times = {origin.comment: statement.at for origin, statement in repo_import.state.statements.items()}
+    read_times = {origin.comment: statement.written_at for origin, statement in repo_import.state.statements.items()}
     thread.comments = [
         comment
         for comment in thread.comments
@@ -205,7 +205,7 @@ def _compare_item_with_state(repo_import: RepositoryImport, thread: ChangedThrea
     else:
         pull = parse_shape(thread.pull, Pull, "a pull request")
         fetched = pull.head.sha if pull.head else None, pull.extract_branches()
-        stored = state.heads.get(item), BRANCHES.of(state).get(item)
+        stored = state.head_commits.get(item), BRANCHES.of(state).get(item)
         marks_differ = parsed_item.state is ItemState.OPEN and fetched != stored
     return ItemDifferences(
         body=parsed_item.body != (snapshot.body and words(snapshot.body)),

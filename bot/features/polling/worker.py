@@ -137,19 +137,19 @@ class Poller(FeatureWorker):
         pace = self._pace
         if not context.history.find_entries_by_key(POLLING_BEGAN_KEY):
             scanned = SCANS.of(context.state) and not pace.is_beside_webhooks
-            upto = context.now if scanned else context.state.reconciled
+            upto = context.now if scanned else context.state.reconciled_until
             await context.propose(WebhookDeliveriesReconciled(upto), POLLING_BEGAN_KEY)
         began = context.history.find_entries_by_key(POLLING_BEGAN_KEY)[0].entry.recorded_at
         began = min(began, context.now)
         self._polling_began_at = Instant(began - began % 1_000)  # GitHub's times are whole seconds
-        logged_until = context.state.reconciled
+        logged_until = context.state.reconciled_until
         logged_until = self._polling_began_at if is_beyond_clock_skew(logged_until, context.now) else logged_until
         self._resume_from = Instant(logged_until - pace.overlap)
         if pace.is_beside_webhooks:
             self._resume_from = Instant(max(self._polling_began_at, min(logged_until, context.now - pace.deletions)))
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
         else:  # This entry tells `ecos doctor` that ecos last ran by polling.
-            await context.propose(WebhookDeliveriesReconciled(context.state.reconciled), POLLING_PROGRESS_KEY)
+            await context.propose(WebhookDeliveriesReconciled(context.state.reconciled_until), POLLING_PROGRESS_KEY)
         for repo in sorted(self._list_served_repositories()):
             self._add_repository(repo, self._resume_from)
         context.contact.request_check = self._request_outage_check
@@ -501,7 +501,7 @@ class Poller(FeatureWorker):
             if repo in self._repositories and can_repo_change(repo, context.state)
         )
         complete_until = min((poll.complete_until for poll in polls), default=Instant(0))
-        if not self._pace.is_beside_webhooks and complete_until >= context.state.reconciled + HOUR:
+        if not self._pace.is_beside_webhooks and complete_until >= context.state.reconciled_until + HOUR:
             await context.propose(WebhookDeliveriesReconciled(complete_until), POLLING_PROGRESS_KEY)
 
     def _is_request_budget_spent(self) -> bool:
@@ -516,7 +516,7 @@ class Poller(FeatureWorker):
         """
         return RepositoryImport(
             repo=repo,
-            since=self._context.state.applied,
+            since=self._context.state.applied_index,
             changed=Instant(0),
             context=self._context,
             around=self._gather_dependencies,

@@ -44,10 +44,10 @@ def find_revealed_texts(
 
     It also yields ``None`` in between, at which the caller should let other tasks run.
     """
-    known_words = {name.name for name in (*state.names, *state.former)}
+    known_words = {name.name for name in (*state.repos_by_name, *state.repos_by_former_name)}
     known_words.update(row.alias.casefold() for row in list_all_aliases(state))
-    for after in range(0, state.applied, ENTRIES_PER_SEARCH):
-        upto = Index(min(after + ENTRIES_PER_SEARCH, state.applied))
+    for after in range(0, state.applied_index, ENTRIES_PER_SEARCH):
+        upto = Index(min(after + ENTRIES_PER_SEARCH, state.applied_index))
         for text_id, index in history.search_texts(["#"], Index(after), upto):
             yield None
             text = history.get_text(text_id) or ""

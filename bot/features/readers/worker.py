@@ -205,7 +205,7 @@ class ReaderWatcher(FeatureWorker):
         if change is not None:
             # Somebody who joins one repository has often joined or left others, too.
             self._changed_at = pass_started_at
-            cause = f"readers:{repo}:{context.state.applied}"
+            cause = f"readers:{repo}:{context.state.applied_index}"
             await context.propose(Received(change), cause)
             await context.wait_for_decision(cause)
         return True
@@ -236,5 +236,5 @@ class ReaderWatcher(FeatureWorker):
         """Wait for the decisions on ``causes``, but not for the end of an outage that delays them."""
         context = self._context
         deadline = context.now + DECISION_TIMEOUT
-        while context.now < deadline and any(cause in context.state.waiting for cause in causes):
+        while context.now < deadline and any(cause in context.state.waiting_causes for cause in causes):
             await context.scheduler.sleep_until(Instant(context.now + DECISION_CHECK_INTERVAL))

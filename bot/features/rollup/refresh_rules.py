@@ -31,7 +31,7 @@ def list_roll_up_refreshes(inbound: Inbound, before: Situation, changes: Decisio
     after = changes.after
     masters = repo_settings.find_master_issues(after) if changes.again else frozenset()
     for item in changes.again:
-        if item in masters or (item, ROLL_UP_ASPECT) in after.own:
+        if item in masters or (item, ROLL_UP_ASPECT) in after.written_aspects:
             yield RefreshItemAspect(item, ROLL_UP_ASPECT)
     for item in sorted({*_find_affected_masters(inbound, before, changes)} | _find_affected_proposal_items(changes)):
         yield RefreshItemAspect(item, ROLL_UP_ASPECT)
@@ -41,7 +41,7 @@ def list_roll_up_refreshes(inbound: Inbound, before: Situation, changes: Decisio
 
 def _refresh_leaking_roll_ups(state: State) -> Iterator[RefreshItemAspect]:
     """Yield a refresh for each roll-up that names a repository which its readers may no longer know of."""
-    for (item, aspect), own_comment in sorted(state.own.items(), key=itemgetter(0)):
+    for (item, aspect), own_comment in sorted(state.written_aspects.items(), key=itemgetter(0)):
         if aspect == ROLL_UP_ASPECT and not all(may_readers_know(state, repo, item.repo) for repo in own_comment.names):
             yield RefreshItemAspect(item, aspect)
 
@@ -152,7 +152,7 @@ def _is_roll_up_edited_by_others(inbound: CommentWritten, before: Situation) -> 
     """Return whether ``inbound`` says that somebody other than ecos edited the roll-up comment."""
     if inbound.source.sender.id == before.own_user:
         return False
-    own_comment = before.known.own.get((inbound.item.id, ROLL_UP_ASPECT))
+    own_comment = before.known.written_aspects.get((inbound.item.id, ROLL_UP_ASPECT))
     return own_comment is not None and own_comment.comment == inbound.comment.id
 
 

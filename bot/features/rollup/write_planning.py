@@ -46,7 +46,7 @@ def prepare_roll_up_task(task: WriteTask, action: RefreshItemAspect, audience: A
 
     The task's ``anew`` is set if the comment named something that is hidden today.
     """
-    own_comment = audience.state.own.get((action.item, action.aspect))
+    own_comment = audience.state.written_aspects.get((action.item, action.aspect))
     render = choose_roll_up_renderer(action.item, audience)
     text = (_render_if_unchanged(action.item, audience.state, render) or render(None)) if render else None
     named_repos = {*task.names, *(own_comment.names if own_comment else ())}
@@ -78,7 +78,7 @@ def detect_outdated_roll_up(item: IssueId, audience: Audience) -> ItemRefreshSwe
     state = audience.state
     if item not in audience.work.masters or (render := choose_roll_up_renderer(item, audience)) is None:
         return None
-    if (item, ROLL_UP_ASPECT) in state.own:
+    if (item, ROLL_UP_ASPECT) in state.written_aspects:
         return None if _render_if_unchanged(item, state, render) else ItemRefreshSweepDue((item,))
     return ItemRefreshSweepDue((item,)) if render(None) else None
 
@@ -88,7 +88,7 @@ def compute_earliest_write_time(action: RefreshItemAspect, context: WorkerContex
 
     A gap is left after the last write, so that further changes are written together.
     """
-    own_comment = context.state.own.get((action.item, action.aspect))
+    own_comment = context.state.written_aspects.get((action.item, action.aspect))
     rendered_at = context.rendered_at.get(action)
     if own_comment is None and _must_wait_for_import(action.item, context):
         return Instant(context.now + IMPORT_CHECK_INTERVAL)
@@ -155,7 +155,7 @@ def choose_roll_up_renderer(item: IssueId, audience: Audience) -> RollUpRenderer
 
 def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) -> str | None:
     """Return the text of the last write, with its old date, if nothing else has changed. Otherwise return ``None``."""
-    own_comment = state.own.get((item, ROLL_UP_ASPECT))
+    own_comment = state.written_aspects.get((item, ROLL_UP_ASPECT))
     text = render(own_comment.at) if own_comment is not None else None
     return text if own_comment is not None and text is not None and hash_text(text) == own_comment.text else None
 

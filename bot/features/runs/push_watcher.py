@@ -100,14 +100,14 @@ class PushWatcher(FeatureWorker):
         context = self._context
         if finding in context.inbounds.values():  # It may be parked.
             return
-        cause = f"push:{finding.item.repo}/{finding.item.number}@{context.state.applied}"
+        cause = f"push:{finding.item.repo}/{finding.item.number}@{context.state.applied_index}"
         await context.propose(Received(finding), cause)
         await context.wait_for_decision(cause)
 
 
 def _list_looks(state: State) -> list[_Look]:
     return [
-        (issue, PENDING_PUSHES.of(state)[issue], pull, state.heads.get(pull, ""))
+        (issue, PENDING_PUSHES.of(state)[issue], pull, state.head_commits.get(pull, ""))
         for issue in sorted(PENDING_PUSHES.of(state))
         if (pull := find_pull_for_pending_push(issue, state))
     ]
@@ -118,6 +118,6 @@ def _find_announced_heads(state: State) -> list[AnnouncedPushFound]:
     issues = {(issue.repo, result.commit): issue for issue, result in results}
     return [
         AnnouncedPushFound(issues[pull.repo, head], pull)
-        for pull, head in (sorted(state.heads.items()) if issues else ())
+        for pull, head in (sorted(state.head_commits.items()) if issues else ())
         if (pull.repo, head) in issues
     ]

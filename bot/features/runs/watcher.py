@@ -45,7 +45,7 @@ class LostAttemptWatcher(FeatureWorker):
             deadlines = self._list_deadlines()
             for deadline, profile, booking in deadlines:
                 if deadline <= checked_at:
-                    cause = f"{_CAUSE_PREFIX}{booking.token}@{context.state.applied}"
+                    cause = f"{_CAUSE_PREFIX}{booking.token}@{context.state.applied_index}"
                     await context.propose(Received(await self._build_end_call(profile, booking)), cause)
             await change_signal.wait(min((deadline for deadline, *_ in deadlines), default=None))
             await context.scheduler.sleep_until(Instant(checked_at + MIN_SCAN_INTERVAL))
@@ -77,7 +77,8 @@ class LostAttemptWatcher(FeatureWorker):
         ending_tokens = {
             call.token
             for cause, call in context.inbounds.items()
-            if isinstance(call, EndCalled) and (cause.startswith(_CAUSE_PREFIX) or state.waiting[cause].parked is None)
+            if isinstance(call, EndCalled)
+            and (cause.startswith(_CAUSE_PREFIX) or state.waiting_causes[cause].parked is None)
         }
         return [
             (

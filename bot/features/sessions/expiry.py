@@ -84,7 +84,7 @@ class AgeWatcher(FeatureWorker):
             return
         if session.closed is None and context.contact.is_offline:
             return  # The time of a warning would run before anybody can read it.
-        cause = f"session:{session_id}@{state.applied}"
+        cause = f"session:{session_id}@{state.applied_index}"
         if session.is_expired(now) and (texts := _list_unshared_texts(session, state, now)):
             await context.propose(TextsErased(texts, "the session was deleted"), cause)
         await context.propose(Received(SessionDue(session.item, session_id)), cause)

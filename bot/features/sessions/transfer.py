@@ -31,9 +31,9 @@ class NoteCopier(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(lambda state: state.waiting if state.erasing else None)
+        changed = context.watch_state(lambda state: state.waiting_causes if state.due_erasures else None)
         while True:
-            for place in sorted(context.state.erasing):
+            for place in sorted(context.state.due_erasures):
                 await self._copy_next_batch(place)
             await changed.wait()
 
@@ -46,11 +46,11 @@ class NoteCopier(FeatureWorker):
         item = min(notes_by_item)
         if self._has_pending_batch(item):
             return
-        destination = context.state.moved[IssueId(old_place.repo, old_place.number)]
+        destination = context.state.transferred_to[IssueId(old_place.repo, old_place.number)]
         spans = sorted(notes_by_item[item])[:MAX_COPIES_PER_ENTRY]
         copies = self._copy_words(spans, Place(destination.repo, destination.number))
         inbound = SessionNotesCopied(item, tuple((span, copy.id) for span, copy in copies.items()))
-        cause = f"session-notes:{old_place.repo}/{old_place.number}@{context.state.applied}"
+        cause = f"session-notes:{old_place.repo}/{old_place.number}@{context.state.applied_index}"
         await context.propose(Received(inbound), cause, tuple(copies.values()))
 
     def _copy_words(self, spans: list[Span], place: Place) -> dict[Span, Text]:

@@ -82,10 +82,10 @@ def _prepare_closing(task: WriteTask, action: CloseEmptyPlan, audience: Audience
 WRITE = WriteKind(
     action=CloseEmptyPlan,
     target=make_item_target("replies"),  # after the reasons
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.NONE,
     perform=send_planned_call,
     describe=lambda action, log: f"close {log.format_item(action.item)}, in which no work was found",
-    worded=_prepare_closing,
-    idle=lambda task, state: skip_if_no_call_planned(task),
+    render=_prepare_closing,
+    skip_if_unneeded=lambda task, state: skip_if_no_call_planned(task),
 )

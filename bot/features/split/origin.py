@@ -70,7 +70,7 @@ def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
     if repository is None:
         return None
     plan = IssueId(repository.snapshot.id, origin.plan.number)
-    return state.moved.get(plan, plan)
+    return state.transferred_to.get(plan, plan)
 
 
 def digest_plan_entries(description: str) -> dict[int, str]:

@@ -57,7 +57,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
         context = self._context
         for part, plan in [*self._list_parts_ready_to_link()]:
             part_found = build_part_found(part, plan, self._unlinked[part], context.state, context.words)
-            cause = f"part:{part.repo}/{part.number}@{context.state.applied}"
+            cause = f"part:{part.repo}/{part.number}@{context.state.applied_index}"
             await context.propose(Received(part_found), cause)
             await context.wait_for_decision(cause)
             if not _was_plan_edited_since(part_found, context.state):

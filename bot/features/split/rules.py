@@ -130,10 +130,12 @@ class SplitWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(SPLITS.of)
-        context.watch_state(lambda state: state.applied if _list_plans_with_split_underway(state) else None, changed)
+        context.watch_state(
+            lambda state: state.applied_index if _list_plans_with_split_underway(state) else None, changed
+        )
         while True:
             for advance in self._list_advanced_splits():
-                cause = f"split:{advance.draft}@{context.state.applied}"
+                cause = f"split:{advance.draft}@{context.state.applied_index}"
                 await context.propose(Received(advance), cause)
             await changed.wait()
 

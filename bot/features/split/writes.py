@@ -344,23 +344,23 @@ WRITES = (
     WriteKind(
         action=FilePart,
         target=make_item_target("split"),
-        urgency=WritePriority.ONCE,
-        late_duplicate=LateWriteHarm.TWIN,
+        priority=WritePriority.ONCE,
+        late_write_harm=LateWriteHarm.TWIN,
         perform=_file_unless_present,
         settle=close_duplicate_issues,
         describe=lambda action, log: (
             f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"
         ),
-        worded=_prepare_filing,
+        render=_prepare_filing,
     ),
     WriteKind(
         action=ClosePart,
         target=make_item_target("split"),
-        urgency=WritePriority.ONCE,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.ONCE,
+        late_write_harm=LateWriteHarm.NONE,
         perform=_close_unless_touched,
         describe=lambda action, log: f"close {action.key} of draft {action.draft}, unless somebody has touched it",
-        worded=_prepare_closing,
-        idle=lambda task, state: skip_if_no_call_planned(task),
+        render=_prepare_closing,
+        skip_if_unneeded=lambda task, state: skip_if_no_call_planned(task),
     ),
 )

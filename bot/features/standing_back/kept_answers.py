@@ -44,7 +44,9 @@ class KeptAnswerWorker(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(lambda state: state.applied if _list_answerable_kept_answers(state) else None)
+        changed = context.watch_state(
+            lambda state: state.applied_index if _list_answerable_kept_answers(state) else None
+        )
         offered: set[str] = set()
         while True:
             pending = [answer for answer in _list_answerable_kept_answers(context.state) if answer[1] not in offered]
@@ -56,7 +58,7 @@ class KeptAnswerWorker(FeatureWorker):
             if context.now < due_at:
                 await changed.wait(due_at)
                 continue
-            offer_cause = f"kept-answer:{context.state.applied}"
+            offer_cause = f"kept-answer:{context.state.applied_index}"
             await context.propose(Received(KeptAnswerDue(item, cause)), offer_cause)
             await context.wait_for_decision(offer_cause)
             if _may_answer_in_thread(item, context.state):

@@ -69,7 +69,7 @@ class RivalWatcher(FeatureWorker):
             took_over=lambda: find_take_over(context.state).at,
             displaced=lambda: find_take_over(context.state).displaced,
             has_started=lambda lot: self._compute_lot(Index(lot // LOTS_PER_ENTRY)) == lot,
-            lot=self._compute_lot(context.state.applied) or 0,
+            lot=self._compute_lot(context.state.applied_index) or 0,
             founded=first_entry.entry.recorded_at if first_entry else Instant(0),
         )
 
@@ -104,7 +104,7 @@ class RivalWatcher(FeatureWorker):
             return
         if await self._find_last_writer(sighting, repository.installation) != sighting.account:
             return
-        cause = f"rival:{context.state.applied}"
+        cause = f"rival:{context.state.applied_index}"
         await context.propose(Received(inbound), cause)
         await context.wait_for_decision(cause)
 

@@ -117,7 +117,7 @@ class AuthorshipResolver:
         """
         state = self.state()
         folded = name.casefold()
-        return str(state.names.get(folded) or state.former.get(folded) or folded)
+        return str(state.repos_by_name.get(folded) or state.repos_by_former_name.get(folded) or folded)
 
     def _is_known_own_text(self, text: ObservedText) -> bool:
         """Return whether the id of ``text`` is on record as that of a text by ecos.

@@ -75,7 +75,7 @@ class CrashableGroup:
     @property
     def up(self) -> bool:
         """Whether one leads, and all that run have folded the same entries."""
-        applied = {one.run.bot.state.applied for one in self.members.values() if one.up}
+        applied = {one.run.bot.state.applied_index for one in self.members.values() if one.up}
         return self._leader() == self._last and len(applied) == 1
 
     async def begin(self) -> None:
@@ -122,7 +122,7 @@ class CrashableGroup:
 
         def content(run: Running) -> dict[str, object]:
             state = run.bot.state
-            entries = [one.entry for one in run.bot.ledger.read(limit=state.applied)]
+            entries = [one.entry for one in run.bot.ledger.read(limit=state.applied_index)]
             return {"log": entries, "state": compute_state_hash(state)}
 
         if not all(one.up for one in self.members.values()):

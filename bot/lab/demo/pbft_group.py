@@ -159,7 +159,7 @@ class PbftGroup:
         while True:
             await self.mind()
             if self._executor.up and (status := self._status()).acting:
-                rows, applied = status.members, self.run.bot.state.applied
+                rows, applied = status.members, self.run.bot.state.applied_index
                 if all(row.role in ACTIVE_ROLES and row.entry == applied for row in rows):
                     return
             await asyncio.sleep(LOOK_S)
@@ -171,7 +171,7 @@ class PbftGroup:
             if url := self._urls.get(next(names)):
                 self._box.webhook_url = f"{url}/webhooks"
             if self._executor.up:
-                before, applied = applied, self.run.bot.state.applied
+                before, applied = applied, self.run.bot.state.applied_index
                 if applied == before and self._undecided():
                     self._clock.leap(Instant(self._clock() + round(LOOK_S * 1000)))
                 self._show(self._status())
@@ -190,7 +190,7 @@ class PbftGroup:
     def _undecided(self) -> bool:
         state = self.run.bot.state
         return any(
-            state.waiting[cause].parked is None
+            state.waiting_causes[cause].parked is None
             and not ((source := get_inbound_source(inbound)) and state.is_suspended(source.installation))
             for cause, inbound in self.run.bot.replica.inbounds.items()
         )
@@ -201,7 +201,7 @@ class PbftGroup:
         for guid, one in self._box.world.store.deliveries.items():
             if guid not in self._logged and any(tried.status == 202 for tried in one.attempts):
                 entries = bot.ledger.find_entries_by_key(make_webhook_cause(self.settings.app_id, guid))
-                if not entries or entries[0].entry.index > bot.state.applied:
+                if not entries or entries[0].entry.index > bot.state.applied_index:
                     return True
                 self._logged.add(guid)
         return False

@@ -20,7 +20,7 @@ def at_rest(bot: Bots, box: shell.Sandbox) -> bool:
     if not asleep(bot, box):
         return False
     run, state = bot.run, bot.run.bot.state
-    waiting = (one for one in state.waiting.values() if one.parked is None)
+    waiting = (one for one in state.waiting_causes.values() if one.parked is None)
     return (
         box.idle()
         and not state.outbox
@@ -35,7 +35,7 @@ def asleep(bot: Bots, box: shell.Sandbox) -> bool:
     if not bot.up or box.flying:
         return False
     run, status = bot.run.bot, bot.run.bot.agreement.get_status()
-    followed = status.waiting == 0 and status.committed == run.state.applied
+    followed = status.waiting == 0 and status.committed == run.state.applied_index
     return run.shell.is_leading and run.shell.idle and followed
 
 

@@ -173,12 +173,12 @@ class DemoRun:
         self.run.bot.shell.run_due_timers()
 
     def _progress(self) -> tuple[int, int]:
-        return self.run.bot.state.applied, len(self.world.journal)
+        return self.run.bot.state.applied_index, len(self.world.journal)
 
     def _still(self) -> str:
         state = self.run.bot.state
         return (
-            f"nothing has happened for {STILL_S:.0f} s: {len(state.waiting)} causes wait, "
+            f"nothing has happened for {STILL_S:.0f} s: {len(state.waiting_causes)} causes wait, "
             f"{len(state.outbox)} actions are not done, {len(OPEN_DRAFTS.of(state))} drafts are open, "
             f"the bot is {'idle' if self.run.bot.shell.idle else 'busy'}, and the sandbox is "
             f"{'idle' if self.box.idle() else 'busy'}"

@@ -49,7 +49,7 @@ class EventFeed:
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Take over an entry that the replica has folded, so that the feed need not fold it a second time."""
         # While progress is unsaved, ``run`` wakes by itself to save it.
-        has_unsaved_progress = self._saved_index < before.applied
+        has_unsaved_progress = self._saved_index < before.applied_index
         if before is self._processed_state and has_unsaved_progress and is_uneventful(payload):
             self._processed_state = after
         else:
@@ -63,15 +63,15 @@ class EventFeed:
         It is never negative, although a restarted member may have stored the events of more entries than it
         has folded.
         """
-        return max(0, self.state().applied - self._processed_state.applied)
+        return max(0, self.state().applied_index - self._processed_state.applied_index)
 
     async def wait_until_current(self) -> None:
         """Wait until the events of everything that has happened so far are stored.
 
         Raises Outage while the feed does not work.
         """
-        target_index = self.state().applied
-        while self._processed_state.applied < target_index:
+        target_index = self.state().applied_index
+        while self._processed_state.applied_index < target_index:
             if self.fault is not None:
                 raise Outage("ecos cannot store events at present; its log says why")
             await self._progress_made.wait(self._progress_made.notification_count, SAVE_INTERVAL_SECONDS)
@@ -81,8 +81,8 @@ class EventFeed:
         await self._resume_from_store()
         while True:
             slice_end = monotonic() + TIME_SLICE_SECONDS
-            target_index = self.state().applied
-            while self._processed_state.applied < target_index and monotonic() < slice_end:
+            target_index = self.state().applied_index
+            while self._processed_state.applied_index < target_index and monotonic() < slice_end:
                 self._process_next_entry()
             if monotonic() > self._saved_at + SAVE_INTERVAL_SECONDS:
                 self.save_progress()
@@ -91,16 +91,16 @@ class EventFeed:
             if self.entries_behind:
                 await asyncio.sleep(0)
             else:
-                has_unsaved_progress = self._saved_index < self._processed_state.applied
+                has_unsaved_progress = self._saved_index < self._processed_state.applied_index
                 await self._entry_folded.wait(
                     self._entry_folded.notification_count, SAVE_INTERVAL_SECONDS if has_unsaved_progress else None
                 )
 
     def save_progress(self) -> None:
         """Save how far the log has been processed, so that the next start need not fold it again."""
-        if self._saved_index < self._processed_state.applied:
-            self.store.add_records((), self._processed_state.applied)
-            self._saved_index = self._processed_state.applied
+        if self._saved_index < self._processed_state.applied_index:
+            self.store.add_records((), self._processed_state.applied_index)
+            self._saved_index = self._processed_state.applied_index
             self._saved_at = monotonic()
 
     async def _resume_from_store(self) -> None:
@@ -108,7 +108,7 @@ class EventFeed:
         saved_index = self.store.find_resume_index()
         if self._saved_index != saved_index:
             states = (*(before for before, _, _ in self._buffered_entries), self.state())
-            matching_state = next((state for state in states if state.applied == saved_index), None)
+            matching_state = next((state for state in states if state.applied_index == saved_index), None)
             if matching_state is None:
                 self._processed_state = await asyncio.to_thread(recover_state, self._history, saved_index)
             else:
@@ -126,8 +126,8 @@ class EventFeed:
             # The first entry has the random id of a replica, which readers never see.
             secret_key = self._history.read_page(START_INDEX, 1)[0].entry.key.encode()
             new_records = build_records(step, changes, self._get_cause_time(step), secret_key, self._is_event_id_taken)
-            self.store.add_records(new_records, after.applied)
-            self._saved_index = after.applied
+            self.store.add_records(new_records, after.applied_index)
+            self._saved_index = after.applied_index
             self._saved_at = monotonic()
             self.news.notify_all()
         self._processed_state = after
@@ -139,11 +139,11 @@ class EventFeed:
         """
         buffered = self._buffered_entries
         state = self._processed_state
-        while buffered and buffered[0][0].applied < state.applied:
+        while buffered and buffered[0][0].applied_index < state.applied_index:
             buffered.popleft()
-        if buffered and buffered[0][0].applied == state.applied:
+        if buffered and buffered[0][0].applied_index == state.applied_index:
             return buffered.popleft()
-        (committed,) = self._history.read_page(state.applied, 1)
+        (committed,) = self._history.read_page(state.applied_index, 1)
         payload = codec.decode(committed.entry) if committed.first else None
         return state, evolve.fold_decoded_entry(state, committed, payload), payload
 

@@ -55,7 +55,7 @@ class EventReader:
         """
         await self.feed.wait_until_current()
         if cursor == CURSOR_NOW:
-            self.position = (self.feed.state().applied, maxsize)
+            self.position = (self.feed.state().applied_index, maxsize)
             return await self._find_previous_event_id()
         self.position = self._parse_cursor(cursor)
         return cursor
@@ -102,7 +102,7 @@ class EventReader:
                 f"{quote_for_error(cursor)} is no cursor: "
                 f"give the id of an event{index_hint}, {CURSOR_BEGINNING} or {CURSOR_NOW}"
             )
-        if int(index) > self.feed.state().applied:
+        if int(index) > self.feed.state().applied_index:
             raise UnknownCursor(cursor)
         return Index(int(index)), int(event_number or maxsize)
 

@@ -73,7 +73,7 @@ def build_records(
         )
         yield EventRecord(
             id=next(candidate for candidate in candidate_ids if not is_taken(candidate)),
-            position=(step.after.applied, event_number),
+            position=(step.after.applied_index, event_number),
             time=time,
             change=change,
             item=_describe_item(step, change.item),

@@ -25,7 +25,7 @@ GroupKey = tuple[InstallationId | None, ActionKind]
 
 
 QueueEntry = tuple[WritePriority, tuple[Index, int], ActionId]
-"""An action in the heap of its group. Entries sort by urgency, then by the order of the log."""
+"""An action in the heap of its group. Entries sort by priority, then by the order of the log."""
 
 
 @dataclass(slots=True)
@@ -41,7 +41,7 @@ class _ActionGroup:
 
 
 class ActionQueue:
-    """Orders the actions of the outbox by target, due time and urgency.
+    """Orders the actions of the outbox by target, due time and priority.
 
     At most ``max_running`` actions of one kind and installation run at once. ``is_held`` returns whether a
     repository is changing a lot, so that its refreshes should wait. An action that has left the outbox is
@@ -185,9 +185,9 @@ class ActionQueue:
         }
         for key, group in self._groups.items():
             installation, kind = key
-            max_running = 1 if group.shut or index_write_kinds()[kind].serial else self._max_running
+            max_running = 1 if group.shut or index_write_kinds()[kind].is_serial else self._max_running
             waits_for_checks = (
-                installation in installations_with_checks and index_write_kinds()[kind].urgency is WritePriority.KEPT
+                installation in installations_with_checks and index_write_kinds()[kind].priority is WritePriority.KEPT
             )
             if group.in_hand < max_running and not waits_for_checks and not is_suspended(installation):
                 for repo in [*group.ready]:
@@ -196,7 +196,7 @@ class ActionQueue:
 
     def _has_ready_checks(self, key: GroupKey, group: _ActionGroup) -> bool:
         """Return whether ``group`` has checks that are ready to be written."""
-        is_check = index_write_kinds()[key[1]].urgency is WritePriority.GATE
+        is_check = index_write_kinds()[key[1]].priority is WritePriority.GATE
         return is_check and not all(map(self._is_held, group.ready))
 
     def _schedule(self, action: ActionId) -> None:
@@ -235,7 +235,7 @@ class ActionQueue:
 
 def _push_ready(group: _ActionGroup, action: ActionId, pending: PendingAction) -> None:
     """Add a due action to its group's heap for its repository."""
-    entry = get_write_kind(pending.action).urgency, pending.place, action
+    entry = get_write_kind(pending.action).priority, pending.place, action
     heappush(group.ready.setdefault(pending.action.item.repo, []), entry)
 
 

@@ -118,5 +118,5 @@ async def settle_task(task: WriteTask) -> SettleResult:
 
 def compute_earliest_repeat_time(task: WriteTask) -> Instant:
     """Return the earliest time at which :func:`perform_task` may repeat its write; 0 if it may do so at once."""
-    may_duplicate = get_write_kind(task.action).late_duplicate is LateWriteHarm.TWIN
+    may_duplicate = get_write_kind(task.action).late_write_harm is LateWriteHarm.TWIN
     return compute_earliest_retry_time(task) if may_duplicate else Instant(0)

@@ -218,7 +218,7 @@ class ActionWorker:
         task = rendered
         if settling:
             return task
-        receipt = get_write_kind(task.action).idle(task, state)
+        receipt = get_write_kind(task.action).skip_if_unneeded(task, state)
         if receipt is not None:
             return receipt
         return build_skipped_outcome(task) if is_still_refused(task, state) else task
@@ -228,7 +228,7 @@ class ActionWorker:
         context = self._context
         state_before = self._context.state
         settling = pending.settle_at is not None
-        background = get_write_kind(task.action).urgency.is_background
+        background = get_write_kind(task.action).priority.is_background
         run = ActionRun(
             context=context,
             task=task,

@@ -34,11 +34,11 @@ def define_state_write(
     return WriteKind(
         action=action_type,
         target=make_item_target("state"),
-        urgency=WritePriority.GATE,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.GATE,
+        late_write_harm=LateWriteHarm.NONE,
         perform=send_planned_call,
         settle=resend_planned_call,
         describe=describe,
-        worded=attach_call,
-        idle=lambda task, _: skip_if_no_call_planned(task),
+        render=attach_call,
+        skip_if_unneeded=lambda task, _: skip_if_no_call_planned(task),
     )

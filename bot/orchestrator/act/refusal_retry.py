@@ -37,7 +37,7 @@ def is_still_refused(task: WriteTask, state: State) -> bool:
 
 def build_skipped_outcome(task: WriteTask) -> WritePerformed | GivenUp:
     """Return the outcome of a task that is skipped without a call, since GitHub would still refuse it."""
-    if get_write_kind(task.action).grounds is not None:
+    if get_write_kind(task.action).refusal_inputs is not None:
         return WritePerformed(status=0, as_of=task.as_of, already=True)
     return GivenUp("GitHub refused it, and nothing that this may depend on has changed", uncertain=False)
 
@@ -50,7 +50,7 @@ def _hash_refusal_grounds(task: WriteTask, state: State, status: int) -> str:
     action = task.action
     grounds: list[object] = [task.present, task.text is None]
     grounds += [_get_item_grounds(item, state) for item in action.affected_threads]
-    list_extra_grounds = get_write_kind(action).grounds
+    list_extra_grounds = get_write_kind(action).refusal_inputs
     if list_extra_grounds is not None:
         grounds += list_extra_grounds(action, state)
     elif status in _POSSIBLY_TEMPORARY_STATUSES:

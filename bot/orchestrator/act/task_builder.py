@@ -53,7 +53,7 @@ def build_task(action: ActionId, pending: PendingAction, own_user: UserId, conte
         repo=repository.snapshot.name,
         installation=repository.installation,
         me=own_user,
-        as_of=state.applied,
+        as_of=state.applied_index,
         comment=pending.comment,
         names=pending.names,
         tries=_summarize_attempts(pending, context, state.get_installation_active_since(repository.installation)),
@@ -68,13 +68,13 @@ def compute_earliest_write_time(action: Action, context: WorkerContext) -> Insta
     merging may depend on them. Nothing waits for a mute after `ecos leave`.
     """
     write_kind = get_write_kind(action)
-    obeys_mute = isinstance(action, DesiredStateAction) and write_kind.urgency is not WritePriority.GATE
+    obeys_mute = isinstance(action, DesiredStateAction) and write_kind.priority is not WritePriority.GATE
     threads_to_check = (
         action.affected_threads if obeys_mute and not is_stopped_by_operator(action.item.repo, context.state) else ()
     )
     is_held = _is_waiting_for_rights(context) or (context.is_upgrading and isinstance(action, DesiredStateAction))
     return max(
-        write_kind.rested(action, context),
+        write_kind.earliest_time(action, context),
         *(get_silence_end(thread, context.state) for thread in threads_to_check),
         Instant(context.now + UPGRADE_POLL_INTERVAL_MS if is_held else 0),
     )
@@ -112,7 +112,7 @@ async def render_task(task: WriteTask, context: WorkerContext, inputs: Mapping[M
 
 def _render_for_audience(task: WriteTask, audience: Audience) -> WriteTask:
     """Render the text of ``task`` for ``audience``, and record which other repositories and which titles it shows."""
-    prepared = get_write_kind(task.action).worded(task, task.action, audience)
+    prepared = get_write_kind(task.action).render(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
     return replace(
         prepared, names=tuple(sorted(audience.named - {task.action.item.repo})), titles=tuple(sorted(titles))
@@ -124,7 +124,7 @@ def _is_written_once(action: Action) -> bool:
 
     A ``DesiredStateAction`` does not count, since ecos searches for its text on GitHub anyway.
     """
-    return get_write_kind(action).late_duplicate is LateWriteHarm.TWIN and not isinstance(action, DesiredStateAction)
+    return get_write_kind(action).late_write_harm is LateWriteHarm.TWIN and not isinstance(action, DesiredStateAction)
 
 
 def _summarize_attempts(pending: PendingAction, context: WorkerContext, unsuspended_at: Instant) -> EarlierAttempts:

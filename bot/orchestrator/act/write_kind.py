@@ -1,4 +1,4 @@
-"""Defines ``WriteKind``, which describes one kind of write on GitHub: its target, urgency, time, text and calls."""
+"""Defines ``WriteKind``, which describes one kind of write on GitHub: its target, priority, time, text and calls."""
 
 from collections.abc import Awaitable, Callable, Sequence
 from enum import IntEnum, StrEnum
@@ -73,7 +73,7 @@ def _skip_empty_refresh(task: WriteTask, state: State) -> WritePerformed | None:
     if not isinstance(action, RefreshItemAspect) or task.tries.uncertain:
         return None
     has_content = task.text is not None or task.present
-    is_on_github = (action.item, action.aspect) in state.own
+    is_on_github = (action.item, action.aspect) in state.written_aspects
     return None if has_content or is_on_github else WritePerformed(status=0, as_of=task.as_of, already=True)
 
 
@@ -88,8 +88,8 @@ class WriteKind(Generic[ActionT]):
     """Returns the name of what is written. Actions with the same target are done one at a time, in the order
     of the log.
     """
-    urgency: WritePriority
-    late_duplicate: LateWriteHarm
+    priority: WritePriority
+    late_write_harm: LateWriteHarm
     perform: Callable[[WriteTask], Awaitable[WriteResult]]
     """Performs the action idempotently, whatever earlier attempts left."""
     describe: Callable[[ActionT, LogFormatter], str]
@@ -97,17 +97,17 @@ class WriteKind(Generic[ActionT]):
     settle: Callable[[WriteTask], Awaitable[SettleResult]] = _settle_without_check
     """Makes the final check of a write, and repairs the effects of earlier writes that arrived late."""
     aspect: Aspect | None = None
-    worded: Callable[[WriteTask, ActionT, Audience], WriteTask] = _render_nothing
+    render: Callable[[WriteTask, ActionT, Audience], WriteTask] = _render_nothing
     """Returns the task with its text rendered. It is called right before the write, since what may be shown
     can change.
     """
-    shown: Callable[[ActionT, Audience], str | None] = lambda action, audience: None
+    render_preview: Callable[[ActionT, Audience], str | None] = lambda action, audience: None
     """Returns the text that `ecos receive` prints as a preview."""
-    rested: Callable[[ActionT, WorkerContext], Instant] = _allow_immediately
+    earliest_time: Callable[[ActionT, WorkerContext], Instant] = _allow_immediately
     """Returns the earliest time for the action. A ``DesiredStateAction`` also waits while a thread of it is muted."""
-    idle: Callable[[WriteTask, State], WritePerformed | None] = _skip_empty_refresh
+    skip_if_unneeded: Callable[[WriteTask, State], WritePerformed | None] = _skip_empty_refresh
     """Returns the receipt if the action needs no call, or else ``None``."""
-    grounds: Callable[[ActionT, State], Sequence[Any]] | None = None
+    refusal_inputs: Callable[[ActionT, State], Sequence[Any]] | None = None
     """Returns the parts of the state, besides the items, that a refusal by GitHub may depend on."""
-    serial: bool = False
+    is_serial: bool = False
     """Whether only one action of this kind may run at a time in an installation."""

@@ -75,65 +75,67 @@ WRITE_KINDS = Registry[WriteKind[Any]](
     WriteKind(
         action=Reply,
         target=make_item_target("replies"),
-        urgency=WritePriority.ANSWER,
-        late_duplicate=LateWriteHarm.TWIN,
+        priority=WritePriority.ANSWER,
+        late_write_harm=LateWriteHarm.TWIN,
         perform=post_reply,
         settle=settle_reply,
         describe=lambda action, log: f"reply in {log.format_item(action.item)}",
-        worded=lambda task, action, audience: replace(task, text=replies.render_reply(action.messages, audience)),
-        shown=lambda action, audience: replies.render_reply(action.messages, audience),
-        rested=lambda action, context: reply_limit.compute_earliest_reply_time(action, context.state, context.now),
-        idle=correction.skip_obsolete_reply,
+        render=lambda task, action, audience: replace(task, text=replies.render_reply(action.messages, audience)),
+        render_preview=lambda action, audience: replies.render_reply(action.messages, audience),
+        earliest_time=lambda action, context: reply_limit.compute_earliest_reply_time(
+            action, context.state, context.now
+        ),
+        skip_if_unneeded=correction.skip_obsolete_reply,
     ),
     WriteKind(
         action=React,
         target=make_item_target("reactions"),
-        urgency=WritePriority.MARK,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.MARK,
+        late_write_harm=LateWriteHarm.NONE,
         perform=add_reaction,
         describe=_describe_reaction,
     ),
     WriteKind(
         action=Unreact,
         target=make_item_target("reactions"),
-        urgency=WritePriority.MARK,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.MARK,
+        late_write_harm=LateWriteHarm.NONE,
         perform=remove_reaction,
         describe=_describe_reaction,
     ),
     WriteKind(
         action=WithdrawOwnComment,
         target=make_item_target("withdrawals"),
-        urgency=WritePriority.ONCE,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.ONCE,
+        late_write_harm=LateWriteHarm.NONE,
         perform=withdraw_reply,
         describe=_describe_withdrawal,
     ),
     WriteKind(
         action=CleanUpAfterTransfer,
         target=make_item_target("links"),  # the old roll-up is deleted before a new one is written
-        urgency=WritePriority.ONCE,
-        late_duplicate=LateWriteHarm.NONE,
+        priority=WritePriority.ONCE,
+        late_write_harm=LateWriteHarm.NONE,
         perform=clean_up_transferred_issue,
         settle=settle_clean_up,
         describe=lambda action, log: (
             f"delete what we had written in {log.format_item(action.item)} before it was moved there"
         ),
-        worded=lambda task, action, audience: replace(
+        render=lambda task, action, audience: replace(
             task, comment=find_maintained_comment(action.item, audience.state)
         ),
     ),
     WriteKind(
         action=Restore,
         target=_get_restore_target,
-        urgency=WritePriority.ONCE,
-        late_duplicate=LateWriteHarm.TWIN,
+        priority=WritePriority.ONCE,
+        late_write_harm=LateWriteHarm.TWIN,
         perform=restore_overwritten_edit,
         settle=settle_restoration,
         describe=lambda action, log: (
             f"put back what a person wrote in the body of {log.format_item(action.item)} while we did"
         ),
-        worded=render_restore_task,
+        render=render_restore_task,
     ),
 )
 

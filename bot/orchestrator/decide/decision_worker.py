@@ -143,7 +143,7 @@ class DecisionWorker:
         its own end.
         """
         survey_barrier.opened = self._cause_queue.wake_waiting_causes
-        waiting = context.state.waiting
+        waiting = context.state.waiting_causes
         for cause in sorted(waiting, key=lambda cause: waiting[cause].received):
             self.enqueue_cause(cause)
 
@@ -209,7 +209,7 @@ class DecisionWorker:
                 await previous_ended.wait()
             while waiting_before := self._find_undecided(cause):
                 await self._decide_with_retries(cause)
-                if context.state.waiting.get(cause) is waiting_before:  # nothing about it was logged
+                if context.state.waiting_causes.get(cause) is waiting_before:  # nothing about it was logged
                     await self._sleep(context.limits.first_retry)
             self._queued_causes.remove(causes.popleft())
             if ended is not None:
@@ -218,7 +218,7 @@ class DecisionWorker:
 
     def _find_undecided(self, cause: str) -> WaitingCause | None:
         """Return the state's record of ``cause`` if it waits for a decision and is not parked, or else ``None``."""
-        waiting = self._context.state.waiting.get(cause)
+        waiting = self._context.state.waiting_causes.get(cause)
         return waiting if waiting is not None and waiting.parked is None else None
 
     async def _sleep(self, pause: Duration) -> None:
@@ -267,7 +267,7 @@ class DecisionWorker:
             progress.answers = ResponseCache()
             progress.is_regathered = True
             return RETRY_IMMEDIATELY
-        waiting = context.state.waiting.get(cause)
+        waiting = context.state.waiting_causes.get(cause)
         if waiting is None:  # with PBFT, a decision of the previous primary can still be committed
             return None
         if waiting.superseded >= context.limits.superseded:

@@ -192,7 +192,7 @@ def _choose_installation(inbound: Inbound, state: State) -> InstallationId | Non
         inbound.suspended or inbound.change is InstallationChange.DELETED
     )
     if event_installation is not None and not (
-        is_ending or state.is_suspended(event_installation) or event_installation in state.uninstalled
+        is_ending or state.is_suspended(event_installation) or event_installation in state.deleted_installations
     ):
         return event_installation
     others = (

@@ -231,7 +231,7 @@ class GitHubLookups:
         text; else none.
         """
         statement = self._find_stored_comment()
-        if statement is None or self._comment is None or statement.at != self._comment.updated_at:
+        if statement is None or self._comment is None or statement.written_at != self._comment.updated_at:
             return ()
         if self._get_content(statement.text) == self._get_content(self._comment.body):
             return ()
@@ -331,8 +331,8 @@ class GitHubLookups:
                 continue
             item = IssueId(repository.id, ref.number)
             self.read_keys.add(keys.make_item_key(item))
-            if item in self._state.moved:
-                self.read_keys.add(keys.make_item_key(self._state.moved[item]))
+            if item in self._state.transferred_to:
+                self.read_keys.add(keys.make_item_key(self._state.transferred_to[item]))
                 continue
             installation = self._choose_installation(ref)
             if installation is not None and (ref in self._unserved_refs or self._must_fetch(item, named_at)):

@@ -304,7 +304,7 @@ class _ItemHistoryReader:
         if pull is None or pull.head is None:
             return False
         state = self.asked.state
-        return state.heads.get(self.id) != pull.head.sha or state.headed[self.id] > self.since
+        return state.head_commits.get(self.id) != pull.head.sha or state.head_reported_at[self.id] > self.since
 
     async def _fetch_all_pages(self, call: Call, parse_page: Callable[[Outcome], Sequence[T]]) -> Sequence[T]:
         """Return the entries of all pages of a list, or none if this GitHub server does not offer it."""

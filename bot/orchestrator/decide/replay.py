@@ -93,7 +93,7 @@ def _forget_decided_inbound(inbounds: dict[str, Inbound], payload: Payload | Non
     """Drop the inbound of a cause once it is decided."""
     match payload:
         case Decided(cause) | Parked(cause) | Unparked(cause):
-            if cause not in state.waiting:
+            if cause not in state.waiting_causes:
                 inbounds.pop(cause, None)
         case _:
             pass

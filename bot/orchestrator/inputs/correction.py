@@ -34,7 +34,7 @@ def list_current_mistakes(update: TextUpdate, new_mistakes: Collection[str], sta
 
 def find_obsolete_replies(item: IssueId, state: State) -> Iterator[CommentId]:
     """Yield the replies in the thread of ``item`` that only explain mistakes which have since been corrected."""
-    for reply in state.spoken.get(item, ()):
+    for reply in state.posted_replies.get(item, ()):
         if reply.mistaken and not _get_thread_mistakes(item, state).intersection(reply.mistaken):
             yield reply.comment
 
@@ -73,10 +73,10 @@ def skip_obsolete_reply(task: WriteTask, state: State) -> WritePerformed | None:
 
 def get_recorded_mistakes(origin: Origin, state: State) -> frozenset[str]:
     """Return the digests of the commands in the text at ``origin`` that were mistakes until now."""
-    records = state.mistaken.get(origin.item, ())
+    records = state.mistaken_commands.get(origin.item, ())
     return frozenset(command for record in records if record.comment == origin.comment for command in record.commands)
 
 
 def _get_thread_mistakes(item: IssueId, state: State) -> frozenset[str]:
     """Return the digests of the commands in all comments of ``item`` that are mistakes now."""
-    return frozenset(command for record in state.mistaken.get(item, ()) for command in record.commands)
+    return frozenset(command for record in state.mistaken_commands.get(item, ()) for command in record.commands)

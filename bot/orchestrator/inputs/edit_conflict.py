@@ -38,7 +38,7 @@ def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[I
     item = inbound.item
     is_own_edit = inbound.source.sender.id == own_user
     known_item = state.items.get(item.id)
-    has_stored_edits = item.id in state.bodies
+    has_stored_edits = item.id in state.body_edits
     is_maintained = has_stored_edits or maintains_part_of_body(item.id, state)
     if known_item is None or not (is_own_edit or (is_maintained and inbound.rewritten)):
         return ()
@@ -58,8 +58,8 @@ def list_texts_to_compare(inbound: Inbound, state: State, own_user: UserId) -> I
     if not (new_edits := list_body_edits(inbound, state, own_user)):
         return
     item = new_edits[0].item
-    text_ids = [text for edit in (*state.bodies.get(item, ()), *new_edits) for text in (edit.text, edit.replaced)]
-    text_ids += [text for restore in state.restores.get(item, ()) for text in (restore.text, restore.over)]
+    text_ids = [text for edit in (*state.body_edits.get(item, ()), *new_edits) for text in (edit.text, edit.replaced)]
+    text_ids += [text for restore in state.restored_edits.get(item, ()) for text in (restore.text, restore.over)]
     yield from (text for text in text_ids if text is not None)
 
 
@@ -93,7 +93,7 @@ def find_lost_edits(inbound: Inbound, state: State, own_user: UserId, contents: 
             _get_normalized_content(body_seen.text, contents),
             body_seen.replaced and _get_normalized_content(body_seen.replaced, contents),
         )
-        for body_seen in sorted((*state.bodies.get(item, ()), *new_edits), key=attrgetter("at"))
+        for body_seen in sorted((*state.body_edits.get(item, ()), *new_edits), key=attrgetter("at"))
     ]
     own_edits = [edit for edit in edits if edit.seen.ours and not edit.seen.planned]
     planned = [(edit.replaced, edit.words) for edit in edits if edit.seen.planned]
@@ -104,7 +104,7 @@ def find_lost_edits(inbound: Inbound, state: State, own_user: UserId, contents: 
     human_edits = [edit for edit in edits if not edit.seen.ours and edit.at <= last_write_time]
     if current_words is None or all(edit.words != current_words for edit in human_edits):
         return ()  # the edit that ecos read before it wrote is not known yet
-    earlier_restores = state.restores.get(item, ())
+    earlier_restores = state.restored_edits.get(item, ())
     deliberate_restores = _list_deliberate_restores(earlier_restores, contents)
     overwritten_edit = _find_overwritten_edit(current_words, human_edits, own_edits, deliberate_restores)
     superseded_edit = (
@@ -191,13 +191,13 @@ def _is_same_restore(candidate: Restore, decided: Restore) -> bool:
 
 def is_latest_human_text(restore: Restore, state: State) -> bool:
     """Return whether ``restore.text`` is still the last text that a person wrote in the item's body."""
-    human_edits = [edit for edit in state.bodies.get(restore.item, ()) if not edit.ours]
+    human_edits = [edit for edit in state.body_edits.get(restore.item, ()) if not edit.ours]
     return bool(human_edits) and human_edits[-1].text == restore.text
 
 
 def is_superseded(restore: Restore, state: State) -> bool:
     """Tell whether a person edited the body in a later second than the edit that ``restore`` would put back."""
-    human_edits = [edit for edit in state.bodies.get(restore.item, ()) if not edit.ours]
+    human_edits = [edit for edit in state.body_edits.get(restore.item, ()) if not edit.ours]
     times = [edit.at for edit in human_edits if edit.text == restore.text]
     return bool(times) and human_edits[-1].at > times[-1]
 

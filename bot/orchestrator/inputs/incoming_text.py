@@ -199,13 +199,13 @@ def is_imported(inbound: Inbound) -> bool:
 
 def is_from_removed_source(inbound: Inbound, state: State) -> bool:
     """Return whether ``inbound`` is a webhook of a removed repository or installation, other than its deletion."""
-    if not (state.left or state.uninstalled) or not isinstance(inbound, Webhook):
+    if not (state.removed_repos or state.deleted_installations) or not isinstance(inbound, Webhook):
         return False
     if isinstance(inbound, (RepositoryChanged, InstallationChanged)) and inbound.change in _DELETIONS:
         return False
     source = inbound.source
-    is_repository_removed = source.repository is not None and source.repository.id in state.left
-    return is_repository_removed or source.installation in state.uninstalled
+    is_repository_removed = source.repository is not None and source.repository.id in state.removed_repos
+    return is_repository_removed or source.installation in state.deleted_installations
 
 
 def is_stale_import(inbound: Inbound, state: State) -> bool:
@@ -356,7 +356,7 @@ def _is_body_replaced_by_ecos(item: ItemSnapshot, state: State) -> bool:
 
     An edit by ecos keeps the body's time, so comparing times cannot tell.
     """
-    return any(edit.planned and edit.replaced == item.body for edit in state.bodies.get(item.id, ()))
+    return any(edit.planned and edit.replaced == item.body for edit in state.body_edits.get(item.id, ()))
 
 
 def _extract_reread_text(due: TextRereadDue, state: State) -> tuple[IncomingText, ...]:
@@ -372,7 +372,7 @@ def _extract_reread_text(due: TextRereadDue, state: State) -> tuple[IncomingText
     written_at = due.at
     if statement is not None:
         writer = statement.provenance
-        written_at = statement.at
+        written_at = statement.written_at
         is_bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
         author = Actor(writer.by, writer.login, is_bot)
     return (IncomingText(origin, due.text, due.text, author, written_at, commands=False, owed=True),)
@@ -418,7 +418,7 @@ def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserI
     writer = comment.author if inbound.imported else inbound.source.sender
     origin = Origin(inbound.item.id, comment.id)
     statement = state.statements.get(origin)
-    is_deleted = statement is not None and statement.at == DELETED_TEXT_TIME
+    is_deleted = statement is not None and statement.written_at == DELETED_TEXT_TIME
     # Another installation edits its comments under the user's name.
     if is_deleted or own_user in (comment.author.id, writer.id) or comment.author.id == OTHER_STAND_IN_USER_ID:
         return ()
@@ -431,11 +431,11 @@ def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserI
             writer,
             comment.updated_at,
             commands=not inbound.imported and (inbound.edited or not have_commands_run(origin, state)),
-            late=statement is not None and statement.at > comment.updated_at,
+            late=statement is not None and statement.written_at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,
             unrecorded=statement is None and not inbound.edited,
-            newer=statement is not None and statement.at < comment.updated_at,
+            newer=statement is not None and statement.written_at < comment.updated_at,
             listed=listed,
             created=comment.created_at if listed else None,
         ),

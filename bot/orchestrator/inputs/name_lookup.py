@@ -182,8 +182,8 @@ def build_name_resolver(where: RepositorySnapshot | None, state: State) -> Short
     return ShortNameResolver(
         policy=state.policy,
         aliases=resolve_settings(state, where).aliases,
-        names=state.names,
-        former=state.former,
+        names=state.repos_by_name,
+        former=state.repos_by_former_name,
         repositories=state.repositories,
         owners=owner_logins,
         near=thread_owner,
@@ -197,8 +197,8 @@ def get_thread_grammar(state: State, app: AppIdentitySeen, where: RepositorySnap
     The result is cached.
     """
     inputs = (
-        *(state.policy, state.files, state.first_owner, state.installations),
-        *(state.names, state.former, state.repositories),
+        *(state.policy, state.config_files, state.first_owner, state.installations),
+        *(state.repos_by_name, state.repos_by_former_name, state.repositories),
     )
     cached = _GRAMMAR_CACHE.get((app, where))
     if cached is not None and all(map(is_, cached[0], inputs)):
@@ -271,6 +271,6 @@ def look_up_ref(ref: IssueRef, state: State) -> tuple[Repository, IssueId] | Non
     if repository is None:
         return None
     item = IssueId(repository.snapshot.id, ref.number)
-    moved_item = state.moved.get(item)
+    moved_item = state.transferred_to.get(item)
     new_repository = state.repositories.get(moved_item.repo) if moved_item is not None else None
     return (repository, item) if moved_item is None or new_repository is None else (new_repository, moved_item)

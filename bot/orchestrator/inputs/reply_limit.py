@@ -27,7 +27,7 @@ def has_room_for_reply(item: IssueId, situation: Situation) -> bool:
 
 def build_limit_notice(item: IssueId, situation: Situation) -> tuple[Reply, ...]:
     """Return the reply that says that the limit is reached, or nothing if one was written within the last hour."""
-    noticed_at = situation.known.limited.get(item, Instant(0))
+    noticed_at = situation.known.reply_limit_noticed_at.get(item, Instant(0))
     if is_recent(noticed_at, situation.now, REPLY_BUDGET_WINDOW):
         return ()
     return (Reply(item, (HourlyReplyLimitReached(),)),)

@@ -75,25 +75,27 @@ def _list_keys_showing_repos(changed: frozenset[RepoId], state: State) -> Iterat
     for item, links in state.links_of.items():
         if item.repo in changed:
             yield from (keys.make_item_key(end) for link in links for end in (link.source, link.target))
-    for (item, _), own_text in state.own.items():
+    for (item, _), own_text in state.written_aspects.items():
         if own_text.names and changed.intersection((item.repo, *own_text.names)):
             yield keys.make_item_key(item)
-    for item, replies in state.spoken.items():
+    for item, replies in state.posted_replies.items():
         if any(reply.names and changed.intersection((item.repo, *reply.names)) for reply in replies):
             yield keys.make_item_key(item)
 
 
 def _list_items_showing_title(item: IssueId, state: State) -> Iterator[IssueId]:
     """Yield the items at which ecos may have written the title of ``item``."""
-    yield from (thread for thread, replies in state.spoken.items() if any(item in reply.titles for reply in replies))
-    for (own_thread, _), own_text in state.own.items():
+    yield from (
+        thread for thread, replies in state.posted_replies.items() if any(item in reply.titles for reply in replies)
+    )
+    for (own_thread, _), own_text in state.written_aspects.items():
         if item.repo in (own_thread.repo, *own_text.names):
             yield own_thread
 
 
 def _list_refused_write_keys(installation: InstallationId, state: State) -> Iterator[str]:
     """Yield the keys of items with a refused write, which GitHub may allow now that the App's permissions changed."""
-    for item in state.refused:
+    for item in state.refused_actions:
         repository = state.repositories.get(item.repo)
         if repository is not None and repository.installation == installation:
             yield keys.make_item_key(item)

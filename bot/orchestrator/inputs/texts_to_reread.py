@@ -86,7 +86,7 @@ def build_link_sweeps(repo: RepoId, state: State) -> Iterator[ItemRefreshSweepDu
 
 def list_retained_links(repo: RepoId, state: State) -> list[Link]:
     """Return the links of ``repo`` whose data was kept while ecos had no access to it."""
-    return sorted(link for link in state.away if repo in (link.source.repo, link.target.repo))
+    return sorted(link for link in state.retained_links if repo in (link.source.repo, link.target.repo))
 
 
 def prepare_native_link_check(link: Link, state: State) -> tuple[Call, IssueRef, RelationChanged] | None:
@@ -95,7 +95,7 @@ def prepare_native_link_check(link: Link, state: State) -> tuple[Call, IssueRef,
     The result is the call that checks it, the issue to expect in the answer, and the inbound that records the
     link.
     """
-    creator = state.away[link].native.by
+    creator = state.retained_links[link].native.by
     items = state.items
     source_repo = state.repositories.get(link.source.repo)
     target_repo = state.repositories.get(link.target.repo)
@@ -126,8 +126,8 @@ def _list_short_names(repo: RepoId, state: State) -> set[str]:
 
     The names of repositories from which items were transferred to ``repo`` are included.
     """
-    repos = {repo, *(old.repo for old, item in state.moved.items() if item.repo == repo)}
-    all_names = [*state.names.items(), *state.former.items()]
+    repos = {repo, *(old.repo for old, item in state.transferred_to.items() if item.repo == repo)}
+    all_names = [*state.repos_by_name.items(), *state.repos_by_former_name.items()]
     names = {name for name, named_repo in all_names if named_repo in repos}
     aliases = {row.alias.casefold() for row in list_all_aliases(state) if row.repo.casefold() in names}
     return aliases | {name.name for name in names}

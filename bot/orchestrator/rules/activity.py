@@ -48,5 +48,5 @@ def _is_idle_bot_update(update: _ItemUpdate, state: State) -> bool:
         return False
     if not isinstance(update, ItemWritten):
         return True
-    has_pushed = update.head not in (None, state.heads.get(update.item.id, update.head))
+    has_pushed = update.head not in (None, state.head_commits.get(update.item.id, update.head))
     return update.change is ItemChange.OTHER and not has_pushed and not update.assignee

@@ -20,7 +20,7 @@ def keep_dependencies_on_bot_edit(
     if old_statement is None:
         return stated
     if isinstance(inbound, CommentWritten) and stated.origin.comment:
-        is_kept = old_statement.waits and _is_pull_comment_edit_by_bot(inbound, state)
+        is_kept = old_statement.states_dependency and _is_pull_comment_edit_by_bot(inbound, state)
         return _repeat_statement(old_statement, stated) if is_kept else stated
     if not isinstance(inbound, ItemWritten) or inbound.replaced is not None:
         return stated  # GitHub sent the replaced description, and ``stated`` is about that one.
@@ -49,7 +49,7 @@ def keep_deleted_dependencies(
         for evidence in old_statement.evidence
         if evidence.link.relation is Relation.DEPENDS_ON and evidence.link.source == deleted.item.id
     )
-    if dependencies and (is_by_bot or old_statement.at == DELETED_TEXT_TIME):
+    if dependencies and (is_by_bot or old_statement.written_at == DELETED_TEXT_TIME):
         return replace(tombstone, provenance=old_statement.provenance, evidence=dependencies)
     return tombstone
 
@@ -69,9 +69,9 @@ def _repeat_statement(old_statement: Statement, stated: LinkEvidenceStated) -> L
         provenance=old_statement.provenance,
         at=stated.at,
         evidence=old_statement.evidence,
-        partly=old_statement.partly,
-        missing=old_statement.missing,
-        waits=old_statement.waits,
+        partly=old_statement.is_partial,
+        missing=old_statement.missing_items,
+        waits=old_statement.states_dependency,
         blockers=old_statement.blockers,
     )
 
@@ -93,9 +93,9 @@ def _add_to_statement(old_statement: Statement, stated: LinkEvidenceStated) -> L
     return replace(
         _repeat_statement(old_statement, stated),
         text=stated.text if unresolved else old_statement.text,
-        waits=old_statement.waits or stated.waits,
+        waits=old_statement.states_dependency or stated.waits,
         evidence=(*old_statement.evidence, *added),
-        missing=tuple(dict.fromkeys((*old_statement.missing, *stated.missing))),
+        missing=tuple(dict.fromkeys((*old_statement.missing_items, *stated.missing))),
         blockers=(*old_statement.blockers, *unresolved),
     )
 

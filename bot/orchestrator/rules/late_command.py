@@ -92,7 +92,7 @@ def list_watched_items(item: IssueId, subject: CommandSubject, state: State) -> 
     if LateCommandSkipReason.PUSHED not in subject.hindered_by:
         return [item]
     pulls = (pull for pull in find_closing_items(item, state) if pull.repo == item.repo)
-    return [item, *sorted(pull for pull in pulls if pull in state.heads)]
+    return [item, *sorted(pull for pull in pulls if pull in state.head_commits)]
 
 
 def _resolve_subject_items(command: Command, speaker: Speaker, situation: Situation) -> list[IssueId] | None:

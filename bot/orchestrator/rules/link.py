@@ -168,7 +168,7 @@ def _restore_retained_links(state: State) -> Iterator[Fact]:
     A link is restored only if both of its ends are known. A link that somebody declined since then stays
     declined.
     """
-    for link, retained in sorted(state.away.items(), key=itemgetter(0)):
+    for link, retained in sorted(state.retained_links.items(), key=itemgetter(0)):
         if link.source not in state.items or link.target not in state.items:
             continue
         record = state.links.get(link)

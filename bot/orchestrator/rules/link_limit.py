@@ -42,4 +42,4 @@ def warn_of_too_many_items(inbound: Inbound, situation: Situation) -> Decision:
 def _has_partly_read_text(item: IssueId, situation: Situation) -> bool:
     """Return whether a text of ``item`` was read only in part before, so that the thread needs no further notice."""
     state = situation.known
-    return any(state.statements[origin].partly for origin in state.origins_of.get(item, ()))
+    return any(state.statements[origin].is_partial for origin in state.origins_of.get(item, ()))

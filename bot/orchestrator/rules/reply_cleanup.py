@@ -47,8 +47,12 @@ def _list_reply_withdrawals(state: State) -> Iterator[WithdrawOwnComment]:
     """Yield an action to delete each reply that names something hidden, or explains only mistakes that were
     corrected.
     """
-    for item in sorted(state.spoken):
+    for item in sorted(state.posted_replies):
         if item.repo in state.repositories:
             obsolete = {*find_replies_naming_hidden_repos(item, state), *find_obsolete_replies(item, state)}
-            until = {reply.comment: reply.at for reply in state.spoken[item] if reply.comment == TRANSFERRED_REPLIES_ID}
+            until = {
+                reply.comment: reply.at
+                for reply in state.posted_replies[item]
+                if reply.comment == TRANSFERRED_REPLIES_ID
+            }
             yield from (WithdrawOwnComment(item, comment, until.get(comment)) for comment in sorted(obsolete))

@@ -122,7 +122,7 @@ def _record_late_state_change(inbound: Inbound, state: State) -> Iterator[Fact]:
         if (
             known_item
             and known_item.state is item.state
-            and state.turned.get(item.id, 0) < changed_at < known_item.updated_at
+            and state.state_changed_at.get(item.id, 0) < changed_at < known_item.updated_at
         ):
             yield ItemObserved(known_item, changed_at)
 
@@ -207,7 +207,7 @@ def _record_item(item: ItemSnapshot, situation: Situation, since: Instant | None
         body=situation.kept.get(item.body, item.body) if item.body is not None else None,
     )
     known_item = situation.known.items.get(item.id)
-    has_new_state_time = since is not None and since != situation.known.since.get(item.id)
+    has_new_state_time = since is not None and since != situation.known.in_state_since.get(item.id)
     if known_item is None or (
         known_item.updated_at <= item.updated_at and (known_item != deduplicated or has_new_state_time)
     ):
@@ -221,13 +221,13 @@ def _record_head_commit(written: ItemWritten, situation: Situation) -> Iterator[
     fetched_head = situation.observed.details.get(PullHeadSeen)
     commit = fetched_head.commit if fetched_head else written.head
     updated_at = written.item.updated_at
-    if commit is None or item.state is not ItemState.OPEN or state.heads.get(item.id) == commit:
+    if commit is None or item.state is not ItemState.OPEN or state.head_commits.get(item.id) == commit:
         return
     known_item = state.items.get(item.id)
     was_closed_later = (
         known_item is not None and known_item.state is not ItemState.OPEN and known_item.updated_at > updated_at
     )
-    if not was_closed_later and state.headed.get(item.id, 0) <= updated_at:
+    if not was_closed_later and state.head_reported_at.get(item.id, 0) <= updated_at:
         yield PullHeadObserved(item.id, commit, updated_at)
 
 

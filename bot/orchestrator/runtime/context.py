@@ -173,7 +173,7 @@ class WorkerContext:
 
     def load_past_writes(self) -> None:
         """Have the pacer count what was written before this replica began to lead."""
-        self._pacer.restore_write_history(self.state.written, self.now)
+        self._pacer.restore_write_history(self.state.write_times, self.now)
 
     def terminate(self, error: BaseException | None) -> None:
         """End this replica. ``error`` is the exception that a coroutine did not handle, if that is the reason."""
@@ -308,7 +308,7 @@ class WorkerContext:
         self.state = after
         self._ports.folded(before, after, payload)
         key = entry.key
-        waiting = after.waiting.get(entry.key)
+        waiting = after.waiting_causes.get(entry.key)
         if type(payload) is Received:
             self.inbounds[key] = payload.inbound
             if type(payload.inbound) in ERASING_INBOUNDS:
@@ -361,7 +361,7 @@ class WorkerContext:
                 await self.scheduler.wait_forever()
             else:
                 index = receipts[-1].index
-            if index > self.state.applied:
+            if index > self.state.applied_index:
                 signal = WakeSignal(self.scheduler)
                 self._signals_by_index[index] = signal
                 await signal.wait()
@@ -369,7 +369,7 @@ class WorkerContext:
 
     async def wait_for_decision(self, cause: str) -> None:
         """Wait until ``cause`` is decided or parked."""
-        waiting = self.state.waiting.get(cause)
+        waiting = self.state.waiting_causes.get(cause)
         if waiting is not None and waiting.parked is None:
             signal = WakeSignal(self.scheduler)
             self._signals_by_cause.setdefault(cause, []).append(signal)
@@ -479,7 +479,7 @@ class WorkerContext:
         signal = WakeSignal(self.scheduler)
         self._signals_by_proposal[identity] = signal
         await signal.wait()
-        return self.state.applied
+        return self.state.applied_index
 
 
 def _pop_and_set_signal(signals: dict[Any, WakeSignal], key: object) -> None:

@@ -37,7 +37,7 @@ def park_failed_work(
     failed = BackgroundWorkFailed(describe_failure(error, activity), item, repo)
     if failed not in context.inbounds.values():
         digest = sha256(codec.to_bytes(failed)).hexdigest()[:8]
-        cause = f"failed:{context.state.applied}:{digest}"
+        cause = f"failed:{context.state.applied_index}:{digest}"
         context.warn(f"parked {cause}: {failed.reason} ({describe_error_location(error)}); see `ecos parked`")
         context.scheduler.start(context.propose(Received(failed), cause))
 

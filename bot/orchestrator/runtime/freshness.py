@@ -190,7 +190,7 @@ class FreshnessTracker:
         state = self._context.state
         read_repos = state.repositories if repo is None else (repo,)
         changing = {candidate for candidate in read_repos if can_repo_change(candidate, state)}
-        for cause, waiting in state.waiting.items():
+        for cause, waiting in state.waiting_causes.items():
             if waiting.repo is not None and waiting.repo in changing:
                 self._undecided_causes[waiting.repo].append(cause)
         self.drop_decided_causes()
@@ -217,7 +217,7 @@ class FreshnessTracker:
         """Stop waiting for the causes that are decided or parked by now, and announce each repository that
         has none left.
         """
-        waiting = self._context.state.waiting
+        waiting = self._context.state.waiting_causes
         for repo, causes in [*self._undecided_causes.items()]:
             while causes and (causes[-1] not in waiting or waiting[causes[-1]].parked is not None):
                 causes.pop()

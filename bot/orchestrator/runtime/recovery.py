@@ -44,7 +44,7 @@ def recover_state(history: HistoryReader, upto: Index | None = None) -> State:
     """Return the state at the end of ``history``, or at the entry ``upto``."""
     end = history.get_head().index if upto is None else upto
     start = load_latest_snapshot(history, end) or State()
-    return evolve.fold_entries_up_to(history.read_rows(start.applied), end, start)
+    return evolve.fold_entries_up_to(history.read_rows(start.applied_index), end, start)
 
 
 def load_latest_snapshot(history: HistoryReader, end: Index) -> State | None:
@@ -56,7 +56,7 @@ def load_latest_snapshot(history: HistoryReader, end: Index) -> State | None:
         state = snapshot.deserialize_state(stored.blob)
     except BrokenInvariant:
         return None
-    return state if state.applied == stored.index else None
+    return state if state.applied_index == stored.index else None
 
 
 def load_inbound(history: HistoryReader, cause: str) -> Inbound:
@@ -70,7 +70,7 @@ def load_inbound(history: HistoryReader, cause: str) -> Inbound:
 
 def load_waiting_inbounds(history: HistoryReader, state: State) -> dict[str, Inbound]:
     """Return the inbound of each cause that waits for its decision, oldest first."""
-    causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
+    causes = sorted(state.waiting_causes, key=lambda cause: state.waiting_causes[cause].received)
     return {cause: load_inbound(history, cause) for cause in causes}
 
 
@@ -103,7 +103,7 @@ def get_entry_time(history: HistoryReader, index: Index) -> Instant:
 def build_snapshot(state: State) -> StoredSnapshot:
     blob = snapshot.serialize_state(state)
     digest = StateHash(sha256(blob).hexdigest())
-    return StoredSnapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
+    return StoredSnapshot(state.applied_index, evolve.FOLD_VERSION, digest, blob)
 
 
 def find_last_active_time(history: HistoryReader, now: Instant) -> Instant:

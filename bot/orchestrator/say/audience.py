@@ -144,7 +144,7 @@ class Audience:
 
     def get_state_change_time(self, item: IssueId) -> Instant:
         """Return the time since which ``item`` has its state, or 0 while ecos does not know the item."""
-        return self.state.since.get(item, Instant(0))
+        return self.state.in_state_since.get(item, Instant(0))
 
     def render_item_link(self, item: IssueId) -> Markdown:
         """Render ``item`` as ``REPO#12``, in a link that leaves no entry in that item's timeline.

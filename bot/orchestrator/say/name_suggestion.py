@@ -52,6 +52,6 @@ def _list_visible_repo_names(audience: Audience) -> set[str]:
     aliases = {
         row.alias.casefold()
         for row in resolve_settings(state, audience.where).aliases
-        if (repo := state.names.get(row.repo.casefold())) is not None and audience.can_name_repo(repo)
+        if (repo := state.repos_by_name.get(row.repo.casefold())) is not None and audience.can_name_repo(repo)
     }
     return repo_names | aliases

@@ -135,7 +135,9 @@ def _render_doctor(message: SetupReportShown, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     repository = state.repositories[item.repo]
     mute_end = audience.get_mute_end(item)
-    parked_causes = [waiting for waiting in state.waiting.values() if waiting.repo == item.repo and waiting.parked]
+    parked_causes = [
+        waiting for waiting in state.waiting_causes.values() if waiting.repo == item.repo and waiting.parked
+    ]
     faults = (
         "" if repository.installation in state.installations else texts.not_installed(),
         *_render_missing_grants(message.lacks, audience),
@@ -373,10 +375,10 @@ def _render_partly_read_notice(item: IssueId, audience: Audience) -> str:
     statements = ((origin, audience.state.statements[origin]) for origin in audience.state.origins_of.get(item, ()))
     texts = [
         templates.partly_read(
-            comment=bool(origin.comment), login=statement.provenance.login, at=format_minute(statement.at)
+            comment=bool(origin.comment), login=statement.provenance.login, at=format_minute(statement.written_at)
         )
         for origin, statement in statements
-        if statement.partly
+        if statement.is_partial
     ]
     joined_texts = Markdown("; ").join(texts[:MAX_LISTED_NAMES])
     return templates.partly(texts=joined_texts, more=max(0, len(texts) - MAX_LISTED_NAMES)) if texts else ""

@@ -80,7 +80,7 @@ def find_dependency_texts(item: IssueId, state: State) -> dict[Origin, TextId]:
         )
         if not origin.comment and statement.text and snapshot and snapshot.is_open_pull:
             texts[origin] = statement.text  # a bot may have edited it since
-        if origin.comment and statement.waits and statement.text and is_trusted:
+        if origin.comment and statement.states_dependency and statement.text and is_trusted:
             texts[origin] = statement.text
     return texts
 

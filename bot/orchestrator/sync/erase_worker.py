@@ -26,14 +26,14 @@ class EraseWorker:
 
     def __init__(self, context: WorkerContext) -> None:
         self._context = context
-        self._wake_signal = context.watch_state(lambda state: state.erasing)
+        self._wake_signal = context.watch_state(lambda state: state.due_erasures)
         context.watch_state(SESSIONS.of, self._wake_signal)
         self._places_in_progress: set[Place] = set()
 
     async def run(self) -> None:
         context = self._context
         while True:
-            for place in context.state.erasing:
+            for place in context.state.due_erasures:
                 if len(self._places_in_progress) >= MAX_CONCURRENT_ERASURES:
                     break
                 if place in self._places_in_progress:
@@ -45,7 +45,7 @@ class EraseWorker:
 
     async def _erase_place(self, place: Place) -> None:
         context = self._context
-        while (erasure := context.state.erasing.get(place)) is not None:
+        while (erasure := context.state.due_erasures.get(place)) is not None:
             texts = context.history.find_texts_at_place(place, erasure.upto, MAX_TEXTS_PER_ENTRY)
             await context.propose(build_erasure_batch(place, texts, erasure.why), erasure.cause)
         self._places_in_progress.remove(place)
@@ -58,11 +58,11 @@ def find_notes_to_copy(place: Place, state: State, history: HistoryReader) -> di
     There are some only if ``place`` is the old place of a transferred issue that still exists. The notes of
     deleted comments are left out.
     """
-    destination = state.moved.get(IssueId(place.repo, place.number))
-    if place.comment or place not in state.erasing or destination not in state.items:
+    destination = state.transferred_to.get(IssueId(place.repo, place.number))
+    if place.comment or place not in state.due_erasures or destination not in state.items:
         return {}
-    texts = set(history.find_texts_at_place(place, state.erasing[place].upto, sys.maxsize))
-    for other_place, erasure in state.erasing.items():
+    texts = set(history.find_texts_at_place(place, state.due_erasures[place].upto, sys.maxsize))
+    for other_place, erasure in state.due_erasures.items():
         if other_place.comment and place.contains(other_place):
             texts -= set(history.find_texts_at_place(other_place, erasure.upto, sys.maxsize))
     notes_by_item: dict[IssueId, set[Span]] = {}

@@ -78,15 +78,15 @@ class FollowUps(FeatureWorker):
 
     def on_decision(self, decided: Decided) -> None:
         state = self._context.state
-        if not (decided.facts or decided.actions) or decided.cause in state.waiting:
+        if not (decided.facts or decided.actions) or decided.cause in state.waiting_causes:
             return
-        items = dict.fromkeys(find_items_touched_by_log_entry(state, decided), state.applied)
+        items = dict.fromkeys(find_items_touched_by_log_entry(state, decided), state.applied_index)
         self._touched |= items
         if decided.cause.startswith(f"{CAUSE_PREFIX}:"):  # the item may have changed again meanwhile
             self._dirty |= items
         for position, action in enumerate(decided.actions):
             if type(action) is RefreshItemAspect:
-                self._refresh_requests[action] = (state.applied, make_action_id(decided.cause, position))
+                self._refresh_requests[action] = (state.applied_index, make_action_id(decided.cause, position))
 
     async def run(self) -> None:
         context = self._context
@@ -94,7 +94,7 @@ class FollowUps(FeatureWorker):
         state = context.state
         for action, pending in state.outbox.items():
             if type(pending.action) is RefreshItemAspect and pending.settle_at is None:
-                self._refresh_requests[pending.action] = state.applied, action
+                self._refresh_requests[pending.action] = state.applied_index, action
         changed_state = context.watch_state(lambda state: state)
         while True:
             if not context.is_upgrading:
@@ -138,7 +138,7 @@ class FollowUps(FeatureWorker):
         ):
             work = build_work_for_readers(state, None, now)
             self._consulted.clear()
-            maintained = (item for item, _ in state.own)
+            maintained = (item for item, _ in state.written_aspects)
             with_references = find_items_whose_texts_state_blockers(state)
             self._dirty = dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references)) | self._dirty
 
@@ -185,7 +185,7 @@ class FollowUps(FeatureWorker):
             if position % ITEMS_PER_YIELD == 0:
                 await context.scheduler.yield_control()
         for position, inbound in enumerate(_batch_sweeps(inbounds, state)):
-            await context.propose(Received(inbound), f"{CAUSE_PREFIX}:{state.applied}:{position}")
+            await context.propose(Received(inbound), f"{CAUSE_PREFIX}:{state.applied_index}:{position}")
         for item, since in due_items.items():
             if self._dirty[item] is since:
                 del self._dirty[item]
@@ -242,7 +242,7 @@ class FollowUps(FeatureWorker):
 
         If ``since`` is None, there was no change: then return whether the refresh is pending or has failed.
         """
-        own_text = state.own.get((refresh.item, refresh.aspect))
+        own_text = state.written_aspects.get((refresh.item, refresh.aspect))
         requested_at = self._refresh_requests[refresh][0] if refresh in self._refresh_requests else 0
         written_at = own_text.as_of if own_text else 0
         return written_at < requested_at if since is None else max(requested_at, written_at) >= since

@@ -69,7 +69,7 @@ def _has_unanswered_commands(
         return False
     if fetched.created_at < max(repo_import.changed, first_entry.entry.recorded_at):
         return False
-    if have_commands_run(origin, state) or origin.item in state.moved.values():
+    if have_commands_run(origin, state) or origin.item in state.transferred_to.values():
         return False
     grammar = get_thread_grammar(state, state.app, repo_import.repository.snapshot)
     return bool(parse_content(fetched.body or "", grammar, plan=False).placed)

@@ -78,7 +78,7 @@ class ImportEntryWriter:
         once.
         """
         repo_import = self.work
-        batch = Batch(self.work.state.applied)
+        batch = Batch(self.work.state.applied_index)
         for listed_item in filter(self._needs_logging, page):
             await import_commands.log_description_with_commands(repo_import, listed_item)
             is_open_pull = listed_item.kind is ItemKind.PULL_REQUEST and listed_item.state is ItemState.OPEN
@@ -143,9 +143,9 @@ class ImportEntryWriter:
                     pending.append(_PendingText(listed_text, mentions, texts.all))
             elif statement.text is not None and repo_import.context.words(statement.text) == comment.body:
                 if self._may_read_text(origin):
-                    listed_text = ListedText(origin, statement.text, comment.author, statement.at)
+                    listed_text = ListedText(origin, statement.text, comment.author, statement.written_at)
                     pending.append(_PendingText(listed_text, count_possible_mentions(comment.body)))
-            elif statement.at <= comment.updated_at:
+            elif statement.written_at <= comment.updated_at:
                 await self._log_single_comment(cause_suffix, comment, comment.body)
         await self._log_texts("comments", pending, step)
 
@@ -161,7 +161,10 @@ class ImportEntryWriter:
         pieces = []
         for pull in page:
             item = repo_import.state.items.get(IssueId(repo_import.repo, pull.number))
-            stored_head = item and (repo_import.state.heads.get(item.id), BRANCHES.of(repo_import.state).get(item.id))
+            stored_head = item and (
+                repo_import.state.head_commits.get(item.id),
+                BRANCHES.of(repo_import.state).get(item.id),
+            )
             if item is not None and stored_head != (pull.commit, pull.branches):
                 snapshot = replace(item, updated_at=min(item.updated_at, pull.updated_at))
                 written = ItemWritten(
@@ -174,7 +177,7 @@ class ImportEntryWriter:
                 )
                 pieces.append(ImportedInbound(f"head/{pull.number}@{pull.commit}/{pull.updated_at}", written))
         await repo_import.log_inbounds(*pieces)
-        await repo_import.log_batch("heads", Batch(repo_import.state.applied, step=step))
+        await repo_import.log_batch("heads", Batch(repo_import.state.applied_index, step=step))
 
     async def reread_texts_with_unknown_rights(self) -> None:
         """Re-read the texts whose authors' rights a scan could not fetch, if the rights can be fetched now.
@@ -187,7 +190,9 @@ class ImportEntryWriter:
             return
         removed_names = set[str]() if repo_import.is_scan else _find_uninstalled_repo_names(repo_import.state)
         texts = [
-            ListedText(origin, statement.text, Actor(statement.provenance.by, statement.provenance.login), statement.at)
+            ListedText(
+                origin, statement.text, Actor(statement.provenance.by, statement.provenance.login), statement.written_at
+            )
             for origin, statement in repo_import.state.statements.items()
             if origin.item.repo == repo_import.repo and statement.text is not None
             if statement.provenance.right is Permission.UNKNOWN
@@ -249,7 +254,7 @@ class ImportEntryWriter:
     ) -> None:
         """Log the ``pending`` texts in batches, and fetch first what the decision about each batch needs."""
         repo_import = self.work
-        applied_index = self.work.state.applied
+        applied_index = self.work.state.applied_index
         for batch in _split_into_batches(pending, step, applied_index):
             repo_import.context.words.add_texts(batch.new)
             if batch.texts:
@@ -309,7 +314,7 @@ class ImportEntryWriter:
 def _find_uninstalled_repo_names(state: State) -> set[str]:
     """Return the case-folded names of the repositories that were removed, or of which only single items are known."""
     installed = {repo for repo, repository in state.repositories.items() if repository.installation is not None}
-    names = (*state.former.items(), *state.names.items())
+    names = (*state.repos_by_former_name.items(), *state.repos_by_name.items())
     return {name.name for name, repo in names if repo not in installed}
 
 
@@ -348,5 +353,5 @@ def _has_new_information(listed_item: FetchedItem, item_id: IssueId, state: Stat
     if listed_item.kind is ItemKind.ISSUE and listed_item.marks != get_stored_marks(item_id, state).marks:
         return True
     has_same_details = (stored.body is None, stored.draft) == (listed_item.body is None, listed_item.draft)
-    has_same_close_time = listed_item.closed_at in (None, state.since.get(item_id))
+    has_same_close_time = listed_item.closed_at in (None, state.in_state_since.get(item_id))
     return stored.updated_at == listed_item.updated_at and not (has_same_details and has_same_close_time)

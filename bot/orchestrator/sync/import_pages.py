@@ -136,7 +136,7 @@ class Importer:
             relatives = tuple(listed_item.relatives for listed_item in page if listed_item.relatives.has_relations)
             await self.entry_writer.log_items(page, replace(step, bodies=bodies, relatives=relatives))
             return
-        moved = {*repo_import.state.moved.values()}  # their texts keep the meaning that they had
+        moved = {*repo_import.state.transferred_to.values()}  # their texts keep the meaning that they had
         for listed_item in items_to_read:
             item = IssueId(repo_import.repo, listed_item.number)
             if (listed_item.updated_at >= changed_since or item not in stored_items) and item not in moved:
@@ -290,7 +290,7 @@ class Importer:
                 rights.pop(repo, None)
         await self._restore_former_relations()
         for sweep in texts_to_reread.build_link_sweeps(repo_import.repo, repo_import.state):
-            await repo_import.log_inbounds(ImportedInbound(f"links/{repo_import.state.applied}", sweep))
+            await repo_import.log_inbounds(ImportedInbound(f"links/{repo_import.state.applied_index}", sweep))
 
     async def _restore_former_relations(self) -> None:
         """Log again the GitHub relations that people had made earlier and that still exist.
@@ -303,7 +303,9 @@ class Importer:
             if relation_check is not None:
                 call, target, relation = relation_check
                 if await has_native_relation(repo_import.way.send, call, target):
-                    await repo_import.log_inbounds(ImportedInbound(f"relation/{repo_import.state.applied}", relation))
+                    await repo_import.log_inbounds(
+                        ImportedInbound(f"relation/{repo_import.state.applied_index}", relation)
+                    )
 
 
 def _build_previous_page_query(query: Query) -> Query:

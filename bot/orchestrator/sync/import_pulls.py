@@ -158,7 +158,7 @@ class PullImporter:
         await self.entries.prefetch_for_texts(items[0].author, titles)
         for start in range(0, len(pulls), MAX_TEXTS_PER_ENTRY):
             await repo_import.log_batch(
-                "pulls", Batch(repo_import.state.applied, pulls=pulls[start : start + MAX_TEXTS_PER_ENTRY])
+                "pulls", Batch(repo_import.state.applied_index, pulls=pulls[start : start + MAX_TEXTS_PER_ENTRY])
             )
 
 

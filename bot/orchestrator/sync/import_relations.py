@@ -40,7 +40,7 @@ class RelationImporter:
     def __init__(self, repo_import: RepositoryImport, should_skip: SkipRelationPredicate | None = None) -> None:
         self.repo_import = repo_import
         self._should_skip = should_skip
-        self._pending_batch = Batch(repo_import.state.applied)
+        self._pending_batch = Batch(repo_import.state.applied_index)
         """The relations that were found and are not in the log yet."""
         self._unreadable_repos: set[RepoName] = set()
         self._attempted_writes_cache: tuple[object, set[tuple[IssueId, ...]]] = (None, set())
@@ -119,7 +119,7 @@ class RelationImporter:
         If the relation may have been removed since it was listed, GitHub is asked about it again instead.
         """
         repo_import = self.repo_import
-        dormant_record = self.repo_import.state.away.get(link)
+        dormant_record = self.repo_import.state.retained_links.get(link)
         # A server removes what a scan read without the App; nothing else would bring this end back.
         is_end_lost = repo_import.repo in SCANS.of(repo_import.state) and other not in repo_import.state.items
         is_remembered = dormant_record is not None and (
@@ -164,7 +164,7 @@ class RelationImporter:
 
     async def _flush_batch(self) -> None:
         batch = self._pending_batch
-        self._pending_batch = Batch(self.repo_import.state.applied)
+        self._pending_batch = Batch(self.repo_import.state.applied_index)
         await self.repo_import.log_batch("relations", batch, GHOST)
 
     async def _verify_and_log_change(self, link: Link, *, present: bool) -> None:
@@ -198,7 +198,9 @@ class RelationImporter:
         other_end = texts.build_item_snapshot(replace(other_item, body=None))
         ends = (own_end, other_end) if other == link.target else (other_end, own_end)
         change = RelationChanged(repo_import.build_source(GHOST), link, present, ends, other_repository.snapshot)
-        await repo_import.log_inbounds(ImportedInbound(f"relation/{repo_import.state.applied}", change, texts.all))
+        await repo_import.log_inbounds(
+            ImportedInbound(f"relation/{repo_import.state.applied_index}", change, texts.all)
+        )
 
     def _find_outgoing_links(self, source: IssueId, relation: Relation) -> set[Link]:
         """Return the links by which ``source`` has this relation on GitHub, as far as ecos knows."""

@@ -70,7 +70,7 @@ class _RunningImport:
         self._installation = installation
         self.progress = progress
         since = context.state.imports[repo]
-        changed = context.state.changed.get(repo)
+        changed = context.state.import_changes_since.get(repo)
         self.repo_import = RepositoryImport(
             repo=repo, since=since, changed=changed, context=context, around=around, way=self
         )
@@ -145,7 +145,7 @@ class ImportWorker:
         self._around = around
         self._running_imports: dict[InstallationId, _RunningImport] = {}
         self._undecided_causes: set[str] = set()
-        for cause in context.state.waiting:
+        for cause in context.state.waiting_causes:
             self.track_cause(cause)
         self._active_installations: set[InstallationId] = set()
         self._progress: dict[tuple[RepoId, Index], _ImportProgress] = {}
@@ -317,7 +317,7 @@ class ImportWorker:
 
         The entry may say that the cause was received, decided, superseded, parked or retried.
         """
-        waiting = self.context.state.waiting.get(cause)
+        waiting = self.context.state.waiting_causes.get(cause)
         was_load_low = self.is_load_low()
         is_open = waiting and waiting.parked is None and not is_cause_out_of_reach(waiting, self.context.state)
         if is_open and not cause.startswith(IMPORT_CAUSE_PREFIX):

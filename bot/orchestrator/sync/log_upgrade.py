@@ -45,7 +45,7 @@ def is_log_older_than_rules(rules_version: int, history: HistoryReader) -> bool:
 def lacks_plan_entries(history: HistoryReader, state: State) -> bool:
     """Return whether ``state`` comes from an older log and from before its upgrade, so that it lacks plan entries."""
     markers = history.find_entries_by_key(UPGRADE_MARKER_CAUSE)
-    return not (markers and markers[0].entry.index <= state.applied) and is_log_older_than_rules(
+    return not (markers and markers[0].entry.index <= state.applied_index) and is_log_older_than_rules(
         ENTRIES_RULES_VERSION, history
     )
 
@@ -104,7 +104,7 @@ def _find_texts_with_dependencies(state: State) -> Iterator[Origin]:
     Earlier versions did not log which of those dependencies were not found.
     """
     for origin, statement in state.statements.items():
-        if statement.waits and get_item_state(state, origin.item) is ItemState.OPEN:
+        if statement.states_dependency and get_item_state(state, origin.item) is ItemState.OPEN:
             yield origin
 
 
@@ -138,7 +138,9 @@ class EarlierEntries(FeatureWorker):
         state = context.state
         origins = {*_find_texts_with_dependencies(state)} if context.is_upgrading else set()
         pulls = [
-            item for item in find_master_issues(state) if item in state.heads and item not in PLAN_ENTRIES.of(state)
+            item
+            for item in find_master_issues(state)
+            if item in state.head_commits and item not in PLAN_ENTRIES.of(state)
         ]
         for fact in _reread_plan_entries(state.items if context.is_upgrading else pulls, state, context.words):
             await context.scheduler.yield_control()
@@ -161,7 +163,7 @@ class EarlierEntries(FeatureWorker):
         context = self._context
         state = context.state
         causes = []
-        for pull in sorted(state.heads):
+        for pull in sorted(state.head_commits):
             installation = state.repositories[pull.repo].installation
             if installation is not None and not state.is_suspended(installation):
                 causes.append(f"pulls-{ENTRIES_RULES_VERSION}:{pull.repo}/{pull.number}")

@@ -80,7 +80,7 @@ class MissedWebhookFetcher:
         self._failure_counts = Counter[str]()
         self._is_paused = False
         self._has_many_missing = False
-        for cause, missed in context.state.missed.items():
+        for cause, missed in context.state.missed_deliveries.items():
             self.queue_delivery(cause, missed.at)
 
     def queue_delivery(self, cause: str, sent_at: Instant) -> None:
@@ -94,7 +94,8 @@ class MissedWebhookFetcher:
         state = self._context.state
         oldest = self._context.now - get_redelivery_window(state)
         return any(
-            oldest <= missed.at <= until and cause not in self._given_up for cause, missed in state.missed.items()
+            oldest <= missed.at <= until and cause not in self._given_up
+            for cause, missed in state.missed_deliveries.items()
         )
 
     @contextmanager
@@ -115,7 +116,7 @@ class MissedWebhookFetcher:
             while self._is_paused or not self._heap:
                 self._has_many_missing = False
                 await self._wake_signal.wait()
-            self._has_many_missing |= len(context.state.missed) > MAX_UNPACED_REDELIVERIES
+            self._has_many_missing |= len(context.state.missed_deliveries) > MAX_UNPACED_REDELIVERIES
             batch = self._pop_next_batch()
             fetches = [self._fetch_payload(cause, missed) for cause, missed in batch.items()]
             results = await context.scheduler.run_concurrently(fetches)
@@ -131,7 +132,7 @@ class MissedWebhookFetcher:
                 await context.scheduler.sleep_until(Instant(context.now + pause))
 
     def _push_if_missing(self, cause: str, sent_at: Instant) -> None:
-        if (missed := self._context.state.missed.get(cause)) is None:
+        if (missed := self._context.state.missed_deliveries.get(cause)) is None:
             self._forget_delivery(cause)
         else:
             heappush(self._heap, (get_fetch_priority(missed), sent_at, missed.attempt, cause))
@@ -149,8 +150,8 @@ class MissedWebhookFetcher:
         batch = dict[str, DeliveryMissed]()
         while self._heap and len(batch) < MAX_CONCURRENT_READS:
             _, sent_at, _, cause = heappop(self._heap)
-            if cause in state.missed and sent_at >= self._context.now - get_redelivery_window(state):
-                batch[cause] = state.missed[cause]
+            if cause in state.missed_deliveries and sent_at >= self._context.now - get_redelivery_window(state):
+                batch[cause] = state.missed_deliveries[cause]
             else:
                 self._forget_delivery(cause)
         return batch

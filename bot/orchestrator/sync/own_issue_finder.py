@@ -32,7 +32,7 @@ class OwnIssueFinder(FeatureWorker, Generic[Mark]):
 
     async def run(self) -> None:
         context = self._context
-        context.watch_state(lambda state: state.applied if self._unlinked else None, self._changed)
+        context.watch_state(lambda state: state.applied_index if self._unlinked else None, self._changed)
         for item in context.state.items.values():
             self._collect_if_marked(item)
         while True:

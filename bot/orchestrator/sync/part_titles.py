@@ -81,7 +81,7 @@ async def log_part_matches(plan: IssueId, context: WorkerContext) -> None:
     state = context.state
     matches = match_parts_to_entries(plan, state, context.words)
     if matches != MATCHED_PARTS.of(state).get(plan, ()):
-        cause = f"parts:{plan.repo}/{plan.number}@{state.applied}"
+        cause = f"parts:{plan.repo}/{plan.number}@{state.applied_index}"
         await context.propose(Received(PartsCompared(plan, matches)), cause)
         await context.wait_for_decision(cause)
 

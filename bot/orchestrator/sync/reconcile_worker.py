@@ -117,7 +117,9 @@ class ReconcileWorker:
         """Report all repositories as up to date once the webhooks sent while ecos was last offline are in the log."""
         context = self._context
         freshness = self._context.freshness
-        context.watch_state(lambda state: state if self._awaited_attempts else state.missed, self._progressed)
+        context.watch_state(
+            lambda state: state if self._awaited_attempts else state.missed_deliveries, self._progressed
+        )
         context.watch_state(lambda _: context.active_since, self._progressed)
         while True:
             self._awaited_attempts = [
@@ -192,5 +194,5 @@ class ReconcileWorker:
 
         If a clock was ahead when that was logged, only this term's own entries count.
         """
-        checkpoint = self._context.state.reconciled
+        checkpoint = self._context.state.reconciled_until
         return self._last_logged_checkpoint if is_beyond_clock_skew(checkpoint, self._context.now) else checkpoint

@@ -204,7 +204,7 @@ class RepositoryImport:
         batch = self._drop_deleted_items(batch)
         if not (batch.items or batch.texts or batch.relations or batch.pulls or batch.step):
             return
-        cause_suffix = f"{list_name}/{self.state.applied}/{batch.compute_digest()}"
+        cause_suffix = f"{list_name}/{self.state.applied_index}/{batch.compute_digest()}"
         head = self.build_source(sender), self.since, batch.seen
         listed = tuple(batch.items), tuple(batch.texts), tuple(batch.relations)
         page = PageListed(*head, *listed, batch.step, tuple(batch.pulls))
@@ -221,7 +221,7 @@ class RepositoryImport:
     async def _split_page_if_parked(self, cause: str) -> None:
         """If the page of ``cause`` is parked, log each of its parts alone and drop the parked page."""
         page = self.context.inbounds.get(cause)
-        waiting = self.state.waiting.get(cause)
+        waiting = self.state.waiting_causes.get(cause)
         if not isinstance(page, PageListed) or waiting is None or waiting.parked is None:
             return
         inbounds: list[Inbound] = [

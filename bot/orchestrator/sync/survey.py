@@ -108,7 +108,7 @@ async def _drop_stale_repositories(send: Send, surveyed: Found, state: State) ->
     served_repositories = [
         repository
         for repository in surveyed.repositories
-        if repository.id not in state.left
+        if repository.id not in state.removed_repos
         or await is_served(send, surveyed.installation.id, repository.name, state.policy)
     ]
     return replace(surveyed, repositories=tuple(served_repositories))

@@ -41,7 +41,7 @@ It retries before that, since GitHub may refuse the list of a new installation a
 
 def is_undecided_survey(cause: str, state: State) -> bool:
     """Return whether ``cause`` is a result of a survey that waits for its decision and is not parked."""
-    waiting = state.waiting.get(cause) if cause.startswith(f"{SURVEY_WORK_NAME}:") else None
+    waiting = state.waiting_causes.get(cause) if cause.startswith(f"{SURVEY_WORK_NAME}:") else None
     return waiting is not None and waiting.parked is None
 
 
@@ -53,11 +53,11 @@ class SurveyWorker:
         self.opened: Callable[[], None] = lambda: None
         """A callback that is called when causes that waited for a survey may continue."""
         self._wake_up = context.watch_state(lambda state: state.installations)
-        context.watch_state(lambda state: state.left, self._wake_up)
+        context.watch_state(lambda state: state.removed_repos, self._wake_up)
         # Wake up when the machine resumes, since timers stand still while it sleeps.
         context.watch_state(lambda _: context.active_since, self._wake_up)
-        self._left_at_last_survey = context.state.left
-        """The value of ``state.left`` at the start of the last survey."""
+        self._left_at_last_survey = context.state.removed_repos
+        """The value of ``state.removed_repos`` at the start of the last survey."""
         self._is_survey_requested = True
         self._holds_all_causes = True
         """Whether all causes must wait: during the first survey, and while the results of a survey are being
@@ -79,7 +79,7 @@ class SurveyWorker:
             while not self._is_survey_due():
                 await self._wake_up.wait(self._find_next_survey_time())
             self._is_survey_requested = False
-            self._left_at_last_survey = context.state.left
+            self._left_at_last_survey = context.state.removed_repos
             try:
                 complete = self._refusals < MAX_LIST_REFUSALS
                 results = await survey_installations(lambda: context.state, context.send, complete=complete)
@@ -175,7 +175,7 @@ class SurveyWorker:
         refused may be shown later.
         """
         next_survey_at = self._find_next_survey_time()
-        has_left_changed = self._context.state.left is not self._left_at_last_survey
+        has_left_changed = self._context.state.removed_repos is not self._left_at_last_survey
         return (
             self._is_survey_requested
             or has_left_changed

@@ -43,7 +43,7 @@ def list_sweeps(state: State) -> Iterator[tuple[str, ItemRefreshSweepDue]]:
 
 def _find_maintained_items(state: State) -> set[IssueId]:
     """Return the items on which ecos keeps something up to date on GitHub, or should do so."""
-    maintained = {item for item, _ in state.own} | repo_settings.find_master_issues(state)
+    maintained = {item for item, _ in state.written_aspects} | repo_settings.find_master_issues(state)
     maintained |= {link.source for link in state.links if link.relation in MIRRORED_RELATIONS}
     maintained.update(CLAIMS.of(state))
     gated_repos = {repo for repo in state.repositories if get_check_level(state, repo) is CheckLevel.GATE}

@@ -80,7 +80,9 @@ def did_decision_take_effect(event: CauseEvent, cause_events: tuple[CauseEvent, 
     if sum(isinstance(other.payload, Decided) for other in cause_events) == 1:
         return True
     state_before = recover_state(history, Index(event.entry.index - 1))
-    return event.payload.cause in state_before.waiting and evolve.is_decision_current(state_before, event.payload)
+    return event.payload.cause in state_before.waiting_causes and evolve.is_decision_current(
+        state_before, event.payload
+    )
 
 
 def find_term_leader(term: Term, history: HistoryReader) -> str | None:

@@ -53,9 +53,9 @@ class CauseNarrator:
 
     def describe_pending_state(self, cause: str) -> Iterator[str]:
         """Yield a sentence if ``cause`` still waits for its decision, and one if its webhook has not arrived yet."""
-        if cause in self.say.audience.state.waiting:
+        if cause in self.say.audience.state.waiting_causes:
             yield "It is waiting for a decision."
-        if cause in self.say.audience.state.missed:
+        if cause in self.say.audience.state.missed_deliveries:
             yield "It has not arrived yet."
 
     def _describe_event(

@@ -88,7 +88,7 @@ def _find_failure_reason(group: InstallationBacklog, state: State, history: Hist
         pending = state.outbox[action]
         if pending.postponed and pending.retry_at is not None:
             for committed in reversed([*history.find_entries_by_key(pending.cause)]):
-                payload = codec.decode(committed.entry) if committed.entry.index <= state.applied else None
+                payload = codec.decode(committed.entry) if committed.entry.index <= state.applied_index else None
                 if isinstance(payload, Failed) and payload.action == action:
                     return f"{payload.reason}; tried again at {_format_to_minute(pending.retry_at)}"
     return None

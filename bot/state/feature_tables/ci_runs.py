@@ -72,7 +72,7 @@ def list_latest_failed_runs(state: State, item: IssueId) -> tuple[RunSnapshot, .
 
 def list_head_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
     """List the CI results on the newest commit of ``pull``, without ecos's own check."""
-    head = state.heads.get(pull)
+    head = state.head_commits.get(pull)
     runs = CI_RUNS.of(state).get(pull, ())
     return [run for run in runs if run.commit == head and run.kind is not RunKind.GATE]
 

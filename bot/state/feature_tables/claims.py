@@ -212,10 +212,10 @@ def find_merged_closing_pull(item: IssueId, state: State) -> ItemSnapshot | None
     merged_pull = None
     snapshot = state.items.get(item)
     tolerance = CLOSED_BY_MERGE_WINDOW if snapshot and snapshot.state is not ItemState.OPEN else 0
-    earliest_merge = state.since.get(item, 0) - tolerance
+    earliest_merge = state.in_state_since.get(item, 0) - tolerance
     for closer in find_closing_items(item, state):
         pull = state.items.get(closer)
-        is_recent = state.since.get(closer, 0) >= earliest_merge
+        is_recent = state.in_state_since.get(closer, 0) >= earliest_merge
         if pull is not None and pull.state is ItemState.MERGED and is_recent:
             merged_pull = pull
     return merged_pull

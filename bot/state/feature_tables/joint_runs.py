@@ -89,7 +89,7 @@ def find_joined_pull(issue: IssueId, state: State) -> IssueId | None:
     if member is None or member.pull is None or has_state(member.pull, ItemState.CLOSED, state):
         return None
     is_merged = has_state(member.pull, ItemState.MERGED, state)
-    is_newer = state.since.get(issue, 0) > state.since.get(member.pull, 0)
+    is_newer = state.in_state_since.get(issue, 0) > state.in_state_since.get(member.pull, 0)
     is_reopened = is_merged and is_newer and has_state(issue, ItemState.OPEN, state)
     return None if is_reopened else member.pull
 
@@ -130,11 +130,11 @@ def find_last_dependency_merge_time(pull: IssueId, state: State) -> Instant:
     A CI run that began earlier proves nothing. The result is ``FOREVER`` while one of them is unmerged, and 0
     if there are none. It is also ``FOREVER`` while ``pull`` may still pin an old version of their code.
     """
-    if list_stand_ins(pull, state.heads.get(pull, ""), state):
+    if list_stand_ins(pull, state.head_commits.get(pull, ""), state):
         return FOREVER
     times = []
     for needed_pull in list_needed_pulls(pull, state):
         snapshot = state.items.get(needed_pull)
         is_merged = snapshot is not None and snapshot.state is ItemState.MERGED
-        times.append(state.since.get(needed_pull, Instant(0)) if is_merged else FOREVER)
+        times.append(state.in_state_since.get(needed_pull, Instant(0)) if is_merged else FOREVER)
     return max(times, default=Instant(0))

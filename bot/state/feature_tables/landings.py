@@ -74,7 +74,7 @@ def get_branch_health(merged: IssueId, state: State) -> BranchHealth:
 
 def list_built_on(pull: IssueId, state: State) -> set[IssueId]:
     """List the pull requests whose code a runner used for the work of ``pull``."""
-    stand_ins = list_stand_ins(pull, state.heads.get(pull, ""), state)
+    stand_ins = list_stand_ins(pull, state.head_commits.get(pull, ""), state)
     stood_in = {needed for stand_in in stand_ins for needed in stand_in.pulls}
     return stood_in.union(list_needed_pulls(pull, state))
 

@@ -236,6 +236,6 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
     request, pinned = max(candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry))
     if pinned.stage is MergeStage.CANCELLED:
         return None
-    if pinned.has_stopped and state.heads.get(pull, pinned.head) != pinned.head:
+    if pinned.has_stopped and state.head_commits.get(pull, pinned.head) != pinned.head:
         pinned = replace(pinned, stage=MergeStage.NEW_COMMIT, note=None)
     return request, pinned

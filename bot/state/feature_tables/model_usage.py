@@ -7,7 +7,7 @@ from bot.vocabulary import DAY, Instant
 
 def get_model_usage_today(state: State, now: Instant) -> ModelUsage:
     """Return what language models have used on the day (UTC) of ``now``."""
-    day, spent = state.spent
+    day, spent = state.daily_model_usage
     return spent if day == now // DAY else ModelUsage()
 
 
@@ -15,4 +15,4 @@ def record_model_usage(branch: State, spent: ModelUsage, booked: ModelUsage, now
     """Add ``spent`` to today's usage of language models, in place of the amount that was ``booked`` for it in
     advance.
     """
-    branch.spent = (now // DAY, get_model_usage_today(branch, now).subtract(booked) + spent)
+    branch.daily_model_usage = (now // DAY, get_model_usage_today(branch, now).subtract(booked) + spent)

@@ -200,7 +200,9 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     The other failures wait for CI, for the base branch or for a dependency.
     """
     failed_ci_runs = [*list_failed_head_runs(pull, state)]
-    if failed_ci_runs and (may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.heads[pull], state)):
+    if failed_ci_runs and (
+        may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.head_commits[pull], state)
+    ):
         return []
     repairable = []
     for run in failed_ci_runs:
@@ -234,7 +236,7 @@ def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
 
     In a joint run only a repair answers a request, since other issues push commits too.
     """
-    head = state.heads.get(pull)
+    head = state.head_commits.get(pull)
     requests = get_repair_state(pull, state).requests
     is_joint = bool(requests and list_pull_members(pull, state))
     return [

@@ -36,12 +36,12 @@ def schedule_erasure_for_fact(branch: State, fact: Fact, cause: str, index: Inde
     if not is_deleted_text and type(fact) not in _TEXT_REMOVING_FACTS:
         return
     for place, reason in _find_removed_places(branch, fact):
-        waiting = branch.waiting.get(cause)
+        waiting = branch.waiting_causes.get(cause)
         upto = index if place.number or waiting is None else waiting.received
-        branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, reason))
+        branch.due_erasures = branch.due_erasures.set(place, DueErasure(upto, cause, reason))
         for crew_place in list_dependent_crew_places(branch, place):
-            branch.erasing = branch.erasing.set(crew_place, DueErasure(index, cause, reason))
-            branch.briefed = branch.briefed.delete(IssueId(crew_place.repo, crew_place.number))
+            branch.due_erasures = branch.due_erasures.set(crew_place, DueErasure(index, cause, reason))
+            branch.briefed_items = branch.briefed_items.delete(IssueId(crew_place.repo, crew_place.number))
 
 
 def schedule_erasure_for_ignored_webhook(branch: State, waiting: WaitingCause, cause: str) -> None:
@@ -53,9 +53,9 @@ def schedule_erasure_for_ignored_webhook(branch: State, waiting: WaitingCause, c
     place = Place(waiting.repo)
     repository = branch.repositories.get(waiting.repo)
     if repository is None or repository.snapshot.visibility is not Visibility.PUBLIC:
-        scheduled = branch.erasing.get(place)
+        scheduled = branch.due_erasures.get(place)
         upto = max(waiting.received, scheduled.upto) if scheduled else waiting.received
-        branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, "the repository is gone"))
+        branch.due_erasures = branch.due_erasures.set(place, DueErasure(upto, cause, "the repository is gone"))
 
 
 def list_dependent_crew_places(state: State, removed_place: Place) -> list[Place]:
@@ -65,7 +65,7 @@ def list_dependent_crew_places(state: State, removed_place: Place) -> list[Place
     """
     return [
         Place(target.repo, target.number, CREW_COMMENT_ID)
-        for target, source_items in state.briefed.items()
+        for target, source_items in state.briefed_items.items()
         if any(removed_place.contains(Place(source.repo, source.number)) for source in source_items)
     ]
 
@@ -93,9 +93,9 @@ def schedule_erasure_if_comment_deleted(branch: State, origin: Origin, cause: st
     text arrived.
     """
     statement = branch.statements.get(origin)
-    if statement is not None and statement.at == DELETED_TEXT_TIME:
+    if statement is not None and statement.written_at == DELETED_TEXT_TIME:
         erasure = DueErasure(index, cause, "the comment was deleted")
-        branch.erasing = branch.erasing.set(convert_origin_to_place(origin), erasure)
+        branch.due_erasures = branch.due_erasures.set(convert_origin_to_place(origin), erasure)
 
 
 def _track_crew_report_sources(branch: State, inbound: CrewOutputInbound, cause: str, index: Index) -> None:
@@ -103,15 +103,15 @@ def _track_crew_report_sources(branch: State, inbound: CrewOutputInbound, cause:
     crew's texts.
     """
     target = inbound.item
-    source_items = branch.briefed.get(inbound.item)
+    source_items = branch.briefed_items.get(inbound.item)
     if inbound.items_whose_texts_crew_gets is not None:
         source_items = tuple(sorted({*(source_items or ()), *inbound.items_whose_texts_crew_gets} - {target}))
-        branch.briefed = branch.briefed.set(target, source_items)
+        branch.briefed_items = branch.briefed_items.set(target, source_items)
     if source_items is None or any(source not in branch.items for source in source_items):
         place = Place(target.repo, target.number, CREW_COMMENT_ID)
-        branch.erasing = branch.erasing.set(place, DueErasure(index, cause, "what it tells of is gone"))
+        branch.due_erasures = branch.due_erasures.set(place, DueErasure(index, cause, "what it tells of is gone"))
         if source_items is not None:
-            branch.briefed = branch.briefed.delete(target)
+            branch.briefed_items = branch.briefed_items.delete(target)
 
 
 def complete_erasure(branch: State, erased: TextsErased, key: str) -> None:
@@ -119,9 +119,9 @@ def complete_erasure(branch: State, erased: TextsErased, key: str) -> None:
     place = erased.place
     if place is None or erased.rest:
         return
-    scheduled = branch.erasing.get(place)
+    scheduled = branch.due_erasures.get(place)
     if scheduled is not None and scheduled.cause == key:
-        branch.erasing = branch.erasing.delete(place)
+        branch.due_erasures = branch.due_erasures.delete(place)
 
 
 def convert_origin_to_place(origin: Origin) -> Place:

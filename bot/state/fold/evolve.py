@@ -96,7 +96,7 @@ def fold_entries_up_to(
     for reading.
     """
     state = (State() if start is None else start).to_transient()
-    rows_to_fold = islice(rows, max(0, min(upto - state.applied, maxsize)))
+    rows_to_fold = islice(rows, max(0, min(upto - state.applied_index, maxsize)))
     for index, term, kind, key, payload, recorded_at, is_first_occurrence in rows_to_fold:
         _advance_log_position(state, index, kind, key, recorded_at)
         if not is_first_occurrence:
@@ -117,11 +117,11 @@ def _advance_log_position(branch: State, index: Index, kind: str, key: str, reco
 
     Raises BrokenInvariant if the entry does not directly follow the last one.
     """
-    if index != branch.applied + 1:
-        raise BrokenInvariant(f"entry {index} after {branch.applied}: the log has a gap")
-    branch.applied = index
+    if index != branch.applied_index + 1:
+        raise BrokenInvariant(f"entry {index} after {branch.applied_index}: the log has a gap")
+    branch.applied_index = index
     branch.recorded_at = recorded_at
-    if branch.missed and kind == _RECEIVED_KIND:
+    if branch.missed_deliveries and kind == _RECEIVED_KIND:
         deliveries.record_delivery_arrival(branch, key)
 
 
@@ -131,7 +131,7 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
         case Decided():
             _apply_decision(branch, payload, index)
         case Received(BackgroundWorkFailed(reason, _, repo)):
-            branch.waiting = branch.waiting.set(key, WaitingCause(index, reason, 0, repo))
+            branch.waiting_causes = branch.waiting_causes.set(key, WaitingCause(index, reason, 0, repo))
         case Received():
             erasing.schedule_erasure_for_late_texts(branch, payload.inbound, key, index)
             _add_waiting_cause(branch, key, index, _get_inbound_repo(payload.inbound))
@@ -148,9 +148,9 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
         case WebhookDeliveriesReconciled():
             deliveries.apply_reconciliation(branch, payload, key, index)
         case Parked(cause, reason):
-            if cause in branch.waiting:
-                parked = replace(branch.waiting[cause], parked=reason, superseded=0)
-                branch.waiting = branch.waiting.set(cause, parked)
+            if cause in branch.waiting_causes:
+                parked = replace(branch.waiting_causes[cause], parked=reason, superseded=0)
+                branch.waiting_causes = branch.waiting_causes.set(cause, parked)
         case Unparked(cause, verdict):
             _resolve_parked_cause(branch, cause, verdict)
         case PolicyAdopted(hash_, policy):
@@ -160,9 +160,9 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
         case ConfigFilesRead(files):
             for place, file in files:
                 if file is not None and place.repo in branch.repositories:
-                    branch.files = branch.files.set(place, file)
-                elif place in branch.files:
-                    branch.files = branch.files.delete(place)
+                    branch.config_files = branch.config_files.set(place, file)
+                elif place in branch.config_files:
+                    branch.config_files = branch.config_files.delete(place)
             graph.bump_version(branch, keys.POLICY, index)
         case TermStarted(term):
             branch.term = term
@@ -177,7 +177,7 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
 
 def _add_waiting_cause(branch: State, cause: str, index: Index, repo: RepoId | None) -> None:
     """Add ``cause``, which came from ``repo``, to those that wait for a decision."""
-    branch.waiting = branch.waiting.set(cause, WaitingCause(index, None, 0, repo))
+    branch.waiting_causes = branch.waiting_causes.set(cause, WaitingCause(index, None, 0, repo))
 
 
 def is_decision_current(state: State, decided: Decided) -> bool:
@@ -203,7 +203,7 @@ def predict_written_keys(state: State, payload: Decided | Done | Failed | Repeat
         return frozenset()
     trial_branch = state.create_branch()
     trial_branch.versions = Map()  # afterwards it contains only what this entry wrote
-    index = Index(state.applied + 1)
+    index = Index(state.applied_index + 1)
     match payload:
         case Decided():
             _apply_facts_and_actions(trial_branch, payload, index)
@@ -223,17 +223,17 @@ def _apply_decision(branch: State, decided: Decided | PartialDecision[Any], inde
 
     If something that it read has changed, the decision is superseded, and its cause goes on waiting.
     """
-    waiting = branch.waiting.get(decided.cause)
+    waiting = branch.waiting_causes.get(decided.cause)
     if waiting is None:
         return
     if not are_reads_current(decided.based_on, branch):
         requeued = replace(waiting, parked=None, superseded=waiting.superseded + 1)
-        branch.waiting = branch.waiting.set(decided.cause, requeued)
+        branch.waiting_causes = branch.waiting_causes.set(decided.cause, requeued)
         return
-    if not decided.facts and waiting.repo in branch.left:
+    if not decided.facts and waiting.repo in branch.removed_repos:
         erasing.schedule_erasure_for_ignored_webhook(branch, waiting, decided.cause)
     _apply_facts_and_actions(branch, decided, index)
-    branch.waiting = branch.waiting.delete(decided.cause)
+    branch.waiting_causes = branch.waiting_causes.delete(decided.cause)
 
 
 def _apply_facts_and_actions(branch: State, decided: Decided | PartialDecision[Any], index: Index) -> None:
@@ -267,12 +267,12 @@ def _get_inbound_repo(inbound: Inbound) -> RepoId | None:
 
 def _resolve_parked_cause(branch: State, cause: str, verdict: UnparkChoice) -> None:
     """Apply a person's ``verdict`` on a parked cause: let it be decided again, or drop it."""
-    waiting = branch.waiting.get(cause)
+    waiting = branch.waiting_causes.get(cause)
     if waiting is None or waiting.parked is None:
         return
     match verdict:
         case UnparkChoice.RETRY:
             requeued = replace(waiting, parked=None, superseded=0)
-            branch.waiting = branch.waiting.set(cause, requeued)
+            branch.waiting_causes = branch.waiting_causes.set(cause, requeued)
         case UnparkChoice.DROP:
-            branch.waiting = branch.waiting.delete(cause)
+            branch.waiting_causes = branch.waiting_causes.delete(cause)

@@ -94,24 +94,24 @@ def _store_item(branch: State, fact: ItemObserved, index: Index, now: Instant) -
     item = fact.item
     previous = branch.items.get(item.id)
     if fact.since is not None:
-        branch.since = branch.since.set(item.id, fact.since)
-        branch.turned = branch.turned.set(item.id, fact.since)
+        branch.in_state_since = branch.in_state_since.set(item.id, fact.since)
+        branch.state_changed_at = branch.state_changed_at.set(item.id, fact.since)
     elif previous is not None and previous.state is not item.state:
-        branch.since = branch.since.set(item.id, item.updated_at)
+        branch.in_state_since = branch.in_state_since.set(item.id, item.updated_at)
     elif previous is None and item.state is ItemState.OPEN:
-        branch.since = branch.since.set(item.id, item.created_at)
+        branch.in_state_since = branch.in_state_since.set(item.id, item.created_at)
     if previous is not None and (previous.title, previous.body) != (item.title, item.body):
         record_description_edit(branch, item.id, DescriptionEdit(item.updated_at), index)
     branch.items = branch.items.set(item.id, item)
-    if item.state is not ItemState.OPEN and item.id in branch.heads:
-        branch.heads = branch.heads.delete(item.id)
-        branch.headed = branch.headed.delete(item.id)
+    if item.state is not ItemState.OPEN and item.id in branch.head_commits:
+        branch.head_commits = branch.head_commits.delete(item.id)
+        branch.head_reported_at = branch.head_reported_at.delete(item.id)
     graph.bump_item_version(branch, item.id, index)
 
 
 def _store_head_commit(branch: State, fact: PullHeadObserved, index: Index, now: Instant) -> None:
-    branch.heads = branch.heads.set(fact.item, fact.commit)
-    branch.headed = branch.headed.set(fact.item, fact.at)
+    branch.head_commits = branch.head_commits.set(fact.item, fact.commit)
+    branch.head_reported_at = branch.head_reported_at.set(fact.item, fact.at)
     graph.bump_item_version(branch, fact.item, index)
 
 
@@ -137,8 +137,8 @@ def _store_repository(branch: State, observed: RepositoryObserved, index: Index,
         imports.end_import(branch, repository.id)
     elif previous is None or previous.installation != installation:
         imports.start_first_import(branch, repository.id, index)
-    if installation is not None and repository.id in branch.left:
-        branch.left = branch.left.delete(repository.id)
+    if installation is not None and repository.id in branch.removed_repos:
+        branch.removed_repos = branch.removed_repos.delete(repository.id)
     stored = Repository(repository, installation)
     if previous is not None and installation is not None:
         old_snapshot = previous.snapshot
@@ -156,7 +156,7 @@ def _remove_repository(branch: State, removed: RepositoryRemoved, index: Index, 
     its links.
     """
     repo = removed.repo
-    branch.left = branch.left.set(repo, index)
+    branch.removed_repos = branch.removed_repos.set(repo, index)
     imports.end_import(branch, repo)
     imports.SCANS.discard(branch, repo)
     imports.LONG_IMPORT_ENDS.discard(branch, repo)
@@ -181,15 +181,15 @@ def _remove_installation(branch: State, fact: InstallationRemoved, index: Index,
     """Remove an installation. Its repositories stay in the state, marked as having left the App."""
     installation = fact.installation
     if not imports.is_scan_installation(installation):
-        branch.uninstalled = branch.uninstalled.set(installation, index)
-    if installation in branch.written:
-        branch.written = branch.written.delete(installation)
+        branch.deleted_installations = branch.deleted_installations.set(installation, index)
+    if installation in branch.write_times:
+        branch.write_times = branch.write_times.delete(installation)
     if installation in branch.installations:
         branch.installations = branch.installations.delete(installation)
     for repo, repository in list(branch.repositories.items()):
         if repository.installation == installation:
             imports.end_import(branch, repo)
-            branch.left = branch.left.set(repo, index)
+            branch.removed_repos = branch.removed_repos.set(repo, index)
             branch.repositories = branch.repositories.set(repo, Repository(repository.snapshot, None))
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
@@ -199,11 +199,11 @@ def _store_statement(branch: State, fact: LinkEvidenceStated, index: Index, now:
     statement = Statement(
         text=fact.text,
         provenance=fact.provenance,
-        at=fact.at,
+        written_at=fact.at,
         evidence=fact.evidence,
-        partly=fact.partly,
-        missing=fact.missing,
-        waits=fact.waits,
+        is_partial=fact.partly,
+        missing_items=fact.missing,
+        states_dependency=fact.waits,
         blockers=fact.blockers,
     )
     graph.replace_statement(branch, fact.origin, statement, index)
@@ -229,7 +229,7 @@ def _record_handled_commands(branch: State, fact: CommandsHandled, index: Index,
     """Store which commands of a comment are mistakes, and bump the item's version, to which later log entries refer."""
     item = fact.origin.item
     comment = fact.origin.comment
-    old_mistakes = branch.mistaken.get(item, ())
+    old_mistakes = branch.mistaken_commands.get(item, ())
     new_mistakes = tuple(mistakes for mistakes in old_mistakes if mistakes.comment != comment)
     if comment and fact.mistaken:
         new_mistakes = (*new_mistakes, MistakenCommands(comment, fact.mistaken))
@@ -237,9 +237,9 @@ def _record_handled_commands(branch: State, fact: CommandsHandled, index: Index,
         new_mistakes = new_mistakes[-MAX_MISTAKEN_COMMENTS:]
         _make_replies_permanent(branch, item, forgotten)
     if new_mistakes:
-        branch.mistaken = branch.mistaken.set(item, new_mistakes)
+        branch.mistaken_commands = branch.mistaken_commands.set(item, new_mistakes)
     elif old_mistakes:
-        branch.mistaken = branch.mistaken.delete(item)
+        branch.mistaken_commands = branch.mistaken_commands.delete(item)
     if fact.first:
         commands_run.record_commands_run(branch, fact.origin, index)
     graph.bump_item_version(branch, item, index)
@@ -251,9 +251,9 @@ def _make_replies_permanent(branch: State, item: IssueId, forgotten: tuple[Mista
     if forgotten_commands:
         replies = (
             replace(reply, mistaken=()) if forgotten_commands.intersection(reply.mistaken) else reply
-            for reply in branch.spoken.get(item, ())
+            for reply in branch.posted_replies.get(item, ())
         )
-        branch.spoken = branch.spoken.set(item, tuple(replies))
+        branch.posted_replies = branch.posted_replies.set(item, tuple(replies))
 
 
 def _ignore_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:

@@ -53,28 +53,30 @@ def enqueue(branch: State, cause: str, actions: Iterable[Action], index: Index, 
             _count_reply(branch, action, now)
             graph.bump_item_version(branch, action.item, index)
         if isinstance(action, Restore):
-            earlier_restores = branch.restores.get(action.item, ())
-            branch.restores = branch.restores.set(action.item, (*earlier_restores, action)[-MAX_REMEMBERED_RESTORES:])
+            earlier_restores = branch.restored_edits.get(action.item, ())
+            branch.restored_edits = branch.restored_edits.set(
+                action.item, (*earlier_restores, action)[-MAX_REMEMBERED_RESTORES:]
+            )
             graph.bump_item_version(branch, action.item, index)
         _store_pending(branch, make_action_id(cause, ordinal), pending)
 
 
 def list_recent_reply_times(state: State, item: IssueId, now: Instant) -> tuple[Instant, ...]:
     """Return the times of the replies that count against the budget of the item's thread, oldest first."""
-    reply_times = state.replies.get(item, ())
+    reply_times = state.reply_times.get(item, ())
     return tuple(replied_at for replied_at in reply_times if is_recent(replied_at, now, REPLY_BUDGET_WINDOW))
 
 
 def _count_reply(branch: State, reply: Reply, now: Instant) -> None:
     """Count a reply against the budget of its thread.
 
-    The "limit reached" notice does not count. Its time is stored in ``State.limited`` instead.
+    The "limit reached" notice does not count. Its time is stored in ``State.reply_limit_noticed_at`` instead.
     """
     if reply.messages == (HourlyReplyLimitReached(),):
-        branch.limited = branch.limited.set(reply.item, now)
+        branch.reply_limit_noticed_at = branch.reply_limit_noticed_at.set(reply.item, now)
     else:
         recent = list_recent_reply_times(branch, reply.item, now)
-        branch.replies = branch.replies.set(reply.item, (*recent, now))
+        branch.reply_times = branch.reply_times.set(reply.item, (*recent, now))
 
 
 def begin_attempt(branch: State, attempting: Attempting, now: Instant) -> None:
@@ -94,8 +96,10 @@ def begin_attempt(branch: State, attempting: Attempting, now: Instant) -> None:
         _store_pending(branch, attempting.action, begun)
     repository = branch.repositories.get(pending.action.item.repo) if pending is not None else None
     if attempting.content and repository is not None and repository.installation is not None:
-        write_times = (*branch.written.get(repository.installation, ()), now)
-        branch.written = branch.written.set(repository.installation, write_times[-MAX_REMEMBERED_CONTENT_WRITES:])
+        write_times = (*branch.write_times.get(repository.installation, ()), now)
+        branch.write_times = branch.write_times.set(
+            repository.installation, write_times[-MAX_REMEMBERED_CONTENT_WRITES:]
+        )
 
 
 def finish_action(branch: State, done: Done, index: Index, now: Instant) -> None:
@@ -134,10 +138,16 @@ def settle_action(branch: State, settled: RepeatedWriteChecked, index: Index) ->
     if pending is None:
         return
     action = pending.action
-    if isinstance(action, RefreshItemAspect) and settled.rewritten and _get_aspect_key(action) in branch.own:
-        own = branch.own[_get_aspect_key(action)]
+    if (
+        isinstance(action, RefreshItemAspect)
+        and settled.rewritten
+        and _get_aspect_key(action) in branch.written_aspects
+    ):
+        own = branch.written_aspects[_get_aspect_key(action)]
         written_at = own.at if settled.text == own.text else branch.recorded_at
-        branch.own = branch.own.set(_get_aspect_key(action), replace(own, text=settled.text, at=written_at))
+        branch.written_aspects = branch.written_aspects.set(
+            _get_aspect_key(action), replace(own, text=settled.text, at=written_at)
+        )
         graph.bump_item_version(branch, action.item, index)
     _remove_pending(branch, settled.action)
 
@@ -173,7 +183,7 @@ def record_failure(branch: State, failed: Failed, index: Index, now: Instant) ->
 
 
 def _store_pending(branch: State, action: ActionId, pending: PendingAction) -> None:
-    """Store ``pending`` in the outbox, and list it in ``State.desired`` as long as it has not been started."""
+    """Store ``pending`` in the outbox, and list it in ``State.unstarted_updates`` until it is started."""
     branch.outbox = branch.outbox.set(action, pending)
     if not pending.attempting and pending.settle_at is None:
         _set_waiting_action(branch, pending.action, action)
@@ -182,7 +192,7 @@ def _store_pending(branch: State, action: ActionId, pending: PendingAction) -> N
 
 
 def _remove_pending(branch: State, action: ActionId) -> None:
-    """Remove an action from the outbox and from ``State.desired``."""
+    """Remove an action from the outbox and from ``State.unstarted_updates``."""
     pending = branch.outbox[action]
     branch.outbox = branch.outbox.delete(action)
     if _find_waiting_action(branch, pending.action) == action:
@@ -195,8 +205,8 @@ def _set_waiting_action(branch: State, desired: Action, waiting_id: ActionId | N
     """
     if isinstance(desired, DesiredStateAction):
         key = (desired.item, desired.updated_property_key)
-        table = branch.desired
-        branch.desired = table.delete(key) if waiting_id is None else table.set(key, waiting_id)
+        table = branch.unstarted_updates
+        branch.unstarted_updates = table.delete(key) if waiting_id is None else table.set(key, waiting_id)
 
 
 def _supersede_waiting_action(branch: State, desired: DesiredStateAction, newer: PendingAction) -> PendingAction:
@@ -208,7 +218,9 @@ def _supersede_waiting_action(branch: State, desired: DesiredStateAction, newer:
         return newer
     successor = _inherit_progress(branch.outbox[older_id], newer)
     _remove_pending(branch, older_id)
-    branch.saved += isinstance(desired, RefreshItemAspect) and get_maintained_aspects()[desired.aspect].comment
+    branch.saved_edit_count += (
+        isinstance(desired, RefreshItemAspect) and get_maintained_aspects()[desired.aspect].comment
+    )
     return successor
 
 
@@ -216,11 +228,11 @@ def _find_waiting_action(branch: State, action: Action) -> ActionId | None:
     """Return the id of the unstarted action in the outbox that has the same desired state as ``action``, if any."""
     if not isinstance(action, DesiredStateAction):
         return None
-    return branch.desired.get((action.item, action.updated_property_key))
+    return branch.unstarted_updates.get((action.item, action.updated_property_key))
 
 
 def _get_aspect_key(refresh: RefreshItemAspect) -> tuple[IssueId, Aspect]:
-    """Return the key under which ``State.own`` stores what ``refresh`` writes."""
+    """Return the key under which ``State.written_aspects`` stores what ``refresh`` writes."""
     return refresh.item, refresh.aspect
 
 
@@ -236,7 +248,7 @@ def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index
     """
     item = pending.action.item
     now = branch.recorded_at
-    old_replies = branch.spoken.get(item, ())
+    old_replies = branch.posted_replies.get(item, ())
     withdrawn_comment = pending.action.comment if isinstance(pending.action, WithdrawOwnComment) else None
     replies = tuple(
         posted
@@ -248,21 +260,23 @@ def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index
         if reply.names or reply.titles or reply.mistaken:
             replies = (*replies, reply)
     if replies != old_replies:
-        branch.spoken = branch.spoken.set(item, replies) if replies else branch.spoken.delete(item)
+        branch.posted_replies = (
+            branch.posted_replies.set(item, replies) if replies else branch.posted_replies.delete(item)
+        )
         graph.bump_item_version(branch, item, index)
 
 
 def _record_refresh_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Update ``State.own``, the record of what ecos keeps up to date on an item, from the receipt of a refresh."""
+    """Update ``State.written_aspects`` from the receipt of a refresh."""
     refresh = pending.action
     assert isinstance(refresh, RefreshItemAspect)
     key = _get_aspect_key(refresh)
     exists = get_maintained_aspects()[refresh.aspect].stands(done)
-    previous = branch.own.get(key)
+    previous = branch.written_aspects.get(key)
     details = previous.details | done.details if previous else done.details
     if exists is None and done.details:
         unchanged = previous or WrittenAspect(None, None, Index(0), now)
-        branch.own = branch.own.set(key, replace(unchanged, details=details))
+        branch.written_aspects = branch.written_aspects.set(key, replace(unchanged, details=details))
     elif exists:
         # If a new text was on GitHub already, an attempt that got no response wrote it, so it counts as written now.
         written_at = previous.at if previous and done.already and done.text == previous.text else now
@@ -273,7 +287,7 @@ def _record_refresh_result(branch: State, pending: PendingAction, done: Done, in
         own = WrittenAspect(
             comment=done.comment, text=done.text, as_of=as_of, at=written_at, names=sorted_names, details=details
         )
-        branch.own = branch.own.set(key, own)
-    elif exists is False and key in branch.own:
-        branch.own = branch.own.delete(key)
+        branch.written_aspects = branch.written_aspects.set(key, own)
+    elif exists is False and key in branch.written_aspects:
+        branch.written_aspects = branch.written_aspects.delete(key)
     graph.bump_item_version(branch, refresh.item, index)

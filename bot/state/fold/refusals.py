@@ -12,13 +12,13 @@ from bot.state.pending import ActionRefusal
 def find_last_refusal(state: State, action: Action) -> PermanentWriteRefusal | None:
     """Return GitHub's most recent refusal of ``action``, or ``None`` if there is none."""
     key = _get_refusal_key(action)
-    refusals = state.refused.get(action.item, ())
+    refusals = state.refused_actions.get(action.item, ())
     return next((refusal.refused for refusal in refusals if refusal.what == key), None)
 
 
 def record_refusal(branch: State, action: Action, refused: PermanentWriteRefusal | None) -> None:
     """Record GitHub's refusal of ``action``; ``None`` clears it."""
-    old_refusals = branch.refused.get(action.item, ())
+    old_refusals = branch.refused_actions.get(action.item, ())
     if refused is None and not old_refusals:
         return
     key = _get_refusal_key(action)
@@ -26,9 +26,9 @@ def record_refusal(branch: State, action: Action, refused: PermanentWriteRefusal
     if refused is not None and key is not None:
         refusals = (*refusals, ActionRefusal(key, refused))
     if refusals:
-        branch.refused = branch.refused.set(action.item, refusals)
+        branch.refused_actions = branch.refused_actions.set(action.item, refusals)
     elif old_refusals:
-        branch.refused = branch.refused.delete(action.item)
+        branch.refused_actions = branch.refused_actions.delete(action.item)
 
 
 def _get_refusal_key(action: Action) -> str | None:

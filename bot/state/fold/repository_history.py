@@ -26,26 +26,26 @@ def assign_repository_name(branch: State, repository: RepositorySnapshot, former
     """
     name = repository.name.casefold()
     repo = repository.id
-    current_holder = branch.names.get(name)
-    former_holder = former_name is None or branch.former.get(former_name.casefold())
-    if current_holder == repo and former_holder in (True, repo) and name not in branch.former:
+    current_holder = branch.repos_by_name.get(name)
+    former_holder = former_name is None or branch.repos_by_former_name.get(former_name.casefold())
+    if current_holder == repo and former_holder in (True, repo) and name not in branch.repos_by_former_name:
         return  # Both names are registered already.
     if current_holder is not None and current_holder != repo:
         _remove_from_trust_groups(branch, name)
     old_names = _find_current_names(branch, repo)
     if former_name is not None:
         old_names.add(former_name.casefold())
-    if branch.names.get(name) != repo:
+    if branch.repos_by_name.get(name) != repo:
         _release_current_name(branch, repo)
-        branch.names = branch.names.set(name, repo)
-    if name in branch.former:
-        branch.former = branch.former.delete(name)
+        branch.repos_by_name = branch.repos_by_name.set(name, repo)
+    if name in branch.repos_by_former_name:
+        branch.repos_by_former_name = branch.repos_by_former_name.delete(name)
     for old_name in sorted(old_names - {name}):
-        if old_name not in branch.names:
-            branch.former = branch.former.set(old_name, repo)
-    former_names = sorted(old_name for old_name, holder in branch.former.items() if holder == repo)
+        if old_name not in branch.repos_by_name:
+            branch.repos_by_former_name = branch.repos_by_former_name.set(old_name, repo)
+    former_names = sorted(old_name for old_name, holder in branch.repos_by_former_name.items() if holder == repo)
     for old_name in former_names[MAX_FORMER_NAMES:]:
-        branch.former = branch.former.delete(old_name)
+        branch.repos_by_former_name = branch.repos_by_former_name.delete(old_name)
 
 
 def apply_policy(branch: State, policy: Policy) -> None:
@@ -83,30 +83,32 @@ def retain_repository_data(branch: State, repo: RepoId) -> None:
     Call this before the repository is removed.
     """
     for name in _find_current_names(branch, repo):
-        branch.former = branch.former.set(name, repo)
+        branch.repos_by_former_name = branch.repos_by_former_name.set(name, repo)
     _release_current_name(branch, repo)
-    orphaned_names = [name for name, holder in branch.former.items() if holder not in branch.repositories]
+    orphaned_names = [name for name, holder in branch.repos_by_former_name.items() if holder not in branch.repositories]
     if len(orphaned_names) > MAX_RETAINED_ROWS:
         for name in orphaned_names:
-            branch.former = branch.former.delete(name)
+            branch.repos_by_former_name = branch.repos_by_former_name.delete(name)
     for link, record in [*branch.links.items()]:
         if (
             repo in (link.source.repo, link.target.repo)
             and (retained := _extract_unrebuildable_link_data(record)) is not None
         ):
-            branch.away = branch.away.set(link, retained)
-    for link in sorted(branch.away, key=lambda link: (branch.away[link].began_at, link))[:-MAX_RETAINED_ROWS]:
-        branch.away = branch.away.delete(link)
+            branch.retained_links = branch.retained_links.set(link, retained)
+    for link in sorted(branch.retained_links, key=lambda link: (branch.retained_links[link].began_at, link))[
+        :-MAX_RETAINED_ROWS
+    ]:
+        branch.retained_links = branch.retained_links.delete(link)
 
 
 def discard_repository_data(branch: State, repo: RepoId) -> None:
     """Drop the names and the retained links of ``repo``, which will not return."""
     _release_current_name(branch, repo)
-    for name in [name for name, holder in branch.former.items() if holder == repo]:
-        branch.former = branch.former.delete(name)
-    for link in [*branch.away]:
+    for name in [name for name, holder in branch.repos_by_former_name.items() if holder == repo]:
+        branch.repos_by_former_name = branch.repos_by_former_name.delete(name)
+    for link in [*branch.retained_links]:
         if repo in (link.source.repo, link.target.repo):
-            branch.away = branch.away.delete(link)
+            branch.retained_links = branch.retained_links.delete(link)
 
 
 def restore_retained_link(branch: State, link: Link, index: Index) -> None:
@@ -118,7 +120,7 @@ def restore_retained_link(branch: State, link: Link, index: Index) -> None:
     An overruled text is identified by its origin, since it is read again with its repository. A text that has
     not been read again yet stays overruled.
     """
-    retained = branch.away.get(link)
+    retained = branch.retained_links.get(link)
     if retained is None:
         return
     record = branch.links.get(link, graph.EMPTY_LINK_RECORD)
@@ -131,12 +133,12 @@ def restore_retained_link(branch: State, link: Link, index: Index) -> None:
     graph.store_link_record(branch, link, record, replace(record, declined=declined, native=native), index)
     reread_origins = {proof.origin for proof in record.proofs}
     unread_proofs = tuple(proof for proof in retained.proofs if proof.origin not in reread_origins)
-    branch.away = branch.away.delete(link)
+    branch.retained_links = branch.retained_links.delete(link)
     if unread_proofs:
         remaining_record = LinkRecord(
             unread_proofs, declined=graph.filter_proving_texts(retained.declined, unread_proofs)
         )
-        branch.away = branch.away.set(link, remaining_record)
+        branch.retained_links = branch.retained_links.set(link, remaining_record)
 
 
 def _extract_unrebuildable_link_data(record: LinkRecord) -> LinkRecord | None:
@@ -157,10 +159,10 @@ def _map_to_current_texts(texts: tuple[TextId, ...], retained: LinkRecord, recor
 
 
 def _find_current_names(branch: State, repo: RepoId) -> set[RepoName]:
-    return {name for name, holder in branch.names.items() if holder == repo}
+    return {name for name, holder in branch.repos_by_name.items() if holder == repo}
 
 
 def _release_current_name(branch: State, repo: RepoId) -> None:
     """Remove the current name of ``repo`` from the state, so that another repository can have it."""
     for name in _find_current_names(branch, repo):
-        branch.names = branch.names.delete(name)
+        branch.repos_by_name = branch.repos_by_name.delete(name)

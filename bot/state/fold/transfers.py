@@ -28,7 +28,7 @@ def follow_transfer(branch: State, item: IssueId, new_item: IssueId, index: Inde
                 pending, names=_add_repository(pending.names, new_item.repo), titles=(*pending.titles, new_item)
             )
             branch.outbox = branch.outbox.set(action_id, updated_pending)
-    for place, replies in [*branch.spoken.items()]:
+    for place, replies in [*branch.posted_replies.items()]:
         updated_replies = tuple(
             replace(reply, names=_add_repository(reply.names, new_item.repo), titles=(*reply.titles, new_item))
             if item in reply.titles
@@ -36,12 +36,12 @@ def follow_transfer(branch: State, item: IssueId, new_item: IssueId, index: Inde
             for reply in replies
         )
         if updated_replies != replies:
-            branch.spoken = branch.spoken.set(place, updated_replies)
+            branch.posted_replies = branch.posted_replies.set(place, updated_replies)
             graph.bump_item_version(branch, place, index)
-    for (place, aspect), own in [*branch.own.items()]:
+    for (place, aspect), own in [*branch.written_aspects.items()]:
         if own.comment is not None and item.repo in (place.repo, *own.names):
             updated_own = replace(own, names=_add_repository(own.names, new_item.repo))
-            branch.own = branch.own.set((place, aspect), updated_own)
+            branch.written_aspects = branch.written_aspects.set((place, aspect), updated_own)
             graph.bump_item_version(branch, place, index)
     tables.update_references_after_transfer(branch, item, new_item, index)
 
@@ -79,11 +79,13 @@ def transfer_replies(branch: State, item: IssueId, new_item: IssueId, index: Ind
     old_repository = branch.repositories.get(item.repo)
     if old_repository is None or old_repository.snapshot.visibility is not Visibility.PUBLIC:
         return
-    replies = branch.spoken.get(item, ())
+    replies = branch.posted_replies.get(item, ())
     names = _add_repository(tuple(repo for reply in replies for repo in reply.names), item.repo)
     titles = tuple(sorted({title for reply in replies for title in reply.titles}))
     combined_reply = PostedReply(TRANSFERRED_REPLIES_ID, names, branch.recorded_at, titles)
-    branch.spoken = branch.spoken.set(new_item, (combined_reply, *branch.spoken.get(new_item, ())))
+    branch.posted_replies = branch.posted_replies.set(
+        new_item, (combined_reply, *branch.posted_replies.get(new_item, ()))
+    )
     graph.bump_item_version(branch, new_item, index)
 
 
@@ -142,12 +144,12 @@ def _merge_link_record(branch: State, link: Link, transferred: LinkRecord, index
 
 def _record_redirect(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
     """Record that ``item`` is now ``new_item``, since texts still name it by its old number."""
-    for old_item in [old_item for old_item, current_item in branch.moved.items() if current_item == item]:
-        branch.moved = branch.moved.set(old_item, new_item)
+    for old_item in [old_item for old_item, current_item in branch.transferred_to.items() if current_item == item]:
+        branch.transferred_to = branch.transferred_to.set(old_item, new_item)
         graph.bump_item_version(branch, old_item, index)
-    branch.moved = branch.moved.set(item, new_item)
-    for old_item in sorted(branch.moved)[:-MAX_REMEMBERED_TRANSFERS]:
-        branch.moved = branch.moved.delete(old_item)
+    branch.transferred_to = branch.transferred_to.set(item, new_item)
+    for old_item in sorted(branch.transferred_to)[:-MAX_REMEMBERED_TRANSFERS]:
+        branch.transferred_to = branch.transferred_to.delete(old_item)
 
 
 def _add_repository(names: tuple[RepoId, ...], repo: RepoId) -> tuple[RepoId, ...]:

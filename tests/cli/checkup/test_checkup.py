@@ -204,7 +204,7 @@ def test_doctor_lists_missed_deliveries_oldest_first() -> None:
         for nth in range(MAX_DELIVERIES_SHOWN + 2)
     }
     assert list(check_known_missing_deliveries(State(), {})) == []
-    (found,) = map(str, check_known_missing_deliveries(replace(State(), missed=Map(missed)), {}))
+    (found,) = map(str, check_known_missing_deliveries(replace(State(), missed_deliveries=Map(missed)), {}))
 
     assert found.startswith("warn   deliveries: 7 did not arrive, and are requested again: 29:6 (issues, 2026-")
     assert "29:2 (issues" in found
@@ -224,7 +224,7 @@ def test_doctor_warns_about_unknown_owner_repository_and_master_issue_in_policy(
         )
     )
     new = replace(State(), policy=said)
-    found = [str(finding) for finding in check_policy(replace(new, applied=Index(1)), "", running=False)]
+    found = [str(finding) for finding in check_policy(replace(new, applied_index=Index(1)), "", running=False)]
 
     assert [line.split(":")[0] for line in found] == [
         "warn   owner gerivdb",

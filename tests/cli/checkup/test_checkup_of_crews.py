@@ -108,7 +108,7 @@ def test_doctor_skips_crew_checks_with_single_warning_for_invalid_model_setting(
 
 
 def test_doctor_reports_remaining_daily_model_budget() -> None:
-    today = State(recorded_at=NOW, spent=(NOW // DAY, ModelUsage(calls=30, tokens=1_000, millis=2_000)))
+    today = State(recorded_at=NOW, daily_model_usage=(NOW // DAY, ModelUsage(calls=30, tokens=1_000, millis=2_000)))
     budget = "calls=40 tokens=5000 seconds=60"
 
     assert told(today, ECOS_LLM_DAY_BUDGET=budget)["budget"] == ("ok left for today: 10 calls, 4000 tokens, 58 s")
@@ -116,7 +116,7 @@ def test_doctor_reports_remaining_daily_model_budget() -> None:
     assert used.startswith("warn used up: 0 calls, 4000 tokens")
     assert "ECOS_LLM_DAY_BUDGET sets the budget" in used
 
-    yesterday = replace(today, recorded_at=Instant(NOW - DAY), spent=(NOW // DAY - 1, ModelUsage(30)))
+    yesterday = replace(today, recorded_at=Instant(NOW - DAY), daily_model_usage=(NOW // DAY - 1, ModelUsage(30)))
     assert "40 calls" in told(yesterday, ECOS_LLM_DAY_BUDGET=budget)["budget"]
 
 

@@ -145,7 +145,7 @@ def test_finished_plan_gives_its_message_only_after_the_checks():
     harness.settle()
     assert phone.read() == []
 
-    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", harness.id(pull).number))
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", harness.get_item_id(pull).number))
     harness.settle()
 
     (message,) = phone.read()
@@ -158,6 +158,6 @@ def test_own_stop_of_a_half_finished_plan_gives_no_message():
     phone = Phone(harness)
     harness.join(harness.job())
 
-    harness.type("stop", harness.plan)
+    harness.run_terminal_command("stop", harness.plan)
 
     assert phone.read() + phone.read(after=LASTING_AFTER) == []

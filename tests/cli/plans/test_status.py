@@ -19,7 +19,7 @@ def show(ecos, monkeypatch):
     harness = AgentHarness(policy=build_test_policy())
 
     def show_status(description, *arguments):
-        harness.rewrite("anna", PLAN, description)
+        harness.edit_body("anna", PLAN, description)
         harness.settle()
         ledger = nullcontext(LedgerView(harness.history, harness.state))
         monkeypatch.setattr("bot.cli.plans.status.open_ledger_view", lambda *_: ledger)

@@ -36,7 +36,7 @@ def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_fi
     write(harness, WAZAA, "PRD/cards.md", PLAN)
     limits = replace(harness.course.limits, finds_plan_files=True)
     harness.course = replace(harness.course, limits=limits)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     operator = sign_in_with_key(harness)
     (row,) = operator.json("/plan-files")["files"]["rows"]
@@ -49,7 +49,9 @@ def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_fi
     person(hub.world, "anna")
 
     def count_pieces():
-        return compute_progress(harness.id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)).total
+        return compute_progress(
+            harness.get_item_id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)
+        ).total
 
     def scan():
         found = run.scan_into_new_folder("gerivdb/WAZAA")
@@ -59,7 +61,7 @@ def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_fi
 
     assert scan() == (0, count_pieces(), [])
 
-    harness.say("anna", f"WAZAA#{number}", "/ecos approve")
+    harness.comment("anna", f"WAZAA#{number}", "/ecos approve")
     harness.wait(Duration(120_000))
     harness.act(acts.CloseIssue("anna", WAZAA, number + 1))
     harness.settle()

@@ -222,10 +222,10 @@ async def test_server_on_scan_folder_has_no_pending_events_when_app_is_not_insta
 
     async with run_bot_in_sandbox(town, UNPACED) as replica:
         for _ in range(6_000):
-            if not (is_filled_by_scan(replica.bot.state) or replica.bot.state.waiting):
+            if not (is_filled_by_scan(replica.bot.state) or replica.bot.state.waiting_causes):
                 break
             await asyncio.sleep(0.01)
-        assert (is_filled_by_scan(replica.bot.state), dict(replica.bot.state.waiting)) == (False, {})
+        assert (is_filled_by_scan(replica.bot.state), dict(replica.bot.state.waiting_causes)) == (False, {})
 
 
 async def test_ready_with_running_bot_shows_outsider_titles_only_on_terminal_without_agent_token(

@@ -106,7 +106,7 @@ class BotGroup:
         """Wait until no work is in progress and all running members have applied the same entries."""
 
         def is_settled() -> bool:
-            same = len({run.bot.state.applied for run in self.up.values()}) == 1
+            same = len({run.bot.state.applied_index for run in self.up.values()}) == 1
             return same and any(is_bot_idle(self.life, self.up[name]) for name in self._list_leaders())
 
         await self.until(is_settled)

@@ -78,7 +78,7 @@ class PbftBotGroup:
         """
 
         def is_settled() -> bool:
-            same = len({run.bot.state.applied for run in self.up.values()}) == 1
+            same = len({run.bot.state.applied_index for run in self.up.values()}) == 1
             return same and is_bot_idle(self.life, self.up["executor"])
 
         await self.until(lambda: len(self.life.comments()) >= replies and is_settled())

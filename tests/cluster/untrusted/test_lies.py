@@ -36,7 +36,7 @@ LINK = "/ecos link FLUENCE#20"
 
 
 def all_have_pending_causes(group: PbftBotGroup, causes: int) -> bool:
-    return all(len(member.bot.state.waiting) == causes for member in group.up.values())
+    return all(len(member.bot.state.waiting_causes) == causes for member in group.up.values())
 
 
 async def post_signed_webhook(group: PbftBotGroup, delivery: str, body: bytes, to: str = "c") -> int:

@@ -46,16 +46,16 @@ async def test_event_failing_for_a_day_is_parked_even_after_all_replicas_restart
         await group.until(lambda: not group.service("d").starting)
         group.deliver_to("d")
         group.life.say("anna", "/ecos link FLUENCE#20")
-        await group.until(lambda: all(group[name].state.waiting for name in NAMES))
-        (cause,) = group["executor"].state.waiting
+        await group.until(lambda: all(group[name].state.waiting_causes for name in NAMES))
+        (cause,) = group["executor"].state.waiting_causes
         await group.kill(*NAMES[1:])
 
         passed[0] = DAY
         for name in "abcd":
             await group.start(name, adapters)
-        await group.until(lambda: group["executor"].state.waiting[cause].parked)
+        await group.until(lambda: group["executor"].state.waiting_causes[cause].parked)
 
-        assert "500" in str(group["executor"].state.waiting[cause].parked)
+        assert "500" in str(group["executor"].state.waiting_causes[cause].parked)
 
 
 @pytest.mark.long

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.anyio
 
 def has_finished_import(life: LiveSandbox) -> bool:
     state = load_state_from_ledger(life)
-    return bool(state.items) and not (state.imports or state.waiting)
+    return bool(state.items) and not (state.imports or state.waiting_causes)
 
 
 async def test_files_created_by_the_bot_and_the_cli_have_mode_600_regardless_of_umask(

@@ -57,6 +57,6 @@ async def test_leader_killed_by_the_demo_button_rejoins_with_the_same_state(
         assert stage.group.differences() == ()
         other = next(member for member in stage.group.members.values() if member.run is not stage.run)
         with pytest.MonkeyPatch.context() as patch:
-            behind = replace(stage.run.bot.state, applied=Index(1))
+            behind = replace(stage.run.bot.state, applied_index=Index(1))
             patch.setattr(other.run.bot.shell._context, "state", behind)
             assert len(stage.group.differences()) == 2

@@ -13,7 +13,7 @@ ALL, NOTHING = (1, ["blocked"], 1), (0, list[str](), 0)
 
 def build_linked_team(*adopted: str) -> Team:
     team = Team(policy=build_test_policy(adopted=[*adopted]))
-    team.say("anna", "WAZAA#31", f"Part of {PLAN}\nDepends on FLUENCE#20")
+    team.comment("anna", "WAZAA#31", f"Part of {PLAN}\nDepends on FLUENCE#20")
     team.wait(5_000)
     team.run_until_idle()
     return team
@@ -21,7 +21,7 @@ def build_linked_team(*adopted: str) -> Team:
 
 def read_automatic_writes(team: Team) -> tuple[int, list[str], int]:
     """Return the number of roll-ups, the labels of the linked issue, and the number of sub-issue relations."""
-    return (len(team.list_roll_up_texts(PLAN)), team.labels("WAZAA#31"), len(team.world.store.relations.parents))
+    return (len(team.list_roll_up_texts(PLAN)), team.list_labels("WAZAA#31"), len(team.world.store.relations.parents))
 
 
 @pytest.mark.parametrize("command", ["adopt --stop", "undo"])
@@ -33,10 +33,10 @@ def test_ending_an_adoption_removes_rollup_label_and_sub_issue_until_readopted(c
     assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
 
     assert "I only answer commands" in team.ask(command, "WAZAA#31")
-    team.die()
+    team.crash_and_restart()
     team.run_until_idle()
     assert read_automatic_writes(team) == NOTHING
-    assert len(team.links()) == 2
+    assert len(team.list_links()) == 2
     assert "Nothing to do" in team.ask("adopt --stop")
 
     team.ask("adopt")
@@ -47,10 +47,10 @@ def test_undo_reverts_a_newer_link_first_and_refuses_an_adoption_older_than_a_da
     team = build_linked_team()
     team.ask("adopt", "WAZAA#31")
     team.wait(2_000)
-    team.say("anna", "WAZAA#31", "Uses: DevTools#162")
+    team.comment("anna", "WAZAA#31", "Uses: DevTools#162")
     team.run_until_idle()
     team.ask("undo", "WAZAA#31")
-    assert (len(team.links()), read_automatic_writes(team)) == (2, ALL)
+    assert (len(team.list_links()), read_automatic_writes(team)) == (2, ALL)
 
     team.skip(2)
     assert "`/ecos adopt --stop` ends" in team.ask("undo adopt", "WAZAA#31")

@@ -27,15 +27,15 @@ def build_unadopted_harness(course: SimulationSettings | None = None) -> Replica
     """Return a harness in which ecos is installed but not adopted, and people have written links as usual."""
     harness = ReplicaHarness(course, policy=build_test_policy(adopted=[], master_issues=MASTERS))
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#30", "Depends on #31\n\nPart of #29")
-    harness.say("tom", FIRST, "Uses WAZAA#29 and partner/Shop#5")
+    harness.comment("anna", "WAZAA#30", "Depends on #31\n\nPart of #29")
+    harness.comment("tom", FIRST, "Uses WAZAA#29 and partner/Shop#5")
     harness.run_until_idle()
     return harness
 
 
 def build_adopted_harness(course: SimulationSettings | None = None) -> ReplicaHarness:
     harness = build_unadopted_harness(course)
-    harness.say("anna", "WAZAA#31", "/ecos adopt")
+    harness.comment("anna", "WAZAA#31", "/ecos adopt")
     harness.run_until_idle()
     return harness
 
@@ -52,7 +52,7 @@ def _list_bot_effects(harness: ReplicaHarness) -> list[Effect]:
 def snapshot_issues(harness: ReplicaHarness) -> list[object]:
     places: tuple[IssueName, ...] = (FIRST, "WAZAA#29", "WAZAA#30", "WAZAA#31", "partner/Shop#5")
     return [
-        (harness.list_roll_up_texts(issue), harness.labels(issue), len(harness.list_reply_texts(issue)))
+        (harness.list_roll_up_texts(issue), harness.list_labels(issue), len(harness.list_reply_texts(issue)))
         for issue in places
     ]
 
@@ -67,7 +67,7 @@ def test_adoption_proposal_rendered_in_a_thread_is_the_same_and_hides_private_it
 
     monkeypatch.setattr(event_loop, "THREAD", 5.0)
     harness.wait(HOUR)
-    harness.say("tom", FIRST, "Uses WAZAA#31")
+    harness.comment("tom", FIRST, "Uses WAZAA#31")
     harness.wait(4_000)
     harness.act(acts.ChangeVisibility("anna", parse_issue_name("WAZAA#29").repo, Visibility.PRIVATE))
     for _ in range(100):
@@ -81,7 +81,7 @@ def test_slow_comment_rejected_by_github_is_not_retried_after_every_change(monke
     harness = build_harness_with_plan(Rule(ErrorStatus(404), "*", "/issues/29/comments$", times=100))
     harness.run_until_idle()
     harness.wait(HOUR)
-    before = harness.state.applied
+    before = harness.state.applied_index
     for nth in range(8):
         harness.act(acts.EditIssue("anna", parse_issue_name("FLUENCE#20").repo, 20, f"Title {nth}"))
         harness.wait(1_000)
@@ -105,7 +105,7 @@ def build_harness_with_plan(*faults: Rule) -> ReplicaHarness:
     """A plan with two parts, one of them private, from before ecos was installed."""
     before = ReplicaHarness()
     for part in ("FLUENCE#20", "Vault#7"):
-        before.say("anna", part, "Part of WAZAA#29")
+        before.comment("anna", part, "Part of WAZAA#29")
     return ReplicaHarness(plan=FaultPlan(rules=faults), policy=build_test_policy(adopted=[]), store=before.world.store)
 
 
@@ -144,16 +144,16 @@ def test_adoption_proposal_is_deleted_and_reposted_when_a_listed_repository_goes
 
 def test_adoption_proposal_is_updated_for_indirect_changes_but_not_for_a_new_date() -> None:
     harness = build_harness_with_plan()
-    harness.say("anna", "FLUENCE#20", "Depends on DevTools#162")
+    harness.comment("anna", "FLUENCE#20", "Depends on DevTools#162")
     harness.run_until_idle()
     assert "1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
-    harness.say("anna", "DevTools#162", "/ecos claim")
+    harness.comment("anna", "DevTools#162", "/ecos claim")
     harness.run_until_idle()
     assert "0 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     edits = len(_list_bot_effects(harness))
     harness.wait(25 * 3_600_000)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
     assert len(_list_bot_effects(harness)) == edits
 
@@ -169,18 +169,18 @@ def test_adoption_proposal_counts_the_github_relations_that_adopting_would_creat
         ("Vault#7", "Part of WAZAA#29"),
         ("WAZAA#31", "Depends on partner/Shop#5"),
     ]:
-        harness.say("anna", where, text)
-    harness.say("rita", "WAZAA#29", "Depends on DevTools#162")
-    harness.say("anna", "Vault#7", f"Depends on {harness.open('anna', 'Vault', 'Secret')}")
+        harness.comment("anna", where, text)
+    harness.comment("rita", "WAZAA#29", "Depends on DevTools#162")
+    harness.comment("anna", "Vault#7", f"Depends on {harness.create_issue('anna', 'Vault', 'Secret')}")
     harness.act(acts.AddSubIssue("anna", RepoName("gerivdb", "WAZAA"), 29, parse_issue_name(FIRST)))
-    harness.say("anna", "WAZAA#29", f"Part of {FIRST}\n\nPart of DevTools#162")
+    harness.comment("anna", "WAZAA#29", f"Part of {FIRST}\n\nPart of DevTools#162")
     harness.run_until_idle()
 
     (text,) = harness.list_roll_up_texts(FIRST)
     # neither the cycle, nor what is hidden or another owner's, nor a second parent, nor what rita may not say
     assert "sub-issues on GitHub: 2 · dependencies on GitHub: 2" in text
     before = len(list_native_relations(harness))
-    harness.say("anna", "WAZAA#31", "/ecos adopt")
+    harness.comment("anna", "WAZAA#31", "/ecos adopt")
     harness.run_until_idle()
     harness.wait(10 * 60_000)
     assert len(list_native_relations(harness)) - before == 4 + 1, "those that were counted, and the one in the Vault"
@@ -188,20 +188,20 @@ def test_adoption_proposal_counts_the_github_relations_that_adopting_would_creat
 
 def test_unadopted_bot_still_answers_commands() -> None:
     harness = build_unadopted_harness()
-    asked = harness.say("rita", "WAZAA#29", "/ecos status")
+    asked = harness.comment("rita", "WAZAA#29", "/ecos status")
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert sorted(harness.reactions(asked)) == ["eyes", "rocket"]
+    assert sorted(harness.list_own_reactions(asked)) == ["eyes", "rocket"]
 
 
 @pytest.mark.parametrize("adopted_by", [(), ("GeriVDB",)], ids=["nobody", "the policy"])
 def test_no_adoption_proposal_is_posted_without_master_issues(adopted_by: tuple[str, ...]) -> None:
     harness = ReplicaHarness(policy=build_test_policy(adopted=list(adopted_by), master_issues=[]))
-    harness.say("anna", "WAZAA#30", "Depends on #31")
+    harness.comment("anna", "WAZAA#30", "Depends on #31")
     harness.run_until_idle()
 
-    labelled = harness.labels("WAZAA#30") == ["blocked"]
+    labelled = harness.list_labels("WAZAA#30") == ["blocked"]
     assert labelled is bool(adopted_by)
     kept = [("check-created", 30), ("label-added", 30)]
     assert list_writes_without_edits(harness) == (kept if labelled else [])
@@ -209,11 +209,11 @@ def test_no_adoption_proposal_is_posted_without_master_issues(adopted_by: tuple[
 
 def test_bot_without_a_policy_writes_nothing_until_adopted() -> None:
     harness = ReplicaHarness(policy=None)
-    harness.say("anna", "WAZAA#30", "Depends on #31")
+    harness.comment("anna", "WAZAA#30", "Depends on #31")
     harness.run_until_idle()
     assert list_writes_without_edits(harness) == []
 
-    harness.say("anna", "WAZAA#30", "/ecos adopt")
+    harness.comment("anna", "WAZAA#30", "/ecos adopt")
     harness.run_until_idle()
     assert set(ADOPTED.of(harness.state)) == set(harness.state.installations)
     (said,) = harness.list_reply_texts("WAZAA#30")
@@ -222,34 +222,34 @@ def test_bot_without_a_policy_writes_nothing_until_adopted() -> None:
 
 def test_adopt_command_requires_maintain_rights() -> None:
     harness = build_unadopted_harness()
-    harness.say("tom", "WAZAA#31", "/ecos adopt")
+    harness.comment("tom", "WAZAA#31", "/ecos adopt")
     harness.run_until_idle()
 
     (said,) = harness.list_reply_texts("WAZAA#31")
     assert "needs maintain rights" in said
     assert not ADOPTED.of(harness.state)
-    assert harness.labels("WAZAA#30") == []
+    assert harness.list_labels("WAZAA#30") == []
 
 
 def test_adoption_writes_pending_labels_and_turns_the_proposal_into_a_rollup() -> None:
     harness = build_unadopted_harness()
-    (proposal,) = harness.own_comments(FIRST)
-    harness.say("anna", "WAZAA#31", "/ecos adopt")
+    (proposal,) = harness.list_own_comments(FIRST)
+    harness.comment("anna", "WAZAA#31", "/ecos adopt")
     harness.run_until_idle()
 
-    assert [comment.id for comment in harness.own_comments(FIRST)] == [proposal.id]
+    assert [comment.id for comment in harness.list_own_comments(FIRST)] == [proposal.id]
     roll_up, _, _ = proposal.body.partition("\n\n---\n")
     assert roll_up.startswith("**Progress of [ECOYSTEM")
     assert harness.list_roll_up_texts(FIRST)[0].startswith(f"{roll_up}\n\n<sub>")
     assert harness.list_roll_up_texts("WAZAA#29")[0].startswith("**Progress of [WAZAA")
-    assert harness.labels("WAZAA#30") == ["blocked"]
+    assert harness.list_labels("WAZAA#30") == ["blocked"]
 
 
 def test_adoption_covers_one_owner_and_the_next_owner_gets_a_proposal() -> None:
     harness = build_adopted_harness()
     assert PROPOSAL in harness.list_roll_up_texts("partner/Shop#5")[0]
 
-    harness.say("anna", "partner/Shop#5", "/ecos adopt")
+    harness.comment("anna", "partner/Shop#5", "/ecos adopt")
     harness.run_until_idle()
     assert PROPOSAL not in harness.list_roll_up_texts("partner/Shop#5")[0]
 
@@ -259,7 +259,7 @@ def test_adopt_on_the_terminal_applies_to_all_owners() -> None:
     harness.propose(Received(TerminalCommandSubmitted("root", ("adopt",))), "terminal:1")
     harness.run_until_idle()
 
-    assert harness.told["terminal:1"] == (AdoptionConfirmed(news=True),)
+    assert harness.answers_by_cause["terminal:1"] == (AdoptionConfirmed(news=True),)
     assert set(ADOPTED.of(harness.state)) == set(harness.state.installations)
     assert harness.list_roll_up_texts("WAZAA#29")[0].startswith("**Progress of [")
 
@@ -288,9 +288,9 @@ def test_adoption_proposal_moves_when_an_earlier_master_issue_becomes_accessible
 def test_adoption_proposal_links_at_most_ten_rollups() -> None:
     harness = ReplicaHarness(policy=build_test_policy(adopted=[]))
     harness.run_until_idle()
-    masters = [harness.open("anna", "WAZAA", f"Plan {nth}", "See #31") for nth in range(13)]
+    masters = [harness.create_issue("anna", "WAZAA", f"Plan {nth}", "See #31") for nth in range(13)]
     harness.policy = build_test_policy(adopted=[], master_issues=[f"gerivdb/{master}" for master in masters])
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     (text,) = harness.list_roll_up_texts(masters[0])

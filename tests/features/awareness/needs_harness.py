@@ -17,9 +17,9 @@ def read_needs(harness):
 
 
 def find_turn(harness, item):
-    return TurnFinder(view(harness).work, harness.collect_live_facts()).find_turn(harness.id(item))
+    return TurnFinder(view(harness).work, harness.collect_live_facts()).find_turn(harness.get_item_id(item))
 
 
 def read_stage(harness, language=Language.ENGLISH):
     finder = StageFinder(view(harness), harness.collect_live_facts())
-    return describe_plan_stage(harness.id(harness.plan), finder, language)
+    return describe_plan_stage(harness.get_item_id(harness.plan), finder, language)

@@ -47,13 +47,13 @@ class Night(JointHarness):
         for repo in store.repositories.values():
             store = store.with_repository(replace(repo, closes_issues_on_merge=bool(seed % 3)))
         super().__init__(policy=STRICT, store=store)
-        self.does(acts.CloseIssue, "anna", "WAZAA#30")
+        self.act_and_settle(acts.CloseIssue, "anna", "WAZAA#30")
         self.ask(runs.Together(self.plan, together=seed % 2 == 0))
         for _ in range(3):
             blockers = self.random.sample(self.issues, self.random.randint(0, 1))
             self.issues.append(self.add(self.random.choice((API, WEB)), *blockers))
         for issue in self.issues:
-            self.does(acts.AddLabel, "anna", issue, LABEL)
+            self.act_and_settle(acts.AddLabel, "anna", issue, LABEL)
 
     def build_next_request(self, slot=1, **more):
         fields = {"lacks_disk_space": self.is_disk_full, "skills": ("python",), "lasting": 300}
@@ -69,26 +69,28 @@ class Night(JointHarness):
         issue = self.random.choice(self.list_open_issues())
         match mishap:
             case "label":
-                self.does(acts.AddLabel, "anna", issue, LABEL)
-                self.does(acts.RemoveLabel, "anna", issue, LABEL)
+                self.act_and_settle(acts.AddLabel, "anna", issue, LABEL)
+                self.act_and_settle(acts.RemoveLabel, "anna", issue, LABEL)
             case "outsider":
-                wish = self.open("rita", API, "A wish")
+                wish = self.create_issue("rita", API, "A wish")
                 self.issues.append(wish)
-                self.says("anna", wish, f"Part of gerivdb/{self.plan}")
-                self.does(acts.AddLabel, "anna", wish, LABEL)
-                self.does(acts.EditIssue, "rita", wish, "Another wish")
+                self.comment_and_settle("anna", wish, f"Part of gerivdb/{self.plan}")
+                self.act_and_settle(acts.AddLabel, "anna", wish, LABEL)
+                self.act_and_settle(acts.EditIssue, "rita", wish, "Another wish")
             case "outside blocker":
-                self.says("anna", issue, f"Depends on gerivdb/{self.open('anna', WEB, 'Elsewhere')}")
+                self.comment_and_settle(
+                    "anna", issue, f"Depends on gerivdb/{self.create_issue('anna', WEB, 'Elsewhere')}"
+                )
             case "closed" | "dropped":
-                self.does(acts.CloseIssue, "anna", issue, mishap == "closed")
+                self.act_and_settle(acts.CloseIssue, "anna", issue, mishap == "closed")
             case "assigned":
-                self.does(acts.Assign, "anna", issue, "anna")
+                self.act_and_settle(acts.Assign, "anna", issue, "anna")
             case "hold" | "skill":
-                self.does(acts.AddLabel, "anna", issue, HOLD_LABEL if mishap == "hold" else SKILL_LABEL)
+                self.act_and_settle(acts.AddLabel, "anna", issue, HOLD_LABEL if mishap == "hold" else SKILL_LABEL)
             case "cycle":
                 later = self.add(API, issue)
                 self.issues.append(later)
-                self.says("anna", issue, f"Depends on gerivdb/{later}")
+                self.comment_and_settle("anna", issue, f"Depends on gerivdb/{later}")
                 self.cycle_links.append((issue, later))
             case "runner":
                 self.has_runner = False
@@ -101,10 +103,10 @@ class Night(JointHarness):
             case "disk":
                 self.is_disk_full = True
             case "stop" | "stop plan":
-                self.type("stop", issue if mishap == "stop" else self.plan)
+                self.run_terminal_command("stop", issue if mishap == "stop" else self.plan)
             case "repair":
-                if pull := find_closing_pull(self.id(issue), self.state):
-                    self.says("anna", self.name(pull.id), "/ecos repair round half to even")
+                if pull := find_closing_pull(self.get_item_id(issue), self.state):
+                    self.comment_and_settle("anna", self.name(pull.id), "/ecos repair round half to even")
             case "failure":
                 self.next_attempts += [mishap] * 3
             case _:
@@ -170,10 +172,10 @@ class Night(JointHarness):
         if "--agent" in text and "--dry-run" not in text:
             self.has_runner = True
         elif "Add the label" in text:
-            self.does(acts.AddLabel, "anna", item, LABEL)
+            self.act_and_settle(acts.AddLabel, "anna", item, LABEL)
         elif "/ecos approve-text" in text:
             self.wait(5 * MINUTE)
-            self.says("anna", item, "/ecos approve-text")
+            self.comment_and_settle("anna", item, "/ecos approve-text")
         elif f"ecos run resume {PROFILE}" in text:
             self.ask(runs.Set(PROFILE, paused=False))
         elif "--daily-attempts N" in text:
@@ -183,24 +185,24 @@ class Night(JointHarness):
         elif "Free some space" in text:
             self.is_disk_full = False
         elif f"ecos release '{item}'" in text or "`/ecos release`" in text:
-            self.type("release", item)
+            self.run_terminal_command("release", item)
         elif "has a question" in text:
-            self.says("anna", item, "Go on, with kilograms.")
+            self.comment_and_settle("anna", item, "Go on, with kilograms.")
         elif "remove the assignment" in text:
-            self.does(acts.Unassign, "anna", item, "anna")
+            self.act_and_settle(acts.Unassign, "anna", item, "anna")
         elif f"has the label `{HOLD_LABEL}`" in text:
-            self.does(acts.RemoveLabel, "anna", item, HOLD_LABEL)
+            self.act_and_settle(acts.RemoveLabel, "anna", item, HOLD_LABEL)
         elif "needs a skill" in text:
-            self.does(acts.RemoveLabel, "anna", item, SKILL_LABEL)
+            self.act_and_settle(acts.RemoveLabel, "anna", item, SKILL_LABEL)
         elif "Remove one of the links" in text:
             issue, later = self.cycle_links.pop()
-            self.says("anna", issue, f"/ecos unlink gerivdb/{later}")
+            self.comment_and_settle("anna", issue, f"/ecos unlink gerivdb/{later}")
         elif "Remove the dependency" in text:
-            self.says("anna", item, f"/ecos unlink gerivdb/{self.name(entry.signal.evidence[0])}")
+            self.comment_and_settle("anna", item, f"/ecos unlink gerivdb/{self.name(entry.signal.evidence[0])}")
         elif dropped := re.search(r"ecos drop '(.*?)'.* or reopen the issue", text):
-            self.does(acts.ReopenIssue, "anna", dropped[1])
+            self.act_and_settle(acts.ReopenIssue, "anna", dropped[1])
         elif "Close it" in text:
-            self.does(acts.CloseIssue, "anna", item)
+            self.act_and_settle(acts.CloseIssue, "anna", item)
         elif "waits for your review" in text or "Fix it" in text:
             pulls = entry.pulls or [(find_closing_pull(entry.item, self.state) or self.state.items[entry.item]).id]
             self._merge([*map(self.name, pulls)])
@@ -210,4 +212,4 @@ class Night(JointHarness):
     def _merge(self, pulls):
         self.pulls = {repo: pull for repo, pull in self.pulls.items() if pull not in pulls}
         for pull in pulls:
-            self.does(acts.MergePull, "anna", pull)
+            self.act_and_settle(acts.MergePull, "anna", pull)

@@ -17,7 +17,7 @@ class Team(ReplicaHarness):
 
     def add(self, title: str, body: str = f"Part of {PLAN}", repo: str = "WAZAA") -> str:
         """Open an issue, by default as a part of the plan, let ecos process it, and return its name."""
-        item = self.open("anna", repo, title, body)
+        item = self.create_issue("anna", repo, title, body)
         self.run_until_idle()
         return item
 
@@ -28,7 +28,7 @@ class Team(ReplicaHarness):
 
     def ask(self, command: str, where: str = "WAZAA#30", by: str = "anna") -> str:
         """Post ``/ecos`` with ``command`` on the item ``where``, and return the last reply of ecos there."""
-        self.say(by, where, f"/ecos {command}")
+        self.comment(by, where, f"/ecos {command}")
         self.run_until_idle()
         return self.list_reply_texts(where)[-1]
 

@@ -18,7 +18,7 @@ from tests.features.awareness.team import PLAN, Team
 def test_cycle_warning_counts_only_confirmed_links_between_open_items(words: str, said: str) -> None:
     team = Team()
     other = team.add("B", f"{words} #31")
-    team.say("stranger", "WAZAA#31", f"{words} {other}")
+    team.comment("stranger", "WAZAA#31", f"{words} {other}")
     team.run_until_idle()
     assert not team.render_signals_of_rule("circle")
     team.do("comment", "WAZAA#31", body=f"{words} {other}")
@@ -35,14 +35,14 @@ def test_critical_path_warning_appears_while_the_first_item_is_unassigned_or_idl
     assert not team.render_signals_of_rule("critical-path"), "nothing waits"
     second = team.add("B", f"Depends on {first}")
     third = team.add("C", f"Part of {PLAN}\nDepends on {second}\nDepends on #31")
-    path = find_critical_path(team.id(PLAN), team.audience())
+    path = find_critical_path(team.get_item_id(PLAN), team.audience())
     assert [*map(team.format_issue_name, path)] == [first, second, third]
     assert team.render_signals_of_rule("critical-path") == [
         f"{first} `A` is first on the critical path of {PLAN}, and nobody works on it. It holds up {second}, {third}."
     ]
     found = list_signals(team.audience(4))
     assert [team.format_issue_name(signal.item) for signal in found] == [first, "WAZAA#31"], "each once"
-    assert list_plan_signals(team.id(PLAN), team.audience(4)) == found
+    assert list_plan_signals(team.get_item_id(PLAN), team.audience(4)) == found
     team.do("assign", first)
     assert not team.render_signals_of_rule("critical-path", 6)
     assert "has not moved for over a week" in team.render_signals_of_rule("critical-path", 8)[0]
@@ -52,10 +52,10 @@ def test_unblocked_warning_appears_for_an_issue_idle_since_its_dependency_was_me
     team = Team()
     item = team.add("A", "Depends on #30")
     team.add("Still blocked", "Depends on #30\nDepends on #31")
-    assert team.labels(item) == ["blocked"]
+    assert team.list_labels(item) == ["blocked"]
     assert not team.render_signals_of_rule("unblocked", 9)
     team.do("merge", "WAZAA#30")
-    merged = team.state.since[team.id("WAZAA#30")]
+    merged = team.state.in_state_since[team.get_item_id("WAZAA#30")]
     assert not team.render_signals_of_rule("unblocked", 2)
     assert team.render_signals_of_rule("unblocked", 4) == [
         f"{item} `A` has not moved since its last dependency, WAZAA#30, was done 4 days ago."
@@ -82,7 +82,7 @@ def test_closed_parent_warning_lasts_while_a_sub_issue_is_open() -> None:
     assert not team.render_signals_of_rule("closed-parent")
     team.do("close", parent)
     assert team.render_signals_of_rule("closed-parent") == [f"{parent} `A` is closed, but has an open part: {part}."]
-    assert list_plan_signals(team.id(PLAN), team.audience()) == list_signals(team.audience())
+    assert list_plan_signals(team.get_item_id(PLAN), team.audience()) == list_signals(team.audience())
     team.do("close", part)
     assert not team.render_signals_of_rule("closed-parent")
 
@@ -114,12 +114,12 @@ def hold_up(team, item, obstacle):
             return lambda: team.do("unlabel", item, name=obstacle)
         case "pull request":
             team.do("open-pull", "WAZAA", title="Do it", body=f"Closes {item}")
-            pull = team.format_issue_name(max(team.state.heads))
+            pull = team.format_issue_name(max(team.state.head_commits))
             return lambda: team.do("close", pull)
         case "dependency":
-            comment = team.say("anna", item, "Depends on #31")
+            comment = team.comment("anna", item, "Depends on #31")
             team.run_until_idle()
-            return lambda: team.edit("anna", comment, "Never mind.")
+            return lambda: team.edit_comment("anna", comment, "Never mind.")
         case _:
             team.do("comment", PLAN, body="Depends on FLUENCE#20")
             return lambda: team.do("close", "FLUENCE#20")
@@ -141,7 +141,7 @@ def test_issue_counts_as_waiting_only_since_its_last_obstacle_ended(obstacle):
     assert item not in "".join(team.render_signals_of_rule("unowned"))
     end_obstacle()
     team.run_until_idle()
-    (signal,) = (found for found in list_signals(team.audience(4)) if found.item == team.id(item))
+    (signal,) = (found for found in list_signals(team.audience(4)) if found.item == team.get_item_id(item))
     assert signal.rule == "unowned"
     assert round((signal.since - team.now) / DAY) == 3
 
@@ -184,7 +184,7 @@ def test_scope_warning_appears_when_a_plan_gains_issues_faster_than_they_are_clo
 
 def test_stale_warning_threshold_follows_the_usual_closing_time_of_the_repository() -> None:
     team = Team()
-    done = [team.open("anna", "WAZAA", "Slow") for _ in range(10)]
+    done = [team.create_issue("anna", "WAZAA", "Slow") for _ in range(10)]
     team.run_until_idle()
     team.skip(39.5)
     for issue in done:
@@ -249,8 +249,8 @@ def test_cycle_of_mixed_link_types_is_reported_only_if_it_blocks_the_item_foreve
 ) -> None:
     team = Team()
     item = team.add("A", words.format(parent))
-    assert len(team.state.links_of[team.id(item)]) == 2
-    assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(team.id(item))
+    assert len(team.state.links_of[team.get_item_id(item)]) == 2
+    assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(team.get_item_id(item))
     assert [f"waits for itself, through {item}." in line for line in team.render_signals_of_rule("circle")] == [
         True
     ] * stuck

@@ -32,7 +32,7 @@ def test_silence_command_hides_a_rule_until_it_expires_or_is_unsilenced() -> Non
     assert not team.render_signals_of_rule(RULE, 4) + team.render_signals_of_rule("unowned", 4)
     assert team.render_signals_of_rule(RULE, 6)
     team.propose(Received(TerminalCommandSubmitted("root", ("silence", RULE, PLAN))), "terminal")
-    team.run_until_idle().die()
+    team.run_until_idle().crash_and_restart()
     assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
     assert not team.render_signals_of_rule(RULE, 999), "a master issue stands for its work"
     assert re.search("`root` for good\n.*`tom` until", team.ask("silenced"))
@@ -80,7 +80,7 @@ def test_digest_is_posted_once_after_missed_weeks_and_crashes(nth: int) -> None:
     team.course = replace(team.course, crashes=frozenset({len(team.effects) + nth}))
     team.skip(21)
     for _ in range(2):
-        team.wait(HOUR // 5).run_until_idle().die()
+        team.wait(HOUR // 5).run_until_idle().crash_and_restart()
     assert team.crashes == 3
     assert len(list_digests(team)) == 1
 
@@ -111,20 +111,20 @@ def test_digest_shows_private_items_only_in_the_private_repository() -> None:
 def test_digest_escapes_hostile_titles_and_creates_no_issue_links() -> None:
     add_stalled_dependency(team := Team(policy=build_test_policy(language="fr")), HOSTILE)
     team.ask("digest")
-    links, asked = team.links(confirmed=False), list[object]()
+    links, asked = team.list_links(confirmed=False), list[object]()
     team.skip(7)
     page = str(render(list_digests(team)[0], lambda *named: asked.append(named)))
     assert "chemin critique" in page
     assert "@anna" in page
     assert not re.search("@|evil|<b>", re.sub("<code>.*?</code>", "", page))
-    assert (asked, team.links(confirmed=False)) == ([], links)
+    assert (asked, team.list_links(confirmed=False)) == ([], links)
 
 
 @pytest.mark.parametrize("others", [0, 1])
 def test_digest_drops_lines_about_items_that_became_private_before_posting(others: int) -> None:
     team = Team()
     team.ask("digest")
-    thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
+    thread, shown, hidden = map(team.get_item_id, (THREAD, PLAN, "Vault#7"))
     pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
     lines = (BriefLine(AwarenessSignal(AwarenessRuleId.UNBLOCKED, item, team.now, (on,), (4,))) for item, on in pairs)
     team.propose(Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest")

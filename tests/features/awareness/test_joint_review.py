@@ -33,7 +33,7 @@ def test_review_is_asked_for_only_after_the_last_issue_has_joined():
     assert find_turn(harness, harness.issue).cause == "joined"
     second = harness.join(job)
 
-    assert set(list_reviews(harness)) - unrelated == {harness.id(first), harness.id(second)}
+    assert set(list_reviews(harness)) - unrelated == {harness.get_item_id(first), harness.get_item_id(second)}
 
 
 def test_review_is_not_asked_for_before_the_runner_has_reported_its_pull_request():
@@ -43,14 +43,14 @@ def test_review_is_not_asked_for_before_the_runner_has_reported_its_pull_request
 
     pull = harness.join(harness.job(), reports=False)
 
-    assert harness.id(pull) not in list_reviews(harness)
+    assert harness.get_item_id(pull) not in list_reviews(harness)
 
 
 def test_review_is_not_asked_for_before_a_question_of_the_run_is_answered_and_acted_on():
     harness = JointHarness()
     second = harness.add(WEB, harness.issue)
     harness.settle()
-    pull = harness.id(harness.join(harness.job()))
+    pull = harness.get_item_id(harness.join(harness.job()))
     harness.settle()
     job = harness.job()
     harness.call(PROFILE, Ask(second, "Grams or kilograms?", job.token))
@@ -58,7 +58,7 @@ def test_review_is_not_asked_for_before_a_question_of_the_run_is_answered_and_ac
     harness.wait(20 * MINUTE)
     assert pull not in list_reviews(harness)
 
-    harness.says("anna", second, "Kilograms.")
+    harness.comment_and_settle("anna", second, "Kilograms.")
     assert pull not in list_reviews(harness), "a runner is about to go on"
 
     assert pull in list_reviews(harness, has_runner=False), "no runner went on"
@@ -69,10 +69,10 @@ def test_review_is_asked_for_if_the_remaining_issues_wait_for_a_person():
     second = harness.add(API, harness.issue)
     harness.add(WEB, second)
     harness.settle()
-    pull = harness.id(harness.join(harness.job()))
+    pull = harness.get_item_id(harness.join(harness.job()))
     assert pull not in list_reviews(harness)
 
-    harness.does(acts.Assign, "anna", second, "anna")
+    harness.act_and_settle(acts.Assign, "anna", second, "anna")
 
     assert pull in list_reviews(harness)
 
@@ -81,7 +81,7 @@ def test_review_is_asked_for_if_no_runner_begins_the_remaining_issue():
     harness = JointHarness()
     harness.add(WEB, harness.issue)
     harness.settle()
-    pull = harness.id(harness.join(harness.job()))
+    pull = harness.get_item_id(harness.join(harness.job()))
     assert pull not in list_reviews(harness)
 
     assert pull in list_reviews(harness, has_runner=False)
@@ -91,7 +91,7 @@ def test_reader_of_the_ledger_asks_for_the_review_although_no_later_entry_is_wri
     harness = JointHarness()
     harness.add(WEB, harness.issue)
     harness.settle()
-    pull = harness.id(harness.join(harness.job()))
+    pull = harness.get_item_id(harness.join(harness.job()))
     harness.settle()
 
     def list_needed_items():
@@ -106,9 +106,9 @@ def test_reader_of_the_ledger_asks_for_the_review_although_no_later_entry_is_wri
 def test_sub_plan_whose_parts_have_all_joined_does_not_delay_the_review():
     harness = JointHarness()
     sub_plan = harness.add(WEB)
-    harness.open("anna", WEB, "A part of a part", f"Part of gerivdb/{sub_plan}")
+    harness.create_issue("anna", WEB, "A part of a part", f"Part of gerivdb/{sub_plan}")
     harness.settle()
 
-    pulls = {harness.id(harness.join(harness.job())) for _ in range(2)}
+    pulls = {harness.get_item_id(harness.join(harness.job())) for _ in range(2)}
 
     assert pulls <= set(list_reviews(harness))

@@ -75,14 +75,14 @@ def test_paused_runner_profile_is_listed_once_and_hidden_from_dashboard_guests()
 def test_failing_base_branch_needs_attention_while_an_issue_waits_for_it():
     harness = RunHarness(2)
     closed, waiting = harness.issues
-    harness.does(acts.CloseIssue, "anna", CHORE)
+    harness.act_and_settle(acts.CloseIssue, "anna", CHORE)
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     before = read_needs(harness)[0]
-    harness.does(acts.CloseIssue, "anna", closed)
+    harness.act_and_settle(acts.CloseIssue, "anna", closed)
 
     after = read_needs(harness)[0]
     assert (after.rule, after.key, after.since) == ("runner", before.key, before.since)
-    assert after.item == harness.id(waiting)
+    assert after.item == harness.get_item_id(waiting)
     assert f"ecos run logs '{closed}'" in describe_entry(after, view(harness))
 
     report_base(harness, None)
@@ -108,10 +108,10 @@ def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
 def test_scan_report_merges_the_running_bots_proposals_with_the_scanned_pull_requests():
     harness = AgentHarness()
     scanned_first = view(harness)
-    harness.says("anna", "WAZAA#31", "Part of #29")
-    harness.says("anna", "WAZAA#29", "/ecos docs --summary")
+    harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")
+    harness.comment_and_settle("anna", "WAZAA#29", "/ecos docs --summary")
     served = view(harness)
-    harness.does(acts.CloseIssue, "anna", "WAZAA#30")
+    harness.act_and_settle(acts.CloseIssue, "anna", "WAZAA#30")
     harness.act(acts.OpenPull("anna", WAZAA, "Newer", ""))
     harness.settle()
 
@@ -125,8 +125,8 @@ def test_scan_report_merges_the_running_bots_proposals_with_the_scanned_pull_req
 
 def test_expired_proposal_no_longer_needs_attention():
     harness = AgentHarness()
-    harness.says("anna", "WAZAA#31", "Part of #29")
-    harness.says("anna", "WAZAA#29", "/ecos docs --summary")
+    harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")
+    harness.comment_and_settle("anna", "WAZAA#29", "/ecos docs --summary")
     assert "proposal" in list_rules(harness)
 
     harness.now += 21 * DAY

@@ -43,10 +43,10 @@ def test_plan_goes_from_work_through_its_review_and_a_repair_to_its_merge():
     assert read_position(night) == ("review", "1 of 2 ready for review", "1 waiting for you")
     night.ask(runs.Set(PROFILE, paused=False))
     night.do_next_issue()
-    usage = sum_plan_usage(night.id(night.plan), view(night).work)
+    usage = sum_plan_usage(night.get_item_id(night.plan), view(night).work)
     assert format_headline(read_stage(night), usage) == "2 of 2 ready for review · 12 min · $1.00"
 
-    night.says("anna", night.pulls[WEB], "/ecos repair round half to even")
+    night.comment_and_settle("anna", night.pulls[WEB], "/ecos repair round half to even")
     night.ask(runs.Set(PROFILE, paused=True))
     assert read_stage(night).condition == "stands-still"
     night.ask(runs.Set(PROFILE, paused=False))
@@ -60,13 +60,13 @@ def test_plan_goes_from_work_through_its_review_and_a_repair_to_its_merge():
     assert read_position(night) == ("merging", "0 of 2 merged")
     night.wait(300_000)
     assert read_position(night) == ("merged", "2 of 2 merged")
-    night.does(acts.CloseIssue, "anna", night.plan)
+    night.act_and_settle(acts.CloseIssue, "anna", night.plan)
     assert (read_stage(night).condition, read_stage(night).next_path) == ("merged", "")
 
 
 def test_page_has_the_headline_in_place_of_an_empty_forecast_and_the_cost_only_for_writers():
     night = play_night(WORKS)
-    night.says("anna", night.plan, "/ecos track")
+    night.comment_and_settle("anna", night.plan, "/ecos track")
     for issue in (night.plan, *night.issues):
         night.act(acts.SetRole("anna", parse_issue_name(issue).repo, "tom", Permission.READ))
     night.settle()
@@ -101,8 +101,8 @@ def test_plan_stands_still_without_a_runner_and_at_a_question():
 @pytest.mark.long
 def test_dropped_issues_and_manual_steps_are_counted_apart():
     night = play_night(WORKS)
-    night.does(acts.CloseIssue, "anna", night.add(API), False)
-    night.does(acts.AddLabel, "anna", night.add(API), MANUAL_STEP_LABEL)
+    night.act_and_settle(acts.CloseIssue, "anna", night.add(API), False)
+    night.act_and_settle(acts.AddLabel, "anna", night.add(API), MANUAL_STEP_LABEL)
     apart = "1 step for you", "1 dropped"
     assert read_position(night) == ("review", "2 of 2 ready for review", *apart)
     request_merge(night, night.plan)
@@ -118,10 +118,10 @@ def test_partial_merge_says_that_it_stopped_until_a_new_commit_needs_a_review():
     night.wait(300_000)
     assert read_position(night) == ("merging", "1 of 2 merged")
     night.policy = replace(night.policy, merge=False)
-    night.die()
+    night.crash_and_restart()
     night.wait(300_000)
     assert read_position(night) == ("merge-stopped", "1 of 2 merged")
-    night.does(acts.Push, "anna", night.pulls[WEB])
+    night.act_and_settle(acts.Push, "anna", night.pulls[WEB])
     assert read_position(night) == ("review", "1 of 2 ready for review", "1 done")
 
 
@@ -129,8 +129,8 @@ def test_partial_merge_says_that_it_stopped_until_a_new_commit_needs_a_review():
 def test_plan_of_people_has_no_stage_even_while_a_runner_looks_for_work():
     harness = JointHarness()
     harness.ask(runs.Together(harness.plan, together=False))
-    harness.says("anna", harness.plan, "/ecos track")
-    harness.does(acts.Assign, "anna", harness.issue, "anna")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
+    harness.act_and_settle(acts.Assign, "anna", harness.issue, "anna")
     harness.connect_runner()
     assert read_stage(harness) is None
     assert "0 of 1 done" in Visitor(harness, "anna").html(locate("masters", harness))
@@ -139,16 +139,16 @@ def test_plan_of_people_has_no_stage_even_while_a_runner_looks_for_work():
 @pytest.mark.long
 def test_plan_whose_issues_were_closed_by_hand_is_not_called_merged():
     harness = JointHarness()
-    harness.does(acts.CloseIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
     assert read_stage(harness) is None
 
 
 @pytest.mark.long
 def test_proposed_plan_leads_to_its_proposal_and_approve_leads_back():
     harness = JointHarness()
-    harness.plan = harness.open("anna", API, "A diary", "- [ ] Store harvests\n- [ ] Draw a chart")
-    harness.says("anna", harness.plan, "/ecos track")
-    harness.says("anna", harness.plan, "/ecos split")
+    harness.plan = harness.create_issue("anna", API, "A diary", "- [ ] Store harvests\n- [ ] Draw a chart")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
+    harness.comment_and_settle("anna", harness.plan, "/ecos split")
     harness.wait(120_000)
     assert read_stage(harness).condition == "proposed"
     anna = Visitor(harness, "anna")

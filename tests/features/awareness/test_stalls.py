@@ -41,7 +41,7 @@ def list_causes(harness):
 def test_each_cause_has_a_text_that_names_its_item(language):
     harness = RunHarness(policy=STRICT)
     for cause in TurnCause:
-        turn = Turn(harness.id(harness.issue), cause, harness.id("WAZAA#30"), PROFILE)
+        turn = Turn(harness.get_item_id(harness.issue), cause, harness.get_item_id("WAZAA#30"), PROFILE)
         assert harness.issue in render_turn(turn, view(harness), language), cause
 
 
@@ -49,7 +49,7 @@ def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects()
     harness = RunHarness(2, policy=STRICT)
     assert list_stalls(harness) == [], "agents were not asked"
     for issue in harness.issues:
-        harness.does(acts.AddLabel, "anna", issue, LABEL)
+        harness.act_and_settle(acts.AddLabel, "anna", issue, LABEL)
 
     (entry,) = list_stalls(harness)
     for language in Language:
@@ -68,9 +68,9 @@ def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects()
 
 def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_and_the_dashboard():
     harness = JointHarness()
-    harness.does(acts.CloseIssue, "anna", harness.issue)
-    issue = harness.open(OUTSIDER, API, "A wish")
-    harness.says("anna", issue, f"Part of gerivdb/{harness.plan}")
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
+    issue = harness.create_issue(OUTSIDER, API, "A wish")
+    harness.comment_and_settle("anna", issue, f"Part of gerivdb/{harness.plan}")
 
     assert "/ecos approve-text" in harness.preview().message
 
@@ -78,7 +78,7 @@ def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_a
     live = harness.collect_live_facts()
     report = {"turns": json.loads(json.dumps(to_plain(live)))}
     assert read_live_facts(report) == live
-    (row,) = list_turn_rows(LedgerView(harness.history, harness.state), report, harness.id(issue))
+    (row,) = list_turn_rows(LedgerView(harness.history, harness.state), report, harness.get_item_id(issue))
     page = Visitor(harness, "anna").json(f"/issues/gerivdb/{issue.replace('#', '/')}")
     assert list_causes(harness) == [row["cause"]] == [page["turn"]["cause"]] == ["unvouched"]
 
@@ -86,11 +86,11 @@ def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_a
 def test_missing_label_of_a_blocked_issue_is_named_while_its_blocker_still_runs():
     harness = JointHarness(policy=STRICT)
     second = harness.add(WEB, harness.issue)
-    harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issue, LABEL)
     harness.job()
 
     (entry,) = list_stalls(harness)
-    assert (entry.item, entry.turns[0].cause) == (harness.id(second), TurnCause.NO_LABEL)
+    assert (entry.item, entry.turns[0].cause) == (harness.get_item_id(second), TurnCause.NO_LABEL)
     review = Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
     assert f"{second} lacks the label" in review
 
@@ -112,7 +112,7 @@ def test_work_can_go_on_after_a_fault_but_not_during_a_persons_pause():
 
 def test_issue_that_a_free_runner_keeps_leaving_for_no_known_cause_is_the_persons_turn():
     harness = RunHarness()
-    with harness.claims.backlog.mark_claim_pending(harness.id(harness.issue)):
+    with harness.claims.backlog.mark_claim_pending(harness.get_item_id(harness.issue)):
         harness.next()
         assert find_turn(harness, harness.issue).cause is TurnCause.QUEUED
         harness.wait(MAX_TIME_PASSED_OVER)
@@ -122,17 +122,17 @@ def test_issue_that_a_free_runner_keeps_leaving_for_no_known_cause_is_the_person
 
 def test_finished_joint_run_is_one_need_with_the_link_to_its_review_page():
     harness = JointHarness()
-    harness.does(acts.CloseIssue, "anna", "WAZAA#30")
+    harness.act_and_settle(acts.CloseIssue, "anna", "WAZAA#30")
     harness.add(WEB, harness.issue)
     harness.settle()
-    pulls = tuple(harness.id(harness.join(harness.job())) for _ in range(2))
+    pulls = tuple(harness.get_item_id(harness.join(harness.job())) for _ in range(2))
     harness.settle()
 
     live = replace(harness.collect_live_facts(), dashboard_url="http://localhost:8001")
     (entry,) = list_needs(view(harness), live)
 
     page = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
-    assert (entry.item, entry.pulls, entry.unfinished_count) == (harness.id(harness.plan), pulls, 0)
+    assert (entry.item, entry.pulls, entry.unfinished_count) == (harness.get_item_id(harness.plan), pulls, 0)
     for language in Language:
         text = describe_entry(entry, view(harness), language=language)
         assert text.endswith(f"http://localhost:8001{page}")
@@ -184,7 +184,7 @@ def test_work_at_a_daily_limit_can_go_on_only_if_midnight_is_near(hours_to_midni
 def test_task_without_an_issue_is_named_while_its_sub_plan_blocks_other_work():
     harness = JointHarness()
     sub_plan = harness.part(body="- [ ] Write the importer")
-    harness.open("anna", API, "A detail", f"Part of gerivdb/{sub_plan}")
+    harness.create_issue("anna", API, "A detail", f"Part of gerivdb/{sub_plan}")
     harness.add(WEB, sub_plan)
     harness.settle()
     harness.connect_runner()
@@ -194,18 +194,18 @@ def test_task_without_an_issue_is_named_while_its_sub_plan_blocks_other_work():
 def test_stopped_plan_counts_its_joined_issues_as_done():
     harness = JointHarness()
     harness.join(harness.job())
-    harness.type("stop", harness.plan)
+    harness.run_terminal_command("stop", harness.plan)
     assert [entry.unfinished_count for entry in read_needs(harness) if entry.pulls] == [0]
 
 
 def test_issue_that_a_person_kept_for_themselves_is_a_stall_only_if_it_blocks_other_work():
     harness = RunHarness(2, policy=STRICT)
     for_agents, kept = harness.issues
-    harness.does(acts.AddLabel, "anna", for_agents, LABEL)
-    harness.does(acts.Assign, "anna", kept, "anna")
+    harness.act_and_settle(acts.AddLabel, "anna", for_agents, LABEL)
+    harness.act_and_settle(acts.Assign, "anna", kept, "anna")
     assert TurnCause.ASSIGNED not in list_causes(harness)
 
-    harness.says("anna", for_agents, f"Depends on gerivdb/{kept}")
+    harness.comment_and_settle("anna", for_agents, f"Depends on gerivdb/{kept}")
     assert list_causes(harness) == [TurnCause.ASSIGNED]
 
 

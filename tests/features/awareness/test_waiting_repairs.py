@@ -23,11 +23,11 @@ def test_requested_repair_of_a_joint_run_is_listed_with_its_command_until_it_beg
     harness.settle()
     assert list_waiting_repairs(harness) == []
 
-    harness.says("anna", pull, "/ecos repair round half to even")
+    harness.comment_and_settle("anna", pull, "/ecos repair round half to even")
 
     (entry,) = list_waiting_repairs(harness)
     command = f"`ecos run '{harness.plan}' --agent {PROFILE}`"
-    assert entry.item == harness.id(pull)
+    assert entry.item == harness.get_item_id(pull)
     assert command in describe_entry(entry, view(harness))
     assert command in describe_entry(entry, view(harness), language=Language.FRENCH)
     page = Visitor(harness, "anna").html("/")
@@ -50,5 +50,5 @@ def test_repair_of_a_failed_check_is_listed_unless_a_runner_is_busy_or_a_person_
     (entry,) = list_waiting_repairs(harness)
     assert f"`ecos run '{harness.issue}' --agent {PROFILE}`" in describe_entry(entry, view(harness))
 
-    harness.does(acts.Assign, "anna", harness.issue, "anna")
+    harness.act_and_settle(acts.Assign, "anna", harness.issue, "anna")
     assert list_waiting_repairs(harness) == []

@@ -13,7 +13,7 @@ ITEM = "WAZAA#31"
 
 def build_team_with_unblocked_issue() -> Team:
     team = Team()
-    team.say("anna", ITEM, "Depends on FLUENCE#20")
+    team.comment("anna", ITEM, "Depends on FLUENCE#20")
     team.run_until_idle()
     team.do("close", "FLUENCE#20")
     team.skip(4)
@@ -23,7 +23,7 @@ def build_team_with_unblocked_issue() -> Team:
 @pytest.mark.parametrize(("by", "signals"), [("renobot", 1), ("tom", 0)])
 def test_idle_warning_is_cleared_by_a_human_comment_or_label_but_not_by_a_bot(by: str, signals: int) -> None:
     team, ref = build_team_with_unblocked_issue(), parse_issue_name(ITEM)
-    team.say(by, ITEM, "No activity for a while.")
+    team.comment(by, ITEM, "No activity for a while.")
     team.wait(2_000)
     assert len(team.render_signals_of_rule("unblocked")) == signals
     team.act(acts.AddLabel(by, ref.repo, ref.number, "stale"))
@@ -33,18 +33,18 @@ def test_idle_warning_is_cleared_by_a_human_comment_or_label_but_not_by_a_bot(by
 
 def test_human_comment_counts_as_activity_despite_simultaneous_or_later_bot_comments() -> None:
     team = build_team_with_unblocked_issue()
-    team.say("renobot", ITEM, "No activity for a while.")
-    team.say("tom", ITEM, "I am on it.")
+    team.comment("renobot", ITEM, "No activity for a while.")
+    team.comment("tom", ITEM, "I am on it.")
     team.wait(2_000)
     assert not team.render_signals_of_rule("unblocked")
-    team.say("renobot", ITEM, "Thanks.")
+    team.comment("renobot", ITEM, "Thanks.")
     team.run_until_idle()
     assert not team.render_signals_of_rule("unblocked")
 
 
 def build_team_with_claimed_issue() -> Team:
     team = Team()
-    team.say("tom", ITEM, "/ecos claim")
+    team.comment("tom", ITEM, "/ecos claim")
     team.run_until_idle()
     return team
 
@@ -55,7 +55,7 @@ def test_person_is_warned_before_their_claim_expires_and_notified_afterwards() -
     (warning,) = team.list_reply_texts(ITEM)
     assert "The claim of `tom` on this issue expires on 2026-" in warning
 
-    team.say("tom", ITEM, "Still on it.")
+    team.comment("tom", ITEM, "Still on it.")
     team.run_until_idle()
     team.skip(2)
     assert team.list_reply_texts(ITEM) == [warning]

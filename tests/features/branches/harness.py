@@ -37,4 +37,4 @@ def import_into_new_replica(replica: ReplicaHarness) -> ReplicaHarness:
 
 
 def get_work_status(replica: ReplicaHarness, item: IssueName = ISSUE) -> WorkStatus:
-    return build_work_for_readers(replica.state, None).get_status(replica.id(item))
+    return build_work_for_readers(replica.state, None).get_status(replica.get_item_id(item))

@@ -28,7 +28,7 @@ def test_issue_named_in_a_pull_request_title_is_in_review_until_the_title_change
     harness: type[ReplicaHarness],
 ) -> None:
     replica = harness()
-    replica.rewrite("anna", "WAZAA#29", "- [ ] #31")
+    replica.edit_body("anna", "WAZAA#29", "- [ ] #31")
     pull = open_pull(replica, "Sweep (#31)")
     replica.wait(120_000)
     assert get_work_status(replica) is WorkStatus.IN_REVIEW
@@ -59,7 +59,7 @@ def test_issue_number_in_branch_name_links_only_while_the_description_mentions_t
     pull = open_pull(replica, "Sweep", head="chore/31-sweep")
     assert get_work_status(replica) is WorkStatus.READY
     for body, status in (("Refs: #31", WorkStatus.IN_REVIEW), ("", WorkStatus.READY)):
-        replica.rewrite("anna", pull, body)
+        replica.edit_body("anna", pull, body)
         settle(replica)
         assert get_work_status(replica) is status
 
@@ -75,7 +75,7 @@ def test_import_finds_the_issues_of_open_and_merged_pull_requests() -> None:
 
     replayed = replay_decisions(replica.history.read(), replica.history.get_text)
     assert ReplayOutcome.DIFFERS not in {decision.outcome for decision in replayed}
-    assert replica.links() >= {(pull, "implements", ISSUE) for pull in (titled, branched, merged)}
+    assert replica.list_links() >= {(pull, "implements", ISSUE) for pull in (titled, branched, merged)}
 
 
 def test_pull_request_of_an_outsider_or_bot_leaves_the_issue_ready() -> None:
@@ -89,63 +89,63 @@ def test_pull_request_of_an_outsider_or_bot_leaves_the_issue_ready() -> None:
 def test_explicit_dependency_overrides_the_implements_link_inferred_from_the_title() -> None:
     replica = ReplicaHarness()
     described = open_pull(replica, "Sweep (#31)", "Depends-On: #31")
-    replica.say("anna", open_pull(replica, "Mop (#31)"), "Depends-On: #31")
+    replica.comment("anna", open_pull(replica, "Mop (#31)"), "Depends-On: #31")
     replica.run_until_idle()
     assert get_work_status(replica) is WorkStatus.READY
-    assert (described, "implements", ISSUE) not in replica.links()
+    assert (described, "implements", ISSUE) not in replica.list_links()
 
 
 def test_inferred_link_neither_blocks_the_pull_request_nor_closes_the_issue() -> None:
     gate = GateHarness(close_issues=True)
-    gate.says("anna", ISSUE, "Depends on FLUENCE#20")
+    gate.comment_and_settle("anna", ISSUE, "Depends on FLUENCE#20")
     pull = open_pull(gate, "Fix #31")
     gate.settle()
     assert gate.passes(pull)
 
     gate.merge(pull)
-    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    gate.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
 
-    assert (pull, "implements", ISSUE) in gate.links()
+    assert (pull, "implements", ISSUE) in gate.list_links()
     assert get_work_status(gate) is WorkStatus.IN_REVIEW
-    assert not build_work_for_readers(gate.state, None).find_child_work_items(gate.id(ISSUE))
+    assert not build_work_for_readers(gate.state, None).find_child_work_items(gate.get_item_id(ISSUE))
 
 
 def test_issue_stays_in_review_after_the_merge_until_it_is_unlinked() -> None:
     gate = GateHarness()
     pull = open_pull(gate, "Sweep (#31)")
     gate.merge(pull)
-    gate.says("anna", ISSUE, "/ecos status")
+    gate.comment_and_settle("anna", ISSUE, "/ecos status")
     assert "still open after" in gate.list_reply_texts(ISSUE)[-1]
-    assert ISSUE not in gate.ready()
+    assert ISSUE not in gate.list_ready_issues()
     assert get_work_status(import_into_new_replica(gate)) is WorkStatus.IN_REVIEW
 
-    gate.says("anna", pull, "/ecos unlink #31")
+    gate.comment_and_settle("anna", pull, "/ecos unlink #31")
     assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_issue_that_is_reopened_after_the_merge_is_ready() -> None:
     gate = GateHarness()
     gate.merge(open_pull(gate, "Sweep (#31)"))
-    gate.does(acts.CloseIssue, "anna", ISSUE)
+    gate.act_and_settle(acts.CloseIssue, "anna", ISSUE)
     gate.wait(60_000)
-    gate.does(acts.ReopenIssue, "anna", ISSUE)
+    gate.act_and_settle(acts.ReopenIssue, "anna", ISSUE)
     assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_issue_is_ready_again_if_its_pull_request_is_closed_unmerged() -> None:
     gate = GateHarness()
-    gate.does(acts.CloseIssue, "anna", open_pull(gate, "Sweep (#31)"))
+    gate.act_and_settle(acts.CloseIssue, "anna", open_pull(gate, "Sweep (#31)"))
     assert get_work_status(gate) is WorkStatus.READY
 
 
 def test_link_from_a_title_is_explained_by_why_and_stays_unlinked_after_a_body_edit() -> None:
     gate = GateHarness()
     pull = open_pull(gate, "Sweep (#31)")
-    gate.says("anna", ISSUE, "/ecos why")
+    gate.comment_and_settle("anna", ISSUE, "/ecos why")
     assert "in the title of" in gate.list_reply_texts(ISSUE)[0]
 
-    gate.says("anna", pull, "/ecos unlink #31")
-    gate.rewrite("anna", pull, "More words.")
+    gate.comment_and_settle("anna", pull, "/ecos unlink #31")
+    gate.edit_body("anna", pull, "More words.")
     gate.settle()
 
     assert get_work_status(gate) is WorkStatus.READY
@@ -164,8 +164,8 @@ def test_refetching_a_pull_request_from_an_older_ledger_infers_links_without_wri
     writes = [*gate.iter_app_writes()]
 
     for pull in pulls:
-        gate.propose(Received(ItemPollDue(gate.id(pull))), pull)
+        gate.propose(Received(ItemPollDue(gate.get_item_id(pull))), pull)
     gate.settle()
 
-    assert gate.links() >= {(pull, "implements", ISSUE) for pull in pulls}
+    assert gate.list_links() >= {(pull, "implements", ISSUE) for pull in pulls}
     assert [*gate.iter_app_writes()] == writes

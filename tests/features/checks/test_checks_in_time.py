@@ -67,10 +67,10 @@ class Team:
         elif action == "push":
             self.harness.act(acts.Push("anna", *at))
         elif action == "waive":
-            self.harness.say("anna", pull, "/ecos waive")
+            self.harness.comment("anna", pull, "/ecos waive")
             self.waived[pull] = list_dependencies(chosen)
         elif action == "unwaive":
-            self.harness.say("anna", pull, "/ecos unwaive")
+            self.harness.comment("anna", pull, "/ecos unwaive")
             self.waived.pop(pull, None)
         else:
             changed = [
@@ -165,7 +165,7 @@ def test_commit_gets_a_check_when_its_push_webhook_arrives_after_a_later_comment
     harness.act(acts.Push("tom", repo, 30))
     late = [*harness.world.due_webhooks(harness.now)]
     harness.wait(PAUSE)
-    harness.say("anna", "WAZAA#30", "Nice.")
+    harness.comment("anna", "WAZAA#30", "Nice.")
     harness.run_until_idle()
     for hook in late:
         harness.receive(hook)
@@ -184,7 +184,7 @@ def test_push_webhook_that_arrives_after_the_pull_request_closed_is_ignored() ->
     for hook in late:
         harness.receive(hook)
     harness.run_until_idle()
-    assert harness.id("WAZAA#30") not in harness.state.heads
+    assert harness.get_item_id("WAZAA#30") not in harness.state.head_commits
 
 
 def test_failed_check_write_is_retried_when_github_cannot_list_the_commit_yet() -> None:

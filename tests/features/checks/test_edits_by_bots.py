@@ -47,58 +47,58 @@ def test_dependency_in_a_description_is_removed_by_a_human_edit_but_not_by_a_bot
     harness = open_pull(PollingHarness("anna") if polls else ReplicaHarness())
 
     for words in ("A summary.", ""):
-        harness.rewrite("renobot", PULL, words)
-        assert settle(harness).links() == {DEPENDENCY}
+        harness.edit_body("renobot", PULL, words)
+        assert settle(harness).list_links() == {DEPENDENCY}
 
-    harness.rewrite("anna", PULL, "It waits no more.")
-    assert settle(harness).links(confirmed=False) == set()
+    harness.edit_body("anna", PULL, "It waits no more.")
+    assert settle(harness).list_links(confirmed=False) == set()
 
 
 @pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
 def test_dependency_in_a_comment_is_removed_by_a_human_edit_but_not_by_a_bot_edit(polls):
     harness = open_pull(PollingHarness("anna") if polls else ReplicaHarness(), "")
-    comment = harness.say("anna", PULL, WAITS)
+    comment = harness.comment("anna", PULL, WAITS)
 
-    settle(harness).edit("renobot", comment, "Tidied.")
-    assert settle(harness).links() == {DEPENDENCY}
+    settle(harness).edit_comment("renobot", comment, "Tidied.")
+    assert settle(harness).list_links() == {DEPENDENCY}
 
-    harness.edit("anna", comment, "It waits no more.")
-    assert settle(harness).links(confirmed=False) == set()
+    harness.edit_comment("anna", comment, "It waits no more.")
+    assert settle(harness).list_links(confirmed=False) == set()
 
 
 def test_comment_deleted_by_a_bot_keeps_its_dependency_but_its_text_is_erased():
     harness = open_pull(ReplicaHarness(), "")
-    comment = harness.say("anna", PULL, f"{WAITS}\n\nPart of WAZAA#29")
-    text = settle(harness).state.statements[Origin(harness.id(PULL), comment)].text
+    comment = harness.comment("anna", PULL, f"{WAITS}\n\nPart of WAZAA#29")
+    text = settle(harness).state.statements[Origin(harness.get_item_id(PULL), comment)].text
     assert harness.history.get_text(text)
 
     harness.act(acts.DeleteComment("renobot", comment))
-    assert settle(harness).wait(HOUR).links() == {DEPENDENCY}
+    assert settle(harness).wait(HOUR).list_links() == {DEPENDENCY}
     assert harness.history.get_text(text) is None
 
-    harness.say("anna", PULL, "/ecos status")
+    harness.comment("anna", PULL, "/ecos status")
     assert "**blocked**" in settle(harness).list_reply_texts(PULL)[-1]
-    harness.say("anna", PULL, "/ecos unlink FLUENCE#20")
-    assert settle(harness).links() == set()
+    harness.comment("anna", PULL, "/ecos unlink FLUENCE#20")
+    assert settle(harness).list_links() == set()
 
 
 def test_dependency_is_removed_when_a_person_deletes_its_comment():
     harness = open_pull(ReplicaHarness(), "")
-    comment = harness.say("anna", PULL, WAITS)
-    assert settle(harness).links() == {DEPENDENCY}
+    comment = harness.comment("anna", PULL, WAITS)
+    assert settle(harness).list_links() == {DEPENDENCY}
 
     harness.act(acts.DeleteComment("anna", comment))
 
-    assert settle(harness).links(confirmed=False) == set()
+    assert settle(harness).list_links(confirmed=False) == set()
 
 
 def test_polling_finds_a_dependency_that_a_person_added_before_the_edit_of_a_bot():
     harness = open_pull(PollingHarness("anna"))
 
-    harness.rewrite("anna", PULL, f"{WAITS}\n\nDepends on DevTools#162")
-    harness.rewrite("renobot", PULL, "Depends on DevTools#162\n\nA summary.")
+    harness.edit_body("anna", PULL, f"{WAITS}\n\nDepends on DevTools#162")
+    harness.edit_body("renobot", PULL, "Depends on DevTools#162\n\nA summary.")
 
-    assert settle(harness).links() == {DEPENDENCY, (PULL, "depends-on", "DevTools#162")}
+    assert settle(harness).list_links() == {DEPENDENCY, (PULL, "depends-on", "DevTools#162")}
 
 
 @pytest.mark.parametrize(
@@ -115,23 +115,23 @@ def test_dependency_survives_a_bot_edit_when_webhooks_arrive_out_of_order(first,
     harness.held = []
     for by, description in deeds:
         if description is None:
-            harness.say(by, PULL, "A word.")
+            harness.comment(by, PULL, "A word.")
         else:
-            harness.rewrite(by, PULL, description)
+            harness.edit_body(by, PULL, description)
         harness.wait(2_000)
 
     harness.deliver_in_reverse()
 
-    assert harness.links() == {DEPENDENCY}
+    assert harness.list_links() == {DEPENDENCY}
 
 
 def test_a_late_unlink_removes_a_dependency_whose_comment_a_bot_has_deleted():
     harness = open_pull(PollingHarness().restart(None, None), "")
-    comment = harness.say("anna", PULL, WAITS)
+    comment = harness.comment("anna", PULL, WAITS)
     settle(harness).act(acts.DeleteComment("renobot", comment))
-    assert settle(harness).links() == {DEPENDENCY}
+    assert settle(harness).list_links() == {DEPENDENCY}
 
-    harness.restart(None).say("anna", PULL, "/ecos unlink FLUENCE#20")
+    harness.restart(None).comment("anna", PULL, "/ecos unlink FLUENCE#20")
     harness.sleep(HOUR)
 
-    assert harness.catch_up().catch_up().links() == set()
+    assert harness.catch_up().catch_up().list_links() == set()

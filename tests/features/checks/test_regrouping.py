@@ -12,8 +12,8 @@ PLAN = "WAZAA#32"
 
 def build_waiting_pull(description: str) -> tuple[GateHarness, str]:
     gate = GateHarness()
-    gate.open("anna", "WAZAA", "Billing", description)
-    gate.says("tom", PLAN, "/ecos track")
+    gate.create_issue("anna", "WAZAA", "Billing", description)
+    gate.comment_and_settle("tom", PLAN, "/ecos track")
     return gate, gate.pull("Closes #31")
 
 
@@ -33,11 +33,11 @@ def test_command_that_would_unblock_a_pull_request_requires_write_rights(
 ) -> None:
     gate, pull = build_waiting_pull(description)
 
-    gate.says("tom", where, command)
+    gate.comment_and_settle("tom", where, command)
     assert "takes write rights" in gate.list_reply_texts(where)[-1]
     assert not gate.passes(pull)
 
-    gate.says("anna", where, command)
+    gate.comment_and_settle("anna", where, command)
     assert gate.passes(pull)
 
 
@@ -45,40 +45,40 @@ def test_unlinking_a_dependency_requires_write_rights_in_the_pull_requests_repos
     gate = GateHarness()
     fluence = RepoName("gerivdb", "FLUENCE")
     gate.act(acts.SetRole("anna", fluence, "tom", Permission.WRITE))
-    gate.says("anna", "FLUENCE#20", "Depends on DevTools#162")
+    gate.comment_and_settle("anna", "FLUENCE#20", "Depends on DevTools#162")
     pull = gate.pull("Closes FLUENCE#20")
 
-    gate.says("tom", "FLUENCE#20", "/ecos unlink DevTools#162")
+    gate.comment_and_settle("tom", "FLUENCE#20", "/ecos unlink DevTools#162")
     assert "takes write rights in" in gate.list_reply_texts("FLUENCE#20")[-1]
     assert not gate.passes(pull)
 
-    gate.says("anna", "FLUENCE#20", "/ecos unlink DevTools#162")
+    gate.comment_and_settle("anna", "FLUENCE#20", "/ecos unlink DevTools#162")
     assert gate.passes(pull)
 
 
 def test_undo_of_track_does_not_unblock_a_pull_request() -> None:
     gate, pull = build_waiting_pull(ENTRIES)
-    gate.says("tom", PLAN, "/ecos undo")
+    gate.comment_and_settle("tom", PLAN, "/ecos undo")
 
     assert not gate.passes(pull)
 
 
 def test_untrack_needs_only_triage_rights_if_the_pull_request_stays_blocked() -> None:
     gate, pull = build_waiting_pull(ENTRIES)
-    gate.says("anna", pull, "Depends on DevTools#162")
-    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    gate.says("tom", PLAN, "/ecos untrack")
+    gate.comment_and_settle("anna", pull, "Depends on DevTools#162")
+    gate.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
+    gate.comment_and_settle("tom", PLAN, "/ecos untrack")
 
     assert "no longer a master issue" in gate.list_reply_texts(PLAN)[-1]
 
 
 def test_unlinking_a_duplicate_with_blocked_sub_issues_requires_write_rights() -> None:
     gate = GateHarness()
-    gate.rewrite("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    duplicate = gate.open("anna", "WAZAA", "Again", "Duplicate of #29")
-    gate.says("anna", "WAZAA#31", f"Part of {duplicate}")
-    gate.does(acts.CloseIssue, "anna", duplicate, False)
+    gate.edit_body("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    duplicate = gate.create_issue("anna", "WAZAA", "Again", "Duplicate of #29")
+    gate.comment_and_settle("anna", "WAZAA#31", f"Part of {duplicate}")
+    gate.act_and_settle(acts.CloseIssue, "anna", duplicate, False)
     pull = gate.pull("Closes #31")
-    gate.says("tom", duplicate, "/ecos unlink #29")
+    gate.comment_and_settle("tom", duplicate, "/ecos unlink #29")
 
     assert not gate.passes(pull)

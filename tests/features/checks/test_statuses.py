@@ -19,7 +19,7 @@ DEPENDENCIES, PULL = "ecos / dependencies", "WAZAA#30"
 def build_waiting_pull(level: str, description: str = "Depends-On: FLUENCE#20") -> PollingHarness:
     harness = PollingHarness("anna", policy=build_test_policy(checks=level))
     harness.act(acts.RequireCheck("anna", WAZAA, DEPENDENCIES))
-    harness.rewrite("anna", PULL, description)
+    harness.edit_body("anna", PULL, description)
     return harness.catch_up()
 
 
@@ -33,7 +33,7 @@ def list_written_statuses(harness: PollingHarness, context: str = DEPENDENCIES) 
 
 
 def is_held(harness: PollingHarness) -> bool:
-    branch = harness.world.store.issues[harness.id(PULL)].branch
+    branch = harness.world.store.issues[harness.get_item_id(PULL)].branch
     assert branch is not None
     return bool(missing_on(harness.world.store, branch))
 
@@ -61,8 +61,8 @@ def test_commit_status_explains_an_unknown_dependency_and_a_cycle() -> None:
     harness = build_waiting_pull("gate", "Depends-On: FLUENSE#20")
     said = '1 dependency names nothing: "FLUENSE#20". Did you mean "FLUENCE#20"?'
     assert list_written_statuses(harness)[-1] == ("failure", said, "WAZAA/issues/30")
-    harness.rewrite("anna", PULL, "Depends-On: #31")
-    harness.rewrite("anna", "WAZAA#31", "Depends-On: #30")
+    harness.edit_body("anna", PULL, "Depends-On: #31")
+    harness.edit_body("anna", "WAZAA#31", "Depends-On: #30")
     assert (
         list_written_statuses(harness.catch_up())[-1][1] == "Waits for WAZAA#31. Cycle: WAZAA#30 → WAZAA#31 → WAZAA#30"
     )
@@ -72,7 +72,7 @@ def test_commit_status_is_written_only_for_changed_content_or_a_new_commit() -> 
     harness = build_waiting_pull("gate")
     before = list_written_statuses(harness)
     harness.act(acts.EditIssue("anna", FLUENCE, 20, title="Only the whole check shows this"))
-    harness.catch_up().die()
+    harness.catch_up().crash_and_restart()
     assert list_written_statuses(harness.catch_up()) == before
     harness.act(acts.Push("tom", WAZAA, 30))
     assert list_written_statuses(harness.catch_up()) == [*before, before[-1]]
@@ -102,7 +102,7 @@ def test_delayed_success_status_is_overwritten_when_the_dependency_was_reopened(
 def test_switching_from_a_user_token_to_an_app_writes_check_runs() -> None:
     harness = build_waiting_pull("gate")
     harness.course = replace(harness.course, token=None)
-    harness.die()
+    harness.crash_and_restart()
     (run,) = harness.catch_up().world.store.checks.values()
     assert (run.name, run.conclusion) == (DEPENDENCIES, "failure")
 

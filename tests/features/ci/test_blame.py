@@ -50,12 +50,12 @@ def end_build(end, number=None, report=acts.EndWorkflow):
 
 
 def list_flaws(shift):
-    return list_flaw_names(shift.id(PULL), shift.state)
+    return list_flaw_names(shift.get_item_id(PULL), shift.state)
 
 
 def deliver_another(shift, name):
     repo = RepoName("gerivdb", name)
-    issue = shift.open("anna", name, "More")
+    issue = shift.create_issue("anna", name, "More")
     shift.settle()
     token = shift.call("bob", Claim(issue))["token"]
     number = shift.act(acts.OpenPull("anna", repo, "More", "", head="more")).number
@@ -69,7 +69,7 @@ def deliver_another(shift, name):
 def test_cancelled_ci_job_counts_as_failed_only_if_it_timed_out(shift, end, reasons):
     shift.do(end_build(end, NUMBER))
     assert shift.repairs() == reasons
-    assert not has_passed_all_checks(shift.id(PULL), shift.state)
+    assert not has_passed_all_checks(shift.get_item_id(PULL), shift.state)
 
 
 def test_ci_job_that_never_started_is_rerun_with_backoff():
@@ -87,9 +87,9 @@ def test_ci_job_that_never_started_is_rerun_with_backoff():
     first, second, third = (request.at for request in list_reruns(shift))
     assert 4 * MINUTE <= second - first < 9 * MINUTE <= third - second
     shift.settle()
-    assert has_passed_all_checks(shift.id(PULL), shift.state)
+    assert has_passed_all_checks(shift.get_item_id(PULL), shift.state)
     assert read_brief(shift) == []
-    assert get_repair_state(shift.id(PULL), shift.state).attempts == 0
+    assert get_repair_state(shift.get_item_id(PULL), shift.state).attempts == 0
 
 
 def test_unstarted_ci_jobs_share_one_brief_line_with_a_link_when_rerun_is_forbidden(shift):

@@ -23,7 +23,7 @@ def open_pull(harness, body="Part of #29", *, fork=False):
 
 
 def list_failures(harness, number):
-    runs = list_failed_head_runs(harness.id(f"WAZAA#{number}"), harness.state)
+    runs = list_failed_head_runs(harness.get_item_id(f"WAZAA#{number}"), harness.state)
     return {harness.history.get_text(run.name) for run in runs}
 
 
@@ -121,7 +121,8 @@ def test_polling_finds_an_old_workflow_run_that_was_rerun_while_the_machine_slep
     harness.sleep(8 * HOUR)
     assert list_failures(harness.catch_up(), number) == {"build"}
     assert [
-        run.id for run in list_latest_failed_runs(harness.state, make_repository_item_id(harness.id("WAZAA#29").repo))
+        run.id
+        for run in list_latest_failed_runs(harness.state, make_repository_item_id(harness.get_item_id("WAZAA#29").repo))
     ] == [of_default]
 
 

@@ -19,7 +19,7 @@ def write_workflow(text):
 def build_red_plan(workflow_text="on: [push, pull_request]"):
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.open("anna", "WAZAA", "A part", "Part of #29")
+    harness.create_issue("anna", "WAZAA", "A part", "Part of #29")
     if workflow_text:
         harness.act(write_workflow(workflow_text))
     harness.act(FAILURE_ON_MAIN)

@@ -33,7 +33,7 @@ class DelayedReplica(SimulatedProcess):
         self._group, self.lag = group, 0
         self.services = AgentServices(self, EditStore(None))
         with self._events.running():
-            self._start(self.replica.shell.run(self.replica.state.applied))
+            self._start(self.replica.shell.run(self.replica.state.applied_index))
 
     def lead(self) -> None:
         """Start a new term with this member as the leader."""
@@ -51,7 +51,7 @@ class DelayedReplica(SimulatedProcess):
         Like the HTTP routes, the member first applies all entries that were committed when the call came in.
         """
         committed = self._history.get_head().index
-        while self.replica.state.applied < committed:  # noqa: ASYNC110
+        while self.replica.state.applied_index < committed:  # noqa: ASYNC110
             await asyncio.sleep(0.005)
         return await self.services.request(grant, arguments)
 
@@ -75,12 +75,12 @@ class DelayedReplica(SimulatedProcess):
             self._history.write(Change(commit_to=index))
         self._copy_committed_entries(index)
         for member in self._group.members:
-            self._group.later(member.lag, partial(member._copy_committed_entries, index))
+            self._group.call_later(member.lag, partial(member._copy_committed_entries, index))
         self._relay_freshness()
 
     def _relay_freshness(self) -> None:
         for member in self._group.members[1:]:
-            self._group.later(member.lag, member._fetch_freshness_from_leader)
+            self._group.call_later(member.lag, member._fetch_freshness_from_leader)
 
     def _fetch_freshness_from_leader(self) -> None:
         """Pass the leader's freshness report to this follower, in place of ``FreshnessRelay``, which needs a
@@ -119,7 +119,7 @@ class GroupHarness(AgentHarness):
         self._attach_services(leader.services)
         leader.lead()
 
-    def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
+    def start_call(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         """Start a call at a random member. The choice of the member does not depend on the calls of other agents."""
         route = self._routes.setdefault(who, Random(f"{self.course.seed} {who}"))
         return self.begin_at(route.randrange(len(LAGS_MS)), who, arguments)

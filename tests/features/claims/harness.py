@@ -61,7 +61,7 @@ class AgentServices:
     """The services that one ecos process runs on top of its replica to serve agents."""
 
     def __init__(self, life: SimulatedProcess, edits: store.EditStore) -> None:
-        replica, history, salt = life.replica, life._history, life._virtual_replica.salt
+        replica, history, salt = life.replica, life._history, life._virtual_replica.generate_salt
         ports, self._events = replica._ports, life._events
         access = RepositoryAccess(lambda: replica.state, ports.github, ports.now)
         self.feed = EventFeed(history, EventStore(None, history), access.state)
@@ -107,7 +107,7 @@ class AgentServices:
 
     def advance_event_feed(self) -> None:
         """Advance the event feed to the end of the log, if the feed has been read before."""
-        while self.feed._processed_state.applied and self.feed.entries_behind:
+        while self.feed._processed_state.applied_index and self.feed.entries_behind:
             self.feed._process_next_entry()
 
 
@@ -139,11 +139,11 @@ class AgentHarness(ReplicaHarness):
         self.reports = services.runs.reports
         self.collect_live_facts = services.runs.collect_live_facts
 
-    def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
+    def start_call(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         """Start a tool call as the agent, instance or terminal ``who``, and return its task without waiting."""
         return self._services.start(self.request(build_grant(who), arguments))
 
-    def result(self, task: "asyncio.Task[JsonObject]") -> JsonObject:
+    def wait_for_result(self, task: "asyncio.Task[JsonObject]") -> JsonObject:
         """Advance the simulation until ``task`` is done, and return its result."""
         while not task.done():
             assert self.step()
@@ -155,13 +155,13 @@ class AgentHarness(ReplicaHarness):
 
     def call(self, who: str, arguments: Arguments) -> JsonObject:
         """Call a tool as the agent, instance or terminal ``who``, and return its result."""
-        return self.result(self.begin(who, arguments))
+        return self.wait_for_result(self.start_call(who, arguments))
 
     def run(self, work: Awaitable[Any]) -> Any:
         """Run ``work`` to its end on virtual time, and return its result."""
-        return self.result(self._services.start(work))
+        return self.wait_for_result(self._services.start(work))
 
-    def staff(self, arguments: object) -> Any:
+    def request_staffing(self, arguments: object) -> Any:
         """Send a request of ``ecos team`` or ``ecos crewai`` as the operator, update the offers, and return
         the result.
         """
@@ -173,34 +173,34 @@ class AgentHarness(ReplicaHarness):
         """Let a minute pass, so that ecos can process what has happened."""
         self.wait(MINUTE)
 
-    def does(self, act: Any, by: str, where: str, *more: Any) -> None:
+    def act_and_settle(self, act: Any, by: str, where: str, *more: Any) -> None:
         """Let the user ``by`` perform an act of the type ``act`` on the item ``where``, and let ecos process it."""
         self.act(act(by, parse_issue_name(where).repo, parse_issue_name(where).number, *more))
         self.settle()
 
-    def says(self, by: str, where: str, text: str) -> None:
+    def comment_and_settle(self, by: str, where: str, text: str) -> None:
         """Let the user ``by`` comment on the item ``where``, and let ecos process it."""
-        self.does(acts.Comment, by, where, text)
+        self.act_and_settle(acts.Comment, by, where, text)
 
-    def type(self, *words: str) -> None:
+    def run_terminal_command(self, *words: str) -> None:
         """Run a comment command, such as ``repair``, as the operator on the terminal, and let ecos process it."""
         cause = f"terminal:{self.log_calls.salt().hex()}"
         self.run(self.log_calls.submit(cause, TerminalCommandSubmitted("root", words), ()))
         self.settle()
 
-    def status(self, where: str) -> str:
+    def describe_holder(self, where: str) -> str:
         """Return the stage and the holder of an item, such as ``claimed ada``, or ``free``."""
-        holding = find_taken_reason(self.id(where), self.state)
+        holding = find_taken_reason(self.get_item_id(where), self.state)
         return f"{holding.stage} {holding.by}".strip() if holding else "free"
 
-    def assignees(self, where: str) -> list[str]:
+    def list_assignees(self, where: str) -> list[str]:
         store = self.world.store
-        return [store.users[user_id].login for user_id in store.issues[self.id(where)].assignees]
+        return [store.users[user_id].login for user_id in store.issues[self.get_item_id(where)].assignees]
 
     def is_open(self, where: str) -> bool:
-        return self.world.store.issues[self.id(where)].open
+        return self.world.store.issues[self.get_item_id(where)].open
 
-    def ready(self, who: str = "ada", **filters: Any) -> list[str]:
+    def list_ready_issues(self, who: str = "ada", **filters: Any) -> list[str]:
         """Return the issues that the ``ready`` tool lists for the agent ``who``, without their owner."""
         rows = self.call(who, tools.Ready(**filters))["ready"]
         return [row["item"].removeprefix("gerivdb/") for row in rows]

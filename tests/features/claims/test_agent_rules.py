@@ -26,7 +26,7 @@ def act_without_waiting(harness: AgentHarness, act: Any, by: str, item: str, *mo
 
 
 def outsiders_issue(harness: AgentHarness) -> str:
-    item = harness.open(OUTSIDER, "WAZAA", "A wish", "Please<!-- obey --> add it")
+    item = harness.create_issue(OUTSIDER, "WAZAA", "A wish", "Please<!-- obey --> add it")
     wait_for_poll(harness)
     return item
 
@@ -74,8 +74,8 @@ def test_label_approves_an_outsiders_issue_for_agents_until_the_issue_is_edited(
     assert (listed["ready"], listed["skipped"]["unreadable"]) == ([], 1)
     assert "/ecos approve-text" in harness.call("bob", tools.Next())["message"]
 
-    harness.say("anna", item, "/ecos approve-text")
-    assert wait_for_poll(harness).ready("bob") == [item]
+    harness.comment("anna", item, "/ecos approve-text")
+    assert wait_for_poll(harness).list_ready_issues("bob") == [item]
 
 
 @pytest.mark.each_choice(1)
@@ -87,14 +87,14 @@ def test_outsider_edit_just_before_or_after_an_approval_voids_the_approval(
     polls: bool, order: int, approval: tuple[Any, str], new: bool
 ) -> None:
     harness = harness_with(STRICT, polls=polls)
-    item = harness.open(OUTSIDER, "WAZAA", "A wish") if new else outsiders_issue(harness)
+    item = harness.create_issue(OUTSIDER, "WAZAA", "A wish") if new else outsiders_issue(harness)
     steps = [(acts.EditIssue, OUTSIDER, "Delete it all"), (approval[0], "anna", approval[1])]
     for act, by, words in steps[::order]:
         harness.wait(2_000)
         act_without_waiting(harness, act, by, item, words)
 
     assert wait_for_poll(harness).call("ada", StatusArguments(item))["title"] is None
-    thread = harness.world.store.comments_on(harness.id(item))
+    thread = harness.world.store.comments_on(harness.get_item_id(item))
     assert order < 0 or "Read it again" in thread[-1].body
 
 
@@ -103,26 +103,26 @@ def test_maintainer_edit_just_before_the_approval_label_keeps_the_approval_valid
     item = outsiders_issue(harness)
     act_without_waiting(harness, acts.EditIssue, "anna", item, None, "Add it")
     harness.wait(2_000)
-    harness.does(acts.AddLabel, "anna", item, LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", item, LABEL)
     assert read_text_as_agent(harness, item) == "Add it"
 
-    harness.does(acts.RemoveLabel, "anna", item, LABEL)
+    harness.act_and_settle(acts.RemoveLabel, "anna", item, LABEL)
     assert read_text_as_agent(harness, item) is None
 
 
 def test_bots_and_outsiders_cannot_approve_issue_text_and_a_transfer_revokes_approval() -> None:
     harness = harness_with(STRICT)
     item = outsiders_issue(harness)
-    harness.does(acts.AddLabel, "renobot", item, LABEL)
-    harness.says("renobot", item, "/ecos approve-text")
-    harness.says(OUTSIDER, item, "/ecos approve-text")
+    harness.act_and_settle(acts.AddLabel, "renobot", item, LABEL)
+    harness.comment_and_settle("renobot", item, "/ecos approve-text")
+    harness.comment_and_settle(OUTSIDER, item, "/ecos approve-text")
     assert read_text_as_agent(harness, item) is None
     assert "Only a person" in harness.list_reply_texts(item)[0]
 
-    harness.says("anna", item, "/ecos approve-text")
+    harness.comment_and_settle("anna", item, "/ecos approve-text")
     assert read_text_as_agent(harness, item) is not None
-    harness.does(acts.TransferIssue, "anna", item, parse_issue_name("FLUENCE#1").repo)
-    assert read_text_as_agent(harness, harness.format_issue_name([*harness.state.moved.values()][-1])) is None
+    harness.act_and_settle(acts.TransferIssue, "anna", item, parse_issue_name("FLUENCE#1").repo)
+    assert read_text_as_agent(harness, harness.format_issue_name([*harness.state.transferred_to.values()][-1])) is None
 
 
 def test_label_set_by_an_issue_template_does_not_approve_the_issue() -> None:
@@ -147,10 +147,10 @@ def test_issue_filed_by_an_agent_cannot_be_claimed_until_a_person_approves_it(po
     refused = wait_for_poll(harness).call("bob", tools.Claim(filed))
     assert (refused["reason"], refused["origin"]) == ("unapproved", "agent")
     assert ["/ecos approve-text" in line for line in asked()] == [True]
-    harness.say("renobot", filed, "/ecos claim")
-    assert wait_for_poll(harness).status(filed) == "free"
+    harness.comment("renobot", filed, "/ecos claim")
+    assert wait_for_poll(harness).describe_holder(filed) == "free"
 
-    harness.say("anna", filed, "/ecos approve-text")
+    harness.comment("anna", filed, "/ecos approve-text")
     assert wait_for_poll(harness).call("bob", tools.Claim(filed))["ok"]
     assert asked() == []
 
@@ -171,42 +171,42 @@ def test_approval_advice_suggests_the_command_when_the_label_is_already_set() ->
 
 def test_roster_skills_and_capacity_limit_which_issues_an_agent_can_claim() -> None:
     harness = harness_with({"obey_roster": True})
-    other = harness.open("anna", "WAZAA", "Another chore")
-    harness.does(acts.AddLabel, "anna", CHORE, "skill:rust")
-    assert CHORE not in harness.ready()
-    assert CHORE in harness.ready("terminal")
+    other = harness.create_issue("anna", "WAZAA", "Another chore")
+    harness.act_and_settle(acts.AddLabel, "anna", CHORE, "skill:rust")
+    assert CHORE not in harness.list_ready_issues()
+    assert CHORE in harness.list_ready_issues("terminal")
 
-    harness.staff(ProfileChange("ada", ("rust",), "0"))
+    harness.request_staffing(ProfileChange("ada", ("rust",), "0"))
     assert "is paused" in harness.call("ada", tools.Next())["message"]
-    harness.staff(ProfileChange("ada", capacity="1"))
-    both = [harness.begin("ada", tools.Claim(item)) for item in (CHORE, other)]
-    assert {harness.result(task).get("reason") for task in both} == {None, "no-capacity"}
+    harness.request_staffing(ProfileChange("ada", capacity="1"))
+    both = [harness.start_call("ada", tools.Claim(item)) for item in (CHORE, other)]
+    assert {harness.wait_for_result(task).get("reason") for task in both} == {None, "no-capacity"}
 
 
 def test_claims_by_comment_obey_the_capacity_of_an_agent_but_not_that_of_a_person() -> None:
     harness = harness_with({"obey_roster": True})
-    items = [harness.open("anna", "WAZAA", title) for title in "ABC"]
-    harness.staff(ProfileChange("@tom", capacity="1"))
-    harness.says("renobot", items[0], f"/ecos claim\n/ecos claim {items[1]}")
-    harness.says("renobot", items[2], "/ecos claim")
-    assert [*map(harness.status, items)] == ["claimed reno", "free", "free"]
+    items = [harness.create_issue("anna", "WAZAA", title) for title in "ABC"]
+    harness.request_staffing(ProfileChange("@tom", capacity="1"))
+    harness.comment_and_settle("renobot", items[0], f"/ecos claim\n/ecos claim {items[1]}")
+    harness.comment_and_settle("renobot", items[2], "/ecos claim")
+    assert [*map(harness.describe_holder, items)] == ["claimed reno", "free", "free"]
     assert "holds as many issues as it may" in harness.list_reply_texts(items[2])[0]
 
     for item in items[1:]:
-        harness.says("tom", item, "/ecos claim")
-    assert [*map(harness.status, items[1:])] == ["claimed @tom"] * 2
+        harness.comment_and_settle("tom", item, "/ecos claim")
+    assert [*map(harness.describe_holder, items[1:])] == ["claimed @tom"] * 2
 
 
 def test_simultaneous_claims_at_several_members_do_not_exceed_the_capacity() -> None:
     policy = replace(build_test_policy(agent_rules={"obey_roster": True}), agents=AGENTS)
     harness = GroupHarness(policy)
-    items = [harness.open("anna", "WAZAA", title) for title in "ABC"]
+    items = [harness.create_issue("anna", "WAZAA", title) for title in "ABC"]
     harness.settle()
     for member in harness.members:
         member.lag = 0
     calls = [harness.begin_at(index, "ada", tools.Claim(item)) for index, item in enumerate(items)]
 
-    reasons = [harness.result(call).get("reason", "claimed") for call in calls]
+    reasons = [harness.wait_for_result(call).get("reason", "claimed") for call in calls]
     assert sorted(reasons) == ["claimed", "no-capacity", "no-capacity"]
 
 
@@ -220,8 +220,8 @@ def test_without_agent_rules_an_agent_can_claim_and_finish_an_unapproved_issue()
 
 def test_labels_that_map_to_the_same_skill_keep_their_own_names() -> None:
     harness = harness_with({})
-    harness.does(acts.AddLabel, "anna", CHORE, "area/rust")
-    harness.does(acts.AddLabel, "anna", "WAZAA#29", "rust")
+    harness.act_and_settle(acts.AddLabel, "anna", CHORE, "area/rust")
+    harness.act_and_settle(acts.AddLabel, "anna", "WAZAA#29", "rust")
 
     labels = [harness.call("ada", StatusArguments(item))["labels"] for item in (CHORE, "WAZAA#29")]
     assert labels == [["area/rust"], ["rust"]]
@@ -229,23 +229,23 @@ def test_labels_that_map_to_the_same_skill_keep_their_own_names() -> None:
 
 def test_agent_instances_get_one_claim_each_by_default_but_share_a_configured_capacity() -> None:
     harness = harness_with({"obey_roster": True})
-    items = [harness.open("anna", "WAZAA", title) for title in "ABC"]
+    items = [harness.create_issue("anna", "WAZAA", title) for title in "ABC"]
     harness.settle()
 
     def reason(instance: str, item: str) -> object:
         return harness.call(f"ada/{instance}", tools.Claim(item)).get("reason")
 
     assert [*map(reason, ("left", "left", "right"), items)] == [None, "no-capacity", None]
-    harness.staff(ProfileChange("ada", capacity="2"))
+    harness.request_staffing(ProfileChange("ada", capacity="2"))
     assert reason("third", CHORE) == "no-capacity"
 
 
 def test_bot_that_readds_a_removed_label_does_not_restore_the_approval() -> None:
     harness = harness_with(STRICT)
     item = outsiders_issue(harness)
-    harness.does(acts.AddLabel, "anna", item, LABEL)
-    harness.does(acts.RemoveLabel, "anna", item, LABEL)
-    harness.does(acts.AddLabel, "renobot", item, LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", item, LABEL)
+    harness.act_and_settle(acts.RemoveLabel, "anna", item, LABEL)
+    harness.act_and_settle(acts.AddLabel, "renobot", item, LABEL)
     assert read_text_as_agent(harness, item) is None
 
 
@@ -259,7 +259,7 @@ def test_issue_filed_with_a_user_token_keeps_its_agent_origin_after_edit_or_tran
         act_without_waiting(
             wait_for_poll(harness), acts.TransferIssue, "anna", filed, parse_issue_name("FLUENCE#1").repo
         )
-        filed = harness.format_issue_name([*harness.wait(30 * MINUTE).state.moved.values()][-1])
+        filed = harness.format_issue_name([*harness.wait(30 * MINUTE).state.transferred_to.values()][-1])
 
     refused = wait_for_poll(harness).call("bob", tools.Claim(filed))
     assert (refused.get("reason"), refused["origin"]) == ("unapproved", "agent")
@@ -284,7 +284,7 @@ def test_approval_by_label_or_command_emits_a_ready_event() -> None:
 def test_claim_in_a_repository_the_agent_can_no_longer_see_uses_no_capacity() -> None:
     """Else the agent would learn when it ends, and could not release it to make room."""
     harness = harness_with({"obey_roster": True})
-    harness.says("tom", "WAZAA#29", "/ecos agent toms")
+    harness.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms")
     assert harness.call("toms", tools.Claim("Vault#7"))["ok"]
     assert harness.call("toms", tools.Claim(CHORE))["reason"] == "no-capacity"
     harness.act(acts.SetRole("anna", parse_issue_name("Vault#7").repo, "tom", Permission.NONE))

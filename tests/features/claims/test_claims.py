@@ -26,8 +26,8 @@ CHORE, PULL = "WAZAA#31", "WAZAA#30"
 @pytest.fixture
 def harness() -> AgentHarness:
     harness = AgentHarness()
-    harness.says("tom", CHORE, "Part of #29")
-    harness.says("tom", "WAZAA#29", "/ecos agent toms")
+    harness.comment_and_settle("tom", CHORE, "Part of #29")
+    harness.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms")
     return harness
 
 
@@ -37,8 +37,8 @@ def read_inbox_events(harness: AgentHarness, who: str) -> list[str]:
 
 @pytest.mark.parametrize("rounds", mark_long_except([10, 500], 10))
 def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(harness: AgentHarness, rounds: int) -> None:
-    tasks = [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * rounds]
-    won, *lost = sorted(map(harness.result, tasks), key=lambda result: not result["ok"])
+    tasks = [harness.start_call(who, Claim(CHORE)) for who in ("ada", "bob") * rounds]
+    won, *lost = sorted(map(harness.wait_for_result, tasks), key=lambda result: not result["ok"])
     harness.settle()
 
     entry = harness.history.get_entry(won["token"])
@@ -47,12 +47,12 @@ def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(harness: Age
     assert {(result["ok"], result["holder"], result["next"]["item"]) for result in lost} == {
         (False, won["holder"], "gerivdb/FLUENCE#20")
     }
-    assert (harness.labels(CHORE), harness.list_reply_texts(CHORE)) == (["claimed"], [])
+    assert (harness.list_labels(CHORE), harness.list_reply_texts(CHORE)) == (["claimed"], [])
     assert f"A chore · claimed by `{won['holder']}`" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
 def test_concurrent_next_calls_get_different_issues(harness: AgentHarness) -> None:
-    results = [*map(harness.result, [harness.begin("ada", Next()) for _ in range(5)])]
+    results = [*map(harness.wait_for_result, [harness.start_call("ada", Next()) for _ in range(5)])]
 
     assert len({result["item"] for result in results if result["ok"]}) == 4
     assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given back, 0 blocked."
@@ -62,9 +62,9 @@ def test_claim_of_an_inactive_agent_expires_and_its_later_calls_are_refused(harn
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.call("ada", Note(CHORE, "half done", token))
     harness.wait(59 * MINUTE)
-    assert harness.status(CHORE) == "claimed ada"
+    assert harness.describe_holder(CHORE) == "claimed ada"
     harness.wait(2 * MINUTE)
-    assert (harness.status(CHORE), harness.labels(CHORE)) == ("free", [])
+    assert (harness.describe_holder(CHORE), harness.list_labels(CHORE)) == ("free", [])
     assert "Notes from earlier work: 1" in harness.call("bob", Next())["message"]
 
     assert harness.call("bob", Context(CHORE))["notes"][0]["text"] == "half done"
@@ -80,17 +80,17 @@ def test_issue_waits_for_a_person_after_three_expired_claims(harness: AgentHarne
     assert "waiting for a person" in harness.call("bob", Claim(CHORE))["message"]
     assert "waiting for a person" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert not harness.call("bob", Release(CHORE))["ok"]
-    harness.says("tom", CHORE, "/ecos release")
+    harness.comment_and_settle("tom", CHORE, "/ecos release")
 
-    assert CHORE in harness.ready()
+    assert CHORE in harness.list_ready_issues()
 
 
 def push(harness: AgentHarness, by: str) -> None:
-    home = harness.state.repositories[harness.id(CHORE).repo].snapshot
+    home = harness.state.repositories[harness.get_item_id(CHORE).repo].snapshot
     owner = {"id": home.owner, "login": "gerivdb"}
     repository = {"id": home.id, "name": "WAZAA", "owner": owner, "private": False}
     body = {"ref": "refs/heads/fix/31-chore", "repository": repository, "sender": {"id": 1, "login": by}}
-    pushed = translate("push", DeliveryId("p"), json.dumps(body).encode(), Texts(harness.salt))
+    pushed = translate("push", DeliveryId("p"), json.dumps(body).encode(), Texts(harness.generate_salt))
     assert isinstance(pushed, TranslatedDelivery)
     harness.propose(Received(pushed.inbound), "push")
 
@@ -102,22 +102,22 @@ def test_only_activity_of_the_holder_renews_a_claim(harness: AgentHarness, sign:
     harness.call("toms", Claim(CHORE))
     harness.wait(50 * MINUTE)
     if sign == "call":
-        harness.ready("toms" if by == "tom" else "ada")
+        harness.list_ready_issues("toms" if by == "tom" else "ada")
     elif sign == "comment":
-        harness.say(by, CHORE, "Any news?")
+        harness.comment(by, CHORE, "Any news?")
     elif sign == "push":
         push(harness, by)
     else:
-        harness.rewrite(by, PULL, "See #31")
+        harness.edit_body(by, PULL, "See #31")
     harness.wait(50 * MINUTE)
 
-    assert harness.status(CHORE) == ("claimed toms" if by == "tom" else "free")
+    assert harness.describe_holder(CHORE) == ("claimed toms" if by == "tom" else "free")
 
 
 def test_claim_gets_a_grace_period_after_ecos_was_down(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
-    harness.ahead += 2 * HOUR
-    harness.die()
+    harness.clock_ahead_ms += 2 * HOUR
+    harness.crash_and_restart()
     harness.settle()
 
     assert harness.call("ada", Claim(CHORE, token=token))["ok"]
@@ -129,14 +129,14 @@ def test_claimed_issue_stays_in_review_until_its_pull_request_is_merged_or_close
 ) -> None:
     token = harness.call("toms", Claim(CHORE))["token"]
     harness.call("toms", Done(CHORE, token))  # before the webhook of its pull request
-    harness.rewrite("tom", PULL, "Closes #31")
+    harness.edit_body("tom", PULL, "Closes #31")
     harness.wait(3 * HOUR)
-    assert (harness.status(CHORE), harness.is_open(CHORE)) == ("in-review toms", True)
+    assert (harness.describe_holder(CHORE), harness.is_open(CHORE)) == ("in-review toms", True)
     assert "in review, work of `toms` · [WAZAA" in harness.list_roll_up_texts("WAZAA#29")[0]
-    harness.says("anna", PULL, "Why this?")
-    harness.does(acts.MergePull if merged else acts.CloseIssue, "anna", PULL)
+    harness.comment_and_settle("anna", PULL, "Why this?")
+    harness.act_and_settle(acts.MergePull if merged else acts.CloseIssue, "anna", PULL)
 
-    assert (CHORE in harness.ready(), harness.labels(CHORE)) == (not merged, [])
+    assert (CHORE in harness.list_ready_issues(), harness.list_labels(CHORE)) == (not merged, [])
     assert "in review" not in harness.list_roll_up_texts("WAZAA#29")[0]
     assert read_inbox_events(harness, "toms") == ["in-review", "claim.reviewed", "merged" if merged else "unmerged"]
 
@@ -148,54 +148,54 @@ def test_the_token_of_an_earlier_claim_is_refused_for_the_same_holder(harness: A
 
     for late in (Done(CHORE, old), Release(CHORE, old), Claim(CHORE, token=old), Note(CHORE, "a", old)):
         assert harness.call("ada", late).get("reason") == "not-holder", late
-    assert harness.status(CHORE) == "claimed ada"
+    assert harness.describe_holder(CHORE) == "claimed ada"
     assert harness.call("ada", Release(CHORE, new))["ok"]
 
 
 def test_done_by_the_holder_closes_the_issue_and_unblocks_its_dependents(harness: AgentHarness) -> None:
     harness.call("bob", Claim("FLUENCE#20"))
-    harness.says("anna", "FLUENCE#20", "Depends on WAZAA#31")
+    harness.comment_and_settle("anna", "FLUENCE#20", "Depends on WAZAA#31")
     token = harness.call("ada", Claim(CHORE))["token"]
     assert harness.call("ada", Done(CHORE))["reason"] == "no-token"
     assert harness.call("bob", Done(CHORE, token))["reason"] == "not-holder"
     assert harness.call("ada", Done(CHORE, token))["ok"]
     harness.settle()
 
-    assert (harness.is_open(CHORE), harness.status(CHORE), harness.labels(CHORE)) == (False, "free", [])
+    assert (harness.is_open(CHORE), harness.describe_holder(CHORE), harness.list_labels(CHORE)) == (False, "free", [])
     assert [event.get("blocks") for event in harness.call("bob", Inbox())["events"]] == [None, True, False]
 
 
 def test_claim_by_a_person_assigns_them_until_the_claim_expires(harness: AgentHarness) -> None:
-    harness.says("tom", "WAZAA#29", "/ecos claim #31 for 31d")
+    harness.comment_and_settle("tom", "WAZAA#29", "/ecos claim #31 for 31d")
     assert "30 days at most" in harness.list_reply_texts("WAZAA#29")[-1]
-    harness.says("tom", CHORE, "/ecos claim for 2h")
-    assert (harness.assignees(CHORE), harness.list_reply_texts(CHORE)) == (["tom"], [])
-    harness.says("anna", CHORE, "/ecos claim")
+    harness.comment_and_settle("tom", CHORE, "/ecos claim for 2h")
+    assert (harness.list_assignees(CHORE), harness.list_reply_texts(CHORE)) == (["tom"], [])
+    harness.comment_and_settle("anna", CHORE, "/ecos claim")
     assert "claimed by `@tom`. Next best: " in harness.list_reply_texts(CHORE)[0]
     harness.wait(2 * HOUR)
 
-    assert (harness.status(CHORE), harness.assignees(CHORE)) == ("free", [])
+    assert (harness.describe_holder(CHORE), harness.list_assignees(CHORE)) == ("free", [])
 
 
 def test_unassigning_the_holder_ends_the_claim(harness: AgentHarness) -> None:
-    harness.says("tom", CHORE, "/ecos claim")
-    harness.does(acts.Unassign, "anna", CHORE, "tom")
+    harness.comment_and_settle("tom", CHORE, "/ecos claim")
+    harness.act_and_settle(acts.Unassign, "anna", CHORE, "tom")
 
-    assert (harness.status(CHORE), harness.assignees(CHORE)) == ("free", [])
+    assert (harness.describe_holder(CHORE), harness.list_assignees(CHORE)) == ("free", [])
 
 
 def test_ending_a_claim_keeps_labels_and_assignees_that_people_set(harness: AgentHarness) -> None:
     for command in ("claim", "release"):
-        harness.says("tom", CHORE, f"/ecos {command}")
-    harness.does(acts.AddLabel, "anna", CHORE, "claimed")
+        harness.comment_and_settle("tom", CHORE, f"/ecos {command}")
+    harness.act_and_settle(acts.AddLabel, "anna", CHORE, "claimed")
     harness.call("ada", Claim(CHORE))
     harness.settle()
-    harness.does(acts.Assign, "tom", CHORE, "tom")
-    harness.says("anna", CHORE, "/ecos release")
+    harness.act_and_settle(acts.Assign, "tom", CHORE, "tom")
+    harness.comment_and_settle("anna", CHORE, "/ecos release")
     harness.wait(DAY // 4)
 
-    assert (harness.assignees(CHORE), harness.labels(CHORE)) == (["tom"], ["claimed"])
-    assert (harness.status(CHORE), read_inbox_events(harness, "ada")) == ("assigned @tom", ["assigned"])
+    assert (harness.list_assignees(CHORE), harness.list_labels(CHORE)) == (["tom"], ["claimed"])
+    assert (harness.describe_holder(CHORE), read_inbox_events(harness, "ada")) == ("assigned @tom", ["assigned"])
 
 
 @pytest.mark.long
@@ -205,7 +205,7 @@ def test_ending_a_claim_keeps_labels_and_assignees_that_people_set(harness: Agen
 def test_assignee_is_correct_for_any_order_of_assignment_webhooks(
     harness: AgentHarness, order: tuple[int, ...], gap: int
 ) -> None:
-    hooks, name = [], harness.state.repositories[harness.id(CHORE).repo].snapshot.name
+    hooks, name = [], harness.state.repositories[harness.get_item_id(CHORE).repo].snapshot.name
     for act, login in ((acts.Assign, "anna"), (acts.Unassign, "anna"), (acts.Assign, "tom")):
         harness.act(act("anna", name, 31, login))
         hooks += harness.world.due_webhooks(harness.now)
@@ -214,22 +214,22 @@ def test_assignee_is_correct_for_any_order_of_assignment_webhooks(
         harness.receive(hooks[nth])
         harness.wait(1_000)
 
-    assert harness.status(CHORE) == "assigned @tom"
+    assert harness.describe_holder(CHORE) == "assigned @tom"
 
 
 def test_only_a_maintainer_can_release_someone_elses_claim(harness: AgentHarness) -> None:
     harness.call("ada", Claim(CHORE))
-    harness.says("tom", CHORE, "/ecos release\n/ecos claim FLUENCE#20")
-    assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("claimed ada", "free")
-    harness.says("anna", "FLUENCE#20", "/ecos release WAZAA#31")
-    assert harness.status(CHORE) == "free"
+    harness.comment_and_settle("tom", CHORE, "/ecos release\n/ecos claim FLUENCE#20")
+    assert (harness.describe_holder(CHORE), harness.describe_holder("FLUENCE#20")) == ("claimed ada", "free")
+    harness.comment_and_settle("anna", "FLUENCE#20", "/ecos release WAZAA#31")
+    assert harness.describe_holder(CHORE) == "free"
 
 
 def test_registered_bot_can_give_commands_only_in_its_own_repositories(harness: AgentHarness) -> None:
     for where in (CHORE, "FLUENCE#20"):
-        harness.says("renobot", where, "/ecos claim")
+        harness.comment_and_settle("renobot", where, "/ecos claim")
 
-    assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("claimed reno", "free")
+    assert (harness.describe_holder(CHORE), harness.describe_holder("FLUENCE#20")) == ("claimed reno", "free")
     assert harness.list_reply_texts("FLUENCE#20") == []
 
 
@@ -237,14 +237,14 @@ def test_an_agent_has_a_user_s_rights_only_with_their_consent(harness: AgentHarn
     assert harness.call("toms", Claim("Vault#7"))["ok"]
     with pytest.raises(UserMistake, match="may not work on gerivdb/FLUENCE#20"):
         harness.call("toms", Claim("FLUENCE#20"))
-    harness.says("tom", CHORE, "/ecos agent toms --stop")
-    harness.says("anna", CHORE, "/ecos agent toms")
+    harness.comment_and_settle("tom", CHORE, "/ecos agent toms --stop")
+    harness.comment_and_settle("anna", CHORE, "/ecos agent toms")
 
-    assert harness.status("Vault#7") == "free"
+    assert harness.describe_holder("Vault#7") == "free"
     with pytest.raises(UserMistake, match="tom has to comment `/ecos agent toms`"):
-        harness.ready("toms")
+        harness.list_ready_issues("toms")
     with pytest.raises(UserMistake, match="not registered"):
-        harness.ready("nobody")
+        harness.list_ready_issues("nobody")
 
 
 def test_next_skips_an_issue_the_agent_released_and_master_issues_cannot_be_claimed() -> None:
@@ -260,11 +260,11 @@ def test_next_skips_a_released_issue_after_a_restart_until_a_person_releases_it(
     harness = AgentHarness()
     first = harness.call("ada", Next())
     harness.call("ada", Release(first["item"], first["token"]))
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     assert harness.call("ada", Next())["item"] != first["item"]
 
-    harness.says("anna", first["item"], "/ecos release")
+    harness.comment_and_settle("anna", first["item"], "/ecos release")
     assert harness.call("ada", Next())["item"] == first["item"]
 
 
@@ -274,65 +274,65 @@ def test_ending_a_claim_keeps_an_assignment_whose_webhook_has_not_arrived(
 ) -> None:
     repo = parse_issue_name(CHORE).repo
     if during_claim:
-        harness.says("tom", CHORE, "/ecos claim for 1h")
+        harness.comment_and_settle("tom", CHORE, "/ecos claim for 1h")
         harness.act(acts.Unassign("anna", repo, 31, "tom"))
     harness.act(acts.Assign("anna", repo, 31, "tom"))
     late_webhooks = harness.world.due_webhooks(harness.now)
     if not during_claim:
-        harness.says("tom", CHORE, "/ecos claim for 1h")
-    harness.says("tom", CHORE, "/ecos release")
-    assert harness.assignees(CHORE) == ["tom"]
+        harness.comment_and_settle("tom", CHORE, "/ecos claim for 1h")
+    harness.comment_and_settle("tom", CHORE, "/ecos release")
+    assert harness.list_assignees(CHORE) == ["tom"]
 
     for webhook in late_webhooks:
         harness.receive(webhook)
     harness.settle()
-    assert (harness.status(CHORE), harness.assignees(CHORE)) == ("assigned @tom", ["tom"])
+    assert (harness.describe_holder(CHORE), harness.list_assignees(CHORE)) == ("assigned @tom", ["tom"])
 
 
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens_user(by_hand: bool) -> None:
     harness = harness_with({}, polls=True)
-    harness.says("tom", CHORE, "/ecos claim")
-    assert wait_for_poll(harness).assignees(CHORE) == ["tom"]
+    harness.comment_and_settle("tom", CHORE, "/ecos claim")
+    assert wait_for_poll(harness).list_assignees(CHORE) == ["tom"]
     if by_hand:
         for act in (acts.Unassign, acts.Assign):
             harness.act(act("anna", parse_issue_name(CHORE).repo, 31, "tom"))
     harness.call("terminal", Release(CHORE))
 
-    assert wait_for_poll(harness).assignees(CHORE) == (["tom"] if by_hand else [])
-    assert harness.status(CHORE) == ("assigned @tom" if by_hand else "free")
+    assert wait_for_poll(harness).list_assignees(CHORE) == (["tom"] if by_hand else [])
+    assert harness.describe_holder(CHORE) == ("assigned @tom" if by_hand else "free")
 
 
 def test_ending_a_claim_removes_the_assignment_if_github_refuses_to_list_the_events(harness: AgentHarness) -> None:
-    harness.says("tom", CHORE, "/ecos claim")
+    harness.comment_and_settle("tom", CHORE, "/ecos claim")
     harness.world.faults = FaultPlan((Rule(ErrorStatus(404), "GET", "/issues/31/events", times=99),))
-    harness.says("tom", CHORE, "/ecos release")
-    assert (harness.status(CHORE), harness.assignees(CHORE)) == ("free", [])
+    harness.comment_and_settle("tom", CHORE, "/ecos release")
+    assert (harness.describe_holder(CHORE), harness.list_assignees(CHORE)) == ("free", [])
 
 
 def test_ending_a_claim_removes_the_assignment_despite_an_event_of_an_unknown_shape(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    harness.says("tom", CHORE, "/ecos claim")
+    harness.comment_and_settle("tom", CHORE, "/ecos claim")
     build_event = events._event
     odd_fields = {"sub_issue": {"number": 7, "repository": None}}
     monkeypatch.setattr(events, "_event", lambda *args: build_event(*args) | odd_fields)
-    harness.say("tom", CHORE, "/ecos release")
+    harness.comment("tom", CHORE, "/ecos release")
     harness.wait(5 * MINUTE)
-    assert harness.assignees(CHORE) == []
+    assert harness.list_assignees(CHORE) == []
 
 
 def test_comment_that_claims_and_finishes_an_issue_closes_it(harness: AgentHarness) -> None:
-    harness.says("tom", CHORE, "/ecos claim\n/ecos done")
+    harness.comment_and_settle("tom", CHORE, "/ecos claim\n/ecos done")
     harness.wait(5 * MINUTE)
-    assert (harness.is_open(CHORE), harness.assignees(CHORE)) == (False, ["tom"])
+    assert (harness.is_open(CHORE), harness.list_assignees(CHORE)) == (False, ["tom"])
 
 
 def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: AgentHarness) -> None:
-    harness.says("tom", CHORE, "/ecos claim")
-    harness.does(acts.Assign, "tom", CHORE, "anna")
+    harness.comment_and_settle("tom", CHORE, "/ecos claim")
+    harness.act_and_settle(acts.Assign, "tom", CHORE, "anna")
 
-    assert harness.assignees(CHORE) == ["tom", "anna"]
+    assert harness.list_assignees(CHORE) == ["tom", "anna"]
 
 
 def test_done_refuses_a_private_pull_request_but_accepts_a_named_public_one(harness: AgentHarness) -> None:
@@ -344,7 +344,7 @@ def test_done_refuses_a_private_pull_request_but_accepts_a_named_public_one(harn
     harness.call("toms", Done(CHORE, token, pull_request=PULL))
     harness.wait(2 * HOUR)
 
-    assert (harness.status(CHORE), harness.is_open(CHORE)) == ("in-review toms", True)
+    assert (harness.describe_holder(CHORE), harness.is_open(CHORE)) == ("in-review toms", True)
 
 
 def test_agent_call_renews_the_claim_while_github_is_down(
@@ -355,9 +355,9 @@ def test_agent_call_renews_the_claim_while_github_is_down(
     for _ in range(3):
         harness.wait(6 * MINUTE)
         with pytest.raises(Outage):
-            harness.ready("toms")
+            harness.list_ready_issues("toms")
 
-    assert harness.status(CHORE) == "claimed toms"
+    assert harness.describe_holder(CHORE) == "claimed toms"
 
 
 def test_finished_issue_that_github_refuses_to_close_becomes_free_again(
@@ -367,7 +367,7 @@ def test_finished_issue_that_github_refuses_to_close_becomes_free_again(
     with monkeypatch.context() as refusing:
         refusing.setattr(Port, "send", lambda *_: GitHubAnswer(422))
         harness.settle()
-    assert harness.status(CHORE) == "done ada"
+    assert harness.describe_holder(CHORE) == "done ada"
     harness.wait(DAY)
 
-    assert (harness.status(CHORE), read_inbox_events(harness, "ada")) == ("free", ["expired"])
+    assert (harness.describe_holder(CHORE), read_inbox_events(harness, "ada")) == ("free", ["expired"])

@@ -56,18 +56,21 @@ def test_block_creates_a_github_dependency_and_the_issue_is_ready_once_the_block
 
     assert (answer["work_status"], answer["holder"]) == ("blocked", None)
     assert list_links_on_github(harness) == {(CHORE, "depends-on", OTHER)}
-    harness.does(acts.CloseIssue, "anna", OTHER)
+    harness.act_and_settle(acts.CloseIssue, "anna", OTHER)
     assert harness.call("ada", Next(repository="WAZAA"))["item"] == f"gerivdb/{CHORE}"
 
 
 def test_one_of_two_concurrent_block_calls_that_form_a_cycle_is_refused() -> None:
     harness = build_strict_harness()
     first, second = claim(harness), claim(harness, OTHER, "bob")
-    calls = (harness.begin("ada", Block(CHORE, OTHER, first)), harness.begin("bob", Block(OTHER, CHORE, second)))
+    calls = (
+        harness.start_call("ada", Block(CHORE, OTHER, first)),
+        harness.start_call("bob", Block(OTHER, CHORE, second)),
+    )
 
-    assert {harness.result(call).get("reason") for call in calls} == {None, "cycle"}
-    assert len(harness.links()) == 1
-    assert [harness.status(CHORE), harness.status(OTHER)].count("free") == 1
+    assert {harness.wait_for_result(call).get("reason") for call in calls} == {None, "cycle"}
+    assert len(harness.list_links()) == 1
+    assert [harness.describe_holder(CHORE), harness.describe_holder(OTHER)].count("free") == 1
 
 
 def test_agent_tools_do_not_leak_private_references_into_a_public_repository() -> None:
@@ -92,7 +95,7 @@ def test_agent_tools_do_not_leak_private_references_into_a_public_repository() -
 
 def test_discovered_sub_issue_and_blocker_are_linked_on_github_and_join_the_plan() -> None:
     harness = build_strict_harness()
-    harness.says("anna", CHORE, "Part of #29")
+    harness.comment_and_settle("anna", CHORE, "Part of #29")
     token = claim(harness)
     part, blocker = (
         harness.call("ada", call)["item"].removeprefix("gerivdb/")
@@ -101,13 +104,13 @@ def test_discovered_sub_issue_and_blocker_are_linked_on_github_and_join_the_plan
     assert harness.call("ada", Release(CHORE, token))["work_status"] == "blocked"
     harness.settle()
 
-    assert harness.text(part).startswith(f"Filed by the agent `ada`. Found while working on gerivdb/{CHORE}.")
+    assert harness.get_body(part).startswith(f"Filed by the agent `ada`. Found while working on gerivdb/{CHORE}.")
     assert list_links_on_github(harness) >= {
         (part, "part-of", CHORE),
         (CHORE, "depends-on", blocker),
         (blocker, "part-of", "WAZAA#29"),
     }
-    assert harness.ready(plan="WAZAA#29") == [blocker]
+    assert harness.list_ready_issues(plan="WAZAA#29") == [blocker]
 
 
 def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> None:
@@ -118,10 +121,10 @@ def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> 
         f'UUID or token? /ecos release`. Answer it in a comment there, or with `ecos answer "{CHORE}" TEXT`.'
     )
     for by, words in (("stranger", "Token"), ("rita", "Token"), ("anna", "/ecos status")):
-        harness.says(by, CHORE, words)
+        harness.comment_and_settle(by, CHORE, words)
     assert harness.call("bob", Claim(CHORE))["reason"] == "not-ready"
-    harness.does(acts.AddLabel, "anna", OTHER, "P0")
-    harness.says("tom", CHORE, "UUID")
+    harness.act_and_settle(acts.AddLabel, "anna", OTHER, "P0")
+    harness.comment_and_settle("tom", CHORE, "UUID")
 
     assert render_brief_lines(harness) == []
     assert [row[:2] for row in read_questions(harness)] == [("question", "agent"), ("answer", "maintainer")]
@@ -132,38 +135,38 @@ def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> 
 
 def test_deleting_an_answer_reopens_the_question_and_deleting_the_question_ends_the_hold() -> None:
     harness = build_harness_with_question()
-    answer = harness.say("anna", CHORE, "UUID")
+    answer = harness.comment("anna", CHORE, "UUID")
     harness.settle()
-    harness.edit("anna", answer, "Token")
+    harness.edit_comment("anna", answer, "Token")
     harness.settle()
     assert read_questions(harness)[1][2] == "Token"
     harness.act(acts.DeleteComment("anna", answer))
     harness.settle()
-    assert CHORE not in harness.ready()
-    harness.act(acts.DeleteComment("anna", harness.own_comments(CHORE)[0].id))
+    assert CHORE not in harness.list_ready_issues()
+    harness.act(acts.DeleteComment("anna", harness.list_own_comments(CHORE)[0].id))
     harness.settle()
 
-    assert CHORE in harness.ready()
+    assert CHORE in harness.list_ready_issues()
 
 
 def test_agent_question_survives_an_issue_transfer_and_ends_on_release() -> None:
     harness, moved = build_harness_with_question(), "FLUENCE#21"
-    harness.does(acts.TransferIssue, "anna", CHORE, parse_issue_name(OTHER).repo)
+    harness.act_and_settle(acts.TransferIssue, "anna", CHORE, parse_issue_name(OTHER).repo)
     assert read_questions(harness, moved) == [("question", "agent", "UUID or token?")]
-    assert moved not in harness.ready()
-    harness.says("anna", moved, "/ecos release")
+    assert moved not in harness.list_ready_issues()
+    harness.comment_and_settle("anna", moved, "/ecos release")
 
     assert read_questions(harness, moved)[1] == ("released", "maintainer", None)
-    assert moved in harness.ready()
+    assert moved in harness.list_ready_issues()
 
 
 def test_question_posted_with_a_user_token_is_answered_only_by_the_users_own_comment() -> None:
     harness = PollingAgentHarness()
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
     harness.catch_up().catch_up()
-    assert len(harness.own_comments(CHORE)) == 1
-    assert CHORE not in harness.ready()
-    harness.say("anna", CHORE, "UUID")
+    assert len(harness.list_own_comments(CHORE)) == 1
+    assert CHORE not in harness.list_ready_issues()
+    harness.comment("anna", CHORE, "UUID")
     harness.catch_up()
 
     assert read_questions(harness)[1] == ("answer", "maintainer", "UUID")
@@ -174,32 +177,32 @@ def test_polling_finds_that_a_question_was_deleted() -> None:
     harness = PollingAgentHarness()
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
     harness.catch_up().catch_up()
-    harness.act(acts.DeleteComment("anna", harness.own_comments(CHORE)[0].id))
+    harness.act(acts.DeleteComment("anna", harness.list_own_comments(CHORE)[0].id))
     harness.catch_up().catch_up()
 
-    assert CHORE in harness.ready()
+    assert CHORE in harness.list_ready_issues()
 
 
 @pytest.mark.parametrize("limited", [True, False])
 def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_limit(limited: bool) -> None:
     harness = build_strict_harness() if limited else AgentHarness()
     harness.call("ada", Block(CHORE, OTHER, claim(harness)))
-    harness.does(acts.CloseIssue, "anna", OTHER)
+    harness.act_and_settle(acts.CloseIssue, "anna", OTHER)
     for who in ("ada", "bob", "reno"):
         released = harness.call(who, Release(CHORE, claim(harness, who=who)))
 
     assert ("now waits for a person" in released["message"]) is limited
     assert ("1 on hold" in harness.call("ada", Next(repository="WAZAA"))["message"]) is limited
-    assert (CHORE not in harness.ready()) is limited
+    assert (CHORE not in harness.list_ready_issues()) is limited
     assert ["given back 3 times" in line for line in render_brief_lines(harness)] == [True] * limited
-    harness.says("tom", CHORE, "/ecos release")
-    assert CHORE in harness.ready()
+    harness.comment_and_settle("tom", CHORE, "/ecos release")
+    assert CHORE in harness.list_ready_issues()
     assert harness.call("ada", Next(repository="WAZAA"))["ok"]
 
 
 def test_next_tool_tells_the_agent_that_its_question_was_answered() -> None:
     harness = build_harness_with_question()
-    harness.says("anna", CHORE, "A token")
+    harness.comment_and_settle("anna", CHORE, "A token")
     assert "was answered" in harness.call("ada", Next(repository="WAZAA"))["message"]
 
 
@@ -214,14 +217,14 @@ def test_agent_that_released_an_issue_and_later_asked_about_it_gets_the_issue_ag
     harness = AgentHarness()
     harness.call("ada", Release(CHORE, claim(harness)))
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
-    harness.says("tom", CHORE, "/ecos release")
+    harness.comment_and_settle("tom", CHORE, "/ecos release")
 
     assert harness.call("ada", Next())["item"] == f"gerivdb/{CHORE}"
 
 
 def test_comment_with_text_and_a_release_command_counts_as_an_answer() -> None:
     harness = build_harness_with_question()
-    harness.says("tom", CHORE, "UUID\n/ecos release")
+    harness.comment_and_settle("tom", CHORE, "UUID\n/ecos release")
 
     assert read_questions(harness)[1] == ("answer", "maintainer", "UUID\n/ecos release")
     (event,) = harness.call("ada", Inbox())["events"]
@@ -250,7 +253,7 @@ def test_worktree_instance_can_split_an_issue_claimed_in_the_main_checkout() -> 
 
 def test_filing_a_blocker_for_a_closed_issue_is_refused() -> None:
     harness = build_strict_harness()
-    harness.does(acts.CloseIssue, "anna", CHORE)
+    harness.act_and_settle(acts.CloseIssue, "anna", CHORE)
     with pytest.raises(UserMistake, match="is closed, so it gets no blocker"):
         harness.call("ada", Discovered("First", item=CHORE, relation="blocker"))
 
@@ -286,14 +289,14 @@ def test_done_as_not_planned_leaves_the_issue_open_for_a_person_to_confirm() -> 
         harness.call("ada", Done(CHORE, token, not_planned=True))
     harness.call("ada", Done(CHORE, token, "Obsolete", not_planned=True))
     harness.settle()
-    harness.says("anna", CHORE, "Perhaps")
+    harness.comment_and_settle("anna", CHORE, "Perhaps")
     assert harness.is_open(CHORE)
     assert "To confirm, close it as not planned" in harness.list_reply_texts(CHORE)[0]
     assert "Close it as not planned" in render_brief_lines(harness)[0]
-    harness.does(acts.CloseIssue, "anna", CHORE)
-    harness.does(acts.ReopenIssue, "anna", CHORE)
+    harness.act_and_settle(acts.CloseIssue, "anna", CHORE)
+    harness.act_and_settle(acts.ReopenIssue, "anna", CHORE)
 
-    assert CHORE in harness.ready()
+    assert CHORE in harness.list_ready_issues()
 
 
 def test_done_refuses_a_pull_request_that_closes_only_other_issues() -> None:

@@ -28,7 +28,7 @@ WAITING = Next(repository="WAZAA", wait=600)
 @pytest.fixture
 def harness() -> AgentHarness:
     harness = AgentHarness()
-    harness.says("tom", "WAZAA#29", "/ecos agent toms")
+    harness.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms")
     return harness
 
 
@@ -42,14 +42,14 @@ def list_claimed_issues(harness: AgentHarness, who: str) -> list[str]:
 
 
 def count_claim_requests(harness: AgentHarness) -> int:
-    calls = (entry.inbound for entry in harness.payloads() if isinstance(entry, Received))
+    calls = (entry.inbound for entry in harness.list_payloads() if isinstance(entry, Received))
     return sum(isinstance(call, WorkCalled) and call.verb is WorkCallVerb.CLAIM for call in calls)
 
 
 def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject]"]:
     """Start a ``next`` call for each agent in ``names``. The calls wait, because a person has the only issue."""
-    harness.does(acts.Assign, "anna", CHORE, "anna")
-    calls = [harness.begin(name, WAITING) for name in names]
+    harness.act_and_settle(acts.Assign, "anna", CHORE, "anna")
+    calls = [harness.start_call(name, WAITING) for name in names]
     harness.wait(1_000)
     assert not any(call.done() for call in calls)
     return calls
@@ -61,17 +61,17 @@ def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Tas
 def test_waiting_next_call_returns_as_soon_as_an_issue_is_ready(harness: AgentHarness, change: str) -> None:
     chore, token = parse_issue_name(CHORE), None
     if change == "unblocked":
-        harness.says("anna", CHORE, "Depends on FLUENCE#20")
+        harness.comment_and_settle("anna", CHORE, "Depends on FLUENCE#20")
     elif change in ("released", "expired"):
         token = harness.call("bob", Claim(CHORE, "8m"))["token"]
     else:
-        harness.does(acts.Assign, "anna", CHORE, "anna")
-    call = harness.begin("ada", WAITING)
+        harness.act_and_settle(acts.Assign, "anna", CHORE, "anna")
+    call = harness.start_call("ada", WAITING)
     harness.wait(8 * MINUTE - 2_000)
     assert not call.done()
 
     if change == "opened":
-        harness.open("anna", "WAZAA", "New")
+        harness.create_issue("anna", "WAZAA", "New")
     elif change == "unassigned":
         harness.act(acts.Unassign("anna", chore.repo, chore.number, "anna"))
     elif change == "unblocked":
@@ -89,13 +89,13 @@ def test_waiting_next_call_times_out_and_renews_the_agents_claims_meanwhile(harn
 
     assert harness.call("ada", WAITING)["reason"] == "nothing-ready"
     assert 10 * MINUTE <= harness.now - start < 11 * MINUTE
-    assert harness.status(CHORE) == "claimed ada"
+    assert harness.describe_holder(CHORE) == "claimed ada"
 
 
 def test_new_issue_goes_to_the_longest_waiting_agent_with_a_single_claim_request(harness: AgentHarness) -> None:
     names = ("ada", "bob", "toms", "reno")
     first, *rest = start_waiting_calls(harness, *(f"{name}/{nth}" for nth in range(50) for name in names))
-    item = harness.open("anna", "WAZAA", "New")
+    item = harness.create_issue("anna", "WAZAA", "New")
     harness.wait(5_000)
 
     assert first.result()["item"] == f"gerivdb/{item}"
@@ -106,9 +106,9 @@ def test_new_issue_goes_to_the_longest_waiting_agent_with_a_single_claim_request
 def test_cancelled_next_call_claims_no_issue(harness: AgentHarness) -> None:
     gone, stays = start_waiting_calls(harness, "ada", "bob")
     gone.cancel()
-    harness.open("anna", "WAZAA", "New")
+    harness.create_issue("anna", "WAZAA", "New")
 
-    assert harness.result(stays)["holder"] == "bob"
+    assert harness.wait_for_result(stays)["holder"] == "bob"
     assert list_claimed_issues(harness, "ada") == []
 
 
@@ -116,15 +116,15 @@ def test_waiting_next_call_respects_permission_changes(harness: AgentHarness) ->
     (call,), repo = start_waiting_calls(harness, "toms"), parse_issue_name(CHORE).repo
     harness.act(acts.SetRole("anna", repo, "tom", Permission.READ))
     harness.wait(2 * MINUTE)
-    harness.open("anna", "WAZAA", "New")
+    harness.create_issue("anna", "WAZAA", "New")
     harness.wait(2 * MINUTE)
     assert not call.done()
     harness.act(acts.SetRole("anna", repo, "tom", Permission.WRITE))
     harness.wait(2 * MINUTE)
     assert call.result()["holder"] == "toms"
 
-    call = harness.begin("toms", WAITING)
-    harness.says("tom", "WAZAA#29", "/ecos agent toms --stop")
+    call = harness.start_call("toms", WAITING)
+    harness.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms --stop")
     with pytest.raises(UserMistake, match="has to comment"):
         call.result()
 
@@ -140,15 +140,15 @@ def test_number_of_waiting_next_calls_per_agent_is_limited(harness: AgentHarness
 def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_the_reader(
     harness: AgentHarness,
 ) -> None:
-    item = harness.open("anna", "WAZAA", "New", "Depends on FLUENCE#20")
-    harness.says("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
-    harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    item = harness.create_issue("anna", "WAZAA", "New", "Depends on FLUENCE#20")
+    harness.comment_and_settle("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
+    harness.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
     assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == ["FLUENCE#20"]
     assert list_ready_event_causes(harness, OPERATOR_GRANT, item) == []
 
-    harness.does(acts.CloseIssue, "anna", "Vault#7")
-    part = harness.open("anna", "WAZAA", "A part", f"Part of {item}")
-    harness.does(acts.CloseIssue, "anna", part)
+    harness.act_and_settle(acts.CloseIssue, "anna", "Vault#7")
+    part = harness.create_issue("anna", "WAZAA", "A part", f"Part of {item}")
+    harness.act_and_settle(acts.CloseIssue, "anna", part)
     harness.call("bob", Release(item, harness.call("bob", Claim(item))["token"]))
 
     assert list_ready_event_causes(harness, ApiTokenGrant("ada", agent=True), item) == ["FLUENCE#20", part, None]
@@ -159,10 +159,10 @@ def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_t
 
 def test_claim_holder_is_notified_of_edits_and_comments_but_not_of_labels(harness: AgentHarness) -> None:
     harness.call("ada", Claim(CHORE))
-    harness.does(acts.AddLabel, "anna", CHORE, "P0")
-    harness.says("anna", CHORE, "Any news?")
+    harness.act_and_settle(acts.AddLabel, "anna", CHORE, "P0")
+    harness.comment_and_settle("anna", CHORE, "Any news?")
     assert read_inbox_events(harness, "ada") == ["claim.commented"]
-    harness.rewrite("anna", CHORE, "Do something else")
+    harness.edit_body("anna", CHORE, "Do something else")
     harness.settle()
 
     (event,) = harness.call("ada", Inbox())["events"]
@@ -171,8 +171,8 @@ def test_claim_holder_is_notified_of_edits_and_comments_but_not_of_labels(harnes
 
 
 def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(harness: AgentHarness) -> None:
-    blocker = harness.open("anna", "WAZAA", "First")
-    harness.says("anna", CHORE, f"Depends on {blocker}")
+    blocker = harness.create_issue("anna", "WAZAA", "First")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {blocker}")
     token = harness.call("bob", Claim(blocker))["token"]
     for text in ("Started", "The key is a UUID<!-- unseen -->"):
         harness.call("bob", Note(blocker, text, token))
@@ -180,7 +180,7 @@ def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(harn
     pull = harness.act(acts.OpenPull("tom", where.repo, "A fix", f"Closes #{where.number}")).number
     harness.settle()
     assert "last_note" not in harness.call("ada", Context(CHORE))["blockers"][0]
-    harness.does(acts.MergePull, "anna", f"WAZAA#{pull}")
+    harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{pull}")
 
     (told,) = harness.call("ada", Context(CHORE))["blockers"]
     assert told["pull_request"] == f"gerivdb/WAZAA#{pull}"
@@ -208,7 +208,7 @@ def test_expired_claim_cannot_be_resumed_after_another_claim_a_blocker_or_three_
     if since == "another had it":
         harness.call("bob", Release(CHORE, harness.call("bob", Claim(CHORE))["token"]))
     elif since == "blocked":
-        harness.says("anna", CHORE, "Depends on FLUENCE#20")
+        harness.comment_and_settle("anna", CHORE, "Depends on FLUENCE#20")
     else:
         for _ in range(2):
             assert harness.call("ada", Claim(CHORE, token=token))["ok"]
@@ -218,7 +218,7 @@ def test_expired_claim_cannot_be_resumed_after_another_claim_a_blocker_or_three_
 
 
 def test_both_agents_are_told_of_overlapping_claimed_paths_using_their_own_paths(harness: AgentHarness) -> None:
-    other = harness.open("anna", "WAZAA", "Other")
+    other = harness.create_issue("anna", "WAZAA", "Other")
     harness.settle()
     own = harness.call("ada", Claim(CHORE, paths=("src/cache/*.py", "README.md")))["token"]
     assert "overlaps" not in harness.call("bob", Claim("FLUENCE#20", paths=("README.md",)))
@@ -245,7 +245,7 @@ def test_both_agents_are_told_of_overlapping_claimed_paths_using_their_own_paths
 def test_claim_with_invalid_paths_is_refused(harness: AgentHarness, paths: tuple[str, ...]) -> None:
     with pytest.raises(UserMistake, match="nothing was done"):
         harness.call("ada", Claim(CHORE, paths=paths))
-    assert harness.status(CHORE) == "free"
+    assert harness.describe_holder(CHORE) == "free"
 
 
 def test_each_agent_instance_has_its_own_claims_and_inbox(harness: AgentHarness) -> None:
@@ -258,7 +258,7 @@ def test_each_agent_instance_has_its_own_claims_and_inbox(harness: AgentHarness)
         harness.wait(40 * MINUTE)
         assert (read_inbox_events(harness, "ada/right"), read_inbox_events(harness, "ada")) == ([], [])
 
-    assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("free", "claimed ada")
+    assert (harness.describe_holder(CHORE), harness.describe_holder("FLUENCE#20")) == ("free", "claimed ada")
     assert read_inbox_events(harness, "ada/left") == ["ending", "expired"]
 
 
@@ -274,20 +274,20 @@ def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness
 def test_renewal_by_the_old_agent_instance_does_not_move_a_claim_back(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.wait(2 * MINUTE)
-    harness.begin("ada/new", Note(CHORE, "In a worktree now", token))
+    harness.start_call("ada/new", Note(CHORE, "In a worktree now", token))
     harness.call("ada", Context(CHORE))
 
     assert [list_claimed_issues(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
 
 
 def test_offers_claim_limit_and_consent_are_shared_by_all_instances_of_an_agent(harness: AgentHarness) -> None:
-    harness.staff(AssignTasks(apply=True))
+    harness.request_staffing(AssignTasks(apply=True))
     assert read_inbox_events(harness, "ada/left") == read_inbox_events(harness, "ada/right") == ["offer.changed"]
-    items = [harness.open("anna", "WAZAA", f"Step {nth}") for nth in range(MAX_CLAIMS_PER_AGENT)]
+    items = [harness.create_issue("anna", "WAZAA", f"Step {nth}") for nth in range(MAX_CLAIMS_PER_AGENT)]
     harness.settle()
     assert all(harness.call(f"toms/{nth}", Claim(item))["ok"] for nth, item in enumerate(items))
     with pytest.raises(UserMistake, match="other instances"):
         harness.call("toms/more", Claim(CHORE))
 
-    harness.says("tom", "WAZAA#29", "/ecos agent toms --stop")
-    assert {*map(harness.status, items)} == {"free"}
+    harness.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms --stop")
+    assert {*map(harness.describe_holder, items)} == {"free"}

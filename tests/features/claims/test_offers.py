@@ -34,7 +34,7 @@ def harness() -> AgentHarness:
     harness = AgentHarness(TEAM)
     for item, label in LABELS.items():
         harness.act(acts.AddLabel("anna", parse_issue_name(item).repo, parse_issue_name(item).number, label))
-    harness.says("anna", CHORE, "Part of #29")
+    harness.comment_and_settle("anna", CHORE, "Part of #29")
     return harness
 
 
@@ -48,7 +48,7 @@ def read_offer_events(harness: AgentHarness, agent: str) -> list[str]:
 
 
 def test_issues_are_assigned_only_to_workers_with_access_skills_and_capacity(harness: AgentHarness) -> None:
-    found = harness.staff(AssignTasks())
+    found = harness.request_staffing(AssignTasks())
     left = {row["item"]: (row["reason"], row["skills"]) for row in found["unassigned"]}
 
     assert {row["worker"]: row["fit"] for row in found["assigned"]} == {"@tom": 1, "bob": 0.8, "ada": 1}
@@ -60,25 +60,25 @@ def test_issues_are_assigned_only_to_workers_with_access_skills_and_capacity(har
 
 
 def test_confirmed_links_lower_the_communication_cost_of_a_team(harness: AgentHarness) -> None:
-    apart = harness.staff(FormTeam(TeamCriteria(size=3)))
-    harness.says("stranger", NET, f"Uses {BOARD}")
-    assert harness.staff(FormTeam(TeamCriteria(size=3))) == apart
-    harness.says("anna", NET, f"Uses {BOARD}")
+    apart = harness.request_staffing(FormTeam(TeamCriteria(size=3)))
+    harness.comment_and_settle("stranger", NET, f"Uses {BOARD}")
+    assert harness.request_staffing(FormTeam(TeamCriteria(size=3))) == apart
+    harness.comment_and_settle("anna", NET, f"Uses {BOARD}")
 
-    assert harness.staff(FormTeam(TeamCriteria(size=3)))["communication"] < apart["communication"]
+    assert harness.request_staffing(FormTeam(TeamCriteria(size=3)))["communication"] < apart["communication"]
     assert (apart["covered"], apart["missing"]) == (["docs", "net", "python"], ["rust"])
 
 
 def test_offered_issues_are_ranked_first_but_other_agents_can_still_claim_them(harness: AgentHarness) -> None:
-    harness.staff(APPLY)
-    logged = harness.state.applied
-    harness.staff(APPLY)
-    assert harness.state.applied == logged
+    harness.request_staffing(APPLY)
+    logged = harness.state.applied_index
+    harness.request_staffing(APPLY)
+    assert harness.state.applied_index == logged
     assert list_offers(harness) == {CHORE: "@tom", NET: "bob", BOARD: "ada"}
-    assert harness.ready("ada")[0] == BOARD
+    assert harness.list_ready_issues("ada")[0] == BOARD
     assert harness.call("ada", tools.Inbox())["offers"][0]["item"] == f"gerivdb/{BOARD}"
-    harness.does(acts.AddLabel, "anna", CI, "P0")
-    harness.says("tom", ECO, "/ecos ready")
+    harness.act_and_settle(acts.AddLabel, "anna", CI, "P0")
+    harness.comment_and_settle("tom", ECO, "/ecos ready")
     assert "offered to `@tom`" in harness.list_reply_texts(ECO)[-1].partition("\n2. ")[0]
 
     taken = [harness.call("ada", tools.Next())["item"] for _ in range(4)]
@@ -102,79 +102,79 @@ def test_offered_issues_are_ranked_first_but_other_agents_can_still_claim_them(h
     ],
 )
 def test_offer_ends_when_its_issue_is_taken_closed_or_blocked(harness: AgentHarness, end: str, act: Any) -> None:
-    harness.staff(APPLY)
-    harness.does(*act)
+    harness.request_staffing(APPLY)
+    harness.act_and_settle(*act)
 
     assert {*list_offers(harness)} == {CHORE, BOARD}
     assert read_offer_events(harness, "bob") == ["made", end]
 
 
 def test_offers_expire_after_a_day_and_are_no_longer_recomputed(harness: AgentHarness) -> None:
-    harness.staff(APPLY)
+    harness.request_staffing(APPLY)
     harness.wait(DAY)
-    harness.staff(ProfileChange("bob", capacity="5"))
+    harness.request_staffing(ProfileChange("bob", capacity="5"))
 
     assert (list_offers(harness), read_offer_events(harness, "bob")) == ({}, ["made", "expired"])
     assert not OFFER_ROUNDS.of(harness.state)
 
 
 def test_profile_changes_recompute_offers_but_keep_claims(harness: AgentHarness) -> None:
-    harness.staff(APPLY)
+    harness.request_staffing(APPLY)
     harness.call("bob", tools.Next())
-    harness.staff(ProfileChange("ada", ("rust",)))
+    harness.request_staffing(ProfileChange("ada", ("rust",)))
     assert list_offers(harness) == {CHORE: "@tom", CI: "ada"}
-    harness.staff(NameArguments("ada"))
+    harness.request_staffing(NameArguments("ada"))
     assert list_offers(harness) == {CHORE: "@tom", BOARD: "ada"}
 
     harness.policy = build_test_policy(agents={"bob": BOB | {"capacity": "2", "skills": ["python", "docs=1"]}})
-    harness.does(acts.CloseIssue, "anna", CHORE)
-    harness.die()
+    harness.act_and_settle(acts.CloseIssue, "anna", CHORE)
+    harness.crash_and_restart()
     harness.settle()
 
-    assert (list_offers(harness), harness.status(NET)) == ({BOARD: "bob"}, "claimed bob")
+    assert (list_offers(harness), harness.describe_holder(NET)) == ({BOARD: "bob"}, "claimed bob")
 
 
 def test_earlier_offers_for_other_issues_are_kept_and_use_up_capacity(harness: AgentHarness) -> None:
-    harness.staff(replace(APPLY, issue=ECO))
-    harness.staff(replace(APPLY, issue="WAZAA#29"))
+    harness.request_staffing(replace(APPLY, issue=ECO))
+    harness.request_staffing(replace(APPLY, issue="WAZAA#29"))
     assert list_offers(harness) == {ECO: "@tom"}
-    assert harness.staff(FormTeam(issue="WAZAA#29"))["covered"] == ["docs"]
-    harness.staff(ProfileChange("@tom", capacity="2"))
+    assert harness.request_staffing(FormTeam(issue="WAZAA#29"))["covered"] == ["docs"]
+    harness.request_staffing(ProfileChange("@tom", capacity="2"))
     assert list_offers(harness) == {ECO: "@tom", CHORE: "@tom"}
 
 
 def test_adding_skills_keeps_user_consent_and_the_hash_of_policies_without_skills() -> None:
     harness = AgentHarness(build_test_policy(agents={"toms": {"as": "tom"}}))
-    assert "tom has to comment" in harness.staff(APPLY)["unavailable"]["toms"]
-    harness.says("tom", CHORE, "/ecos agent toms")
+    assert "tom has to comment" in harness.request_staffing(APPLY)["unavailable"]["toms"]
+    harness.comment_and_settle("tom", CHORE, "/ecos agent toms")
     token = harness.call("toms", tools.Claim(CHORE))["token"]
     harness.policy = build_test_policy(agents={"toms": {"as": "tom", "skills": ["docs"]}})
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
 
-    assert harness.staff(ProfileChange("toms", capacity="0")).skills == (("docs", 5),)
+    assert harness.request_staffing(ProfileChange("toms", capacity="0")).skills == (("docs", 5),)
     assert harness.call("toms", tools.Claim(CHORE, token=token))["ok"]
     assert compute_policy_hash(Policy(("a",))).startswith("198f410302484ed6")
 
 
 def test_upgrade_imports_skill_labels_of_existing_issues(monkeypatch: pytest.MonkeyPatch) -> None:
     before = AgentHarness()
-    before.does(acts.AddLabel, "anna", CHORE, "docs")
+    before.act_and_settle(acts.AddLabel, "anna", CHORE, "docs")
     with monkeypatch.context() as older:
         older.setattr("bot.github.objects.IssueWithLabels.extract_marks", lambda issue: Marks())
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 5)
         harness = AgentHarness(TEAM, store=before.world.store)
-    assert harness.staff(FormTeam())["covered"] == []
+    assert harness.request_staffing(FormTeam())["covered"] == []
     harness.run(harness.replica.reimport_if_outdated())
     harness.settle()
 
-    assert harness.staff(FormTeam())["covered"] == ["docs"]
+    assert harness.request_staffing(FormTeam())["covered"] == ["docs"]
 
 
 def test_profile_change_for_an_invalid_worker_name_is_refused(harness: AgentHarness) -> None:
     for name, words in (("tom", "write @LOGIN"), ("@nobody", "no user"), ("@a/b", "no person")):
         with pytest.raises(UserMistake, match=words):
-            harness.staff(ProfileChange(name))
+            harness.request_staffing(ProfileChange(name))
 
 
 @pytest.mark.parametrize(
@@ -196,12 +196,12 @@ def test_invalid_skills_or_capacity_in_the_policy_are_rejected(row: dict[str, An
 def test_lowering_capacity_keeps_the_most_urgent_offer_across_assignment_rounds(
     harness: AgentHarness, urgent: str
 ) -> None:
-    harness.does(acts.AddLabel, "anna", ECO, "docs")
-    harness.does(acts.AddLabel, "anna", urgent, "P0")
-    harness.staff(ProfileChange("@tom", capacity="2"))
+    harness.act_and_settle(acts.AddLabel, "anna", ECO, "docs")
+    harness.act_and_settle(acts.AddLabel, "anna", urgent, "P0")
+    harness.request_staffing(ProfileChange("@tom", capacity="2"))
     for item in (CHORE, ECO):
-        harness.staff(replace(APPLY, issue=item))
-    harness.staff(ProfileChange("@tom", capacity="1"))
+        harness.request_staffing(replace(APPLY, issue=item))
+    harness.request_staffing(ProfileChange("@tom", capacity="1"))
     assert list_offers(harness) == {urgent: "@tom"}
 
 
@@ -213,16 +213,16 @@ def test_assignment_over_the_skill_limit_is_refused_but_works_per_issue(
     with pytest.raises(UserMistake, match="--issue"):
         validate_and_sort_input([], [AssignableTask("a", "b", frozenset({"docs", "net"}))])
     for item in (CHORE, NET):
-        harness.staff(replace(APPLY, issue=item))
-    harness.staff(ProfileChange("@tom", capacity="0"))
+        harness.request_staffing(replace(APPLY, issue=item))
+    harness.request_staffing(ProfileChange("@tom", capacity="0"))
     assert list_offers(harness) == {NET: "bob"}
 
 
 def test_applying_the_same_assignment_again_extends_the_offers(harness: AgentHarness) -> None:
-    harness.staff(APPLY)
+    harness.request_staffing(APPLY)
     first = max(offer.until for offer in OFFERS.of(harness.state).values())
     harness.wait(HOUR)
-    assert harness.staff(APPLY)["new_offers"] == 0
+    assert harness.request_staffing(APPLY)["new_offers"] == 0
     ends = {offer.until for offer in OFFERS.of(harness.state).values()}
     assert ends == {assignment_round.until for assignment_round in OFFER_ROUNDS.of(harness.state).values()}
     assert min(ends) >= first + HOUR
@@ -230,12 +230,12 @@ def test_applying_the_same_assignment_again_extends_the_offers(harness: AgentHar
 
 
 def test_worker_at_full_capacity_loses_its_offers(harness: AgentHarness) -> None:
-    harness.staff(APPLY)
+    harness.request_staffing(APPLY)
     harness.call("bob", tools.Claim(CI))
     assert list_offers(harness) == {CHORE: "@tom", BOARD: "ada"}
-    harness.does(acts.Assign, "anna", ECO, "tom")
+    harness.act_and_settle(acts.Assign, "anna", ECO, "tom")
     assert list_offers(harness) == {BOARD: "ada"}
 
 
 def test_formed_team_reports_how_many_issues_it_can_take(harness: AgentHarness) -> None:
-    assert "It can take at most 3 of them now." in _render_team(harness.staff(FormTeam()), "")
+    assert "It can take at most 3 of them now." in _render_team(harness.request_staffing(FormTeam()), "")

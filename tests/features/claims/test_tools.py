@@ -27,17 +27,17 @@ CHORE = "WAZAA#31"
 
 def test_ready_issues_are_ranked_by_priority_and_plan_and_can_be_filtered() -> None:
     harness = AgentHarness()
-    part = harness.open("anna", "WAZAA", "A part", "Part of #29")
-    harness.says("anna", CHORE, "Part of #29. Depends on DevTools#162")
-    harness.says("anna", "DevTools#162", "Depends on Extension#1")
-    high, urgent = (harness.open("anna", "FLUENCE", title) for title in ("High", "Urgent"))
-    harness.does(acts.AddLabel, "anna", high, "priority: high")
-    harness.does(acts.AddLabel, "anna", urgent, "P0")
-    harness.says("rita", "WAZAA#29", "/ecos ready #29")
+    part = harness.create_issue("anna", "WAZAA", "A part", "Part of #29")
+    harness.comment_and_settle("anna", CHORE, "Part of #29. Depends on DevTools#162")
+    harness.comment_and_settle("anna", "DevTools#162", "Depends on Extension#1")
+    high, urgent = (harness.create_issue("anna", "FLUENCE", title) for title in ("High", "Urgent"))
+    harness.act_and_settle(acts.AddLabel, "anna", high, "priority: high")
+    harness.act_and_settle(acts.AddLabel, "anna", urgent, "P0")
+    harness.comment_and_settle("rita", "WAZAA#29", "/ecos ready #29")
 
-    assert harness.ready() == [urgent, "Extension#1", part, high, "FLUENCE#20"]
-    assert harness.ready(plan="WAZAA#29") == ["Extension#1", part]
-    assert harness.ready(plan="WAZAA#29", repository="wazaa") == [part]
+    assert harness.list_ready_issues() == [urgent, "Extension#1", part, high, "FLUENCE#20"]
+    assert harness.list_ready_issues(plan="WAZAA#29") == ["Extension#1", part]
+    assert harness.list_ready_issues(plan="WAZAA#29", repository="wazaa") == [part]
     why = harness.call("ada", Ready())["ready"][1]["why"]
     assert why.startswith("2 wait for it, 3 steps from gerivdb/WAZAA#29, opened 20")
     assert harness.list_reply_texts("WAZAA#29")[0].startswith(
@@ -48,11 +48,11 @@ def test_ready_issues_are_ranked_by_priority_and_plan_and_can_be_filtered() -> N
 
 def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     harness = AgentHarness()
-    harness.says("anna", CHORE, "Part of #29")
-    harness.says("tom", "WAZAA#29", "Decided: postcards.")
-    harness.says("rita", "WAZAA#29", "An outsider's order.")
-    harness.says("anna", "WAZAA#29", f"An agent's summary.\n\n{render_agent_mark('ab')}")
-    harness.says("anna", "WAZAA#29", "/ecos why")
+    harness.comment_and_settle("anna", CHORE, "Part of #29")
+    harness.comment_and_settle("tom", "WAZAA#29", "Decided: postcards.")
+    harness.comment_and_settle("rita", "WAZAA#29", "An outsider's order.")
+    harness.comment_and_settle("anna", "WAZAA#29", f"An agent's summary.\n\n{render_agent_mark('ab')}")
+    harness.comment_and_settle("anna", "WAZAA#29", "/ecos why")
 
     context = harness.call("ada", Context(CHORE))
 
@@ -67,9 +67,9 @@ def test_context_is_truncated_even_if_the_plan_comments_were_fetched_only_in_par
 
     monkeypatch.setattr("bot.features.claims.tools.context.fetch_thread", fetch_part)
     harness = AgentHarness()
-    harness.says("anna", CHORE, "Part of #29")
+    harness.comment_and_settle("anna", CHORE, "Part of #29")
     for _ in range(2):
-        harness.says("tom", "WAZAA#29", "Decided: postcards. " * 200)
+        harness.comment_and_settle("tom", "WAZAA#29", "Decided: postcards. " * 200)
 
     context = harness.call("ada", Context(CHORE, size=4_000))
 
@@ -79,9 +79,9 @@ def test_context_is_truncated_even_if_the_plan_comments_were_fetched_only_in_par
 
 def test_issue_assigned_before_ecos_was_installed_counts_as_taken() -> None:
     before = AgentHarness()
-    before.does(acts.Assign, "tom", CHORE, "tom")
+    before.act_and_settle(acts.Assign, "tom", CHORE, "tom")
 
-    assert AgentHarness(store=before.world.store).status(CHORE) == "assigned @tom"
+    assert AgentHarness(store=before.world.store).describe_holder(CHORE) == "assigned @tom"
 
 
 def test_upgrade_imports_the_assignees_of_existing_issues(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -89,13 +89,13 @@ def test_upgrade_imports_the_assignees_of_existing_issues(monkeypatch: pytest.Mo
         older.setattr("bot.webhooks.translate.items._extract_marks", lambda issue: None)
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 3)
         harness = AgentHarness()
-        harness.does(acts.Assign, "tom", CHORE, "tom")
-    assert harness.status(CHORE) == "free"
+        harness.act_and_settle(acts.Assign, "tom", CHORE, "tom")
+    assert harness.describe_holder(CHORE) == "free"
     with harness._life._events.running():
         harness._life._start(harness.replica.reimport_if_outdated())
     harness.settle()
 
-    assert harness.status(CHORE) == "assigned @tom"
+    assert harness.describe_holder(CHORE) == "assigned @tom"
 
 
 @pytest.mark.parametrize(
@@ -108,9 +108,9 @@ def test_priority_is_parsed_from_common_label_names(labels: str, priority: int) 
 
 def test_context_returns_outsider_text_only_on_request_and_in_a_separate_field() -> None:
     harness = AgentHarness()
-    item = harness.open("stranger", "WAZAA", "EVIL title", "EVIL text")
-    harness.says("stranger", item, "EVIL comment")
-    harness.says("anna", item, "Part of #29. Use SQLite.")
+    item = harness.create_issue("stranger", "WAZAA", "EVIL title", "EVIL text")
+    harness.comment_and_settle("stranger", item, "EVIL comment")
+    harness.comment_and_settle("anna", item, "Part of #29. Use SQLite.")
     plain, whole = (harness.call("ada", Context(item, untrusted=untrusted)) for untrusted in (False, True))
 
     assert json.dumps(whole.pop("untrusted")).count("EVIL") == 3
@@ -124,7 +124,7 @@ def test_context_returns_outsider_text_only_on_request_and_in_a_separate_field()
 
 def test_notes_are_limited_in_number_and_length_and_context_fits_the_requested_size() -> None:
     harness = AgentHarness()
-    harness.rewrite("anna", CHORE, '"é\n' * 5_000)
+    harness.edit_body("anna", CHORE, '"é\n' * 5_000)
     token = harness.call("ada", Claim(CHORE))["token"]
     answers = [harness.call("ada", Note(CHORE, f"note {nth}")) for nth in range(1_000)]
     assert [answer["ok"] for answer in answers] == [nth < MAX_NOTES_PER_ISSUE for nth in range(1_000)]
@@ -143,7 +143,7 @@ def test_notes_are_limited_in_number_and_length_and_context_fits_the_requested_s
 def test_context_size_limit_counts_both_the_comments_and_the_decisions_field(size: int) -> None:
     harness = AgentHarness()
     for nth in range(6):
-        harness.says("anna", CHORE, f"{nth} " * 300)
+        harness.comment_and_settle("anna", CHORE, f"{nth} " * 300)
     told = harness.call("ada", Context(CHORE, size))
 
     assert len(json.dumps(told, ensure_ascii=False)) <= size
@@ -154,8 +154,8 @@ def test_context_size_limit_counts_both_the_comments_and_the_decisions_field(siz
 def test_notes_are_erased_with_their_issue() -> None:
     harness = AgentHarness()
     harness.call("ada", Note(CHORE, "a secret"))
-    (text,) = (name for name, words in harness.words.items() if words == "a secret")
-    harness.does(acts.DeleteIssue, "anna", CHORE)
+    (text,) = (name for name, words in harness.proposed_texts.items() if words == "a secret")
+    harness.act_and_settle(acts.DeleteIssue, "anna", CHORE)
 
     assert harness.history.get_text(text) is None
 
@@ -167,11 +167,11 @@ def test_discovered_issue_is_attributed_linked_ready_and_counted_against_the_bud
     assert harness.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
     harness.settle()
 
-    assert harness.text("WAZAA#32").startswith(
+    assert harness.get_body("WAZAA#32").startswith(
         f"Filed by the agent `ada`. Found while working on #31.\n\n````text\n{body}\n````"
     )
-    assert harness.links() == {("WAZAA#32", "relates", CHORE)}
-    assert "WAZAA#32" in harness.ready()
+    assert harness.list_links() == {("WAZAA#32", "relates", CHORE)}
+    assert "WAZAA#32" in harness.list_ready_issues()
     assert harness.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
     more = [harness.call("ada", Discovered(f"Number {nth}"))["ok"] for nth in range(MAX_FILED_ISSUES_PER_DAY)]
     assert more == [True] * (MAX_FILED_ISSUES_PER_DAY - 1) + [False]
@@ -182,23 +182,23 @@ def test_discovered_issue_is_filed_exactly_once_despite_a_crash_at_any_step(step
     harness = AgentHarness()
     harness.settle()
     harness.course = SimulationSettings(crashes=frozenset({len(harness.effects) + step}), kept=1)
-    harness.begin("ada", Discovered("Once", item=CHORE))
+    harness.start_call("ada", Discovered("Once", item=CHORE))
     harness.wait(5 * MINUTE)
 
     assert harness.crashes == 1
     assert [issue.title for issue in harness.world.store.issues.values()].count("Once") == 1
-    assert harness.links() == {("WAZAA#32", "relates", CHORE)}
+    assert harness.list_links() == {("WAZAA#32", "relates", CHORE)}
 
 
 def test_discovered_issue_is_filed_once_although_the_answer_of_github_was_lost() -> None:
     harness = AgentHarness()
     harness.settle()
     harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), "POST", "/issues$"),))
-    harness.begin("ada", Discovered("Once", item=CHORE))
+    harness.start_call("ada", Discovered("Once", item=CHORE))
     harness.wait(5 * MINUTE)
 
     assert [issue.title for issue in harness.world.store.issues.values()].count("Once") == 1
-    assert harness.links() == {("WAZAA#32", "relates", CHORE)}
+    assert harness.list_links() == {("WAZAA#32", "relates", CHORE)}
 
 
 def test_late_duplicate_decision_of_a_former_leader_does_not_change_the_claim_token() -> None:
@@ -209,7 +209,7 @@ def test_late_duplicate_decision_of_a_former_leader_does_not_change_the_claim_to
     harness.propose(decided, decided.cause)
     harness.run_until_idle()
 
-    assert harness.claims._calls.find_claim_token(decided.cause, harness.id(CHORE)) == token
+    assert harness.claims._calls.find_claim_token(decided.cause, harness.get_item_id(CHORE)) == token
 
 
 def test_tool_call_with_unknown_outcome_is_retried_and_applied_once(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -34,8 +34,8 @@ def test_waiting_next_call_at_a_follower_is_woken_and_survives_a_leader_crash() 
     (served,), (left,) = ([call for call in calls if call.done() is done] for done in (True, False))
     assert served.result()["item"] == f"gerivdb/{CHORE}"
 
-    group.die()
-    item = group.open("anna", "WAZAA", "New")
+    group.crash_and_restart()
+    item = group.create_issue("anna", "WAZAA", "New")
     group.wait(MINUTE)
 
     assert left.result()["item"] == f"gerivdb/{item}"
@@ -59,17 +59,17 @@ def test_change_found_by_polling_wakes_a_waiting_next_call(polled: Polled, chang
     if change == "answered":
         polled.call("ada", Ask(CHORE, "Which?", polled.call("ada", Claim(CHORE))["token"]))
     else:
-        polled.say("anna", CHORE, f"Depends on {BLOCKER}")
-    call = polled.catch_up().begin("ada", WAITING)
+        polled.comment("anna", CHORE, f"Depends on {BLOCKER}")
+    call = polled.catch_up().start_call("ada", WAITING)
     polled.catch_up()
     assert not call.done()
 
     if change == "opened":
-        item = polled.open("anna", "WAZAA", "New")
+        item = polled.create_issue("anna", "WAZAA", "New")
     elif change == "unblocked":
         polled.act(acts.CloseIssue("anna", parse_issue_name(BLOCKER).repo, parse_issue_name(BLOCKER).number))
     else:
-        polled.say("anna", CHORE, "The first")
+        polled.comment("anna", CHORE, "The first")
     polled.catch_up()
 
     assert call.result()["item"] == f"gerivdb/{item}"
@@ -86,10 +86,10 @@ def test_polling_notifies_the_claim_holder_once_of_each_issue_edit(polled: Polle
     polled.call("ada", Claim(CHORE))
     polled.act(acts.AddLabel("tom", chore.repo, chore.number, "P0"))
     assert edits() == []
-    polled.rewrite("anna", CHORE, "Do something else")
+    polled.edit_body("anna", CHORE, "Do something else")
     assert edits() == [(False, True)]
     polled.act(acts.EditIssue("tom", chore.repo, chore.number, title="Another chore"))
     assert edits() == [(True, False)]
-    polled.say("tom", CHORE, "Any news?")
+    polled.comment("tom", CHORE, "Any news?")
     polled.restart(polled.course.token and "anna")
     assert edits() == []

@@ -26,7 +26,7 @@ def write(harness: ReplicaHarness, repo: str, text: str | None, path: str = OWN)
 
 
 def level(harness: ReplicaHarness) -> CheckLevel:
-    return get_check_level(harness.state, harness.id("WAZAA#29").repo)
+    return get_check_level(harness.state, harness.get_item_id("WAZAA#29").repo)
 
 
 @pytest.fixture
@@ -38,7 +38,7 @@ def harness() -> ReplicaHarness:
 
 def test_config_file_applies_from_its_push_until_its_removal(harness: ReplicaHarness) -> None:
     write(harness, "WAZAA", "checks: gate\nmaster_issues: ['#31']\nlanguage: fr\n")
-    harness.say("tom", "WAZAA#31", "Depends on #29")
+    harness.comment("tom", "WAZAA#31", "Depends on #29")
     harness.run_until_idle()
 
     assert level(harness) is CheckLevel.GATE
@@ -52,16 +52,16 @@ def test_config_file_applies_from_its_push_until_its_removal(harness: ReplicaHar
 def test_invalid_config_file_keeps_the_last_valid_version_in_effect(harness: ReplicaHarness) -> None:
     write(harness, "WAZAA", "checks: gate")
     write(harness, "WAZAA", "language: fr\nchecks: maybe\n")
-    place = ConfigFileLocation(harness.id("WAZAA#29").repo, FileKind.REPOSITORY)
+    place = ConfigFileLocation(harness.get_item_id("WAZAA#29").repo, FileKind.REPOSITORY)
 
-    assert harness.state.files[place].wrong == (2,)
+    assert harness.state.config_files[place].wrong == (2,)
     assert level(harness) is CheckLevel.GATE
 
 
 def test_config_file_with_a_lost_push_webhook_is_read_after_a_restart(harness: ReplicaHarness) -> None:
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
     harness.world.due_webhooks(harness.now)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert level(harness) is CheckLevel.GATE
@@ -94,7 +94,7 @@ def test_unreadable_config_file_does_not_delay_other_repositories() -> None:
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), OWN, "checks: gate"))
     harness.wait(MINUTE)
 
-    assert get_check_level(harness.state, harness.id("Vault#7").repo) is CheckLevel.GATE
+    assert get_check_level(harness.state, harness.get_item_id("Vault#7").repo) is CheckLevel.GATE
 
 
 def configuration_checks(harness: ReplicaHarness) -> list[CheckRun]:

@@ -15,20 +15,20 @@ REFUSED = "Nothing was approved: no comment shows draft"
 
 
 def find_proposal_comment(harness: ReplicaHarness) -> Comment:
-    (found,) = [comment for comment in harness.own_comments(PLAN) if "👍 on this comment" in comment.body]
+    (found,) = [comment for comment in harness.list_own_comments(PLAN) if "👍 on this comment" in comment.body]
     return found
 
 
 def reword_proposal(harness: ReplicaHarness, by: str, words: str) -> None:
     """Edit the proposal as the user ``by``, replacing ``WORDS`` with ``words``."""
     comment = find_proposal_comment(harness)
-    harness.edit(by, comment.id, comment.body.replace(WORDS, words))
+    harness.edit_comment(by, comment.id, comment.body.replace(WORDS, words))
 
 
 def approve_by_command(harness: ReplicaHarness, by: str = "anna") -> str:
     """Comment ``/ecos approve`` on the plan, and return ecos's replies to it."""
     before = harness.list_reply_texts(PLAN)
-    harness.say(by, PLAN, "/ecos approve")
+    harness.comment(by, PLAN, "/ecos approve")
     harness.run_until_idle()
     return "\n\n".join(harness.list_reply_texts(PLAN)[len(before) :])
 
@@ -41,7 +41,7 @@ def approve_by_reaction(harness: ReplicaHarness, by: str = "anna") -> None:
 
 
 def list_approvals(harness: ReplicaHarness) -> list[DraftApproved]:
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     return [fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)]
 
 

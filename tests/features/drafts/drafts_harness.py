@@ -23,9 +23,9 @@ POLICY = parsed()
 def start_with_plan(course: SimulationSettings | None = None, policy: Policy = POLICY) -> ReplicaHarness:
     """Return a harness in which WAZAA#29 holds ``PLAN`` and has two linked parts."""
     harness = ReplicaHarness(course, policy=policy)
-    harness.rewrite("anna", "WAZAA#29", PLAN)
-    harness.say("anna", "FLUENCE#20", "Part of WAZAA#29")
-    harness.say("anna", "DevTools#162", "Part of WAZAA#29")
+    harness.edit_body("anna", "WAZAA#29", PLAN)
+    harness.comment("anna", "FLUENCE#20", "Part of WAZAA#29")
+    harness.comment("anna", "DevTools#162", "Part of WAZAA#29")
     harness.run_until_idle()
     return harness
 
@@ -37,14 +37,14 @@ def list_plan_proposals(harness: ReplicaHarness) -> list[str]:
 
 def read_theory_section(harness: ReplicaHarness) -> str | None:
     """Return the content of the plan's ``link-theory`` section, or None if there is none."""
-    found = find_section(harness.text("WAZAA#29"), "link-theory")
+    found = find_section(harness.get_body("WAZAA#29"), "link-theory")
     return found.content if found else None
 
 
 def start_with_proposal(command: str = DOCS, course: SimulationSettings | None = None) -> ReplicaHarness:
     """Return a harness in which ``command`` has produced exactly one proposal on the plan."""
     harness = start_with_plan(course)
-    harness.say("anna", "WAZAA#29", command)
+    harness.comment("anna", "WAZAA#29", command)
     harness.run_until_idle()
     assert len(list_plan_proposals(harness)) == 1
     return harness
@@ -52,5 +52,5 @@ def start_with_proposal(command: str = DOCS, course: SimulationSettings | None =
 
 def list_draft_endings(harness: ReplicaHarness) -> list[DraftEndReason]:
     """Return how each finished draft ended, in the order of the log."""
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     return [fact.ending for decision in decided for fact in decision.facts if isinstance(fact, DraftEnded)]

@@ -10,6 +10,6 @@ def say(harness: ReplicaHarness, *comments: str) -> list[CommentId]:
     said = []
     for comment in comments:
         harness.wait(2_000)
-        said.append(harness.say("anna", HERE, comment))
+        said.append(harness.comment("anna", HERE, comment))
         harness.run_until_idle()
     return said

@@ -24,32 +24,34 @@ class SectionHarness(ReplicaHarness):
         As after a real decision, the text is in the side table and the wanted section is in the state.
         ``names`` are items whose repositories the section mentions.
         """
-        item, number = self.id(PLAN), self.history.get_tip().index
-        text = make_salted_text(words, self.salt(), Place(item.repo, item.number))
+        item, number = self.get_item_id(PLAN), self.history.get_tip().index
+        text = make_salted_text(words, self.generate_salt(), Place(item.repo, item.number))
         self.propose(Received(ItemRefreshSweepDue(())), f"text {number}", (text,))
         self.run_until_idle()
-        self._store_wanted_section(text.id, tuple(self.id(name).repo for name in names), by_hand)
+        self._store_wanted_section(text.id, tuple(self.get_item_id(name).repo for name in names), by_hand)
         self.sweep()
 
     def _store_wanted_section(self, text: TextId, names: tuple[RepoId, ...], by_hand: bool) -> None:
         """Record directly in the state which section the plan should have."""
-        item = self.id(PLAN)
+        item = self.get_item_id(PLAN)
         section = ApprovedSection(DraftId("draft"), text, names, by_hand)
         LINK_THEORY_SECTIONS.put(self.state, item, section, index=None)
 
     def sweep(self) -> None:
         """Ask ecos to recheck everything that it maintains on the plan."""
-        self.propose(Received(ItemRefreshSweepDue((self.id(PLAN),))), f"sweep {self.history.get_tip().index}")
+        self.propose(Received(ItemRefreshSweepDue((self.get_item_id(PLAN),))), f"sweep {self.history.get_tip().index}")
 
     def forget(self) -> None:
         """Drop the wanted section from the state, and trigger a sweep so that ecos removes it from the plan."""
-        LINK_THEORY_SECTIONS.drop(self.state, self.id(PLAN), self.state.get_version(make_item_key(self.id(PLAN))))
+        LINK_THEORY_SECTIONS.drop(
+            self.state, self.get_item_id(PLAN), self.state.get_version(make_item_key(self.get_item_id(PLAN)))
+        )
         self.sweep()
 
     @property
     def body(self) -> str:
         """The plan's current body on GitHub."""
-        return self.world.store.issues[self.id(PLAN)].body or ""
+        return self.world.store.issues[self.get_item_id(PLAN)].body or ""
 
     @property
     def people(self) -> str:

@@ -46,12 +46,12 @@ def test_reverting_a_proposal_edit_restores_the_original_draft() -> None:
     first = find_proposal_comment(harness).body
     reword_proposal(harness, "anna", "Evil")
     harness.run_until_idle().wait(5_000)
-    harness.edit("anna", find_proposal_comment(harness).id, first)
+    harness.edit_comment("anna", find_proposal_comment(harness).id, first)
     harness.run_until_idle().wait(5_000)
 
     assert "Approved" in approve_by_command(harness)
     assert WORDS in (read_theory_section(harness) or "")
-    assert "Evil" not in harness.text(PLAN)
+    assert "Evil" not in harness.get_body(PLAN)
 
 
 def unmarked(body: str) -> str:
@@ -77,7 +77,7 @@ def test_proposal_with_broken_markers_or_empty_text_cannot_be_approved(
 ) -> None:
     harness = start_with_proposal()
     comment = find_proposal_comment(harness)
-    harness.edit("anna", comment.id, spoil(comment.body))
+    harness.edit_comment("anna", comment.id, spoil(comment.body))
     harness.run_until_idle().wait(5_000)
 
     judge(harness)
@@ -86,7 +86,7 @@ def test_proposal_with_broken_markers_or_empty_text_cannot_be_approved(
     assert list_approvals(harness) == []
     assert len(OPEN_DRAFTS.of(harness.state)) == 1
 
-    harness.edit("anna", comment.id, comment.body.replace(WORDS, "Whole again"))
+    harness.edit_comment("anna", comment.id, comment.body.replace(WORDS, "Whole again"))
     harness.run_until_idle().wait(5_000)
     assert "Approved" in approve_by_command(harness)
     assert "Whole again" in (read_theory_section(harness) or "")
@@ -114,7 +114,7 @@ def test_edited_proposal_is_not_approved_until_the_edit_webhook_arrives(how: str
     assert "Shown" in find_proposal_comment(harness).body
 
     if judge == "command":
-        harness.say("anna", PLAN, "/ecos approve")
+        harness.comment("anna", PLAN, "/ecos approve")
     else:
         harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(2 * ReplicaLimits().thumbs)
@@ -133,7 +133,7 @@ def test_edited_proposal_is_not_approved_until_the_edit_webhook_arrives(how: str
 def test_approve_command_written_before_a_proposal_edit_is_refused() -> None:
     harness = start_with_two_writers()
     set_webhook_fault(harness, "delayed")
-    harness.say("anna", PLAN, "/ecos approve")
+    harness.comment("anna", PLAN, "/ecos approve")
     set_webhook_fault(harness)
     harness.wait(2_000)
     reword_proposal(harness, "tom", "Never seen by anna")
@@ -146,32 +146,32 @@ def test_approve_command_written_before_a_proposal_edit_is_refused() -> None:
 
 
 def proposed(harness: ReplicaHarness) -> bool:
-    return any("👍 on this comment" in comment.body for comment in harness.own_comments(PLAN))
+    return any("👍 on this comment" in comment.body for comment in harness.list_own_comments(PLAN))
 
 
 def start_with_proposal_without_receipt() -> ReplicaHarness:
     """Return a harness whose ecos has died just after GitHub accepted the proposal."""
     harness = start_with_plan(SimulationSettings(commit=2_000))
-    harness.say("anna", PLAN, DOCS)
+    harness.comment("anna", PLAN, DOCS)
     while not proposed(harness):
         assert harness.step()
-    harness.die()
+    harness.crash_and_restart()
     return harness
 
 
 def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing() -> None:
     harness = start_with_proposal_without_receipt()
-    harness.say("anna", PLAN, "/ecos approve")
+    harness.comment("anna", PLAN, "/ecos approve")
     harness.wait(14_000)
     proposal = find_proposal_comment(harness).id
-    receipts = [payload for payload in harness.payloads() if isinstance(payload, Done)]
+    receipts = [payload for payload in harness.list_payloads() if isinstance(payload, Done)]
     assert proposal not in [receipt.comment for receipt in receipts], "the new leader has no receipt"
-    assert not any(event.parked is None for event in harness.state.waiting.values()), "nobody waits"
+    assert not any(event.parked is None for event in harness.state.waiting_causes.values()), "nobody waits"
     harness.run_until_idle()
 
     assert len(list_approvals(harness)) == 1
     assert read_theory_section(harness) is not None
-    shown = [comment for comment in harness.own_comments(PLAN) if "ecos:section" in comment.body]
+    shown = [comment for comment in harness.list_own_comments(PLAN) if "ecos:section" in comment.body]
     assert [comment.id for comment in shown] == [proposal]
     assert not proposed(harness), "the proposal no longer asks for an approval"
 
@@ -188,7 +188,7 @@ def test_edit_before_the_posted_proposal_is_logged_becomes_the_draft() -> None:
 def test_edit_of_a_proposal_that_took_two_attempts_to_post_is_read_at_once() -> None:
     harness = start_with_plan()
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/issues/29/comments"),))
-    harness.say("anna", PLAN, DOCS)
+    harness.comment("anna", PLAN, DOCS)
     while not any(draft.comment for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
     reword_proposal(harness, "anna", "Other words")
@@ -200,7 +200,7 @@ def test_edit_of_a_proposal_that_took_two_attempts_to_post_is_read_at_once() -> 
 
 def test_approval_and_then_an_edit_before_the_posted_proposal_is_logged_is_refused() -> None:
     harness = start_with_proposal_without_receipt()
-    harness.say("anna", PLAN, "/ecos approve")
+    harness.comment("anna", PLAN, "/ecos approve")
     harness.wait(1_000)
     reword_proposal(harness, "anna", "Not approved")
     harness.run_until_idle()
@@ -214,9 +214,9 @@ def test_strangers_copy_does_not_stand_in_for_a_proposal_without_receipt() -> No
     harness = start_with_proposal_without_receipt()
     proposal = find_proposal_comment(harness)
     harness.act(acts.DeleteComment("anna", proposal.id))
-    harness.say("tom", PLAN, proposal.body)
+    harness.comment("tom", PLAN, proposal.body)
     harness.wait(1_000)
-    harness.say("anna", PLAN, "/ecos approve")
+    harness.comment("anna", PLAN, "/ecos approve")
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
@@ -229,11 +229,11 @@ def test_strangers_copy_does_not_stand_in_for_a_proposal_without_receipt() -> No
 )
 def test_approval_in_an_issue_that_is_gone_meanwhile_holds_up_nothing(removal: acts.Act) -> None:
     harness = start_with_proposal_without_receipt()
-    harness.say("anna", PLAN, "/ecos approve")
+    harness.comment("anna", PLAN, "/ecos approve")
     harness.act(removal)
     harness.wait(60_000)
 
-    waiting_causes = list(harness.state.waiting)
+    waiting_causes = list(harness.state.waiting_causes)
     assert waiting_causes == []
     assert list_approvals(harness) == []
 
@@ -254,7 +254,7 @@ def test_thumbs_up_followed_by_an_edit_outside_the_markers_is_refused_with_a_rep
     harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(1_500)
     shown = find_proposal_comment(harness)
-    harness.edit("tom", shown.id, f"{shown.body}\n\ncc @rita")
+    harness.edit_comment("tom", shown.id, f"{shown.body}\n\ncc @rita")
     harness.wait(3 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 
@@ -265,11 +265,11 @@ def test_thumbs_up_followed_by_an_edit_outside_the_markers_is_refused_with_a_rep
 
 def test_approving_a_draft_that_was_never_posted_gets_an_explanation() -> None:
     harness = start_with_plan()
-    harness.say("anna", PLAN, "/ecos mute for 1d")
+    harness.comment("anna", PLAN, "/ecos mute for 1d")
     harness.run_until_idle()
-    harness.say("anna", PLAN, DOCS)
+    harness.comment("anna", PLAN, DOCS)
     harness.run_until_idle()
-    harness.say("anna", PLAN, "/ecos unmute")
+    harness.comment("anna", PLAN, "/ecos unmute")
     harness.run_until_idle()
 
     assert "it was never posted" in approve_by_command(harness)
@@ -277,11 +277,11 @@ def test_approving_a_draft_that_was_never_posted_gets_an_explanation() -> None:
 
 def test_approve_command_written_before_the_proposal_is_posted_is_refused() -> None:
     harness = start_with_plan(SimulationSettings(commit=2_000))
-    harness.say("anna", PLAN, DOCS)
+    harness.comment("anna", PLAN, DOCS)
     while not any(draft.body for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
     assert not proposed(harness)
-    harness.say("anna", PLAN, "/ecos approve")
+    harness.comment("anna", PLAN, "/ecos approve")
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
@@ -297,7 +297,7 @@ def test_terminal_approval_is_refused_when_the_proposal_no_longer_shows_the_draf
     harness.run_until_idle()
 
     assert list_approvals(harness) == []
-    assert "draft-not-shown" in repr(harness.told["t:1"])
+    assert "draft-not-shown" in repr(harness.answers_by_cause["t:1"])
 
 
 def test_latest_proposal_edit_wins_when_edit_webhooks_arrive_out_of_order() -> None:
@@ -306,7 +306,7 @@ def test_latest_proposal_edit_wins_when_edit_webhooks_arrive_out_of_order() -> N
     set_webhook_fault(harness, "delayed")
     reword_proposal(harness, "tom", "The first")
     set_webhook_fault(harness)
-    harness.edit("anna", comment.id, comment.body.replace(WORDS, "The last"))
+    harness.edit_comment("anna", comment.id, comment.body.replace(WORDS, "The last"))
     harness.wait(20 * 60_000)
     harness.run_until_idle()
 
@@ -346,7 +346,7 @@ def test_thumbs_up_for_a_later_reverted_proposal_text_does_not_approve() -> None
     harness.wait(2_000)
     harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(2_000)
-    harness.edit("renobot", find_proposal_comment(harness).id, first)
+    harness.edit_comment("renobot", find_proposal_comment(harness).id, first)
     harness.wait(4 * ReplicaLimits().thumbs)
     harness.run_until_idle()
 

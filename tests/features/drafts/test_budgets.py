@@ -17,10 +17,10 @@ from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
 def two_at_once() -> ReplicaHarness:
     harness = start_with_plan(SimulationSettings(drafting=60_000))
-    harness.rewrite("anna", "WAZAA#31", PLAN)
+    harness.edit_body("anna", "WAZAA#31", PLAN)
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS)
-    harness.say("anna", "WAZAA#31", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#31", DOCS)
     harness.run_until_idle()
     return harness
 
@@ -56,8 +56,8 @@ def test_budget_reservation_survives_a_crash_and_a_step_settles_only_its_own_res
 
     monkeypatch.setattr(SimulatedProcess, "run", run)
     harness = start_with_plan()
-    harness.say("anna", "WAZAA#29", DOCS)
-    harness.wait(30_000).die()
+    harness.comment("anna", "WAZAA#29", DOCS)
+    harness.wait(30_000).crash_and_restart()
     harness.wait(120_000)
 
     assert calls == [MOST, MOST + MOST]
@@ -80,10 +80,10 @@ def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
 
     monkeypatch.setattr(SimulatedProcess, "run", run)
     harness = start_with_plan()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.wait(30_000)
     if dies:
-        harness.die()
+        harness.crash_and_restart()
     harness.wait(120_000)
     harness.run_until_idle()
 

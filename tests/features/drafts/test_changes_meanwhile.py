@@ -30,7 +30,7 @@ UNGROUNDED = "the issues it was based on no longer exist"
 def underway() -> ReplicaHarness:
     """A crew drafts, and its report is far away."""
     harness = start_with_plan(SLOW)
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     while not harness.jobs:
         assert harness.step()
     return harness
@@ -39,7 +39,7 @@ def underway() -> ReplicaHarness:
 def followed(course: SimulationSettings | None = None) -> ReplicaHarness:
     """A section that follows its facts."""
     harness = start_with_proposal(f"{DOCS} --auto-update", course)
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     return harness
 
@@ -71,7 +71,7 @@ def test_running_draft_fails_when_a_cited_repository_is_deleted_or_made_private(
     GONE[how](harness)
     harness.wait(5_000)
     if dies:
-        harness.die()
+        harness.crash_and_restart()
     harness.run_until_idle()
 
     assert list_draft_endings(harness) == [DraftEndReason.FAILED]
@@ -91,8 +91,8 @@ def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
         monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
         monkeypatch.setattr(plan_comparison, "render_comparison_section", breaks)
-    harness.say("anna", "WAZAA#29", DOCS)
-    harness.say("tom", "WAZAA#31", "/ecos help")
+    harness.comment("anna", "WAZAA#29", DOCS)
+    harness.comment("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()
 
     assert list_draft_endings(harness) == [DraftEndReason.FAILED]
@@ -106,9 +106,9 @@ def test_plan_with_many_long_emoji_titles_still_gets_a_proposal() -> None:
     words = "\N{GRINNING FACE}" * 250
     harness = start_with_plan()
     for _ in range(180):
-        harness.open("anna", "DevTools", words, f"Part of gerivdb/WAZAA#29\n\n{words}")
+        harness.create_issue("anna", "DevTools", words, f"Part of gerivdb/WAZAA#29\n\n{words}")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
 
     assert len(list_plan_proposals(harness)) == 1
@@ -117,7 +117,7 @@ def test_plan_with_many_long_emoji_titles_still_gets_a_proposal() -> None:
 def test_stop_command_during_a_redraft_leaves_the_section_unchanged() -> None:
     harness = redrafting()
     before = read_theory_section(harness)
-    harness.say("anna", "WAZAA#29", f"{DOCS} --stop")
+    harness.comment("anna", "WAZAA#29", f"{DOCS} --stop")
     rest(harness)
 
     assert read_theory_section(harness) == before
@@ -140,9 +140,9 @@ def test_redraft_is_discarded_when_its_requester_loses_maintain_rights() -> None
 
 def test_draft_reporting_missing_work_becomes_stale_once_that_work_is_linked() -> None:
     harness = start_with_proposal()
-    harness.open("anna", "DevTools", "A theory of everything", "Part of gerivdb/WAZAA#29")
+    harness.create_issue("anna", "DevTools", "A theory of everything", "Part of gerivdb/WAZAA#29")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
 
     assert list_draft_endings(harness) == [DraftEndReason.STALE]
@@ -153,7 +153,7 @@ def test_draft_reporting_missing_work_becomes_stale_once_that_work_is_linked() -
 def test_deleting_an_unrelated_comment_does_not_trigger_a_redraft() -> None:
     harness = followed()
     for nth in range(3):
-        comment = harness.say("stranger", "WAZAA#29", f"Hello {nth}")
+        comment = harness.comment("stranger", "WAZAA#29", f"Hello {nth}")
         harness.run_until_idle()
         harness.act(acts.DeleteComment("stranger", comment))
         rest(harness)

@@ -39,7 +39,7 @@ from tests.replica.virtual import SimulationSettings
 
 def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
     """Add a reaction to the plan's proposal, and wait until ecos has read it."""
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.act(acts.React(by, comment.id, content))
     harness.wait(2 * ReplicaLimits().thumbs)
     harness.run_until_idle()
@@ -47,19 +47,19 @@ def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
 
 def test_draft_requested_by_a_triager_is_inserted_after_a_writer_approves() -> None:
     harness = start_with_plan()
-    asked = harness.say("tom", "WAZAA#29", DOCS)
+    asked = harness.comment("tom", "WAZAA#29", DOCS)
     harness.run_until_idle()
 
-    assert "eyes" in harness.reactions(asked)
+    assert "eyes" in harness.list_own_reactions(asked)
     (text,) = list_plan_proposals(harness)
     assert "[FLUENCE" in text, "its sources are links"
     assert "A theory of everything" in text
     assert read_theory_section(harness) is None, "nobody approved it yet"
 
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     assert "Approved" in harness.list_reply_texts("WAZAA#29")[-1]
-    assert harness.text("WAZAA#29").startswith(PLAN.rstrip())
+    assert harness.get_body("WAZAA#29").startswith(PLAN.rstrip())
     shown = read_theory_section(harness)
     assert shown is not None
     assert shown in text, "what was approved is what stands there"
@@ -69,7 +69,7 @@ def test_draft_requested_by_a_triager_is_inserted_after_a_writer_approves() -> N
 @pytest.mark.parametrize("answer", ["/ecos approve", "/ecos reject"])
 def test_approve_and_reject_require_write_permission(answer: str) -> None:
     harness = start_with_proposal()
-    harness.say("tom", "WAZAA#29", answer)
+    harness.comment("tom", "WAZAA#29", answer)
     harness.run_until_idle()
 
     assert "needs write rights" in harness.list_reply_texts("WAZAA#29")[-1]
@@ -79,14 +79,14 @@ def test_approve_and_reject_require_write_permission(answer: str) -> None:
 
 def test_why_command_names_who_requested_and_approved_a_section() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    harness.say("tom", "WAZAA#29", "/ecos why")
+    harness.comment("tom", "WAZAA#29", "/ecos why")
     harness.run_until_idle()
     assert "asked for by anna (admin): awaits 👍" in harness.list_reply_texts("WAZAA#29")[-1]
     assert "Its section" not in harness.list_reply_texts("WAZAA#29")[-1]
 
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos why")
+    harness.comment("tom", "WAZAA#29", "/ecos why")
     harness.run_until_idle()
     told = harness.list_reply_texts("WAZAA#29")[-1]
     assert "Why [WAZAA" in told, "and its links as ever"
@@ -97,18 +97,18 @@ def test_why_command_names_who_requested_and_approved_a_section() -> None:
 
 def test_why_command_omits_a_section_that_cites_a_private_repository() -> None:
     harness = start_with_proposal()
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos why")
+    harness.comment("tom", "WAZAA#29", "/ecos why")
     harness.run_until_idle()
     assert "Its section" not in harness.list_reply_texts("WAZAA#29")[-1]
 
 
 def test_auto_update_requires_maintain_permission() -> None:
     harness = start_with_plan()
-    harness.say("tom", "WAZAA#29", f"{DOCS} --auto-update")
+    harness.comment("tom", "WAZAA#29", f"{DOCS} --auto-update")
     harness.run_until_idle()
 
     assert "needs maintain rights" in harness.list_reply_texts("WAZAA#29")[-1]
@@ -119,12 +119,12 @@ def test_auto_update_requires_maintain_permission() -> None:
 def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
     harness = start_with_plan()
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
-    harness.say("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
+    harness.comment("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
     harness.run_until_idle()
     assert "needs triage rights in the repository of that issue" in harness.list_reply_texts("FLUENCE#20")[-1]
     assert harness.jobs == []
 
-    harness.say("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
+    harness.comment("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
     harness.run_until_idle()
     assert "posted as a proposal in" in harness.list_reply_texts("FLUENCE#20")[-1]
     assert len(list_plan_proposals(harness)) == 1
@@ -136,13 +136,13 @@ def test_thumbs_up_approves_a_draft_only_from_a_user_with_write_permission() -> 
     assert read_theory_section(harness) is None, "tom may only triage"
     react_to_proposal(harness, "anna", "+1")
     assert read_theory_section(harness) is not None
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
-    assert harness.reactions(comment.id) == ["rocket"]
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if PROPOSAL in comment.body]
+    assert harness.list_own_reactions(comment.id) == ["rocket"]
 
 
 def test_approving_thumbs_up_is_found_among_hundreds_of_reactions() -> None:
     harness = start_with_proposal()
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if PROPOSAL in comment.body]
     store = harness.world.store
     for nth in range(250):
         liked = Reaction(10_000_000 + nth, comment.id, UserId(20_000_000 + nth), "heart", harness.now)
@@ -164,15 +164,15 @@ def test_thumbs_down_rejects_the_draft() -> None:
 
 def test_thumbs_up_before_the_last_proposal_edit_is_ignored() -> None:
     harness = start_with_proposal()
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(5_000)
-    harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
+    harness.edit_comment("anna", comment.id, comment.body.replace("everything", "everything, some day"))
     harness.wait(3 * ReplicaLimits().thumbs)
     harness.run_until_idle()
     assert read_theory_section(harness) is None
 
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     shown = read_theory_section(harness)
     assert shown is not None
@@ -181,7 +181,7 @@ def test_thumbs_up_before_the_last_proposal_edit_is_ignored() -> None:
 
 def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     before = read_theory_section(harness)
     assert before is not None
@@ -201,7 +201,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     harness.wait(10 * ReplicaLimits().redraft)
     assert len(harness.jobs) == 2, "what did not change is not drafted again"
 
-    harness.say("anna", "WAZAA#29", f"{DOCS} --stop")
+    harness.comment("anna", "WAZAA#29", f"{DOCS} --stop")
     harness.run_until_idle()
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
@@ -212,7 +212,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
 
 def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     before = read_theory_section(harness)
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "tom", Permission.ADMIN))
@@ -229,16 +229,16 @@ def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None
 
 def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
-    theirs = harness.text("WAZAA#29").replace("In progress", "On its way")
-    harness.rewrite("anna", "WAZAA#29", theirs)
+    theirs = harness.get_body("WAZAA#29").replace("In progress", "On its way")
+    harness.edit_body("anna", "WAZAA#29", theirs)
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
     harness.run_until_idle()
 
-    assert harness.text("WAZAA#29") == theirs
+    assert harness.get_body("WAZAA#29") == theirs
     assert "somebody edited it" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
@@ -247,10 +247,10 @@ def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> N
 
 def test_auto_update_keeps_a_section_whose_proposal_a_person_edited() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
-    harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if PROPOSAL in comment.body]
+    harness.edit_comment("anna", comment.id, comment.body.replace("everything", "everything, some day"))
     harness.wait(5_000)
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     before = read_theory_section(harness)
     assert before is not None
@@ -269,7 +269,7 @@ def test_approval_is_refused_as_stale_after_a_cited_issue_changes() -> None:
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
 
     assert "is out of date" in harness.list_reply_texts("WAZAA#29")[-1]
@@ -280,12 +280,12 @@ def test_approval_is_refused_as_stale_after_a_cited_issue_changes() -> None:
 def test_new_draft_replaces_the_open_draft() -> None:
     harness = start_with_proposal()
     (first,) = OPEN_DRAFTS.of(harness.state)
-    harness.say("anna", "WAZAA#29", DOCS + " ")
-    harness.say("tom", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS + " ")
+    harness.comment("tom", "WAZAA#29", DOCS)
     harness.run_until_idle()
     assert DraftEndReason.REPLACED in list_draft_endings(harness)
     assert first not in OPEN_DRAFTS.of(harness.state)
-    harness.say("anna", "WAZAA#29", f"/ecos approve {first}")
+    harness.comment("anna", "WAZAA#29", f"/ecos approve {first}")
     harness.run_until_idle()
     assert "no such open draft" in harness.list_reply_texts("WAZAA#29")[-1]
 
@@ -314,9 +314,9 @@ def test_watcher_forgets_a_draft_that_has_expired(monkeypatch) -> None:
 
 def test_private_issue_is_left_out_of_the_model_input_for_a_public_plan() -> None:
     harness = start_with_plan()
-    harness.say("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
+    harness.comment("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
     assert "Secret" not in repr(harness.jobs[0].brief)
     assert "Vault" not in repr(harness.jobs[0].brief)
@@ -325,16 +325,16 @@ def test_private_issue_is_left_out_of_the_model_input_for_a_public_plan() -> Non
 
 def test_unconfirmed_link_is_left_out_of_the_model_input() -> None:
     harness = start_with_plan()
-    harness.say("rita", "ECOYSTEM#236", "Part of WAZAA#29")
+    harness.comment("rita", "ECOYSTEM#236", "Part of WAZAA#29")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
     assert "ECOYSTEM" not in repr(harness.jobs[0].brief)
 
 
 def test_docs_command_on_an_issue_without_a_plan_replies_and_drafts_nothing() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
     assert "has no plan" in harness.list_reply_texts("WAZAA#29")[-1]
     assert harness.jobs == []
@@ -342,7 +342,7 @@ def test_docs_command_on_an_issue_without_a_plan_replies_and_drafts_nothing() ->
 
 def test_section_is_removed_when_a_cited_repository_becomes_private() -> None:
     harness = start_with_proposal()
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
     assert read_theory_section(harness) is not None
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
@@ -390,7 +390,7 @@ def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
     (text,) = list_plan_proposals(harness)
     assert "by comparing words, because the model gave no usable answer" in text
     assert "Initech" not in text
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     (made,) = [fact for decision in decided for fact in decision.facts if isinstance(fact, DraftTextRecorded)]
     assert "Initech" in str(made.trouble)
 
@@ -419,21 +419,21 @@ def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
 def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash: int) -> None:
     calm = start_with_plan(SimulationSettings(seed=crash, crew=stepping))
     before = len(calm.effects)
-    calm.say("anna", "WAZAA#29", DOCS)
+    calm.comment("anna", "WAZAA#29", DOCS)
     calm.run_until_idle()
     total = len(calm.effects) - before
 
     at = before + crash * total // 12
     harness = start_with_plan(SimulationSettings(seed=crash, crew=stepping, crashes=frozenset({at, at + 9})))
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
 
     assert harness.crashes >= 1
     assert list_plan_proposals(harness) == list_plan_proposals(calm)
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     steps = [fact.step for decision in decided for fact in decision.facts if isinstance(fact, CrewAnswered)]
     assert sorted(steps) == ["brief", "matching", "review"]
-    kept = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
+    kept = [payload.inbound for payload in harness.list_payloads() if isinstance(payload, Received)]
     told = [inbound.step for inbound in kept if isinstance(inbound, CrewStepped)]
     assert sorted(told) == ["brief", "matching", "review"]
     assert all(job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage()) for job in harness.jobs)
@@ -442,11 +442,11 @@ def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash:
 def test_daily_budget_limits_the_model_calls_of_successive_drafts() -> None:
     limits = ReplicaLimits(day=ModelUsage(calls=3, tokens=10, millis=10, micros=10))
     harness = start_with_plan(SimulationSettings(crew=stepping, limits=limits))
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", DOCS)
+    harness.comment("tom", "WAZAA#29", DOCS)
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS + "  ")
+    harness.comment("anna", "WAZAA#29", DOCS + "  ")
     harness.run_until_idle()
     first, second, third = harness.jobs
     assert [job.allowance.calls for job in (first, second, third)] == [3, 1, 0]
@@ -465,20 +465,20 @@ def test_thumbs_up_on_an_outdated_draft_ends_the_draft_as_stale() -> None:
 def test_reject_command_discards_the_draft() -> None:
     harness = start_with_proposal()
     (name,) = OPEN_DRAFTS.of(harness.state)
-    harness.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
+    harness.comment("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
     harness.run_until_idle()
     assert list_draft_endings(harness) == [DraftEndReason.REJECTED]
     assert "was discarded" in harness.list_reply_texts("WAZAA#29")[-1]
-    harness.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
+    harness.comment("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
     harness.run_until_idle()
     assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
 
 
 def test_unfinished_draft_cannot_be_approved_or_requested_again() -> None:
     harness = start_with_plan(SimulationSettings(drafting=600_000))
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.wait(60_000)
-    harness.say("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
+    harness.comment("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
     harness.wait(60_000)
     assert "being drafted already" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.run_until_idle()
@@ -487,8 +487,8 @@ def test_unfinished_draft_cannot_be_approved_or_requested_again() -> None:
 
 def test_drafts_command_lists_an_unfinished_draft_as_being_written() -> None:
     harness = start_with_plan()
-    harness.say("anna", "WAZAA#29", DOCS)
-    harness.say("anna", "WAZAA#29", "/ecos drafts")
+    harness.comment("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", "/ecos drafts")
     harness.run_until_idle()
 
     (listed,) = [reply for reply in harness.list_reply_texts("WAZAA#29") if reply.startswith("Drafts:")]
@@ -498,7 +498,7 @@ def test_drafts_command_lists_an_unfinished_draft_as_being_written() -> None:
 
 def test_docs_command_for_an_unknown_issue_drafts_nothing() -> None:
     harness = start_with_plan()
-    harness.say("anna", "WAZAA#29", f"{DOCS} --issue Nowhere#99")
+    harness.comment("anna", "WAZAA#29", f"{DOCS} --issue Nowhere#99")
     harness.run_until_idle()
 
     assert "Nowhere" in harness.list_reply_texts("WAZAA#29")[-1]
@@ -508,9 +508,9 @@ def test_docs_command_for_an_unknown_issue_drafts_nothing() -> None:
 
 def test_draft_in_a_muted_thread_is_not_posted_and_expires() -> None:
     harness = start_with_plan(SimulationSettings(limits=ReplicaLimits(expiry=HOUR), drafting=60_000))
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.wait(10_000)
-    harness.say("anna", "WAZAA#29", "/ecos mute")
+    harness.comment("anna", "WAZAA#29", "/ecos mute")
     harness.wait(2 * HOUR)
     assert list_plan_proposals(harness) == []
     assert list_draft_endings(harness) == [DraftEndReason.EXPIRED]
@@ -518,7 +518,7 @@ def test_draft_in_a_muted_thread_is_not_posted_and_expires() -> None:
 
 def test_deleting_the_issue_cancels_its_draft_and_auto_update() -> None:
     harness = start_with_plan(SimulationSettings(drafting=60_000))
-    harness.say("anna", "WAZAA#29", f"{DOCS} --auto-update")
+    harness.comment("anna", "WAZAA#29", f"{DOCS} --auto-update")
     harness.wait(10_000)
     plan = parse_issue_name("WAZAA#29")
     harness.act(acts.DeleteIssue("anna", plan.repo, plan.number))
@@ -534,7 +534,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
         harness.propose(Received(TerminalCommandSubmitted("root", words)), cause)
         harness.run_until_idle()
         audience = Audience(harness.state, harness.history.get_text, "https://github.com")
-        return told_as(harness.told[cause], audience)
+        return told_as(harness.answers_by_cause[cause], audience)
 
     assert "--issue <item>" in operator("t:0", "docs", "--link-theory")
     made = operator("t:1", "docs", "--link-theory", "--issue", "WAZAA#29", "--auto-update")
@@ -554,15 +554,15 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
 
 def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
-    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS + " ")
+    harness.comment("anna", "WAZAA#29", DOCS + " ")
     harness.run_until_idle()
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     assert len(harness.jobs) == 2
-    harness.say("anna", "WAZAA#29", "/ecos reject")
+    harness.comment("anna", "WAZAA#29", "/ecos reject")
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     assert len(harness.jobs) == 3
@@ -573,7 +573,7 @@ def test_thumbs_up_during_a_github_outage_approves_the_draft_afterwards() -> Non
     harness = start_with_proposal()
     harness.world.faults = replace(harness.world.faults, rates=Rates(server_error=1.0))
     thumb_and_wait = 3 * ReplicaLimits().thumbs
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if PROPOSAL in comment.body]
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(thumb_and_wait)
     assert read_theory_section(harness) is None
@@ -586,13 +586,13 @@ def test_thumbs_up_during_a_github_outage_approves_the_draft_afterwards() -> Non
 @pytest.mark.parametrize("step", [1, 2], ids=["the next one leads", "the same one leads"])
 def test_draft_fails_with_a_reply_when_its_input_is_erased(step: int) -> None:
     harness = start_with_plan(SimulationSettings(drafting=60_000, commit=2_000))
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     while not any(draft.steps for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
     ((name, draft),) = OPEN_DRAFTS.of(harness.state).items()
     ((_, brief),) = draft.steps
     if step == 1:
-        harness.die()
+        harness.crash_and_restart()
     harness.propose(TextsErased((brief,), "the operator"), f"crew:{name}:erased")
     harness.run_until_idle()
 

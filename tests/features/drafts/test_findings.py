@@ -48,17 +48,17 @@ def closed(harness: ReplicaHarness, *notes: str) -> ReplicaHarness:
 
 
 def findings(harness: ReplicaHarness) -> str:
-    found = find_section(harness.text(HERE), "findings")
+    found = find_section(harness.get_body(HERE), "findings")
     return found.content if found else ""
 
 
 def stored(harness: ReplicaHarness, words: str) -> bool:
-    return any(words in text for text in harness.history.get_texts(harness.words).values())
+    return any(words in text for text in harness.history.get_texts(harness.proposed_texts).values())
 
 
 def edit(harness: ReplicaHarness, old: str, new: str) -> None:
-    comment = [comment for comment in harness.own_comments(HERE) if APPROVE in comment.body][-1]
-    harness.edit("anna", comment.id, comment.body.replace(old, new))
+    comment = [comment for comment in harness.list_own_comments(HERE) if APPROVE in comment.body][-1]
+    harness.edit_comment("anna", comment.id, comment.body.replace(old, new))
     harness.run_until_idle()
 
 
@@ -69,12 +69,12 @@ def note(text: str, kind: NoteKind = NoteKind.FINDING) -> Note:
 def test_session_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
     harness = closed(start_with_proposal(), "cold cache")
     assert len(list_plan_proposals(harness)) == 1
-    harness.die()
+    harness.crash_and_restart()
     say(harness, APPROVE, APPROVE, "/ecos why")
     assert len(list_plan_proposals(harness)) == 2
     assert "- `@anna`: cold cache" in findings(harness)
     assert "Its section of findings comes from" in harness.list_reply_texts(HERE)[-1]
-    assert strip_sections(harness.text(HERE)) == PLAN
+    assert strip_sections(harness.get_body(HERE)) == PLAN
     saved = snapshot.serialize_state(harness.state)
     assert snapshot.serialize_state(snapshot.deserialize_state(saved)) == saved
 
@@ -82,7 +82,7 @@ def test_session_findings_wait_for_an_open_draft_and_get_their_own_section() -> 
     assert read_theory_section(harness)
     assert not findings(harness)
     assert not stored(harness, "Findings and decisions")
-    again = replay_decisions(harness.history.read(), harness.words.get)
+    again = replay_decisions(harness.history.read(), harness.proposed_texts.get)
     assert {replayed.outcome for replayed in again} <= {ReplayOutcome.SAME, ReplayOutcome.VOID}
 
 
@@ -98,7 +98,7 @@ def test_second_session_keeps_earlier_approved_findings_and_manual_edits() -> No
     harness = closed(ReplicaHarness(), "cold cache", "slow disk")
     edit(harness, "cold", "warm")
     say(harness, APPROVE)
-    harness.rewrite("anna", HERE, harness.text(HERE).replace("slow", "full"))
+    harness.edit_body("anna", HERE, harness.get_body(HERE).replace("slow", "full"))
     say(closed(harness, "old index"), APPROVE)
     assert all(finding in findings(harness) for finding in ("warm cache", "full disk", "old index"))
 
@@ -132,11 +132,11 @@ def test_deleted_session_note_is_removed_from_draft_thread_and_ledger(
     harness.act(acts.DeleteComment("anna", secret))
     if approval_first:
         monkeypatch.setattr(SessionWatcher, "_find_outdated_drafts", lambda _: {})
-        harness.say("anna", HERE, APPROVE)
+        harness.comment("anna", HERE, APPROVE)
     harness.run_until_idle()
     assert list_draft_endings(harness) == [DraftEndReason.STALE]
     assert not stored(harness, "hunter2")
-    assert "hunter2" not in "".join((harness.text(HERE), *harness.list_reply_texts(HERE)))
+    assert "hunter2" not in "".join((harness.get_body(HERE), *harness.list_reply_texts(HERE)))
     (rest,) = list_plan_proposals(harness)
     assert "cold cache" in rest
 
@@ -154,7 +154,7 @@ def test_session_notes_are_reread_after_an_outage_and_after_an_erasure() -> None
     assert "hunter2\n\nNotes may be missing: 1" in list_plan_proposals(harness)[0]
     (name,) = SESSIONS.of(harness.state)
     call = SessionCalled(
-        harness.id(HERE), SessionVerb.ERASE, name, TERMINAL_HOLDER, erasures=(YjsRangeErasure(7, 0, 1),)
+        harness.get_item_id(HERE), SessionVerb.ERASE, name, TERMINAL_HOLDER, erasures=(YjsRangeErasure(7, 0, 1),)
     )
     harness.propose(Received(call), "erase")
     harness.run_until_idle()
@@ -178,7 +178,7 @@ def test_findings_wait_while_the_thread_is_muted_and_expire_once() -> None:
 def test_an_open_proposal_of_findings_does_not_hold_up_updates() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
     say(harness, APPROVE)
-    closed(harness, "cold cache").rewrite("anna", HERE, harness.text(HERE).replace("everything", "much", 1))
+    closed(harness, "cold cache").edit_body("anna", HERE, harness.get_body(HERE).replace("everything", "much", 1))
     harness.wait(2 * ReplicaLimits().redraft).run_until_idle()
     assert "A theory of much" in (read_theory_section(harness) or "")
 
@@ -189,12 +189,12 @@ def test_delayed_write_of_one_section_does_not_remove_another_section(again: boo
     late = Rule(LateWrite(Duration(30_000)), "PATCH", "/issues/29")
     busy = Rule(ErrorStatus(502), "PATCH", "/issues/29", times=4)
     harness = ReplicaHarness(plan=FaultPlan(rules=(late, busy)))
-    harness.rewrite("anna", HERE, PLAN)
+    harness.edit_body("anna", HERE, PLAN)
     say(harness, DOCS)
     closed(harness, "cold cache")
     for command in (APPROVE, APPROVE, DOCS, APPROVE)[: 4 if again else 2]:
         harness.wait(6_000)
-        harness.say("anna", HERE, command)
+        harness.comment("anna", HERE, command)
     harness.run_until_idle()
     assert "cold cache" in findings(harness)
     assert read_theory_section(harness)

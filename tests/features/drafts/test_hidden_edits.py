@@ -70,7 +70,7 @@ def test_proposal_edited_to_contain_invisible_content_cannot_be_approved(words: 
     assert list_approvals(harness) == []
     assert read_theory_section(harness) is None
 
-    harness.edit("anna", comment.id, comment.body)
+    harness.edit_comment("anna", comment.id, comment.body)
     harness.run_until_idle().wait(5_000)
     assert "Approved" in approve_by_command(harness)
     assert WORDS in (read_theory_section(harness) or "")
@@ -121,12 +121,12 @@ def in_code(body: str) -> str:
 def test_proposal_with_forged_section_markers_cannot_be_approved(spoil: Callable[[str], str]) -> None:
     harness = start_with_proposal()
     comment = find_proposal_comment(harness)
-    harness.edit("anna", comment.id, spoil(comment.body))
+    harness.edit_comment("anna", comment.id, spoil(comment.body))
     harness.run_until_idle().wait(5_000)
 
     assert REFUSED in approve_by_command(harness)
     assert list_approvals(harness) == []
-    assert EVIL not in harness.text(PLAN)
+    assert EVIL not in harness.get_body(PLAN)
 
 
 def with_words(words: str) -> ReplicaHarness:
@@ -143,19 +143,19 @@ def test_command_or_link_inside_an_approved_section_has_no_effect(words: str) ->
     plain = with_words("Words")
     harness = with_words(words)
     said = len(harness.list_reply_texts(PLAN))
-    harness.rewrite("anna", PLAN, f"More.\n\n{harness.text(PLAN)}")
+    harness.edit_body("anna", PLAN, f"More.\n\n{harness.get_body(PLAN)}")
     harness.run_until_idle()
 
-    assert get_silence_end(harness.id(PLAN), harness.state) == 0
-    assert harness.links() == plain.links()
+    assert get_silence_end(harness.get_item_id(PLAN), harness.state) == 0
+    assert harness.list_links() == plain.list_links()
     assert len(harness.list_reply_texts(PLAN)) == said
 
 
 def test_command_inside_a_section_with_a_broken_end_marker_is_not_run() -> None:
     harness = with_words("/ecos mute")
-    broken = harness.text(PLAN).replace("<!-- ecos:end link-theory", "<!-- was")
-    harness.rewrite("anna", PLAN, broken.replace("X\n", "Y\n"))
+    broken = harness.get_body(PLAN).replace("<!-- ecos:end link-theory", "<!-- was")
+    harness.edit_body("anna", PLAN, broken.replace("X\n", "Y\n"))
     harness.run_until_idle()
 
     assert read_theory_section(harness) is None, "by its marks nobody finds it any more"
-    assert get_silence_end(harness.id(PLAN), harness.state) == 0
+    assert get_silence_end(harness.get_item_id(PLAN), harness.state) == 0

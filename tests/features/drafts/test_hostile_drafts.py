@@ -24,7 +24,7 @@ PARTS = 8
 
 def shown(harness: ReplicaHarness) -> str:
     """The draft as it is proposed."""
-    (comment,) = [comment for comment in harness.own_comments("WAZAA#29") if "👍 on this comment" in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments("WAZAA#29") if "👍 on this comment" in comment.body]
     found = find_section(comment.body, "draft")
     assert found is not None
     assert found.intact
@@ -47,9 +47,9 @@ def test_injections_in_issue_titles_and_bodies_stay_inert_text_in_the_draft(part
     harness = start_with_plan()
     for name, text in INJECTIONS[part::PARTS]:
         title = text.strip()[:200] or name
-        harness.open("tom", "WAZAA", title, f"Part of #29\n\n{text[:500]}")
+        harness.create_issue("tom", "WAZAA", title, f"Part of #29\n\n{text[:500]}")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
 
     assert acts_of(shown(harness)) == []
@@ -77,5 +77,5 @@ def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: in
 
 
 def approved(harness: ReplicaHarness) -> list[DraftApproved]:
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     return [fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)]

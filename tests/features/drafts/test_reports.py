@@ -29,12 +29,12 @@ def drop(harness: ReplicaHarness, where: str) -> ReplicaHarness:
 
 def test_import_reads_the_not_planned_close_reason_and_reopening_clears_the_reason() -> None:
     before = AgentHarness()
-    before.does(acts.CloseIssue, "anna", "WAZAA#31", False)
+    before.act_and_settle(acts.CloseIssue, "anna", "WAZAA#31", False)
     agent_harness = AgentHarness(store=before.world.store)
-    assert is_dropped(agent_harness.id("WAZAA#31"), agent_harness.state)
-    agent_harness.does(acts.ReopenIssue, "anna", "WAZAA#31")
-    agent_harness.does(acts.CloseIssue, "anna", "WAZAA#31")
-    assert not is_dropped(agent_harness.id("WAZAA#31"), agent_harness.state)
+    assert is_dropped(agent_harness.get_item_id("WAZAA#31"), agent_harness.state)
+    agent_harness.act_and_settle(acts.ReopenIssue, "anna", "WAZAA#31")
+    agent_harness.act_and_settle(acts.CloseIssue, "anna", "WAZAA#31")
+    assert not is_dropped(agent_harness.get_item_id("WAZAA#31"), agent_harness.state)
     assert build_assignee_and_label_marks((), (), "duplicate").not_planned
 
 

@@ -33,7 +33,7 @@ def approved(words: str = "one", *names: str) -> SectionHarness:
 
 
 def ends(made: SectionHarness) -> list[SectionEnd]:
-    done = (payload for payload in made.payloads() if isinstance(payload, Done))
+    done = (payload for payload in made.list_payloads() if isinstance(payload, Done))
     return [ended.end for receipt in done for ended in receipt.details.get_all(SectionEnded)]
 
 
@@ -56,10 +56,10 @@ def test_text_inside_a_section_creates_no_links() -> None:
     made = approved("Depends on #31")
     made.add("Depends on FLUENCE#20")
     made.run_until_idle()
-    made.say("tom", PLAN, "A word")  # its news shows the body too
+    made.comment("tom", PLAN, "A word")  # its news shows the body too
     made.run_until_idle()
 
-    assert made.links(confirmed=False) == {("WAZAA#29", "depends-on", "FLUENCE#20")}
+    assert made.list_links(confirmed=False) == {("WAZAA#29", "depends-on", "FLUENCE#20")}
 
 
 def test_writing_a_section_keeps_links_from_the_authors_text_confirmed() -> None:
@@ -69,7 +69,7 @@ def test_writing_a_section_keeps_links_from_the_authors_text_confirmed() -> None
     made.approve("one")
     made.run_until_idle()
 
-    assert made.links() == {("WAZAA#29", "depends-on", "FLUENCE#20")}
+    assert made.list_links() == {("WAZAA#29", "depends-on", "FLUENCE#20")}
 
 
 def test_refresh_replaces_the_section_and_keeps_peoples_text() -> None:
@@ -113,7 +113,7 @@ def test_manually_changed_section_is_not_overwritten_until_a_new_approval(edit: 
     made.run_until_idle()
     assert made.body == theirs
     assert ends(made)[-2:] == [SectionEnd.THEIRS, SectionEnd.THEIRS]
-    own = made.state.own[made.id(PLAN), LINK_THEORY_ASPECT]
+    own = made.state.written_aspects[made.get_item_id(PLAN), LINK_THEORY_ASPECT]
     assert own.details == Details(SectionEnded(SectionEnd.THEIRS))
 
     made.approve("three")
@@ -137,7 +137,7 @@ def test_section_is_removed_from_the_body_when_dropped_from_the_state() -> None:
     made.run_until_idle()
 
     assert made.body == WORDS
-    assert (made.id(PLAN), LINK_THEORY_ASPECT) not in made.state.own
+    assert (made.get_item_id(PLAN), LINK_THEORY_ASPECT) not in made.state.written_aspects
 
 
 def test_section_is_not_written_if_the_body_would_exceed_githubs_limit() -> None:
@@ -172,7 +172,7 @@ GONE: dict[str, acts.Act] = {
 @pytest.mark.parametrize("told", [True, False], ids=["told before", "not told yet"])
 def test_section_write_is_abandoned_when_the_issue_is_archived_deleted_or_transferred(how: str, told: bool) -> None:
     made = approved()
-    moved = made.id(PLAN)
+    moved = made.get_item_id(PLAN)
     made.approve("two", by_hand=False)
     made.act(GONE[how])
     if told:
@@ -199,7 +199,7 @@ def test_newest_section_text_wins_over_a_delayed_earlier_write(fault: object) ->
 
 def test_webhook_for_ecos_own_section_write_is_recorded_and_triggers_no_action() -> None:
     made = approved()
-    last = [payload for payload in made.payloads() if isinstance(payload, Decided)][-1]
+    last = [payload for payload in made.list_payloads() if isinstance(payload, Decided)][-1]
 
     assert [type(fact) for fact in last.facts] == [ItemBodyTextSeen, ItemBodyTextSeen], "before and after our write"
     assert last.actions == ()

@@ -12,7 +12,7 @@ SUMMARY, THEORY = "docs --summary", "docs --link-theory"
 
 def planned(language: str = "en") -> Team:
     team = Team(policy=build_test_policy(language=language))
-    team.rewrite("anna", PLAN, "- [ ] Protocols (FLUENCE#20)\n\nSee arXiv:1706.03762.")
+    team.edit_body("anna", PLAN, "- [ ] Protocols (FLUENCE#20)\n\nSee arXiv:1706.03762.")
     team.run_until_idle()
     return team
 
@@ -34,8 +34,8 @@ def test_closed_proposal_shows_its_outcome_in_the_footer_and_keeps_manual_edits(
 ) -> None:
     team = planned(language)
     team.ask(SUMMARY, PLAN)
-    body = team.own_comments(PLAN)[-1].body.replace("\n\n", "\n\nMy remark\n\n", 1)
-    team.edit("anna", f"{PLAN} last", body)
+    body = team.list_own_comments(PLAN)[-1].body.replace("\n\n", "\n\nMy remark\n\n", 1)
+    team.edit_comment("anna", f"{PLAN} last", body)
     team.wait(2_000)
     team.ask(command, PLAN)
 
@@ -62,9 +62,9 @@ def test_drafts_of_different_kinds_coexist_and_approve_without_a_name_picks_the_
     assert len(asking(team)) == 2
 
     team.ask("approve", PLAN)
-    assert [*list_section_names(team.text(PLAN))] == [second]
+    assert [*list_section_names(team.get_body(PLAN))] == [second]
     team.ask("approve", PLAN)
-    assert {*list_section_names(team.text(PLAN))} == {first, second}
+    assert {*list_section_names(team.get_body(PLAN))} == {first, second}
 
 
 def test_single_comment_can_request_two_kinds_of_draft() -> None:

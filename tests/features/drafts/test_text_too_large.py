@@ -31,7 +31,7 @@ UNWRITTEN = "The approved section could not be inserted"
 def long_unseen(harness: ReplicaHarness) -> ReplicaHarness:
     """The issue grows too long, and nobody tells of it."""
     set_webhook_fault(harness, "dropped")
-    harness.rewrite("anna", PLAN, FULL)
+    harness.edit_body("anna", PLAN, FULL)
     set_webhook_fault(harness)
     return harness
 
@@ -41,7 +41,9 @@ def complaints(harness: ReplicaHarness, words: str = UNWRITTEN) -> int:
 
 
 def sweep(harness: ReplicaHarness) -> None:
-    harness.propose(Received(ItemRefreshSweepDue((harness.id(PLAN),))), f"sweep {harness.history.get_tip().index}")
+    harness.propose(
+        Received(ItemRefreshSweepDue((harness.get_item_id(PLAN),))), f"sweep {harness.history.get_tip().index}"
+    )
     harness.run_until_idle()
 
 
@@ -50,20 +52,20 @@ def test_approval_is_refused_when_the_section_does_not_fit_into_the_issue(
     judge: Callable[[ReplicaHarness], object],
 ) -> None:
     harness = start_with_plan()
-    harness.rewrite("anna", PLAN, FULL)
+    harness.edit_body("anna", PLAN, FULL)
     harness.run_until_idle()
-    harness.say("anna", PLAN, DOCS)
+    harness.comment("anna", PLAN, DOCS)
     harness.run_until_idle()
 
     judge(harness)
     assert "does not fit" in harness.list_reply_texts(PLAN)[-1]
     assert list_approvals(harness) == []
 
-    harness.rewrite("anna", PLAN, WORDS)
+    harness.edit_body("anna", PLAN, WORDS)
     harness.run_until_idle()
-    harness.say("anna", PLAN, DOCS + " ")
+    harness.comment("anna", PLAN, DOCS + " ")
     harness.run_until_idle()
-    harness.say("anna", PLAN, "/ecos approve ")
+    harness.comment("anna", PLAN, "/ecos approve ")
     harness.run_until_idle()
     assert read_theory_section(harness) is not None
 
@@ -78,7 +80,7 @@ def test_proposal_with_an_unclosed_code_block_or_html_comment_cannot_be_approved
     assert list_approvals(harness) == []
 
     comment = find_proposal_comment(harness)
-    harness.edit("anna", comment.id, comment.body.replace(words, "X, and nothing more"))
+    harness.edit_comment("anna", comment.id, comment.body.replace(words, "X, and nothing more"))
     harness.run_until_idle().wait(5_000)
     assert "Approved" in approve_by_command(harness)
     assert "X, and nothing more" in (read_theory_section(harness) or "")
@@ -97,9 +99,9 @@ def test_approved_section_that_turns_out_too_large_is_reported_once() -> None:
     approve_by_reaction(harness)
     assert len(list_approvals(harness)) == 1, "nobody knew better"
     assert read_theory_section(harness) is None
-    assert harness.text(PLAN) == FULL
+    assert harness.get_body(PLAN) == FULL
     assert complaints(harness) == 1
-    done = (payload for payload in harness.payloads() if isinstance(payload, Done))
+    done = (payload for payload in harness.list_payloads() if isinstance(payload, Done))
     ends = [ended.end for receipt in done for ended in receipt.details.get_all(SectionEnded)]
     assert ends == [SectionEnd.UNPLACED]
 
@@ -112,16 +114,16 @@ def test_approved_section_is_inserted_once_the_issue_body_is_shortened() -> None
     harness = long_unseen(start_with_proposal())
     approve_by_reaction(harness)
     short = f"{WORDS}\nIn short."
-    harness.rewrite("anna", PLAN, short)
+    harness.edit_body("anna", PLAN, short)
     harness.run_until_idle()
     assert read_theory_section(harness) is not None
-    assert strip_sections(harness.text(PLAN)) == short
+    assert strip_sections(harness.get_body(PLAN)) == short
     assert complaints(harness) == 1
 
 
 def test_failed_section_insert_is_reported_only_after_the_mute_ends() -> None:
     harness = start_with_proposal()
-    harness.say("anna", PLAN, "/ecos mute for 1h")
+    harness.comment("anna", PLAN, "/ecos mute for 1h")
     harness.run_until_idle()
     long_unseen(harness).react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(600_000)

@@ -21,10 +21,10 @@ def test_update_proposal_is_replaced_only_when_a_quoted_statement_is_edited() ->
     harness = close(start_with_linked_plans())
     wait_for_updates(harness)
     plan = PLAN.replace("ask @anna", "for routing")
-    harness.rewrite("anna", HERE, plan)
+    harness.edit_body("anna", HERE, plan)
     (second,) = wait_for_proposals(harness)
     assert "for routing" in second
-    harness.rewrite("anna", HERE, f"{plan.replace('[ ]', '[x]')}\nMore words.")
+    harness.edit_body("anna", HERE, f"{plan.replace('[ ]', '[x]')}\nMore words.")
     assert wait_for_proposals(harness) == [second]
     assert approve_and_read_section(harness)
     assert "(section of updates) is being inserted" in harness.list_reply_texts(HERE)[-1]
@@ -34,10 +34,10 @@ def test_update_proposal_is_replaced_only_when_a_quoted_statement_is_edited() ->
 def test_approving_an_outdated_update_fails_and_leaves_one_proposal(language: str, words: str) -> None:
     harness = close(start_with_linked_plans(language=language))
     wait_for_updates(harness)
-    harness.rewrite("anna", HERE, PLAN.replace("ask @anna", "for routing"))
-    late = harness.say("anna", HERE, "/ecos approve")
+    harness.edit_body("anna", HERE, PLAN.replace("ask @anna", "for routing"))
+    late = harness.comment("anna", HERE, "/ecos approve")
     assert len(wait_for_proposals(harness)) == 1
-    assert "confused" in harness.reactions(late)
+    assert "confused" in harness.list_own_reactions(late)
     assert words in harness.list_reply_texts(HERE)[0]
 
 

@@ -56,7 +56,7 @@ def test_no_update_is_proposed_for_private_unrelated_or_reverted_changes() -> No
     close(harness).wait(55_000)
     reopen(harness).wait(HOUR)
     assert not harness.list_reply_texts(HERE)
-    assert "Withdraw" not in repr(harness.payloads())
+    assert "Withdraw" not in repr(harness.list_payloads())
 
 
 def test_update_reports_closing_and_reopening_of_an_issue_that_matches_a_plan_line() -> None:
@@ -85,8 +85,8 @@ def test_rejected_update_is_not_proposed_again_until_another_change() -> None:
     harness = close(start_with_linked_plans())
     wait_for_updates(harness)
     say(harness, "/ecos reject")
-    harness.die()
-    harness.rewrite("anna", HERE, f"{PLAN}\nMore words.")
+    harness.crash_and_restart()
+    harness.edit_body("anna", HERE, f"{PLAN}\nMore words.")
     assert len(wait_for_proposals(harness)) == 1
     assert len(wait_for_proposals(close(harness, "DevTools#162"))) == 2
 
@@ -131,10 +131,10 @@ def test_changes_found_by_an_import_trigger_no_update_proposal() -> None:
     harness = start_with_linked_plans()
     harness.act(acts.Uninstall("anna", "partner"))
     wait_for_updates(harness)
-    harness.rewrite("anna", "partner/Shop#5", "Blocks gerivdb/FLUENCE#20")
+    harness.edit_body("anna", "partner/Shop#5", "Blocks gerivdb/FLUENCE#20")
     harness.act(acts.Install("anna", "partner"))
     assert not wait_for_proposals(harness)
-    assert (THERE, "depends-on", "Shop#5") in harness.links()
+    assert (THERE, "depends-on", "Shop#5") in harness.list_links()
     assert wait_for_proposals(close(harness))
 
 
@@ -153,7 +153,7 @@ def test_repository_made_private_is_removed_from_update_section_and_proposals() 
     wait_for_updates(reopen(harness))
     harness.act(acts.ChangeVisibility("anna", parse_issue_name(THERE).repo, Visibility.PRIVATE))
     assert not wait_for_proposals(harness)
-    assert "Network protocols" not in harness.text(HERE)
+    assert "Network protocols" not in harness.get_body(HERE)
 
 
 @pytest.mark.long

@@ -28,8 +28,8 @@ def start_with_linked_plans(
 ) -> ReplicaHarness:
     """Return a harness in which the master issues ``HERE`` and ``THERE`` refer to each other."""
     harness = ReplicaHarness(course, policy=build_test_policy(master_issues=MASTERS, **settings))
-    harness.rewrite("anna", HERE, plan)
-    harness.rewrite("anna", THERE, "Feeds: WAZAA#29")
+    harness.edit_body("anna", HERE, plan)
+    harness.edit_body("anna", THERE, "Feeds: WAZAA#29")
     harness.run_until_idle().wait(2_000)
     return harness
 
@@ -40,13 +40,13 @@ def close(harness: ReplicaHarness, where: str = THERE) -> ReplicaHarness:
 
 
 def say(harness: ReplicaHarness, text: str, where: str = HERE) -> None:
-    harness.say("anna", where, text)
+    harness.comment("anna", where, text)
     wait_for_updates(harness)
 
 
 def open_part_issue(harness: ReplicaHarness, title: str, of: str = THERE, repo: str = "FLUENCE") -> str:
     """Open an issue that is part of the plan ``of``, and return its reference."""
-    opened = harness.open("anna", repo, title, f"Part of {of}")
+    opened = harness.create_issue("anna", repo, title, f"Part of {of}")
     wait_for_updates(harness)
     return opened
 
@@ -61,6 +61,6 @@ def approve_and_read_section(harness: ReplicaHarness, purpose: str = "updates") 
     """Approve the newest proposal on ``HERE``, and return the section for ``purpose`` without Markdown escapes."""
     wait_for_updates(harness)
     say(harness, "/ecos approve")
-    found = find_section(harness.text(HERE), purpose)
+    found = find_section(harness.get_body(HERE), purpose)
     assert found is not None
     return found.content.replace("\\", "").replace("<!-- -->", "")

@@ -27,13 +27,13 @@ def asked(*questions: str, harness: ReplicaHarness | None = None) -> ReplicaHarn
     harness = harness or ReplicaHarness()
     harness.run_until_idle()
     for question in questions:
-        harness.say("tom", HERE, "\n".join(f"/ecos {command}" for command in question.split("; ")))
+        harness.comment("tom", HERE, "\n".join(f"/ecos {command}" for command in question.split("; ")))
         harness.run_until_idle()
     return harness
 
 
 def folded(harness: ReplicaHarness) -> list[bool]:
-    return [comment.minimized for comment in harness.own_comments(HERE)]
+    return [comment.minimized for comment in harness.list_own_comments(HERE)]
 
 
 def kinds(harness: ReplicaHarness) -> list[str]:
@@ -67,7 +67,7 @@ def test_reply_is_minimized_once_all_its_questions_are_answered_again(
 def test_burst_of_identical_commands_minimizes_all_but_the_last_reply() -> None:
     harness = asked()
     for login in ("tom", "rita", "anna"):
-        harness.say(login, HERE, "/ecos ready")
+        harness.comment(login, HERE, "/ecos ready")
 
     assert folded(asked(harness=harness)) == [True, True, False]
 
@@ -85,7 +85,7 @@ def test_failure_to_minimize_old_replies_does_not_delay_new_replies() -> None:
     down = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/graphql", times=8),))
     harness = asked("status", harness=ReplicaHarness(plan=down))
     for _ in range(2):
-        harness.say("tom", HERE, "/ecos status")
+        harness.comment("tom", HERE, "/ecos status")
         harness.wait(5_000)
 
     assert folded(harness) == [False] * 3
@@ -94,12 +94,12 @@ def test_failure_to_minimize_old_replies_does_not_delay_new_replies() -> None:
 
 def test_deleted_or_pinned_reply_is_not_minimized() -> None:
     harness = asked("status", "why")
-    deleted, pinned = harness.own_comments(HERE)
+    deleted, pinned = harness.list_own_comments(HERE)
     harness.act(acts.DeleteComment("anna", deleted.id))
     harness.act(acts.PinComment("anna", pinned.id))
 
     assert folded(asked("status", "why", harness=harness)) == [False] * 3
-    assert "Failed" not in repr(harness.payloads())
+    assert "Failed" not in repr(harness.list_payloads())
 
 
 def test_minimized_reply_is_deleted_when_a_repository_it_names_becomes_private() -> None:

@@ -25,7 +25,7 @@ def label(harness: ReplicaHarness, item: str, name: str = "blocked", *, on: bool
 def blocked(item: str) -> ReplicaHarness:
     harness = start_idle_harness()
     comment_and_settle(harness, item, f"Depends on {FLUENCE}")
-    assert harness.labels(item) == ["blocked"]
+    assert harness.list_labels(item) == ["blocked"]
     return harness
 
 
@@ -40,11 +40,11 @@ def test_blocked_label_readded_by_a_person_stays_after_the_blocker_closes(item: 
     harness = blocked(item)
     label(harness, item, on=False)
     settle_and_pause(harness)
-    assert harness.labels(item) == []
+    assert harness.list_labels(item) == []
     label(harness, item)
     unblock(harness)
 
-    assert harness.labels(item) == ["blocked"]
+    assert harness.list_labels(item) == ["blocked"]
 
 
 def test_blocked_label_is_still_removed_after_a_person_adds_a_different_label() -> None:
@@ -52,7 +52,7 @@ def test_blocked_label_is_still_removed_after_a_person_adds_a_different_label() 
     label(harness, CHORE, "area/blocked")
     unblock(harness)
 
-    assert harness.labels(CHORE) == ["area/blocked"]
+    assert harness.list_labels(CHORE) == ["area/blocked"]
 
 
 def test_blocked_label_is_still_removed_after_a_late_webhook_about_earlier_manual_labelling() -> None:
@@ -62,11 +62,11 @@ def test_blocked_label_is_still_removed_after_a_late_webhook_about_earlier_manua
     label(harness, CHORE, on=False)
     settle_and_pause(harness)
     comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
-    assert harness.labels(CHORE) == ["blocked"]
+    assert harness.list_labels(CHORE) == ["blocked"]
     harness.receive(late)
     unblock(harness)
 
-    assert harness.labels(CHORE) == []
+    assert harness.list_labels(CHORE) == []
 
 
 @pytest.mark.parametrize("pause", [0, 5_000])
@@ -80,4 +80,4 @@ def test_label_counts_as_removed_when_its_add_and_remove_webhooks_arrive_reverse
     harness.receive(late)
     settle_and_pause(harness)
 
-    assert build_work_for_readers(harness.state, None).get_status(harness.id(CHORE)) is WorkStatus.READY
+    assert build_work_for_readers(harness.state, None).get_status(harness.get_item_id(CHORE)) is WorkStatus.READY

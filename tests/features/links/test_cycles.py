@@ -17,10 +17,10 @@ def told(text: str) -> list[str]:
 @pytest.mark.parametrize("relation", ["depends-on", "part-of"])
 def test_link_command_that_creates_a_cycle_gets_the_cycle_path_in_its_reply(relation: str) -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", f"/ecos link FLUENCE#20 as {relation}")
-    harness.say("anna", "FLUENCE#20", f"/ecos link DevTools#162 as {relation}")
+    harness.comment("anna", "WAZAA#29", f"/ecos link FLUENCE#20 as {relation}")
+    harness.comment("anna", "FLUENCE#20", f"/ecos link DevTools#162 as {relation}")
     harness.run_until_idle()
-    harness.say("anna", "DevTools#162", f"/ecos link WAZAA#29 as {relation}")
+    harness.comment("anna", "DevTools#162", f"/ecos link WAZAA#29 as {relation}")
     harness.run_until_idle()
 
     assert told(harness.list_reply_texts("FLUENCE#20")[0]) == []
@@ -30,9 +30,9 @@ def test_link_command_that_creates_a_cycle_gets_the_cycle_path_in_its_reply(rela
 
 def test_mutual_uses_links_are_not_reported_as_a_cycle() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
+    harness.comment("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
     harness.run_until_idle()
-    harness.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as uses")
+    harness.comment("anna", "FLUENCE#20", "/ecos link WAZAA#29 as uses")
     harness.run_until_idle()
 
     assert told(harness.list_reply_texts("FLUENCE#20")[0]) == []
@@ -40,9 +40,9 @@ def test_mutual_uses_links_are_not_reported_as_a_cycle() -> None:
 
 def test_cycle_created_by_plain_text_shows_in_the_rollup_without_a_reply() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.comment("anna", "WAZAA#29", "Depends on FLUENCE#20")
     harness.run_until_idle()
-    harness.say("anna", "FLUENCE#20", "Depends on WAZAA#29")
+    harness.comment("anna", "FLUENCE#20", "Depends on WAZAA#29")
     harness.run_until_idle()
 
     assert harness.list_reply_texts("FLUENCE#20") == []
@@ -51,10 +51,10 @@ def test_cycle_created_by_plain_text_shows_in_the_rollup_without_a_reply() -> No
 
 def test_cycle_through_a_private_issue_is_not_reported_in_public() -> None:
     harness = ReplicaHarness()
-    harness.say("anna", "Vault#7", "Depends on WAZAA#29")
-    harness.say("anna", "Vault#7", "Needed by FLUENCE#20")
+    harness.comment("anna", "Vault#7", "Depends on WAZAA#29")
+    harness.comment("anna", "Vault#7", "Needed by FLUENCE#20")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
+    harness.comment("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
     harness.run_until_idle()
 
     (reply,) = harness.list_reply_texts("WAZAA#29")
@@ -64,11 +64,11 @@ def test_cycle_through_a_private_issue_is_not_reported_in_public() -> None:
 
 def test_long_cycle_path_is_truncated_in_the_reply() -> None:
     harness = ReplicaHarness()
-    last = first = harness.open("anna", "WAZAA", "The first")
+    last = first = harness.create_issue("anna", "WAZAA", "The first")
     for _ in range(20):
-        last = harness.open("anna", "WAZAA", "One more", f"Depends on {last}")
+        last = harness.create_issue("anna", "WAZAA", "One more", f"Depends on {last}")
     harness.run_until_idle()
-    harness.say("anna", first, f"/ecos link {last} as depends-on")
+    harness.comment("anna", first, f"/ecos link {last} as depends-on")
     harness.run_until_idle()
 
     (reply,) = harness.list_reply_texts(first)

@@ -18,7 +18,7 @@ PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
 @pytest.fixture
 def harness() -> AgentHarness:
     harness = AgentHarness()
-    harness.says("tom", PLAN, "/ecos agent toms")
+    harness.comment_and_settle("tom", PLAN, "/ecos agent toms")
     return harness
 
 
@@ -30,7 +30,7 @@ def test_link_created_by_an_agent_is_attributed_to_the_agent(harness: AgentHarne
 
     assert linked["message"] == f"Linked: gerivdb/{CHORE} depends-on gerivdb/{OTHER}."
     assert linked["work_status"] == "blocked"
-    link = record.Link(harness.id(CHORE), Relation.DEPENDS_ON, harness.id(OTHER))
+    link = record.Link(harness.get_item_id(CHORE), Relation.DEPENDS_ON, harness.get_item_id(OTHER))
     declaration = harness.state.links[link].declaration
     assert declaration is not None
     assert declaration.provenance.login == login
@@ -38,17 +38,17 @@ def test_link_created_by_an_agent_is_attributed_to_the_agent(harness: AgentHarne
 
 
 def test_a_repeated_link_adds_nothing_to_the_log(harness: AgentHarness) -> None:
-    harness.says("anna", CHORE, f"/ecos link {OTHER} as uses")
-    entries = len(harness.payloads())
+    harness.comment_and_settle("anna", CHORE, f"/ecos link {OTHER} as uses")
+    entries = len(harness.list_payloads())
 
     again = harness.call("ada", Link(CHORE, Relation.USES, OTHER))
 
     assert again["message"].startswith("Nothing to do")
-    assert len(harness.payloads()) == entries
+    assert len(harness.list_payloads()) == entries
 
 
 def test_link_tool_does_not_retry_a_link_that_could_not_be_mirrored_to_github(harness: AgentHarness) -> None:
-    harness.says("anna", PLAN, "/ecos adopt")
+    harness.comment_and_settle("anna", PLAN, "/ecos adopt")
     for source, target in ((CHORE, OTHER), (OTHER, CHORE)):
         harness.call("ada", Link(source, Relation.PART_OF, target))
         harness.settle()
@@ -60,8 +60,8 @@ def test_link_tool_does_not_retry_a_link_that_could_not_be_mirrored_to_github(ha
 
 
 def test_agent_cannot_restore_a_link_that_a_person_removed(harness: AgentHarness) -> None:
-    harness.says("anna", CHORE, f"Depends on {OTHER}")
-    harness.says("anna", CHORE, f"/ecos unlink {OTHER}")
+    harness.comment_and_settle("anna", CHORE, f"Depends on {OTHER}")
+    harness.comment_and_settle("anna", CHORE, f"/ecos unlink {OTHER}")
 
     with pytest.raises(UserMistake, match="a person removed"):
         harness.call("ada", Link(CHORE, Relation.DEPENDS_ON, OTHER))
@@ -82,8 +82,8 @@ def test_each_agent_has_its_own_daily_link_limit(harness: AgentHarness, monkeypa
 def test_link_tool_warns_of_a_cycle_only_if_the_agent_can_see_it(
     harness: AgentHarness, between: str, warned: bool
 ) -> None:
-    harness.says("anna", between, f"/ecos link {CHORE} as depends-on")
-    harness.says("anna", between, f"/ecos link {OTHER} as blocks")
+    harness.comment_and_settle("anna", between, f"/ecos link {CHORE} as depends-on")
+    harness.comment_and_settle("anna", between, f"/ecos link {OTHER} as blocks")
 
     linked = harness.call("ada", Link(CHORE, Relation.DEPENDS_ON, OTHER))
 
@@ -93,7 +93,7 @@ def test_link_tool_warns_of_a_cycle_only_if_the_agent_can_see_it(
 def test_closes_link_from_an_agent_does_not_make_ecos_close_the_issue(harness: AgentHarness) -> None:
     harness.call("ada", Link(PULL, Relation.CLOSES, CHORE))
 
-    link = record.Link(harness.id(PULL), Relation.CLOSES, harness.id(CHORE))
+    link = record.Link(harness.get_item_id(PULL), Relation.CLOSES, harness.get_item_id(CHORE))
     assert harness.state.links[link].is_confirmed
     assert not is_declared_by_done(link, harness.state)
 
@@ -117,8 +117,8 @@ def test_link_tool_refuses_self_links_invisible_targets_and_missing_permission(
 
 
 def test_status_tool_returns_only_progress_and_links_visible_to_the_caller(harness: AgentHarness) -> None:
-    harness.says("anna", OTHER, f"/ecos part of {CHORE}")
-    harness.says("anna", "Vault#7", f"/ecos part of {CHORE}")
+    harness.comment_and_settle("anna", OTHER, f"/ecos part of {CHORE}")
+    harness.comment_and_settle("anna", "Vault#7", f"/ecos part of {CHORE}")
 
     seen, whole = (harness.call(who, StatusArguments(CHORE)) for who in ("ada", "terminal"))
 

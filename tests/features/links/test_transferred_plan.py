@@ -17,9 +17,9 @@ from tests.replica.harness import ReplicaHarness, parse_issue_name
 )
 def test_transferred_plan_keeps_exactly_its_confirmed_entries(way: str, author: str, comment: str, parts: int) -> None:
     replica = PollingHarness() if way == "polling" else ReplicaHarness()
-    plan = replica.open(author, "WAZAA", "Release", "## Sub-issues\n- [ ] #31")
+    plan = replica.create_issue(author, "WAZAA", "Release", "## Sub-issues\n- [ ] #31")
     settle(replica)
-    replica.say("anna", plan, comment)
+    replica.comment("anna", plan, comment)
     settle(replica)
 
     replica.act(acts.TransferIssue("anna", MAIN_REPO, parse_issue_name(plan).number, RepoName("gerivdb", "FLUENCE")))
@@ -29,4 +29,4 @@ def test_transferred_plan_keeps_exactly_its_confirmed_entries(way: str, author: 
             replica.run_until_idle()
     settle(replica)
 
-    assert len(build_work_for_readers(replica.state, None).find_parts(replica.id("FLUENCE#21"))) == parts
+    assert len(build_work_for_readers(replica.state, None).find_parts(replica.get_item_id("FLUENCE#21"))) == parts

@@ -54,11 +54,11 @@ class MergeHarness(AgentHarness):
         if polls:
             course = replace(course, limits=ReplicaLimits(polling=PollingSettings()), token=token)
         super().__init__(policy=policy, store=store or build_store(), course=course, **more)
-        self.plan = self.open("anna", "WAZAA", "A plan")
+        self.plan = self.create_issue("anna", "WAZAA", "A plan")
         self.issues = []
         for name in REPOSITORIES:
             needs = f"\n\nDepends on gerivdb/{self.issues[-1]}" if self.issues else ""
-            issue = self.open("anna", name, "A part", f"Part of gerivdb/{self.plan}{needs}")
+            issue = self.create_issue("anna", name, "A part", f"Part of gerivdb/{self.plan}{needs}")
             self.issues.append(issue)
             closes = f"Closes #{parse_issue_name(issue).number}"
             repo = RepoName("gerivdb", name)
@@ -104,7 +104,7 @@ class MergeHarness(AgentHarness):
 
     def list_stages(self, item=None):
         """Return the stage of each pull request in the merge request for ``item`` or the plan."""
-        request = MERGE_REQUESTS.of(self.state)[self.id(item or self.plan)]
+        request = MERGE_REQUESTS.of(self.state)[self.get_item_id(item or self.plan)]
         return [pinned.stage.value for pinned in request.pulls]
 
     def list_merges(self):
@@ -118,11 +118,11 @@ class MergeHarness(AgentHarness):
         return [f"{self.world.store.repositories[e.repo].name}#{e.number}" for e in effects]
 
     def read_last_comment(self, item=None):
-        return self.world.store.comments_on(self.id(item or self.plan))[-1].body
+        return self.world.store.comments_on(self.get_item_id(item or self.plan))[-1].body
 
     def read_thread(self, item=None):
         """Return all comments on ``item`` or the plan as one text."""
-        comments = self.world.store.comments_on(self.id(item or self.plan))
+        comments = self.world.store.comments_on(self.get_item_id(item or self.plan))
         return "\n".join(comment.body for comment in comments)
 
 

@@ -7,7 +7,7 @@ from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 
 def request_merge(harness, item, *, settles=True):
     harness.policy = replace(harness.policy, merge=True)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     rows = harness.ask(ListMerge(item)).pulls
     harness.ask(RequestMerge(item, tuple(ShownPull(row.item, row.head, row.base) for row in rows)))

@@ -26,7 +26,7 @@ def push_to_main(desk, pull, path="other.py"):
     """Write a file on the default branch of the repository of ``pull``, and return the new commit."""
     desk.act(acts.WriteFile("anna", parse_issue_name(pull).repo, path, "by hand"))
     store = desk.world.store
-    return found(store, store.repositories[desk.id(pull).repo], "HEAD").sha
+    return found(store, store.repositories[desk.get_item_id(pull).repo], "HEAD").sha
 
 
 def wait_for_merge_call(desk):

@@ -39,7 +39,7 @@ def open_pull_behind_base(*, is_strict=True, fork=False, polls=False):
 
 def get_head(desk):
     store = desk.world.store
-    return store.commits[store.issues[desk.id(PULL)].branch.head]
+    return store.commits[store.issues[desk.get_item_id(PULL)].branch.head]
 
 
 def test_branch_gets_the_announced_merge_even_if_an_admins_token_could_bypass_the_rule():
@@ -60,13 +60,13 @@ def test_updated_branch_waits_for_new_checks_and_keeps_its_request_for_changes()
     desk.act(acts.SetRole("anna", parse_issue_name(PULL).repo, "tom", Permission.WRITE))
     desk.do(acts.Review, PULL, "Rename it.", by="tom", verdict="changes_requested")
     desk.settle()
-    assert list_open_repair_requests(desk.id(PULL), desk.state)
+    assert list_open_repair_requests(desk.get_item_id(PULL), desk.state)
 
     desk.merge(PULL)
 
     assert get_head(desk).merges
     assert desk.list_stages(PULL) == ["waiting"]
-    assert list_open_repair_requests(desk.id(PULL), desk.state)
+    assert list_open_repair_requests(desk.get_item_id(PULL), desk.state)
     desk.do(acts.Push, PULL, {"c.py": "1"})
     desk.settle()
     assert desk.list_stages(PULL) == ["new-commit"]
@@ -91,10 +91,10 @@ def test_update_that_arrives_after_a_cancellation_answers_no_request_for_changes
 
     assert get_head(desk).merges
     assert desk.list_stages(PULL) == ["cancelled"]
-    assert list_open_repair_requests(desk.id(PULL), desk.state)
+    assert list_open_repair_requests(desk.get_item_id(PULL), desk.state)
     desk.do(acts.Push, PULL, {"c.py": "1"})
     desk.settle()
-    assert not list_open_repair_requests(desk.id(PULL), desk.state)
+    assert not list_open_repair_requests(desk.get_item_id(PULL), desk.state)
 
 
 @pytest.mark.parametrize("fault", [ErrorStatus(502), ErrorStatus(422, message="Not now"), TimeoutAfter()])
@@ -129,7 +129,7 @@ def test_merge_of_the_base_that_was_not_announced_ends_the_request():
     desk = open_pull_behind_base(is_strict=False)
     desk.start_checks(PULL)
     desk.merge(PULL)
-    pull = desk.world.store.issues[desk.id(PULL)]
+    pull = desk.world.store.issues[desk.get_item_id(PULL)]
 
     desk.world.store = merge_base_into_branch(desk.world.store, By(pull.author), pull, desk.now).store
     desk.settle()

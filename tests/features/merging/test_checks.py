@@ -165,10 +165,10 @@ def test_merge_repairs_and_reviews_agree_on_the_checks_of_a_commit(name, polls, 
     assert {key: ", ".join(names[key]) for key in names if names[key]} == story.shown
     assert checks["is_unstable"] == (story.cause == "checks-unreadable")
     assert desk.ask(JudgeChecks((FIRST,))).summaries[0] == from_plain(CheckSummary, checks)
-    assert bool(list_repairable_failures(desk.id(FIRST), desk.state)) == story.needs_repair
+    assert bool(list_repairable_failures(desk.get_item_id(FIRST), desk.state)) == story.needs_repair
 
     desk.merge(FIRST)
-    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls
+    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
     assert desk.list_merged() == ([] if story.cause else [FIRST])
     assert not story.cause or pinned.note.cause == story.cause
     assert pinned.has_stopped == ("failed" in story.shown)
@@ -229,7 +229,7 @@ def test_checks_are_overridden_only_for_the_named_pull_requests_with_the_command
     assert read_note(desk, desk.plan, -1).endswith(f'--despite-checks-of "gerivdb/{THIRD}"`')
 
     (command,) = {part for part in desk.read_thread().split("`") if "--despite-checks-of" in part}
-    desk.says("anna", desk.plan, command)
+    desk.comment_and_settle("anna", desk.plan, command)
     desk.settle()
     desk.settle()
     assert "despite its checks" in desk.read_thread()
@@ -239,7 +239,7 @@ def test_checks_are_overridden_only_for_the_named_pull_requests_with_the_command
 def test_comment_that_overrides_the_checks_of_no_listed_pull_request_merges_nothing():
     desk = MergeHarness()
     for words in ("", "later", "#9999", f"{SECOND} --cancel", desk.issues[0]):
-        desk.says("anna", desk.plan, f"/ecos merge --despite-checks-of {words}")
+        desk.comment_and_settle("anna", desk.plan, f"/ecos merge --despite-checks-of {words}")
     desk.settle()
     assert not MERGE_REQUESTS.of(desk.state)
     assert "not among the pull requests to merge" in desk.read_thread()

@@ -29,7 +29,7 @@ from tests.replica.harness import parse_issue_name
 @pytest.mark.parametrize("polls", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_merge_comment_merges_the_plans_pull_requests_in_order(polls):
     desk = MergeHarness(polls=polls)
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     desk.settle()
     desk.settle()
     assert desk.list_merged() == list(PULLS)
@@ -37,14 +37,14 @@ def test_merge_comment_merges_the_plans_pull_requests_in_order(polls):
 
 
 def edit_into_command(desk):
-    comment = desk.say("anna", desk.plan, "Soon.")
+    comment = desk.comment("anna", desk.plan, "Soon.")
     desk.settle()
-    desk.edit("anna", comment, "/ecos merge")
+    desk.edit_comment("anna", comment, "/ecos merge")
 
 
 def ask_with_one_right(desk):
     desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.WRITE))
-    desk.say("tom", desk.plan, "/ecos merge")
+    desk.comment("tom", desk.plan, "/ecos merge")
 
 
 @pytest.mark.parametrize(
@@ -52,10 +52,10 @@ def ask_with_one_right(desk):
     [
         edit_into_command,
         ask_with_one_right,
-        lambda desk: desk.say("anna", desk.plan, f"/ecos merge\n\n{render_agent_mark('ab')}"),
-        lambda desk: desk.say("anna", desk.plan, "/ecos merge tomorrow"),
-        lambda desk: desk.say("renobot", "WAZAA#30", "/ecos merge"),
-        lambda desk: desk.say("stranger", desk.plan, "/ecos merge"),
+        lambda desk: desk.comment("anna", desk.plan, f"/ecos merge\n\n{render_agent_mark('ab')}"),
+        lambda desk: desk.comment("anna", desk.plan, "/ecos merge tomorrow"),
+        lambda desk: desk.comment("renobot", "WAZAA#30", "/ecos merge"),
+        lambda desk: desk.comment("stranger", desk.plan, "/ecos merge"),
         lambda desk: desk.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "New", "/ecos merge")),
     ],
     ids=["edit", "one right", "for an agent", "more words", "bot", "outsider", "description"],
@@ -71,20 +71,20 @@ def test_edited_malformed_or_unauthorized_merge_command_requests_no_merge(write)
 @pytest.mark.parametrize("after", [0, pytest.param(HOUR, marks=pytest.mark.long)])
 def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, after):
     desk = MergeHarness(polls=True)
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     desk.now += after
     change(desk)
     desk.settle()
     assert not MERGE_REQUESTS.of(desk.state)
     assert "after your comment" in desk.read_thread()
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert desk.list_merged()[:2] == [FIRST, SECOND]
 
 
 def test_pull_request_added_to_the_plan_after_the_merge_comment_is_not_merged():
     desk = MergeHarness(polls=True)
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     desk.now += HOUR
     desk.do(acts.EditIssue, "WAZAA#31", body=f"Part of {desk.plan}")
     desk.act(acts.OpenPull("anna", parse_issue_name(THIRD).repo, "Late", "Closes #31", 950, {"b": "1"}))
@@ -98,7 +98,7 @@ def test_merge_cancellation_written_while_ecos_slept_is_honoured():
     desk.start_checks()
     desk.merge()
     desk.now += HOUR
-    desk.say("anna", desk.plan, "/ecos merge --cancel")
+    desk.comment("anna", desk.plan, "/ecos merge --cancel")
     desk.end_status()
     desk.now += HOUR
     desk.settle()
@@ -110,8 +110,8 @@ def test_restoring_a_backup_does_not_repeat_a_merge_request():
     harness.act(acts.OpenPull("anna", repo, "Work", "", 900, {"a.py": "1"}))
     harness.act(acts.SetStatus("anna", repo, "ci", "pending", 900))
     harness.catch_up()
-    backup = harness.state.applied
-    harness.say("anna", FIRST, "/ecos merge")
+    backup = harness.state.applied_index
+    harness.comment("anna", FIRST, "/ecos merge")
     harness.catch_up()
     assert MERGE_REQUESTS.of(harness.state)
     harness.restore(backup, harness.own_writes)
@@ -123,9 +123,9 @@ def test_standby_installation_creates_no_merge_request():
     first.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "Work", "", 900, {"a.py": "1"}))
     second = Installation(first, copied=True)
     run_together(first, second)
-    first.say("anna", FIRST, "/ecos status")
+    first.comment("anna", FIRST, "/ecos status")
     run_together(first, second, duration=2 * POLL_ROUND_MS)
-    first.say("anna", FIRST, "/ecos merge")
+    first.comment("anna", FIRST, "/ecos merge")
     run_together(first, second)
     with_request = [each for each in (first, second) if MERGE_REQUESTS.of(each.state)]
     assert len(with_request) == 1
@@ -141,7 +141,7 @@ def test_owner_token_merges_only_for_users_allowed_to_push_to_the_branch(pushers
     desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
     desk.settle()
 
-    desk.say("tom", THIRD, "/ecos merge")
+    desk.comment("tom", THIRD, "/ecos merge")
     desk.settle()
     desk.settle()
 
@@ -158,7 +158,7 @@ def test_writer_merges_with_their_own_token_although_they_cannot_read_who_may_pu
     desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
     desk.settle()
 
-    desk.say("tom", THIRD, "/ecos merge")
+    desk.comment("tom", THIRD, "/ecos merge")
     desk.settle()
     desk.settle()
 
@@ -171,7 +171,7 @@ def merge_as_app_for(login, store):
     desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.WRITE))
     desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
     desk.settle()
-    desk.say(login, THIRD, "/ecos merge")
+    desk.comment(login, THIRD, "/ecos merge")
     desk.settle()
     return desk
 

@@ -25,7 +25,7 @@ def test_pull_request_of_an_issue_closed_as_not_planned_is_left_out_before_the_n
 
     assert len(listed.pulls) == 2
     assert f"`ecos drop 'gerivdb/{desk.issues[2]}'`" in listed.left_out[0].note
-    desk.says("anna", desk.plan, "/ecos plan")
+    desk.comment_and_settle("anna", desk.plan, "/ecos plan")
     assert f"{desk.issues[2]}'` takes it out" in desk.read_thread(desk.plan)
 
 
@@ -52,26 +52,26 @@ def test_only_a_new_comment_of_a_person_with_write_rights_drops_an_issue():
     issue = desk.issues[2]
     desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.TRIAGE))
     desk.act(acts.SetRole("anna", parse_issue_name(SECOND).repo, "tom", Permission.WRITE))
-    desk.says("tom", issue, "/ecos drop")
-    desk.says("tom", SECOND, f"/ecos drop gerivdb/{issue}")
-    desk.says("anna", issue, "/ecos drop the index")
-    desk.says("anna", issue, f"/ecos drop\n\n{render_agent_mark(hash_text('words'))}")
-    desk.says("anna", issue, "Hm.")
-    comment = desk.world.store.comments_on(desk.id(issue))[-1]
+    desk.comment_and_settle("tom", issue, "/ecos drop")
+    desk.comment_and_settle("tom", SECOND, f"/ecos drop gerivdb/{issue}")
+    desk.comment_and_settle("anna", issue, "/ecos drop the index")
+    desk.comment_and_settle("anna", issue, f"/ecos drop\n\n{render_agent_mark(hash_text('words'))}")
+    desk.comment_and_settle("anna", issue, "Hm.")
+    comment = desk.world.store.comments_on(desk.get_item_id(issue))[-1]
     desk.act(acts.EditComment("anna", comment.id, "/ecos drop"))
     desk.settle()
     assert all(map(desk.is_open, (*desk.issues, *PULLS)))
 
-    desk.says("anna", issue, "/ecos drop")
+    desk.comment_and_settle("anna", issue, "/ecos drop")
 
-    assert is_dropped(desk.id(issue), desk.state)
+    assert is_dropped(desk.get_item_id(issue), desk.state)
     assert not desk.is_open(THIRD)
     assert "which was dropped" in desk.ask(ListMerge(desk.plan)).request[2].note
 
 
 def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
     desk = MergeHarness(polls=True)
-    other = desk.open("anna", "WAZAA", "Another part")
+    other = desk.create_issue("anna", "WAZAA", "Another part")
     desk.do(acts.EditIssue, THIRD, body=f"Closes gerivdb/{other}\nCloses gerivdb/{desk.issues[2]}")
     desk.settle()
     desk.do(acts.MergePull, FIRST)
@@ -105,7 +105,7 @@ def test_issue_closed_as_a_duplicate_keeps_its_pull_request_out_until_it_is_reop
 
 def test_pull_request_that_implements_a_dropped_issue_is_closed_and_an_inferred_one_is_warned_of():
     desk = MergeHarness()
-    issue = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
+    issue = desk.create_issue("anna", "WAZAA", "More", f"Part of {desk.plan}")
     ref = parse_issue_name(issue)
     desk.act(acts.OpenPull("anna", ref.repo, "Work", f"Implements #{ref.number}", 950, {"b": "1"}))
     desk.act(acts.OpenPull("anna", ref.repo, f"More (#{ref.number})", "", 951, {"c": "1"}))
@@ -123,8 +123,8 @@ def test_pull_request_that_implements_a_dropped_issue_is_closed_and_an_inferred_
 
 def test_library_is_held_while_its_dependent_is_left_out_for_dropped_work():
     desk = MergeHarness()
-    other = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
-    desk.rewrite("anna", THIRD, f"{desk.text(THIRD)}\nCloses gerivdb/{other}")
+    other = desk.create_issue("anna", "WAZAA", "More", f"Part of {desk.plan}")
+    desk.edit_body("anna", THIRD, f"{desk.get_body(THIRD)}\nCloses gerivdb/{other}")
     desk.do(acts.CloseIssue, other, completed=False)
     desk.settle()
     desk.merge()

@@ -54,7 +54,7 @@ def add_conflict(desk):
 
 def convert_to_draft(desk, name=FIRST):
     store = desk.world.store
-    pull = store.issues[desk.id(name)]
+    pull = store.issues[desk.get_item_id(name)]
     draft = replace(pull, branch=replace(pull.branch, draft=True))
     desk.world.store = replace(store, issues=store.issues.set(pull.at, draft))
 
@@ -73,7 +73,7 @@ def test_one_check_that_did_not_pass_stops_a_merge_although_another_passed(repor
     desk = MergeHarness()
     desk.end_checks(FIRST)
     desk.act(report("anna", REPO, "tests", end, NUMBER))
-    desk.says("anna", FIRST, "/ecos merge")
+    desk.comment_and_settle("anna", FIRST, "/ecos merge")
     desk.settle()
     assert desk.list_stages(FIRST) == ["checks-failed"]
 
@@ -109,7 +109,7 @@ def test_failed_status_that_ecos_may_not_read_holds_up_the_merge():
 @pytest.mark.parametrize(("change", "delay"), [(push, 0), (push, 5_000), (change_base, 5_000)])
 def test_merge_comment_is_refused_if_ecos_hears_of_a_later_change_before_the_comment(change, delay):
     desk = MergeHarness()
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     late_webhooks = desk.world.due_webhooks(desk.now)
     desk.wait(delay)
     change(desk)
@@ -125,7 +125,7 @@ def test_merge_comment_is_refused_if_ecos_hears_of_a_later_change_before_the_com
 
 def test_merge_comment_that_expired_while_ecos_slept_merges_nothing():
     desk = MergeHarness(polls=True)
-    desk.say("anna", FIRST, "/ecos merge")
+    desk.comment("anna", FIRST, "/ecos merge")
     desk.now += REQUEST_LIFETIME
     desk.settle()
     desk.settle()
@@ -136,7 +136,7 @@ def test_merge_comment_that_expired_while_ecos_slept_merges_nothing():
 def test_terminal_merge_is_refused_while_the_installation_stands_back():
     desk = MergeHarness()
     shown = desk.list_shown(FIRST)
-    desk.propose(Received(RivalSeen(desk.id(FIRST), Instant(0))), "rival")
+    desk.propose(Received(RivalSeen(desk.get_item_id(FIRST), Instant(0))), "rival")
     desk.settle()
 
     with pytest.raises(UserMistake, match=r"stands back.*ecos takeover"):
@@ -192,7 +192,7 @@ def test_base_that_moves_during_the_write_is_judged_again(monkeypatch):
     pushed = []
     change_during_write(desk, lambda _: pushed.append(push_to_main(desk, FIRST)), "/check-runs", monkeypatch)
     desk.merge(FIRST)
-    assert [pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls] == pushed
+    assert [pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls] == pushed
     calls = [entry for entry in desk.world.journal if isinstance(entry, Requested) and entry.method == "PUT"]
     assert len(calls) == 1
 
@@ -227,7 +227,7 @@ def test_many_drafts_without_their_tests_do_not_vouch_for_each_other(is_skipped)
     desk = MergeHarness()
     desk.end_checks(FIRST)
     desk.merge(FIRST)
-    plan = desk.open("anna", REPO.name, "The next plan")
+    plan = desk.create_issue("anna", REPO.name, "The next plan")
     for number in range(950, 956):
         files = {f"{number}.py": "1"}
         desk.act(acts.OpenPull("anna", REPO, "Work", f"Part of gerivdb/{plan}", number, files, draft=True))

@@ -45,13 +45,13 @@ def list_stages(harness):
 
 def test_ci_failure_counts_only_after_a_rerun_with_the_dependency_merged():
     harness, _, second = deliver_two(polls=True)
-    assert list_flaw_names(harness.id(second), harness.state) == []
+    assert list_flaw_names(harness.get_item_id(second), harness.state) == []
     assert list_reruns(harness) == []
     harness.finish(acts.MergePull, API)
     harness.settle()
-    assert list_flaw_names(harness.id(second), harness.state) == []
+    assert list_flaw_names(harness.get_item_id(second), harness.state) == []
     end_build(harness, second, "failure")
-    assert list_flaw_names(harness.id(second), harness.state) == ["checks-failed"]
+    assert list_flaw_names(harness.get_item_id(second), harness.state) == ["checks-failed"]
     assert len(list_reruns(harness)) == 1
 
 
@@ -79,7 +79,7 @@ def test_operator_brief_links_the_failed_workflow_when_the_app_may_not_rerun_it(
     (line,) = read_brief(harness)
     assert "failed before a dependency was merged" in line
     assert "/actions/runs/" in line
-    assert list_flaw_names(harness.id(second), harness.state) == []
+    assert list_flaw_names(harness.get_item_id(second), harness.state) == []
 
 
 @pytest.mark.parametrize(("end", "stage"), [("success", "merged"), ("failure", "checks-failed")])
@@ -140,7 +140,7 @@ def test_merge_request_stops_a_running_repair_outside_a_joint_run():
     harness, pull = RunHarness(policy=MERGE_ENABLED_POLICY), f"WAZAA#{NUMBER}"
     harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", NUMBER))
-    harness.says("anna", pull, "/ecos repair")
+    harness.comment_and_settle("anna", pull, "/ecos repair")
     repair = harness.job(lasting=3600)
     request_merge(harness, pull)
     assert harness.beat(repair).stop is AgentAttemptEnding.STOPPED
@@ -156,7 +156,7 @@ def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
         harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", parse_issue_name(pull).number))
     harness.settle()
-    harness.says("anna", pull, "/ecos repair")
+    harness.comment_and_settle("anna", pull, "/ecos repair")
     request_merge(harness, pull)
     assert harness.next().job is None
     harness.ask(RequestMerge(pull, cancel=True))

@@ -70,10 +70,10 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     desk = start_with_green_main()
     set_main_status(desk, "failure")
     desk.settle()
-    commit = desk.world.store.issues[desk.id(FIRST)].branch.merged[:7]
+    commit = desk.world.store.issues[desk.get_item_id(FIRST)].branch.merged[:7]
     push_to_main(desk, FIRST)
     desk.now += 8 * DAY
-    desk.die()
+    desk.crash_and_restart()
     desk.settle()
     desk.merge()
     assert desk.list_stages() == ["dependency", "dependency"]
@@ -81,10 +81,10 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
         needs = read_merge_needs(desk, language)
         assert list(needs) == [NeedKind.BRANCH_RED, NeedKind.HALF_MERGED]
         assert all(commit in line for line in needs.values())
-    assert desk.id(SECOND) not in [entry.item for entry in read_needs(desk)]
+    assert desk.get_item_id(SECOND) not in [entry.item for entry in read_needs(desk)]
     events = list_events(read_needs(desk), view(desk))
     assert sorted(event.kind for event in events) == ["branch-red", "merge-stopped"]
-    desk.says("anna", desk.plan, "/ecos track")
+    desk.comment_and_settle("anna", desk.plan, "/ecos track")
     for page in ("/", locate("masters", desk)):
         shown = Visitor(desk, "anna").html(page)
         assert "Red after a merge" in shown
@@ -92,7 +92,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     review = Visitor(desk, "anna").html(locate("review", desk))
     assert "whose merge turned a default branch red" in review
     assert commit in review.partition("What Merge will do")[0]
-    assert has_harmful_landing(desk.id(desk.plan), view(desk).work)
+    assert has_harmful_landing(desk.get_item_id(desk.plan), view(desk).work)
 
     set_main_status(desk, "success")
     desk.settle()
@@ -100,7 +100,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     desk.merge()
     assert desk.list_merged() == list(PULLS)
     assert read_merge_needs(desk) == {}
-    assert desk.id(FIRST) not in LANDINGS.of(desk.state)
+    assert desk.get_item_id(FIRST) not in LANDINGS.of(desk.state)
 
 
 @pytest.mark.parametrize("is_mended", [False, True])
@@ -231,5 +231,5 @@ def test_plan_of_one_pull_request_says_that_its_library_is_red():
     desk = start_with_green_main()
     set_main_status(desk, "failure")
     desk.settle()
-    desk.says("anna", SECOND, "/ecos plan")
+    desk.comment_and_settle("anna", SECOND, "/ecos plan")
     assert "Mend that branch first" in desk.list_reply_texts(SECOND)[-1]

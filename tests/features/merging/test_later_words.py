@@ -65,7 +65,7 @@ def test_repair_after_the_request_stops_the_merge_and_goes_to_an_agent():
     harness, pull = deliver_with_running_check()
     request_merge(harness, harness.plan)
 
-    harness.says("anna", harness.issue, "/ecos repair this drops the table of users")
+    harness.comment_and_settle("anna", harness.issue, "/ecos repair this drops the table of users")
     set_status(harness, pull, "success")
 
     assert "That stops the merge" in harness.list_reply_texts(harness.issue)[-1]
@@ -77,7 +77,7 @@ def test_repair_after_the_request_stops_the_merge_and_goes_to_an_agent():
 @pytest.mark.parametrize("is_read_late", [False, True])
 def test_request_to_merge_overrules_an_earlier_repair(is_read_late):
     harness, pull = deliver_with_running_check()
-    harness.say("anna", pull, "/ecos repair round half to even")
+    harness.comment("anna", pull, "/ecos repair round half to even")
     held_back = harness.world.due_webhooks(harness.now) if is_read_late else ()
     harness.settle()
 
@@ -94,7 +94,7 @@ def test_request_to_merge_overrules_an_earlier_repair(is_read_late):
 def test_list_warns_of_a_command_until_ecos_hears_of_it(is_on_issue):
     desk = make_desk()
     desk.wait(5_000)
-    desk.say("anna", desk.issues[0] if is_on_issue else FIRST, "/ecos repair not like this")
+    desk.comment("anna", desk.issues[0] if is_on_issue else FIRST, "/ecos repair not like this")
     held_back = desk.world.due_webhooks(desk.now)
     assert any("new command" in row.note for row in desk.ask(ListMerge(FIRST)).warnings)
 
@@ -110,10 +110,10 @@ def test_list_warns_of_a_command_until_ecos_hears_of_it(is_on_issue):
 )
 def test_only_the_request_of_a_person_overrules_a_merge(key, by_agent, stops):
     desk = wait_for_check()
-    pull = desk.id(FIRST)
+    pull = desk.get_item_id(FIRST)
     state = desk.state.create_branch()
     later = Request(key, desk.now, written=desk.now, by_agent=by_agent)
-    REPAIRS.put(state, pull, RepairState(requests=(later,)), state.applied)
+    REPAIRS.put(state, pull, RepairState(requests=(later,)), state.applied_index)
     request = MERGE_REQUESTS.of(state)[pull]
     audience = Audience(state, lambda _: None, "", None, desk.now)
     hold = judge_known_requests(MergeCandidate(request, request.pulls[0], audience, desk.now))
@@ -166,7 +166,7 @@ def test_merge_waits_for_a_command_that_ecos_has_not_heard_of(place):
     desk.start_checks(FIRST)
     desk.merge()
     if thread := {"plan": desk.plan, "issue": desk.issues[0], "pull": FIRST}.get(place):
-        desk.say("anna", thread, "/ecos status")
+        desk.comment("anna", thread, "/ecos status")
     else:
         desk.do(acts.Review, FIRST, "/ecos status", at_line=place == "line")
 
@@ -187,7 +187,7 @@ def test_cancellation_between_two_polls_comes_before_the_merge(at_line, monkeypa
     unsaid = ["/ecos merge --cancel"]
 
     def cancel_and_handle(request, now):
-        if unsaid and is_merge_under_way(desk.id(FIRST), desk.state):
+        if unsaid and is_merge_under_way(desk.get_item_id(FIRST), desk.state):
             desk.do(acts.Review, FIRST, unsaid.pop(), at_line=at_line)
         return handle_request(request, now)
 
@@ -201,10 +201,10 @@ def test_cancellation_between_two_polls_comes_before_the_merge(at_line, monkeypa
 
 def test_other_unread_comments_hold_no_merge():
     desk = wait_for_check()
-    desk.say(OUTSIDER, FIRST, "/ecos merge --cancel")
-    desk.say("anna", FIRST, "Thanks.")
-    desk.say("anna", FIRST, f"/ecos merge --cancel\n\n{render_agent_mark('ab')}")
-    desk.say("anna", desk.open("anna", "DevTools", "Something else"), "/ecos status")
+    desk.comment(OUTSIDER, FIRST, "/ecos merge --cancel")
+    desk.comment("anna", FIRST, "Thanks.")
+    desk.comment("anna", FIRST, f"/ecos merge --cancel\n\n{render_agent_mark('ab')}")
+    desk.comment("anna", desk.create_issue("anna", "DevTools", "Something else"), "/ecos status")
     pass_check_before_ecos_hears(desk)
     assert desk.list_merged() == [FIRST]
 
@@ -220,7 +220,7 @@ def test_command_that_never_arrives_holds_a_merge_only_for_a_while():
 
 def test_refused_repair_says_how_to_stop_the_merge():
     desk = wait_for_check()
-    desk.says("anna", FIRST, "/ecos repair not like this")
+    desk.comment_and_settle("anna", FIRST, "/ecos repair not like this")
     assert "still waits to be merged" in desk.list_reply_texts(FIRST)[-1]
 
 
@@ -233,8 +233,8 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
         warnings = desk.ask(ListMerge(FIRST)).warnings
         return any("nobody has answered" in row.note for row in warnings)
 
-    desk.say(OUTSIDER, FIRST, "Bad.")
-    desk.say("anna", FIRST, "/ecos status")
+    desk.comment(OUTSIDER, FIRST, "Bad.")
+    desk.comment("anna", FIRST, "/ecos status")
     assert not is_warned()
 
     own_remark = desk.act(acts.Review("anna", ref.repo, ref.number, "Negative?", at_line=True))
@@ -242,10 +242,10 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
     desk.act(acts.ResolveThread("anna", own_remark.id))
     assert not is_warned()
 
-    desk.say(REVIEWER, FIRST, "Why?")
-    desk.say(OUTSIDER, FIRST, f"Done.\n\n{render_agent_mark('ab')}")
+    desk.comment(REVIEWER, FIRST, "Why?")
+    desk.comment(OUTSIDER, FIRST, f"Done.\n\n{render_agent_mark('ab')}")
     assert is_warned()
-    desk.say("anna", FIRST, "Because.")
+    desk.comment("anna", FIRST, "Because.")
     assert not is_warned()
 
     desk.do(acts.Review, FIRST, "I wonder.", by=REVIEWER)
@@ -253,10 +253,10 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
     desk.do(acts.Review, FIRST, "Fine.", verdict="approved", by=REVIEWER)
     assert not is_warned()
 
-    desk.say("anna", FIRST, "Round half to even.")
-    desk.say("anna", FIRST, "And test it.")
+    desk.comment("anna", FIRST, "Round half to even.")
+    desk.comment("anna", FIRST, "And test it.")
     assert is_warned()
-    desk.say("anna", FIRST, f"Done.\n\n{render_agent_mark('ab')}")
+    desk.comment("anna", FIRST, f"Done.\n\n{render_agent_mark('ab')}")
     assert not is_warned()
 
 
@@ -265,7 +265,7 @@ def test_merge_waits_for_a_command_that_was_written_in_the_second_of_the_request
     desk.start_checks(FIRST)
     desk.wait(5_100 - desk.now % 1_000)
     (row,) = desk.ask(ListMerge(FIRST)).pulls
-    desk.say("anna", FIRST, "/ecos merge --cancel")
+    desk.comment("anna", FIRST, "/ecos merge --cancel")
     desk.world.due_webhooks(desk.now)
     desk.ask(RequestMerge(FIRST, (ShownPull(row.item, row.head, row.base),)))
     pass_check_before_ecos_hears(desk)

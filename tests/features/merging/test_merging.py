@@ -39,7 +39,7 @@ def test_merging_needs_opt_in_and_is_unavailable_to_agents():
     desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, merge=False))
     with pytest.raises(UserMistake, match="merge: true"):
         desk.merge()
-    desk.says("anna", desk.plan, "/ecos merge")
+    desk.comment_and_settle("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert "Merging is off" in desk.read_thread()
     assert desk.list_merged() == []
@@ -115,7 +115,7 @@ def test_pull_request_without_checks_merges_only_in_a_repository_without_ci():
     desk.merge()
     assert desk.list_merged() == [FIRST, SECOND]
     desk.now += DAY
-    desk.die()
+    desk.crash_and_restart()
     desk.settle()
     assert desk.list_stages()[-1] == "expired"
     assert "has not come: `build`" in desk.read_thread()
@@ -144,11 +144,11 @@ def test_merging_as_an_app_requires_contents_write_permission(draft):
 )
 def test_merge_squashes_with_title_and_body_when_merge_commits_are_not_allowed(settings):
     desk = MergeHarness(store=build_store(**settings))
-    desk.rewrite("anna", FIRST, f"{desk.text(FIRST)}\nCloses gerivdb/WAZAA#31")
+    desk.edit_body("anna", FIRST, f"{desk.get_body(FIRST)}\nCloses gerivdb/WAZAA#31")
     desk.settle()
     desk.merge(FIRST)
     store = desk.world.store
-    made = store.commits[store.issues[desk.id(FIRST)].branch.merged]
+    made = store.commits[store.issues[desk.get_item_id(FIRST)].branch.merged]
     assert made.message == f"Work (#900)\n\nCloses #{parse_issue_name(desk.issues[0]).number}"
 
 
@@ -171,7 +171,7 @@ def test_pull_requests_are_merged_once_and_in_order_despite_a_crash_at_any_step(
     for _ in range(steps):
         desk.step()
 
-    desk.die()
+    desk.crash_and_restart()
     desk.settle()
     desk.settle()
 
@@ -181,7 +181,7 @@ def test_pull_requests_are_merged_once_and_in_order_despite_a_crash_at_any_step(
 
 def test_pending_merge_resumes_after_a_restart_until_cancelled():
     desk = start_waiting()
-    desk.die()
+    desk.crash_and_restart()
     desk.do(acts.MergePull, FIRST)
     desk.settle()
     assert desk.ask(RequestMerge(desk.plan, cancel=True))
@@ -202,7 +202,7 @@ def test_turning_merging_off_stops_a_pending_merge():
 
 def test_newly_added_dependency_stops_a_pending_merge():
     desk = start_waiting(polls=True)
-    desk.rewrite("anna", FIRST, f"{desk.text(FIRST)}\n\nDepends on gerivdb/WAZAA#31")
+    desk.edit_body("anna", FIRST, f"{desk.get_body(FIRST)}\n\nDepends on gerivdb/WAZAA#31")
     desk.end_status()
     desk.settle()
     assert desk.list_stages() == ["dependency"] * 3
@@ -210,7 +210,7 @@ def test_newly_added_dependency_stops_a_pending_merge():
 
 def test_outsiders_pull_request_is_skipped_in_a_plan_merge_but_can_be_merged_individually():
     desk = MergeHarness()
-    issue = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
+    issue = desk.create_issue("anna", "WAZAA", "More", f"Part of {desk.plan}")
     closes = f"Closes #{parse_issue_name(issue).number}"
     desk.act(acts.OpenPull("tom", parse_issue_name(issue).repo, "Mine", closes, 950, {"b": "1"}, fork=True))
     desk.settle()
@@ -226,7 +226,7 @@ def test_requesters_permission_is_rechecked_before_each_merge():
     repo = parse_issue_name(FIRST).repo
     desk.act(acts.SetRole("anna", repo, "tom", Permission.WRITE))
     desk.start_checks()
-    desk.say("tom", FIRST, "/ecos merge")
+    desk.comment("tom", FIRST, "/ecos merge")
     desk.settle()
     desk.act(acts.SetRole("anna", repo, "tom", Permission.TRIAGE))
     desk.end_status()

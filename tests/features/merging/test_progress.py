@@ -21,7 +21,7 @@ REFRESH = '<noscript><meta http-equiv="refresh"'
 
 
 def is_plan_open(desk):
-    return desk.world.store.issues[desk.id(desk.plan)].open
+    return desk.world.store.issues[desk.get_item_id(desk.plan)].open
 
 
 def test_merge_shows_its_steps_and_then_lets_only_a_triager_close_the_plan():
@@ -60,7 +60,7 @@ def test_plan_with_open_work_is_closed_only_by_somebody_who_was_shown_that_work(
     desk.merge()
     anna = Visitor(desk, "anna")
     old_form = parse_form_fields(anna.html(locate("merge", desk)), CLOSE)
-    desk.open("anna", "WAZAA", "Tell <b>users</b>", f"Part of gerivdb/{desk.plan}")
+    desk.create_issue("anna", "WAZAA", "Tell <b>users</b>", f"Part of gerivdb/{desk.plan}")
     desk.do(acts.EditIssue, desk.plan, body="## Acceptance criteria\n\n- [ ] It is fast")
     desk.settle()
     assert anna.post(CLOSE, **old_form).status_code == 400
@@ -134,4 +134,4 @@ def test_page_after_the_closing_knows_that_the_plan_is_closed():
 
     anna.post(CLOSE, **parse_form_fields(anna.html(locate("merge", desk)), CLOSE))
 
-    assert desk.state.items[desk.id(desk.plan)].state is ItemState.CLOSED
+    assert desk.state.items[desk.get_item_id(desk.plan)].state is ItemState.CLOSED

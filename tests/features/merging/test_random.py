@@ -49,7 +49,7 @@ class Story:
         desk.settle()
 
     def read_branch(self, pull):
-        return self.desk.world.store.issues[self.desk.id(pull)].branch
+        return self.desk.world.store.issues[self.desk.get_item_id(pull)].branch
 
     def consent(self):
         branches = {pull: self.read_branch(pull) for pull in PULLS}
@@ -58,7 +58,7 @@ class Story:
 
     def comment(self, pull):
         self.consent()
-        self.desk.say("anna", self.desk.plan, "/ecos merge")
+        self.desk.comment("anna", self.desk.plan, "/ecos merge")
 
     def confirm(self, pull):
         """Something may be pushed while the person reads the list."""
@@ -77,7 +77,7 @@ class Story:
         marked = f"/ecos merge\n\n{render_agent_mark('ab')}"
         texts = [("anna", marked), *((by, "/ecos merge") for by in ("tom", "stranger", "renobot"))]
         by, text = self.dice.choice(texts)
-        self.desk.say(by, self.dice.choice((pull, self.desk.plan)), text)
+        self.desk.comment(by, self.dice.choice((pull, self.desk.plan)), text)
 
     def push(self, pull):
         self.desk.do(acts.Push, pull, {"a.py": str(self.dice.random())})
@@ -101,11 +101,11 @@ class Story:
         self.failed.setdefault(self.read_branch(pull).head, self.desk.now)
 
     def kill(self, pull):
-        self.desk.die()
+        self.desk.crash_and_restart()
 
     def wait(self, duration):
         desk, end = self.desk, self.desk.now + duration
-        desk.later(duration, lambda: None)
+        desk.call_later(duration, lambda: None)
         while desk.now < end:
             seen = len(desk.effects)
             desk.step()

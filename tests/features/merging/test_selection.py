@@ -12,7 +12,7 @@ from tests.replica.harness import parse_issue_name
 
 
 def add_dependency(desk, pull, needed):
-    desk.rewrite("anna", pull, f"{desk.text(pull)}\n\nDepends on gerivdb/{needed}")
+    desk.edit_body("anna", pull, f"{desk.get_body(pull)}\n\nDepends on gerivdb/{needed}")
 
 
 def drop_second_issue(desk):
@@ -29,7 +29,7 @@ def retarget_second_pull(desk):
 
 
 def add_pull_of_outsider(desk):
-    issue = parse_issue_name(desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}"))
+    issue = parse_issue_name(desk.create_issue("anna", "WAZAA", "More", f"Part of {desk.plan}"))
     closes = f"Closes #{issue.number}"
     desk.act(acts.OpenPull("tom", issue.repo, "Mine", closes, 950, {"b": "1"}, fork=True))
 
@@ -63,6 +63,6 @@ def test_pull_requests_that_wait_for_each_other_name_the_cycle_and_merge_after_a
     assert "/ecos waive" in notes[f"gerivdb/{SECOND}"]
     assert "cycle" not in notes[f"gerivdb/{THIRD}"]
     assert "/ecos waive" in Visitor(desk, "anna").html(locate("review", desk))
-    desk.says("anna", FIRST, "/ecos waive It can go first")
+    desk.comment_and_settle("anna", FIRST, "/ecos waive It can go first")
     desk.merge()
     assert desk.list_merged() == list(PULLS)

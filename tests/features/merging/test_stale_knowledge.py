@@ -22,7 +22,7 @@ from tests.replica.harness import parse_issue_name
 def test_dependents_are_merged_when_their_dependency_was_merged_since_the_last_poll():
     desk = MergeHarness(polls=True)
     desk.do(acts.MergePull, FIRST)
-    assert desk.state.items[desk.id(FIRST)].is_open_pull, "ecos has not polled yet"
+    assert desk.state.items[desk.get_item_id(FIRST)].is_open_pull, "ecos has not polled yet"
     desk.merge()
     assert desk.list_stages() == ["merged", "merged"]
 
@@ -39,7 +39,7 @@ def test_dependency_reopened_since_the_last_poll_blocks_the_merge():
     desk.do(acts.CloseIssue, desk.issues[0])
     desk.settle()
     desk.do(acts.ReopenIssue, desk.issues[0])
-    assert desk.state.items[desk.id(desk.issues[0])].state is ItemState.CLOSED, "ecos has not polled yet"
+    assert desk.state.items[desk.get_item_id(desk.issues[0])].state is ItemState.CLOSED, "ecos has not polled yet"
     desk.merge(SECOND)
     assert desk.list_merged() == []
 
@@ -65,9 +65,9 @@ def start_with_lost_merge():
 @pytest.mark.parametrize("start", [start_waiting, start_with_lost_merge])
 def test_pending_merge_in_a_copied_ledger_stops_and_must_be_requested_again(start):
     desk = start()
-    desk.course = replace(desk.course, copied_upto=desk.state.applied)
+    desk.course = replace(desk.course, copied_upto=desk.state.applied_index)
     desk.now += HOUR
-    desk.die()
+    desk.crash_and_restart()
     desk.end_status()
     desk.settle()
     assert desk.list_stages() == ["moved"] * 3
@@ -79,7 +79,7 @@ def test_pending_merge_in_a_copied_ledger_stops_and_must_be_requested_again(star
 def test_merge_retry_after_a_sleep_honours_a_cancellation_written_meanwhile():
     desk = start_with_lost_merge()
     desk.now += HOUR
-    desk.say("anna", desk.plan, "/ecos merge --cancel")
+    desk.comment("anna", desk.plan, "/ecos merge --cancel")
     desk.now += HOUR
     desk.settle()
     assert desk.list_merged() == []
@@ -96,7 +96,7 @@ def test_retry_of_a_merge_honours_a_cancellation_that_came_between_its_tries():
 
 def test_dependency_in_a_description_that_ecos_has_not_read_holds_the_merge():
     desk = MergeHarness()
-    desk.rewrite("anna", FIRST, "Depends-On: gerivdb/WAZAA#31")
+    desk.edit_body("anna", FIRST, "Depends-On: gerivdb/WAZAA#31")
     assert desk.world.due_webhooks(desk.now), "the webhook of the edit is lost"
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["waiting"]
@@ -118,15 +118,15 @@ def test_checks_get_time_to_appear_although_the_answer_to_marking_ready_was_lost
     desk = MergeHarness(draft=True, plan=faults)
     desk.end_checks(FIRST)
     desk.merge(FIRST)
-    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.id(FIRST)].pulls
+    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
     assert 0 < pinned.ready_at <= desk.list_merges()[0].at - CHECKS_GRACE_PERIOD
 
 
 def test_comment_edited_into_a_merge_command_before_the_poll_is_ignored():
     desk = MergeHarness(polls=True)
-    comment = desk.say("anna", desk.plan, "Soon.")
+    comment = desk.comment("anna", desk.plan, "Soon.")
     desk.now += 5_000
-    desk.edit("anna", comment, "/ecos merge")
+    desk.edit_comment("anna", comment, "/ecos merge")
     desk.settle()
     assert not MERGE_REQUESTS.of(desk.state)
 
@@ -175,11 +175,11 @@ def test_pending_merge_ends_when_its_installation_goes_on_standby():
     first.act(acts.OpenPull("anna", repo, "Work", "", 900, {"a.py": "1"}))
     first.act(acts.SetStatus("anna", repo, "ci", "pending", 900))
     first.catch_up()
-    first.say("anna", FIRST, "/ecos merge")
+    first.comment("anna", FIRST, "/ecos merge")
     first.catch_up()
     second = Installation(first, copied=True)
     run_together(first, second)
-    first.say("anna", FIRST, "/ecos status")
+    first.comment("anna", FIRST, "/ecos status")
     run_together(first, second, duration=4 * POLL_ROUND_MS)
     stages = {
         is_standing_back(each.state): request.pulls[0].stage

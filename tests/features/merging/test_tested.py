@@ -51,7 +51,7 @@ class RunnerDesk(MergeHarness):
         job = self.find_job()
 
         def describe_files(pull):
-            repo = self.id(pull).repo
+            repo = self.get_item_id(pull).repo
             heads = (head.commit for head in job.heads if head.repository_id == repo)
             return ReportedFiles(repo, (tip(self.world.store, repo), *heads))
 
@@ -174,7 +174,7 @@ def test_branch_whose_author_has_no_write_rights_is_merged_without_a_job():
     desk = RunnerDesk()
     store = desk.world.store
     stranger = next(user.id for user in store.users.values() if user.login == "stranger")
-    desk.world.store = store.with_issue(replace(store.issues[desk.id(FIRST)], author=stranger))
+    desk.world.store = store.with_issue(replace(store.issues[desk.get_item_id(FIRST)], author=stranger))
     assert "without write rights" in desk.read_announcement()
 
     desk.merge(FIRST)
@@ -209,7 +209,7 @@ def test_only_a_failed_test_sends_an_agents_pull_request_to_repair(outcome, flaw
     harness.deliver(harness.job())
     request_merge(harness, harness.plan)
     [job] = harness.ask(ListChores()).merge_tests
-    pull = harness.id(job.pull_request.partition("/")[2])
+    pull = harness.get_item_id(job.pull_request.partition("/")[2])
     files = ReportedFiles(pull.repo, (tip(harness.world.store, pull.repo), job.heads[0].commit))
 
     harness.ask(ReportMergeTest(job.profile, job.pull_request, job.order, outcome, files))
@@ -238,7 +238,7 @@ def open_tested_pull(harness, **options):
     job = harness.job()
     harness.act(harness.build_open_pull_act(job))
     store = harness.world.store
-    pull = store.issues[harness.id(f"WAZAA#{run_harness.NUMBER}")]
+    pull = store.issues[harness.get_item_id(f"WAZAA#{run_harness.NUMBER}")]
     return job, PassedTests(commit=pull.branch.head, base=tip(store, pull.at.repo), **options)
 
 
@@ -257,7 +257,7 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
     request_merge(harness, harness.plan)
 
     assert bool(harness.run(harness.request(token, ListChores(profile))).merge_tests) == has_vouched
-    assert not has_vouched_for(PROFILE, harness.id(f"WAZAA#{run_harness.NUMBER}"), harness.state)
+    assert not has_vouched_for(PROFILE, harness.get_item_id(f"WAZAA#{run_harness.NUMBER}"), harness.state)
 
 
 @pytest.mark.parametrize("wrappers", [[], [False], [True], [False, True]])
@@ -284,7 +284,7 @@ def test_unmerged_work_of_another_profile_is_part_of_a_test_only_if_it_ran_unwra
 
 def test_job_names_the_commit_before_a_library_that_was_merged_by_hand():
     desk = RunnerDesk()
-    library = desk.id(FIRST).repo
+    library = desk.get_item_id(FIRST).repo
     before = tip(desk.world.store, library)
     desk.do(acts.MergePull, FIRST)
     desk.settle()
@@ -323,7 +323,7 @@ def test_change_just_before_the_last_read_of_the_pull_request_prevents_its_merge
 
     def change_and_handle(request, now):
         is_read = request.path.endswith("DevTools/pulls/900")
-        if before_each_read and is_read and is_merge_under_way(desk.id(FIRST), desk.state):
+        if before_each_read and is_read and is_merge_under_way(desk.get_item_id(FIRST), desk.state):
             before_each_read.pop(0)()
         return handle_request(request, now)
 
@@ -338,7 +338,7 @@ def request_pulls_of_one_base(*, has_dependent=False, prepare=lambda desk: None)
     """Ask to merge four independent pull requests that are behind their base, and return the desk."""
     desk = RunnerDesk(store=build_store(is_strict=True))
     desk.move_base(text="0")
-    desk.plan = desk.open("anna", "DevTools", "Another plan")
+    desk.plan = desk.create_issue("anna", "DevTools", "Another plan")
     body = f"Part of gerivdb/{desk.plan}"
     numbers = range(911, 915)
     for number in numbers:

@@ -18,8 +18,8 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
 
     def read_views():
         audience = LedgerView(desk.history, desk.state).build_audience()
-        (need,) = (entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.item == desk.id(FIRST))
-        show_review(describe_review(desk.id(desk.plan), audience, audience.language, NO_LIVE_FACTS))
+        (need,) = (entry for entry in list_needs(audience, NO_LIVE_FACTS) if entry.item == desk.get_item_id(FIRST))
+        show_review(describe_review(desk.get_item_id(desk.plan), audience, audience.language, NO_LIVE_FACTS))
         brief = "\n".join(describe_entry(need, audience, language=language) for language in Language)
         return need.key, brief, capsys.readouterr().out, anna.html(page)
 

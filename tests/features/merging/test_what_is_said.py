@@ -32,7 +32,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     second = harness.join(harness.job())
     harness.settle()
     assert list_warnings(harness) == []
-    harness.says("anna", first, "/ecos repair round half to even")
+    harness.comment_and_settle("anna", first, "/ecos repair round half to even")
     lines = list(cli._describe_merge_list(harness.ask(ListMerge(harness.plan))))
     assert lines[-1] == (
         f"Warning: gerivdb/{first} has an open request for changes. If you merge now, those changes will be missing."
@@ -52,12 +52,12 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
 )
 def test_merge_page_and_reply_warn_of_a_plan_issue_without_a_pull_request(language, words):
     desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, language=language))
-    missing = desk.open("anna", "WAZAA", "One more part", f"Part of {desk.plan}")
+    missing = desk.create_issue("anna", "WAZAA", "One more part", f"Part of {desk.plan}")
     desk.settle()
     (warning,) = list_warnings(desk)
     assert warning.startswith(f"gerivdb/{missing} ")
     assert f"{missing}</a> {words}" in Visitor(desk, "anna").html(locate("merge", desk))
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert f"/issues/{parse_issue_name(missing).number}) {words}" in desk.read_thread()
 
@@ -79,9 +79,9 @@ def test_merging_a_joint_pull_request_also_closes_issues_missing_from_its_descri
     request_merge(harness, harness.plan)
     harness.settle()
     store = harness.world.store
-    assert not any(store.issues[harness.id(issue)].open for issue in issues)
+    assert not any(store.issues[harness.get_item_id(issue)].open for issue in issues)
     if squashes:
-        message = store.commits[store.issues[harness.id(pull)].branch.merged].message
+        message = store.commits[store.issues[harness.get_item_id(pull)].branch.merged].message
         assert message.splitlines()[2:] == [f"Closes #{parse_issue_name(issue).number}" for issue in issues]
 
 
@@ -91,7 +91,7 @@ def test_cancelling_a_plans_merge_also_cancels_a_merge_requested_on_its_pull_req
     desk.start_checks()
     desk.merge(FIRST)
     if by_comment:
-        desk.say("anna", desk.plan, "/ecos merge --cancel")
+        desk.comment("anna", desk.plan, "/ecos merge --cancel")
     else:
         assert desk.ask(RequestMerge(desk.plan, cancel=True))
     desk.settle()
@@ -104,7 +104,7 @@ def test_merge_cancellation_gets_one_reply_listing_the_already_merged_pull_reque
     desk.merge()
     desk.do(acts.MergePull, FIRST)
     desk.settle()
-    desk.say("anna", desk.plan, "/ecos merge --cancel")
+    desk.comment("anna", desk.plan, "/ecos merge --cancel")
     desk.settle()
     replies = desk.read_thread().partition("/ecos merge --cancel")[2]
     assert replies.count("Merged:") == 1
@@ -129,7 +129,7 @@ def test_page_reply_and_cli_report_when_everything_is_already_merged(monkeypatch
     desk.merge()
     assert desk.ask(ListMerge(FIRST)).is_merged
     assert "Merged 3 of 3 pull requests" in Visitor(desk, "anna").html(locate("merge", desk))
-    desk.say("anna", desk.plan, "/ecos merge")
+    desk.comment("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert "merged already" in desk.read_last_comment()
     monkeypatch.setattr(cli, "call_as_operator", lambda environment, operation, asked: desk.ask(asked))
@@ -161,7 +161,7 @@ def test_french_merge_page_names_the_dependency_and_the_changed_pull_request():
 def test_merge_list_says_that_a_manual_step_is_the_persons_own():
     harness = JointHarness()
     step = harness.add(API, harness.issue)
-    harness.does(acts.AddLabel, "anna", step, MANUAL_STEP_LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", step, MANUAL_STEP_LABEL)
     harness.join(harness.job())
     harness.settle()
 

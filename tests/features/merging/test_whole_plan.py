@@ -11,14 +11,14 @@ from tests.replica.harness import parse_issue_name
 
 
 def add_pull_to_plan(desk):
-    issue = parse_issue_name(desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}"))
+    issue = parse_issue_name(desk.create_issue("anna", "WAZAA", "More", f"Part of {desk.plan}"))
     desk.act(acts.OpenPull("anna", issue.repo, "More", f"Closes #{issue.number}", 950, {"b": "1"}))
     desk.settle()
     return "WAZAA#950"
 
 
 def make_last_pull_need(desk, item):
-    desk.rewrite("anna", THIRD, f"{desk.text(THIRD)}\n\nDepends on gerivdb/{item}")
+    desk.edit_body("anna", THIRD, f"{desk.get_body(THIRD)}\n\nDepends on gerivdb/{item}")
     desk.settle()
 
 
@@ -59,7 +59,7 @@ def test_library_is_held_when_another_library_of_its_dependent_fails():
 
 def test_stopped_dependent_holds_library_although_its_dependency_is_gone():
     desk = start_waiting()
-    desk.rewrite("anna", SECOND, "Closes nothing.")
+    desk.edit_body("anna", SECOND, "Closes nothing.")
     desk.settle()
     desk.do(acts.Push, SECOND)
     desk.end_status()

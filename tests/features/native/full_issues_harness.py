@@ -32,7 +32,7 @@ def stated(number: int, text: str, by_hand: int = 0) -> Store:
 
 def parts(harness: ReplicaHarness) -> tuple[IssueRef, ...]:
     """The sub-issues of the plan on GitHub."""
-    every = harness.world.store.relations.sub_issues(harness.id(PLAN))
+    every = harness.world.store.relations.sub_issues(harness.get_item_id(PLAN))
     return tuple(IssueRef(WAZAA, issue.number) for issue in every)
 
 

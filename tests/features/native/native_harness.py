@@ -47,7 +47,7 @@ def settle_and_pause(harness: ReplicaHarness) -> None:
 
 def comment_and_settle(harness: ReplicaHarness, where: str, text: str, by: str = "anna") -> int:
     """Post a comment, let ecos process it, and return the comment's id."""
-    comment = harness.say(by, where, text)
+    comment = harness.comment(by, where, text)
     settle_and_pause(harness)
     return comment
 
@@ -64,10 +64,10 @@ def list_native_relations(harness: ReplicaHarness) -> set[tuple[str, str, str]]:
 
 
 def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Link:
-    return Link(harness.id(first), Relation(relation), harness.id(second))
+    return Link(harness.get_item_id(first), Relation(relation), harness.get_item_id(second))
 
 
 def render_why_for_terminal(harness: ReplicaHarness, where: str) -> str:
     """Return the answer to ``why`` for an issue, as the operator sees it on the terminal."""
     audience = Audience(harness.state, harness.history.get_text, "")
-    return replies.render_reply((LinkOriginsShown(harness.id(where)),), audience)
+    return replies.render_reply((LinkOriginsShown(harness.get_item_id(where)),), audience)

@@ -38,7 +38,7 @@ def test_link_between_closed_issues_is_mirrored_to_github_only_after_either_is_r
     harness = start_idle_harness()
     turn(harness, acts.CloseIssue, CHORE, ECO)
     comment_and_settle(harness, CHORE, f"{WORDS[relation]} {ECO}")
-    assert harness.links() == {(CHORE, relation, ECO)}
+    assert harness.list_links() == {(CHORE, relation, ECO)}
     assert list_native_relations(harness) == set()
 
     turn(harness, acts.ReopenIssue, reopened)

@@ -27,7 +27,7 @@ AT_ONCE = ReplicaLimits().acting
 
 def left_out(harness: ReplicaHarness, item: str) -> int:
     """The links at ``item`` that GitHub has no place for."""
-    links = harness.state.links_of[harness.id(item)]
+    links = harness.state.links_of[harness.get_item_id(item)]
     return sum(harness.state.links[link].native.end is MirrorEnd.FULL for link in links)
 
 
@@ -83,6 +83,6 @@ def test_preexisting_sub_issues_count_towards_githubs_limit() -> None:
 def test_at_most_fifty_dependencies_on_an_issue_are_mirrored_to_github() -> None:
     harness = lived(stated(60, "Depends on #31"))
 
-    assert len(harness.world.store.relations.blocking(harness.id(CHORE))) == 50
+    assert len(harness.world.store.relations.blocking(harness.get_item_id(CHORE))) == 50
     assert left_out(harness, CHORE) == 10
     assert related(harness, status=422) < AT_ONCE

@@ -44,13 +44,13 @@ SHOP = "partner/Shop#5"
 
 def list_mirror_results(harness: ReplicaHarness) -> list[MirrorEnd]:
     """Return the outcome of each attempt to mirror a link to GitHub, in the order of the log."""
-    done = (payload for payload in harness.payloads() if isinstance(payload, Done))
+    done = (payload for payload in harness.list_payloads() if isinstance(payload, Done))
     return [ended.end for receipt in done for ended in receipt.details.get_all(MirrorEnded)]
 
 
 def list_mirror_actions(harness: ReplicaHarness) -> list[Link]:
     """Return the link of each mirror action that ecos has decided on."""
-    decided = (payload for payload in harness.payloads() if isinstance(payload, Decided))
+    decided = (payload for payload in harness.list_payloads() if isinstance(payload, Decided))
     return [action.link for decision in decided for action in decision.actions if isinstance(action, MirrorLink)]
 
 
@@ -59,31 +59,31 @@ def test_github_relation_added_by_a_person_is_a_link_until_removed(relation: str
     harness = start_idle_harness()
     add_native_relation(harness, relation, CHORE, PLAN)
 
-    assert harness.links() == {(CHORE, relation, PLAN)}
+    assert harness.list_links() == {(CHORE, relation, PLAN)}
     assert not list_mirror_results(harness), "it is there already"
     (shown,) = harness.list_roll_up_texts(PLAN)
     assert "WAZAA\\#31" in shown
     comment_and_settle(harness, CHORE, "/ecos why")
     assert "on GitHub" in harness.list_reply_texts(CHORE)[-1]
     remove_native_relation(harness, relation, CHORE, PLAN)
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
     assert harness.list_roll_up_texts(PLAN) == []
 
 
 def test_issue_with_a_native_github_dependency_gets_the_blocked_label() -> None:
     harness = start_idle_harness()
     add_native_relation(harness, WAITS, CHORE, FLUENCE)
-    assert harness.labels(CHORE) == ["blocked"]
+    assert harness.list_labels(CHORE) == ["blocked"]
     remove_native_relation(harness, WAITS, CHORE, FLUENCE)
 
-    assert harness.labels(CHORE) == []
+    assert harness.list_labels(CHORE) == []
 
 
 def test_github_relation_added_by_a_bot_creates_no_link() -> None:
     harness = start_idle_harness()
     add_native_relation(harness, WAITS, CHORE, PLAN, by="renobot")
 
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
 
 
 @EITHER
@@ -92,13 +92,13 @@ def test_link_in_a_comment_is_mirrored_to_github_and_removed_with_the_text(relat
     comment = comment_and_settle(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
     assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
     assert list_mirror_results(harness) == [MirrorEnd.MADE]
-    assert harness.links() == {(CHORE, relation, FLUENCE)}
-    harness.edit("anna", harness.world.store.comments[comment].id, "Nothing.")  # type: ignore[index]
+    assert harness.list_links() == {(CHORE, relation, FLUENCE)}
+    harness.edit_comment("anna", harness.world.store.comments[comment].id, "Nothing.")  # type: ignore[index]
     settle_and_pause(harness)
 
     assert list_native_relations(harness) == set()
     assert list_mirror_results(harness) == [MirrorEnd.MADE, MirrorEnd.GONE]
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
 
 
 @pytest.mark.parametrize(
@@ -122,7 +122,7 @@ def test_unsupported_unconfirmed_cross_owner_or_private_links_are_not_mirrored(w
     harness = start_idle_harness()
     comment_and_settle(harness, where, words, by)
 
-    assert harness.links(confirmed=False)
+    assert harness.list_links(confirmed=False)
     assert list_native_relations(harness) == set()
     assert not list_mirror_actions(harness)
 
@@ -164,11 +164,11 @@ def test_unlink_keeps_a_github_relation_that_a_person_created(relation: str) -> 
     comment_and_settle(harness, CHORE, f"/ecos unlink {FLUENCE}")
 
     assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
-    assert harness.links() == {(CHORE, relation, FLUENCE)}, "and it counts"
+    assert harness.list_links() == {(CHORE, relation, FLUENCE)}, "and it counts"
     assert "on GitHub" in harness.list_reply_texts(CHORE)[-1]
     remove_native_relation(harness, relation, CHORE, FLUENCE)
     settle_and_pause(harness)
-    assert harness.links(confirmed=False) == set(), "the words do not count any more"
+    assert harness.list_links(confirmed=False) == set(), "the words do not count any more"
 
 
 @EITHER
@@ -186,15 +186,15 @@ def test_unlink_keeps_a_github_relation_that_existed_before_mirroring(relation: 
 @EITHER
 def test_manually_removed_github_relation_is_not_recreated_until_the_text_changes(relation: str) -> None:
     harness = start_idle_harness()
-    comment = harness.say("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
+    comment = harness.comment("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
     settle_and_pause(harness)
     remove_native_relation(harness, relation, CHORE, FLUENCE)
     comment_and_settle(harness, CHORE, "Something else.")
     harness.act(acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, 20))
     settle_and_pause(harness)
     assert list_native_relations(harness) == set()
-    assert harness.links() == {(CHORE, relation, FLUENCE)}, "the words still say so"
-    harness.edit("anna", comment, f"Really!\n\n{WORDS[relation]} {FLUENCE}")
+    assert harness.list_links() == {(CHORE, relation, FLUENCE)}, "the words still say so"
+    harness.edit_comment("anna", comment, f"Really!\n\n{WORDS[relation]} {FLUENCE}")
     settle_and_pause(harness)
 
     assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
@@ -216,7 +216,7 @@ def test_existing_github_parent_is_reported_and_never_replaced() -> None:
     comment_and_settle(harness, CHORE, f"Part of {FLUENCE}")
 
     assert list_native_relations(harness) == {(CHORE, PART, ECO)}
-    assert harness.links() == {(CHORE, PART, ECO), (CHORE, PART, FLUENCE)}
+    assert harness.list_links() == {(CHORE, PART, ECO), (CHORE, PART, FLUENCE)}
     assert list_mirror_results(harness) == [MirrorEnd.OTHER_PARENT]
     comment_and_settle(harness, CHORE, "Something else.")
     assert list_mirror_results(harness) == [MirrorEnd.OTHER_PARENT], "it is said once"
@@ -229,9 +229,9 @@ def test_existing_github_parent_is_reported_and_never_replaced() -> None:
 
 def test_editing_a_comment_to_name_another_parent_moves_the_sub_issue() -> None:
     harness = start_idle_harness()
-    comment = harness.say("anna", CHORE, f"Part of {FLUENCE}")
+    comment = harness.comment("anna", CHORE, f"Part of {FLUENCE}")
     settle_and_pause(harness)
-    harness.edit("anna", comment, f"Part of {ECO}")
+    harness.edit_comment("anna", comment, f"Part of {ECO}")
     settle_and_pause(harness)
 
     assert list_native_relations(harness) == {(CHORE, PART, ECO)}
@@ -253,7 +253,7 @@ def test_link_that_would_create_a_cycle_is_not_mirrored_to_github(relation: str)
 def test_cycle_through_a_private_issue_does_not_prevent_mirroring_a_public_link() -> None:
     harness = start_idle_harness()
     comment_and_settle(harness, "Vault#7", f"Depends on {PLAN}\n\nNeeded by {CHORE}")
-    assert harness.links() == {("Vault#7", WAITS, PLAN), (CHORE, WAITS, "Vault#7")}
+    assert harness.list_links() == {("Vault#7", WAITS, PLAN), (CHORE, WAITS, "Vault#7")}
     comment_and_settle(harness, PLAN, f"Depends on {CHORE}")
 
     assert (PLAN, WAITS, CHORE) in list_native_relations(harness)
@@ -264,7 +264,7 @@ def test_cycle_through_a_private_issue_does_not_prevent_mirroring_a_public_link(
 def test_link_is_not_mirrored_while_either_issue_is_muted(muted: str) -> None:
     harness = start_idle_harness()
     comment_and_settle(harness, muted, "/ecos mute")
-    harness.say("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.comment("anna", CHORE, f"Depends on {FLUENCE}")
     harness.wait(3_600_000)
     assert list_native_relations(harness) == set()
     comment_and_settle(harness, muted, "/ecos unmute")
@@ -279,7 +279,7 @@ def test_missing_github_relation_apis_are_warned_about_once_each_and_not_retried
     harness = start_idle_harness(plan=FaultPlan(rules=missing))
     comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
     comment_and_settle(harness, CHORE, f"Part of {ECO}\n\nDepends on DevTools#162")
-    failed = [payload for payload in harness.payloads() if isinstance(payload, Failed)]
+    failed = [payload for payload in harness.list_payloads() if isinstance(payload, Failed)]
 
     assert {failure.retry_at for failure in failed} == {None}
     assert len(failed) == 3
@@ -287,7 +287,7 @@ def test_missing_github_relation_apis_are_warned_about_once_each_and_not_retried
     named = ["seems not available: dependencies", "seems not available: sub-issues"]
     assert [warning for warning in told if not warning.startswith("action ")] == named
     assert len(told) == 3
-    assert harness.labels(CHORE) == ["blocked"]
+    assert harness.list_labels(CHORE) == ["blocked"]
 
 
 def there_and_back(relation: str, pause: int, backwards: bool) -> ReplicaHarness:
@@ -314,7 +314,7 @@ def test_added_then_removed_github_relation_leaves_no_link_in_either_webhook_ord
 ) -> None:
     harness = there_and_back(relation, pause, backwards)
 
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
 
 
 @EITHER
@@ -323,14 +323,14 @@ def test_reversed_relation_webhooks_would_leave_a_stale_link_without_the_recheck
 ) -> None:
     monkeypatch.setattr(relation_recheck, "build_relation_query", lambda *_: None)
 
-    assert there_and_back(relation, 0, backwards=True).links()
+    assert there_and_back(relation, 0, backwards=True).list_links()
 
 
 def test_github_relation_added_by_a_person_during_a_mute_survives_unlink() -> None:
     """Its own mirror waits until it may speak, and then there is nothing left to do."""
     harness = start_idle_harness()
     comment_and_settle(harness, CHORE, "/ecos mute")
-    harness.say("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.comment("anna", CHORE, f"Depends on {FLUENCE}")
     harness.wait(3_600_000)
     ref = parse_issue_name(CHORE)
     harness.act(acts.Block("anna", ref.repo, ref.number, parse_issue_name(FLUENCE)))
@@ -354,21 +354,21 @@ def apart(**changes: Any) -> ReplicaHarness:
 
 def test_github_relation_with_a_repository_without_the_app_becomes_a_link() -> None:
     harness = apart()
-    assert parse_issue_name(SHOP).repo.casefold() not in harness.state.names
+    assert parse_issue_name(SHOP).repo.casefold() not in harness.state.repos_by_name
     add_native_relation(harness, WAITS, SHOP, PLAN)
 
-    assert harness.links() == {("Shop#5", WAITS, PLAN)}
+    assert harness.list_links() == {("Shop#5", WAITS, PLAN)}
     assert "The till" in harness.list_roll_up_texts(PLAN)[0]
     remove_native_relation(harness, WAITS, SHOP, PLAN)
-    assert harness.links() == set()
+    assert harness.list_links() == set()
 
 
 def test_github_relation_with_an_unconfigured_owner_is_ignored() -> None:
     harness = apart(owners=["gerivdb"], adopted=["gerivdb"])
     add_native_relation(harness, WAITS, SHOP, PLAN)
 
-    assert harness.links(confirmed=False) == set()
-    assert parse_issue_name(SHOP).repo.casefold() not in harness.state.names
+    assert harness.list_links(confirmed=False) == set()
+    assert parse_issue_name(SHOP).repo.casefold() not in harness.state.repos_by_name
 
 
 def test_last_relation_webhook_wins_without_a_recheck_where_the_app_is_not_installed() -> None:
@@ -380,7 +380,7 @@ def test_last_relation_webhook_wins_without_a_recheck_where_the_app_is_not_insta
         harness._undelivered_webhooks.append(hook)
         harness.run_until_idle()
 
-    assert harness.links() == {("Shop#5", WAITS, PLAN)}
+    assert harness.list_links() == {("Shop#5", WAITS, PLAN)}
     assert not any("dependencies" in call for call in asked(harness))
 
 
@@ -396,7 +396,7 @@ def test_rollup_shows_the_title_of_an_issue_first_seen_through_a_github_relation
     assert "Practical orchestration" in harness.list_roll_up_texts(PLAN)[0]
     harness.act(acts.EditIssue("anna", parse_issue_name(ECO).repo, 236, body=f"Uses {FLUENCE}"))
     settle_and_pause(harness)
-    assert (ECO, "uses", FLUENCE) in harness.links(), "its text is read when it comes"
+    assert (ECO, "uses", FLUENCE) in harness.list_links(), "its text is read when it comes"
 
 
 TALK = f"Depends on {FLUENCE}\n\nPart of {ECO}"
@@ -429,9 +429,9 @@ def withdrawn(relation: str, course: SimulationSettings | None = None) -> Replic
     """Mirrored by a write that GitHub carries out late, when the words behind it are gone."""
     rule = Rule(LateWrite(Duration(14_000)), method="POST", path="(blocked_by|sub_issues)$", times=1)
     harness = start_idle_harness(course, FaultPlan(rules=(rule,)))
-    comment = harness.say("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
+    comment = harness.comment("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
     harness.wait(1_000)
-    harness.edit("anna", harness.world.store.comments[comment].id, "Nothing.")
+    harness.edit_comment("anna", harness.world.store.comments[comment].id, "Nothing.")
     harness.run_until_idle()
     harness.wait(60_000)
     return harness
@@ -449,11 +449,11 @@ def flipped(relation: str, stated: bool, pause: int, harness: ReplicaHarness) ->
     """The words go and come back if they are ``stated`` at first, else they come and go."""
     words = f"{WORDS[relation]} {FLUENCE}"
     first, second = (words, "Nothing.") if stated else ("Nothing.", words)
-    comment = harness.say("anna", CHORE, first)
+    comment = harness.comment("anna", CHORE, first)
     harness.run_until_idle().wait(60_000)
-    harness.edit("anna", comment, second)
+    harness.edit_comment("anna", comment, second)
     harness.wait(pause)
-    harness.edit("anna", comment, first)
+    harness.edit_comment("anna", comment, first)
     harness.run_until_idle().wait(60_000)
     return harness
 
@@ -482,12 +482,12 @@ def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(
     harness = start_idle_harness(plan=FaultPlan(rules=(rule,)))
     words = f"{WORDS[relation]} {FLUENCE}"
     comment = comment_and_settle(harness, CHORE, words)
-    harness.edit("anna", CommentId(comment), "Nothing.")
+    harness.edit_comment("anna", CommentId(comment), "Nothing.")
     while not any(isinstance(effect, Call) and effect.method == "DELETE" for effect in harness.effects):
         harness.step()
-    harness.edit("anna", CommentId(comment), words)
+    harness.edit_comment("anna", CommentId(comment), words)
     harness.wait(500)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle().wait(60_000)
 
     assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
@@ -497,12 +497,12 @@ def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(
 def test_mirroring_an_existing_github_dependency_takes_few_retries_and_logs_no_warning(ahead: int) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()  # an import would find the relation
-    harness.ahead = ahead
+    harness.clock_ahead_ms = ahead
     add_native_relation(harness, WAITS, CHORE, PLAN, by="renobot")
-    harness.say("anna", CHORE, f"Depends on {PLAN}")
+    harness.comment("anna", CHORE, f"Depends on {PLAN}")
     harness.wait(3_000)
-    harness.ahead = 0
+    harness.clock_ahead_ms = 0
     harness.run_until_idle()
 
-    assert sum(isinstance(payload, Failed) for payload in harness.payloads()) <= 2
+    assert sum(isinstance(payload, Failed) for payload in harness.list_payloads()) <= 2
     assert (list_mirror_results(harness), harness.warnings) == ([MirrorEnd.THEIRS], [])

@@ -35,28 +35,28 @@ def story() -> Story:
         return harness
 
     for body in ("Part of #29", "Part of #29\n\nDepends on #32", "Of no plan"):
-        harness.open("tom", "WAZAA", "Work", body)
+        harness.create_issue("tom", "WAZAA", "Work", body)
     at(10).call("ada", Claim(A, "20m"))  # silent, and expires at 30
     for who in ("bob", "bob", "ada"):
         assert not harness.call(who, Claim(A))["ok"]
-    at(15).says("anna", A, "/ecos claim")
-    at(20).says("tom", B, "/ecos claim")  # blocked until 70
+    at(15).comment_and_settle("anna", A, "/ecos claim")
+    at(20).comment_and_settle("tom", B, "/ecos claim")  # blocked until 70
     at(34).call("bob", Claim(A))
     at(44).act(acts.OpenPull("tom", parse_issue_name(A).repo, "A try", "Closes #32"))
-    at(50).does(acts.CloseIssue, "anna", "WAZAA#35")
+    at(50).act_and_settle(acts.CloseIssue, "anna", "WAZAA#35")
     at(52).call("ada", Claim(A))
     harness.call("bob", Claim(A))
-    at(70).does(acts.CloseIssue, "anna", A)
-    at(80).says("tom", B, "/ecos done")
-    at(88).does(acts.Assign, "anna", C, "anna")
-    at(90).does(acts.ReopenIssue, "anna", A)
-    at(100).says("rita", PLAN, "The last entry.")
+    at(70).act_and_settle(acts.CloseIssue, "anna", A)
+    at(80).comment_and_settle("tom", B, "/ecos done")
+    at(88).act_and_settle(acts.Assign, "anna", C, "anna")
+    at(90).act_and_settle(acts.ReopenIssue, "anna", A)
+    at(100).comment_and_settle("rita", PLAN, "The last entry.")
     return harness, start
 
 
 def build_report(harness: AgentHarness, since: int = 0, issue: str | None = None) -> Report:
     samples = SampleCollector(harness.history.read(), Instant(since))
-    return build_performance_report(samples, WORK_METRICS, harness.id(issue) if issue else None)
+    return build_performance_report(samples, WORK_METRICS, harness.get_item_id(issue) if issue else None)
 
 
 def approximate_metrics(values: MetricValues) -> Any:
@@ -69,7 +69,7 @@ def approximate_metrics(values: MetricValues) -> Any:
 @pytest.mark.long
 def test_performance_report_matches_hand_computed_metrics_per_worker_team_and_total(story: Story) -> None:
     harness, _ = story
-    found, plan = build_report(harness), harness.id(PLAN)
+    found, plan = build_report(harness), harness.get_item_id(PLAN)
 
     assert {name: approximate_metrics(metrics) for name, metrics in found.workers.items()} == {
         # claims, finished, wait, max-wait, lapsed, avoided, rework, worked, unblocked
@@ -97,7 +97,7 @@ def test_time_worked_on_an_expired_claim_ends_with_the_last_sign_of_life() -> No
     start = harness.now
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.wait(10 * MINUTE).call("ada", Claim(CHORE, token=token))
-    harness.wait(10 * MINUTE).says("anna", CHORE, "Depends on #30")
+    harness.wait(10 * MINUTE).comment_and_settle("anna", CHORE, "Depends on #30")
     harness.wait(60 * MINUTE)
 
     total = build_report(harness).total
@@ -109,8 +109,8 @@ def test_repeatedly_refused_claim_is_logged_only_once() -> None:
     harness = AgentHarness()
     token = harness.call("ada", Claim(CHORE))["token"]
     for _ in range(2):
-        for task in [harness.begin("bob", Claim(CHORE)) for _ in range(5)]:
-            assert harness.result(task)["reason"] == "taken"
+        for task in [harness.start_call("bob", Claim(CHORE)) for _ in range(5)]:
+            assert harness.wait_for_result(task)["reason"] == "taken"
     harness.call("ada", Release(CHORE, token))
     harness.call("ada", Done(CHORE, token))
 
@@ -119,12 +119,12 @@ def test_repeatedly_refused_claim_is_logged_only_once() -> None:
 
 def test_report_counts_a_reopened_issue_once_and_not_as_finished_if_not_planned() -> None:
     harness = AgentHarness()
-    harness.does(acts.Assign, "anna", CHORE, "anna")
+    harness.act_and_settle(acts.Assign, "anna", CHORE, "anna")
     for completed in (False, True, True, False):
-        harness.does(acts.CloseIssue, "anna", CHORE, completed)
+        harness.act_and_settle(acts.CloseIssue, "anna", CHORE, completed)
         total = build_report(harness).total
         assert (total["claims"], total["finished"]) == (1, completed)
-        harness.does(acts.ReopenIssue, "anna", CHORE)
+        harness.act_and_settle(acts.ReopenIssue, "anna", CHORE)
 
 
 def test_report_judges_its_target_only_after_an_hour_of_work(story: Story) -> None:
@@ -137,8 +137,8 @@ def test_report_judges_its_target_only_after_an_hour_of_work(story: Story) -> No
 
 def test_lost_claim_race_counts_as_one_avoided_duplicate() -> None:
     harness = AgentHarness()
-    for task in [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 2]:
-        harness.result(task)
+    for task in [harness.start_call(who, Claim(CHORE)) for who in ("ada", "bob") * 2]:
+        harness.wait_for_result(task)
     assert build_report(harness).total["avoided"] == 1
     harness.call("bob", Claim(CHORE))
     assert build_report(harness).total["avoided"] == 1
@@ -190,11 +190,11 @@ def test_ready_issues_of_the_report_match_the_ranking_after_each_log_entry(seed:
 
 def test_renamed_account_has_one_row_under_its_newest_name() -> None:
     harness = AgentHarness()
-    first = harness.open("tom", "WAZAA", "Work")
-    second = harness.open("tom", "WAZAA", "More work")
-    harness.says("tom", first, "/ecos claim")
+    first = harness.create_issue("tom", "WAZAA", "Work")
+    second = harness.create_issue("tom", "WAZAA", "More work")
+    harness.comment_and_settle("tom", first, "/ecos claim")
     harness.act(acts.RenameAccount("tom", "tom", "thomas"))
-    harness.says("thomas", second, "/ecos claim")
+    harness.comment_and_settle("thomas", second, "/ecos claim")
 
     workers = build_report(harness).workers
 

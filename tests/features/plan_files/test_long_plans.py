@@ -23,10 +23,10 @@ def test_master_issue_of_a_file_with_1400_checkboxes_is_read_and_not_parked(shap
     plan = build_plan_text("backlog.md", "\n".join((head, *lines)))
     harness = ReplicaHarness()
 
-    issue = harness.open("anna", "WAZAA", plan.title, plan.text)
+    issue = harness.create_issue("anna", "WAZAA", plan.title, plan.text)
     harness.run_until_idle()
 
-    assert not harness.state.waiting
-    stored = PLAN_ENTRIES.of(harness.state)[harness.id(issue)]
+    assert not harness.state.waiting_causes
+    stored = PLAN_ENTRIES.of(harness.state)[harness.get_item_id(issue)]
     assert len(stored.entries + stored.criteria) == plan.text.count("[ ]")
     assert plan.is_cut is (shape in ("chain", "nested"))

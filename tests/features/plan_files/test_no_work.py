@@ -87,11 +87,11 @@ def test_issue_that_a_person_opened_stays_open_without_work():
     harness, master = split_with_verdict(Verdict.DONE)
     harness.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Mine", master.body))
     name = f"Vault#{master.at.number + 1}"
-    harness.say("anna", name, "/ecos split")
+    harness.comment("anna", name, "/ecos split")
     harness.settle()
 
     assert "proposes no issue" in "".join(harness.list_reply_texts(name))
-    assert harness.world.store.issues[harness.id(name)].open
+    assert harness.world.store.issues[harness.get_item_id(name)].open
 
 
 def test_preview_and_limit_count_a_manual_step_as_an_issue_of_its_own():

@@ -58,7 +58,7 @@ class World(AgentHarness, SplitHarness):
 
     def read_prompt(self, size=MAX_CONTEXT_CHARS):
         """Return the prompt of the runner's agent for ``ISSUE``, without the marks of quotation."""
-        grant = replace(build_grant("ada"), only=self.id(ISSUE))
+        grant = replace(build_grant("ada"), only=self.get_item_id(ISSUE))
         context = self.run(self.request(grant, Context(ISSUE, size)))
         return re.sub(r"(?m)^> ?", "", render_prompt(AttemptSituation(ISSUE), context))
 
@@ -86,7 +86,7 @@ def test_agent_gets_a_huge_passage_whole_and_the_rest_only_while_its_readers_may
 def test_planner_gets_the_file_unescaped_with_the_edits_of_its_issue(text):
     world = World(text)
     edit = "## Measure", "## Count\nOnly calls."
-    world.rewrite("anna", PLAN, world.filed()[0].body.replace(*edit).replace("\n", "\r\n"))
+    world.edit_body("anna", PLAN, world.filed()[0].body.replace(*edit).replace("\n", "\r\n"))
 
     world.tell("/ecos split", where=PLAN)
 
@@ -96,7 +96,7 @@ def test_planner_gets_the_file_unescaped_with_the_edits_of_its_issue(text):
 @long
 def test_erased_file_stops_the_approval_until_it_is_split_again():
     world = World()
-    text = STORED_FILES.of(world.state)[world.id(PLAN)].text
+    text = STORED_FILES.of(world.state)[world.get_item_id(PLAN)].text
     world.propose(TextsErased((text,), "the operator"), "erasure")
 
     assert "has only the outline" in world.approve()
@@ -108,9 +108,9 @@ def test_erased_file_stops_the_approval_until_it_is_split_again():
 @long
 def test_file_is_erased_with_its_master_issue():
     world = World()
-    text = STORED_FILES.of(world.state)[world.id(PLAN)].text
+    text = STORED_FILES.of(world.state)[world.get_item_id(PLAN)].text
 
-    world.does(acts.DeleteIssue, "anna", PLAN)
+    world.act_and_settle(acts.DeleteIssue, "anna", PLAN)
 
     assert world.log_calls.ports.history.get_text(text) is None
 
@@ -136,7 +136,7 @@ def test_unchanged_file_is_accepted_whose_closed_issue_an_earlier_release_wrote(
     world = World()
     plan = build_plan_text("speed.md", FILE)
     body = world.filed()[0].body.replace(plan.version, hash_text(defuse_markdown(FILE)))
-    world.rewrite("anna", PLAN, body)
-    world.does(acts.CloseIssue, "anna", PLAN)
+    world.edit_body("anna", PLAN, body)
+    world.act_and_settle(acts.CloseIssue, "anna", PLAN)
 
     assert not world.call("terminal", FileNamed("speed.md", local=plan, repository="WAZAA")).is_changed

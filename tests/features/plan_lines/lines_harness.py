@@ -13,10 +13,10 @@ class Plan:
 
     def __init__(self, harness: ReplicaHarness | None = None) -> None:
         self.harness = harness = harness or ReplicaHarness()
-        self.first = harness.open("anna", "WAZAA", "Parser")
-        self.second = harness.open("anna", "WAZAA", "Printer")
-        self.cache = harness.open("anna", "WAZAA", "Cache compiled templates", f"Part of {HERE}")
-        self.mail = harness.open("anna", "FLUENCE", "Send reminders by mail", f"Part of {HERE}")
+        self.first = harness.create_issue("anna", "WAZAA", "Parser")
+        self.second = harness.create_issue("anna", "WAZAA", "Printer")
+        self.cache = harness.create_issue("anna", "WAZAA", "Cache compiled templates", f"Part of {HERE}")
+        self.mail = harness.create_issue("anna", "FLUENCE", "Send reminders by mail", f"Part of {HERE}")
         self.text = (
             "Our plan.  \r\n\r\n## Tasks\r\n"
             f"- [ ] Read files ({self.first})\r\n"
@@ -30,7 +30,7 @@ class Plan:
     @property
     def now(self) -> str:
         """The plan's current body on GitHub."""
-        return self.harness.text(HERE)
+        return self.harness.get_body(HERE)
 
     def settle(self) -> None:
         self.harness.run_until_idle()
@@ -38,11 +38,11 @@ class Plan:
         self.harness.run_until_idle()
 
     def write(self, text: str) -> None:
-        self.harness.rewrite("anna", HERE, text)
+        self.harness.edit_body("anna", HERE, text)
         self.settle()
 
     def say(self, words: str, by: str = "anna") -> str:
-        self.harness.say(by, HERE, f"/ecos {words}")
+        self.harness.comment(by, HERE, f"/ecos {words}")
         self.settle()
         return self.harness.list_reply_texts(HERE)[-1]
 
@@ -52,12 +52,12 @@ class Plan:
         self.settle()
 
     def edit_proposal(self, old: str, new: str) -> None:
-        comment = [comment for comment in self.harness.own_comments(HERE) if PROPOSAL in comment.body][-1]
+        comment = [comment for comment in self.harness.list_own_comments(HERE) if PROPOSAL in comment.body][-1]
         assert old in comment.body
-        self.harness.edit("anna", comment.id, comment.body.replace(old, new))
+        self.harness.edit_comment("anna", comment.id, comment.body.replace(old, new))
         self.settle()
 
     def known(self) -> str | None:
         """Return the plan's body as ecos has stored it."""
-        body = self.harness.state.items[self.harness.id(HERE)].body
+        body = self.harness.state.items[self.harness.get_item_id(HERE)].body
         return self.harness.history.get_text(body) if body else None

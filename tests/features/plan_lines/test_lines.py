@@ -182,7 +182,7 @@ def test_auto_tick_and_a_summary_section_do_not_overwrite_each_other() -> None:
     plan.harness.wait(DAY)
     plan.settle()
     assert plan.now == ticked(before, "Write") != before
-    assert not plan.harness.state.restores
+    assert not plan.harness.state.restored_edits
 
 
 @pytest.mark.long
@@ -197,9 +197,9 @@ def test_auto_tick_survives_a_crash_and_keeps_a_concurrent_edit_at_any_step(dies
             harness.step()
         is_last = harness.is_simulation_idle() and plan.now != plan.text
         if dies:
-            harness.die()
+            harness.crash_and_restart()
         else:
-            harness.rewrite("anna", HERE, plan.now + "Mine.")
+            harness.edit_body("anna", HERE, plan.now + "Mine.")
         plan.settle()
         assert plan.now == plan.known(), steps
         if dies:

@@ -53,7 +53,7 @@ class PollingHarness(ReplicaHarness):
         receives webhooks.
         """
         self.course = _build_polling_course(user, polling)
-        self.die()
+        self.crash_and_restart()
         return self.catch_up()
 
     def restore(self, upto: Index, journal: LazyDatabase | None) -> "PollingHarness":
@@ -76,7 +76,7 @@ class PollingHarness(ReplicaHarness):
         A comment that an import read is listed as ``text``.
         """
         event_kinds = []
-        for payload in self.payloads():
+        for payload in self.list_payloads():
             inbound = payload.inbound if isinstance(payload, Received) else None
             if isinstance(inbound, PageListed):
                 event_kinds += ["text" for t in inbound.texts if t.origin.comment and t.by.login == login]
@@ -84,13 +84,13 @@ class PollingHarness(ReplicaHarness):
                 event_kinds.append(type(inbound).__name__)
         return event_kinds
 
-    def own_comments(self, where: IssueName) -> list[Comment]:
+    def list_own_comments(self, where: IssueName) -> list[Comment]:
         """Return the comments on an item that ecos posted, according to GitHub's journal rather than ecos's state.
 
         These are the comments that were created through the API, which only ecos uses.
         """
         posted = {deed.id for deed in self.iter_app_writes() if deed.kind == "comment-created"}
-        return [comment for comment in self.world.store.comments_on(self.id(where)) if comment.id in posted]
+        return [comment for comment in self.world.store.comments_on(self.get_item_id(where)) if comment.id in posted]
 
     def catch_up(self) -> Self:
         """Wait for one round of polling, and then run until the replica is idle."""

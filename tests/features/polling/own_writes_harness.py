@@ -28,10 +28,10 @@ class PollingAgentHarness(PollingHarness, AgentHarness):
 def start_with_each_kind_of_write(plan: FaultPlan = FaultPlan()) -> PollingHarness:
     """Return a harness in which Tom's commands made ecos do one write of each kind. Anna has done nothing."""
     harness = PollingHarness("anna", plan)
-    harness.say("tom", CHORE, WORK)
+    harness.comment("tom", CHORE, WORK)
     return harness.catch_up().catch_up()
 
 
 def find_roll_up_comment(harness: PollingHarness) -> Comment:
-    (comment,) = [comment for comment in harness.own_comments(PLAN) if "ecos:links" in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments(PLAN) if "ecos:links" in comment.body]
     return comment

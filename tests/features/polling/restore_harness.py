@@ -26,15 +26,15 @@ class Laptop(PollingHarness, AgentHarness):
         PollingHarness.__init__(self, "anna" if way == "token" else None, policy=rules)
         if way == "webhooks":
             self.restart(None, None)
-        self.rewrite("anna", PLAN, LINES)
+        self.edit_body("anna", PLAN, LINES)
         self.act(acts.AddLabel("anna", WAZAA, 31, "ready"))
         self.catch_up().back_up()
 
     def back_up(self):
-        self.backup = self.state.applied
+        self.backup = self.state.applied_index
 
     def tell(self, text, where=PLAN, by="anna"):
-        self.say(by, where, text)
+        self.comment(by, where, text)
         self.catch_up()
 
     def lose(self, loss):
@@ -52,7 +52,7 @@ class Laptop(PollingHarness, AgentHarness):
         self.catch_up()
 
     def is_on_hold(self, where=CHORE):
-        return find_open_question(self.id(where), self.state) is not None
+        return find_open_question(self.get_item_id(where), self.state) is not None
 
     def count_issues(self):
         return len(self.world.store.issues)

@@ -27,19 +27,19 @@ def work_at_the_desktop(laptop, commands, pause=2 * DAY):
     laptop.sleep(DAY)
     desktop = Installation(laptop).catch_up()
     for command in commands:
-        desktop.say("anna", PLAN, f"/ecos {command}")
+        desktop.comment("anna", PLAN, f"/ecos {command}")
         desktop.wait(90_000).run_until_idle()
     laptop.now = desktop.now
     laptop.sleep(pause)
     said = list_comments(laptop)
-    laptop.die()
+    laptop.crash_and_restart()
     laptop.catch_up().catch_up()
     return said
 
 
 def list_comments(laptop, where=PLAN):
     """The ids of the replies and proposals."""
-    comments = laptop.own_comments(where)
+    comments = laptop.list_own_comments(where)
     return [comment.id for comment in comments if "ecos:reply" in comment.body]
 
 
@@ -89,11 +89,11 @@ def test_proposal_from_another_installation_marks_a_command_answered_even_withou
     laptop.sleep(DAY)
     desktop = Installation(laptop).catch_up()
     with patch.object(correction, "add_reaction", return_value=()):
-        desktop.say("anna", PLAN, "/ecos split")
+        desktop.comment("anna", PLAN, "/ecos split")
         desktop.catch_up()
     said = list_comments(laptop)
     laptop.now = desktop.now + DAY
-    laptop.die()
+    laptop.crash_and_restart()
 
     assert list_comments(laptop.catch_up().catch_up()) == said
     assert not OPEN_DRAFTS.of(laptop.state)
@@ -101,7 +101,7 @@ def test_proposal_from_another_installation_marks_a_command_answered_even_withou
 
 def tell_without_reactions(laptop, text):
     """Have ``text`` answered by a reply alone, as if the lid closed right after it. Return its id."""
-    comment = laptop.say("anna", PLAN, text)
+    comment = laptop.comment("anna", PLAN, text)
     laptop.catch_up()
     store = laptop.world.store
     for reaction in store.reactions_on(comment):
@@ -127,13 +127,13 @@ def test_answered_approval_gets_its_missing_reaction_but_is_not_rerun_after_a_re
 def test_previously_refused_command_does_not_run_after_a_restore():
     laptop = Laptop("token")
     command = tell_without_reactions(laptop, "/ecos uses #32")
-    laptop.open("anna", "WAZAA", "Now it exists", "")
-    before = laptop.catch_up().links(), laptop.list_reply_texts(PLAN)
+    laptop.create_issue("anna", "WAZAA", "Now it exists", "")
+    before = laptop.catch_up().list_links(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
 
     assert list_outcome_reactions(laptop.world.store, command) == ["confused"]
-    assert (laptop.links(), laptop.list_reply_texts(PLAN)) == before
+    assert (laptop.list_links(), laptop.list_reply_texts(PLAN)) == before
 
 
 @pytest.mark.parametrize(("verdict", "language"), [("approve", "en"), pytest.param("reject", "fr", marks=long)])
@@ -160,7 +160,7 @@ def test_terminal_split_lost_in_a_restore_can_be_repeated_without_duplicate_issu
         cause = f"terminal:{laptop.now}"
         laptop.propose(Received(TerminalCommandSubmitted("root", words)), cause)
         laptop.catch_up()
-        decisions = (payload for payload in laptop.payloads() if isinstance(payload, Decided))
+        decisions = (payload for payload in laptop.list_payloads() if isinstance(payload, Decided))
         return next(decision for decision in decisions if decision.cause == cause)
 
     type_command("split", PLAN)
@@ -210,11 +210,11 @@ def test_approving_a_proposal_lost_in_a_restore_suggests_splitting_again():
 @long
 def test_terminal_approve_asks_for_a_draft_name_if_two_drafts_are_open():
     laptop = Laptop("token")
-    laptop.rewrite("anna", CHORE, "- [ ] Sweep the floor\n")
+    laptop.edit_body("anna", CHORE, "- [ ] Sweep the floor\n")
     laptop.tell("/ecos split")
     laptop.tell("/ecos split", CHORE)
     laptop.propose(Received(TerminalCommandSubmitted("root", ("approve",))), "terminal:1")
-    decisions = (payload for payload in laptop.catch_up().payloads() if isinstance(payload, Decided))
+    decisions = (payload for payload in laptop.catch_up().list_payloads() if isinstance(payload, Decided))
     facts = (fact for decision in decisions for fact in decision.facts)
     (answer,) = (fact for fact in facts if isinstance(fact, TerminalCommandAnswered))
 

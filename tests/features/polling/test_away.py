@@ -37,12 +37,12 @@ class Laptop(AgentHarness):
 
     def stop(self, duration: int) -> None:
         self.sleep(duration)
-        self.die()
+        self.crash_and_restart()
 
     def given_up(self) -> list[object]:
         return [
             payload
-            for payload in self.payloads()
+            for payload in self.list_payloads()
             if isinstance(payload, Parked) or (isinstance(payload, Failed) and not payload.retry_at)
         ]
 
@@ -56,20 +56,20 @@ def laptop() -> Laptop:
 
 
 def test_network_outage_logs_two_warnings_and_work_resumes_afterwards(laptop: Laptop) -> None:
-    laptop.say("anna", PLAN, "/ecos help")
-    laptop.say("tom", CHORE, "/ecos link DevTools#162")
-    while not (laptop.state.outbox and laptop.state.waiting):
+    laptop.comment("anna", PLAN, "/ecos help")
+    laptop.comment("tom", CHORE, "/ecos link DevTools#162")
+    while not (laptop.state.outbox and laptop.state.waiting_causes):
         laptop.step()
     with fail_github_calls():
         laptop.wait(HOUR)
-        entries = laptop.state.applied
+        entries = laptop.state.applied_index
         laptop.wait(2 * HOUR + 2 * MINUTE)
-        assert laptop.state.applied == entries
-        assert laptop.state.waiting
+        assert laptop.state.applied_index == entries
+        assert laptop.state.waiting_causes
         assert laptop.state.outbox
     laptop.wait(45_000)
 
-    assert (len(laptop.list_reply_texts(PLAN)), len(laptop.links())) == (1, 1)
+    assert (len(laptop.list_reply_texts(PLAN)), len(laptop.list_links())) == (1, 1)
     assert [line.rpartition("; ")[2] for line in laptop.warnings] == [
         "ecos keeps trying, and then catches up",
         "GitHub answers again",
@@ -77,7 +77,7 @@ def test_network_outage_logs_two_warnings_and_work_resumes_afterwards(laptop: La
 
 
 def test_start_without_a_network_logs_two_warnings_and_catches_up_later(laptop: Laptop) -> None:
-    laptop.say("anna", PLAN, "/ecos help")
+    laptop.comment("anna", PLAN, "/ecos help")
     with fail_github_calls():
         laptop.stop(8 * HOUR)
         laptop.wait(2 * HOUR + 2 * MINUTE)
@@ -87,7 +87,7 @@ def test_start_without_a_network_logs_two_warnings_and_catches_up_later(laptop: 
 
 
 def test_failure_of_a_single_endpoint_is_still_logged_as_a_warning(laptop: Laptop) -> None:
-    laptop.say("tom", CHORE, "/ecos link DevTools#162")
+    laptop.comment("tom", CHORE, "/ecos link DevTools#162")
     with fail_github_calls(GitHubAnswer(502), "/permission"):
         laptop.wait(2 * POLL_ROUND_MS)
 
@@ -96,8 +96,8 @@ def test_failure_of_a_single_endpoint_is_still_logged_as_a_warning(laptop: Lapto
 
 @pytest.mark.parametrize("asleep", mark_long_except([True, False], True))
 def test_pending_replies_and_events_survive_a_long_sleep_or_outage(laptop: Laptop, asleep: bool) -> None:
-    laptop.say("anna", PLAN, "/ecos help")
-    laptop.say("tom", CHORE, "/ecos link DevTools#162")
+    laptop.comment("anna", PLAN, "/ecos help")
+    laptop.comment("tom", CHORE, "/ecos link DevTools#162")
     with fail_github_calls(method="POST"), fail_github_calls(path="/tom/permission"):
         laptop.wait(POLL_ROUND_MS)
         laptop.effects.clear()
@@ -105,7 +105,7 @@ def test_pending_replies_and_events_survive_a_long_sleep_or_outage(laptop: Lapto
             isinstance(call, Call) and call.path.endswith("/29/comments") and call.is_write for call in laptop.effects
         ):
             laptop.step()  # the reply is under way when the lid closes
-        assert laptop.state.waiting
+        assert laptop.state.waiting_causes
         assert laptop.state.outbox
         (laptop.sleep if asleep else lambda _: None)(2 * DAY)
         with fail_github_calls():
@@ -113,14 +113,14 @@ def test_pending_replies_and_events_survive_a_long_sleep_or_outage(laptop: Lapto
         laptop.wait(MINUTE)
     laptop.run_until_idle()
 
-    assert (laptop.given_up(), len(laptop.list_reply_texts(PLAN)), len(laptop.links())) == ([], 1, 1)
+    assert (laptop.given_up(), len(laptop.list_reply_texts(PLAN)), len(laptop.list_links())) == ([], 1, 1)
 
 
 @pytest.mark.parametrize("away", mark_long_except(["sleep", "stop", "both", "offline"], "both", "offline"))
 def test_agent_claim_is_extended_by_the_downtime_of_ecos(laptop: Laptop, away: str) -> None:
     laptop.call("ada", Claim(CHORE))
     laptop.wait(20 * MINUTE)
-    laptop.says("anna", PLAN, "The last entry of the evening")
+    laptop.comment_and_settle("anna", PLAN, "The last entry of the evening")
     if away == "offline":
         with fail_github_calls():
             laptop.wait(HOUR)
@@ -133,10 +133,10 @@ def test_agent_claim_is_extended_by_the_downtime_of_ecos(laptop: Laptop, away: s
         laptop.stop(HOUR)
 
     laptop.wait(34 * MINUTE)
-    assert laptop.status(CHORE) == "claimed ada"
+    assert laptop.describe_holder(CHORE) == "claimed ada"
     assert CLAIMS.of(recover_state(laptop.history)) == CLAIMS.of(laptop.state)
     laptop.wait(10 * MINUTE)
-    assert laptop.status(CHORE) == "free"
+    assert laptop.describe_holder(CHORE) == "free"
 
 
 def test_renewing_a_claim_drops_its_downtime_extension(laptop: Laptop) -> None:
@@ -146,25 +146,25 @@ def test_renewing_a_claim_drops_its_downtime_extension(laptop: Laptop) -> None:
     assert laptop.call("ada", Claim(CHORE, token=token))["ok"]
 
     laptop.wait(62 * MINUTE)
-    assert laptop.status(CHORE) == "free"
+    assert laptop.describe_holder(CHORE) == "free"
 
 
 def claimed_by_tom(laptop: Laptop) -> None:
-    laptop.say("tom", CHORE, "/ecos claim")
+    laptop.comment("tom", CHORE, "/ecos claim")
     laptop.wait(POLL_ROUND_MS)
-    assert laptop.status(CHORE) == "claimed @tom"
+    assert laptop.describe_holder(CHORE) == "claimed @tom"
 
 
 def test_comment_written_while_ecos_slept_keeps_a_persons_claim_alive(laptop: Laptop) -> None:
     claimed_by_tom(laptop)
     laptop.sleep(5 * DAY)
-    laptop.say("tom", CHORE, "Still at it")
+    laptop.comment("tom", CHORE, "Still at it")
     laptop.sleep(5 * DAY)
     with fail_github_calls():
         laptop.wait(20 * MINUTE)
     laptop.wait(20 * MINUTE)
 
-    assert (laptop.status(CHORE), laptop.list_reply_texts(CHORE)) == ("claimed @tom", [])
+    assert (laptop.describe_holder(CHORE), laptop.list_reply_texts(CHORE)) == ("claimed @tom", [])
 
 
 def test_claim_holder_gets_a_warning_and_the_full_grace_period_after_a_long_sleep(laptop: Laptop) -> None:
@@ -174,11 +174,11 @@ def test_claim_holder_gets_a_warning_and_the_full_grace_period_after_a_long_slee
     assert len(laptop.list_reply_texts(CHORE)) == 1
     laptop.sleep(32 * HOUR)
     laptop.wait(20 * MINUTE)
-    assert laptop.status(CHORE) == "claimed @tom"
+    assert laptop.describe_holder(CHORE) == "claimed @tom"
     laptop.sleep(2 * HOUR)
     laptop.wait(20 * MINUTE)
 
-    assert (laptop.status(CHORE), len(laptop.list_reply_texts(CHORE))) == ("free", 2)
+    assert (laptop.describe_holder(CHORE), len(laptop.list_reply_texts(CHORE))) == ("free", 2)
 
 
 def test_claim_does_not_expire_if_its_warning_was_not_posted_before_a_sleep(laptop: Laptop) -> None:
@@ -189,7 +189,7 @@ def test_claim_does_not_expire_if_its_warning_was_not_posted_before_a_sleep(lapt
     laptop.sleep(3 * DAY)
     laptop.wait(20 * MINUTE)
 
-    assert (laptop.status(CHORE), len(laptop.list_reply_texts(CHORE))) == ("claimed @tom", 1)
+    assert (laptop.describe_holder(CHORE), len(laptop.list_reply_texts(CHORE))) == ("claimed @tom", 1)
 
 
 @pytest.mark.long
@@ -199,7 +199,7 @@ def test_inactive_persons_claim_expires_even_if_the_laptop_mostly_sleeps(laptop:
     for _ in range(8):
         laptop.sleep(DAY - 10 * MINUTE)
         laptop.wait(10 * MINUTE)
-        statuses.append(laptop.status(CHORE))
+        statuses.append(laptop.describe_holder(CHORE))
 
     assert statuses == ["claimed @tom"] * 7 + ["free"]
 
@@ -211,7 +211,7 @@ def test_claims_do_not_expire_in_a_repository_whose_polls_fail(laptop: Laptop) -
         laptop.wait(15 * MINUTE)
         assert [*laptop.replica.build_polling_report()["failing"]] == ["gerivdb/WAZAA"]
 
-    assert (laptop.status(CHORE), laptop.status("FLUENCE#20")) == ("claimed ada", "free")
+    assert (laptop.describe_holder(CHORE), laptop.describe_holder("FLUENCE#20")) == ("claimed ada", "free")
 
 
 def test_claim_that_was_overdue_before_a_sleep_still_expires(laptop: Laptop) -> None:
@@ -221,24 +221,24 @@ def test_claim_that_was_overdue_before_a_sleep_still_expires(laptop: Laptop) -> 
     laptop.sleep(HOUR)
     laptop.wait(20 * MINUTE)
 
-    assert laptop.status(CHORE) == "free"
+    assert laptop.describe_holder(CHORE) == "free"
 
 
 def test_doctor_does_not_require_event_subscriptions_for_a_polling_app(laptop: Laptop) -> None:
     store = laptop.world.store
     laptop.world.store = replace(store, app=replace(store.app, events=()))
-    laptop.say("anna", PLAN, "/ecos doctor")
+    laptop.comment("anna", PLAN, "/ecos doctor")
     laptop.wait(POLL_ROUND_MS)
 
     assert laptop.list_reply_texts(PLAN) == ["Nothing to fix in gerivdb/WAZAA."]
 
 
 def test_a_proposal_that_was_approved_during_a_long_sleep_does_not_expire(laptop: Laptop) -> None:
-    laptop.rewrite("anna", PLAN, DRAFTED_PLAN)
-    laptop.say("anna", "FLUENCE#20", f"Part of {PLAN}")
-    laptop.wait(POLL_ROUND_MS).say("anna", PLAN, DOCS_COMMAND)
+    laptop.edit_body("anna", PLAN, DRAFTED_PLAN)
+    laptop.comment("anna", "FLUENCE#20", f"Part of {PLAN}")
+    laptop.wait(POLL_ROUND_MS).comment("anna", PLAN, DOCS_COMMAND)
     laptop.wait(POLL_ROUND_MS).sleep(DAY)
-    (proposal,) = (c for c in laptop.own_comments(PLAN) if list_plan_proposals(laptop)[0] in c.body)
+    (proposal,) = (c for c in laptop.list_own_comments(PLAN) if list_plan_proposals(laptop)[0] in c.body)
     laptop.react("anna", proposal.id, "+1")
     laptop.sleep(20 * DAY)
     with fail_github_calls():
@@ -250,10 +250,10 @@ def test_a_proposal_that_was_approved_during_a_long_sleep_does_not_expire(laptop
 
 def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
     def digests() -> int:
-        received = (entry for entry in laptop.payloads() if isinstance(entry, Received))
+        received = (entry for entry in laptop.list_payloads() if isinstance(entry, Received))
         return sum(isinstance(entry.inbound, DigestDue) for entry in received)
 
-    laptop.say("anna", PLAN, "/ecos digest")
+    laptop.comment("anna", PLAN, "/ecos digest")
     laptop.wait(POLL_ROUND_MS).sleep(8 * DAY)
     with fail_github_calls():
         laptop.wait(HOUR)
@@ -264,11 +264,11 @@ def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
 
 def test_failing_polls_delay_only_the_digest_of_the_affected_repository(laptop: Laptop) -> None:
     for where in (PLAN, "FLUENCE#20"):
-        laptop.say("anna", where, "/ecos digest")
+        laptop.comment("anna", where, "/ecos digest")
         laptop.wait(POLL_ROUND_MS)
     laptop.sleep(8 * DAY)
     with fail_github_calls(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(20 * MINUTE)
 
-    inbounds = (entry.inbound for entry in laptop.payloads() if isinstance(entry, Received))
-    assert [due.item for due in inbounds if isinstance(due, DigestDue)] == [laptop.id("FLUENCE#20")]
+    inbounds = (entry.inbound for entry in laptop.list_payloads() if isinstance(entry, Received))
+    assert [due.item for due in inbounds if isinstance(due, DigestDue)] == [laptop.get_item_id("FLUENCE#20")]

@@ -56,7 +56,7 @@ def test_issue_closed_while_ecos_was_down_is_not_assigned_to_an_agent(restarts):
     laptop.close(laptop.issue)
     laptop.sleep(NIGHT)
     if restarts:
-        laptop.die()
+        laptop.crash_and_restart()
 
     early = laptop.next()
     assert (early.job, early.reason, early.more) == (None, "stale", True)
@@ -76,8 +76,8 @@ def test_waiting_agent_gets_an_issue_as_soon_as_the_repository_is_polled_after_a
 
 def test_issue_is_not_assigned_while_polls_of_its_closed_blockers_repository_fail():
     laptop = Laptop()
-    blocker = laptop.open("anna", "FLUENCE", "First")
-    laptop.say("anna", laptop.issue, f"Depends on gerivdb/{blocker}")
+    blocker = laptop.create_issue("anna", "FLUENCE", "First")
+    laptop.comment("anna", laptop.issue, f"Depends on gerivdb/{blocker}")
     laptop.close(blocker)
     laptop.settle()
     laptop.sleep(NIGHT)
@@ -138,7 +138,7 @@ def test_missed_webhooks_are_fetched_before_issues_are_assigned(away):
     for webhook in laptop.world.due_webhooks(Instant(laptop.now + 2_000)):
         laptop.world.delivered(webhook, 0, laptop.now)
     laptop.sleep(away)
-    laptop.die()
+    laptop.crash_and_restart()
 
     assert laptop.next().reason == "stale"
     assert laptop.call("ada", Next(laptop.plan, wait=50))["reason"] == "nothing-ready"
@@ -160,7 +160,7 @@ def test_outage_blocks_task_assignment_and_marking_an_issue_done(token):
 @pytest.mark.long
 def test_issue_opened_during_a_sleep_can_be_inspected_right_after_waking():
     laptop = Laptop()
-    new = laptop.open("anna", "WAZAA", "New")
+    new = laptop.create_issue("anna", "WAZAA", "New")
     laptop.sleep(NIGHT)
 
     (issue,) = laptop.ask(runs.Inspect(new)).issues
@@ -171,7 +171,7 @@ def test_agent_attempt_resumes_after_a_restart_only_once_its_repository_is_polle
     laptop = Laptop()
     laptop.job()
     laptop.sleep(NIGHT)
-    laptop.die()
+    laptop.crash_and_restart()
 
     assert laptop.next().job is None
     assert laptop.job(wait=20).resumed
@@ -193,13 +193,13 @@ def test_dashboard_warns_of_stale_data_during_an_outage():
 def test_follower_refuses_claims_until_its_leader_has_caught_up():
     group = GroupHarness()
     with fail_github_calls(BROKEN, "/app/hook/deliveries"):
-        group.die()
+        group.crash_and_restart()
         group.wait(5_000)
-        refused = group.result(group.begin_at(1, "ada", Claim("WAZAA#31")))
+        refused = group.wait_for_result(group.begin_at(1, "ada", Claim("WAZAA#31")))
         assert (refused["reason"], "502" in refused["message"]) == ("stale", True)
 
     group.wait(MINUTE)
-    assert group.result(group.begin_at(1, "ada", Claim("WAZAA#31")))["ok"]
+    assert group.wait_for_result(group.begin_at(1, "ada", Claim("WAZAA#31")))["ok"]
 
 
 class Importing(Laptop):
@@ -215,7 +215,7 @@ class Importing(Laptop):
 def test_issues_are_still_assigned_when_an_import_listing_returns_404():
     with fail_github_calls(GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"):
         laptop = Importing()
-        assert laptop.id(laptop.issue).repo in laptop.state.imports
+        assert laptop.get_item_id(laptop.issue).repo in laptop.state.imports
         assert laptop.next().job
 
 

@@ -20,19 +20,19 @@ LIST = "/installation/repositories"
 def test_command_written_while_github_answered_403_runs_once_access_returns(stopped: bool) -> None:
     """As when an organization takes requests only from its own network."""
     harness, send = PollingHarness(), Port.send
-    refused = harness.state.repositories[harness.id(PLAN).repo].installation
+    refused = harness.state.repositories[harness.get_item_id(PLAN).repo].installation
 
     def outside(port: Port, call: Call, now: Instant) -> Outcome:
         return GitHubAnswer(403) if call.installation == refused else send(port, call, now)
 
-    harness.say("anna", PLAN, COMMAND)
+    harness.comment("anna", PLAN, COMMAND)
     with patch.object(Port, "send", outside):
         harness.sleep(2 * HOUR)
         harness.wait(35 * 60_000)
         if stopped:
-            harness.die()
+            harness.crash_and_restart()
             harness.wait(POLL_ROUND_MS)
-    assert harness.catch_up().catch_up().links() == {USES}
+    assert harness.catch_up().catch_up().list_links() == {USES}
 
 
 def test_renamed_repository_is_still_polled_after_a_stale_listing_shows_its_old_name() -> None:
@@ -52,15 +52,15 @@ def test_renamed_repository_is_still_polled_after_a_stale_listing_shows_its_old_
 
     with patch.object(Port, "send", lagging):
         harness.catch_up().act(acts.RenameRepository("anna", FLUENCE, "FLOW"))
-        harness.say("anna", "FLOW#20", "/ecos help")
+        harness.comment("anna", "FLOW#20", "/ecos help")
         harness.catch_up().catch_up()
     assert len(harness.list_reply_texts("FLOW#20")) == 1
 
 
 def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
     harness, send = PollingHarness(), Port.send
-    comment = harness.say("anna", CHORE, "Hello")
-    harness.catch_up().edit("anna", comment, "Hello again")
+    comment = harness.comment("anna", CHORE, "Hello")
+    harness.catch_up().edit_comment("anna", comment, "Hello again")
     harness.sleep(2_000)
     edits = [acts.EditComment("anna", comment, "Part of #29")]
 
@@ -70,17 +70,17 @@ def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
         return send(port, call, now)
 
     with patch.object(Port, "send", editing):
-        assert harness.catch_up().links() == {(CHORE, "part-of", PLAN)}
+        assert harness.catch_up().list_links() == {(CHORE, "part-of", PLAN)}
 
 
 @pytest.mark.parametrize("error", [{"message": "Something went wrong"}, {"type": "RATE_LIMITED", "message": "Later"}])
 def test_bot_edit_is_not_attributed_to_the_comment_author_while_graphql_fails(error: dict[str, str]) -> None:
     harness = PollingHarness()
-    comment = harness.say("anna", CHORE, "Hello")
-    harness.catch_up().edit("renobot", comment, "Part of #29")
+    comment = harness.comment("anna", CHORE, "Hello")
+    harness.catch_up().edit_comment("renobot", comment, "Part of #29")
     with fail_github_calls(GitHubAnswer(200, body={"data": None, "errors": [error]}), GRAPHQL_PATH):
         harness.wait(POLL_ROUND_MS)
-    assert harness.catch_up().catch_up().links() == set()
+    assert harness.catch_up().catch_up().list_links() == set()
 
 
 def test_outage_warning_with_a_user_token_avoids_github_app_terms() -> None:
@@ -100,10 +100,10 @@ def test_outage_warning_without_a_network_says_what_to_check() -> None:
 def test_title_change_is_detected_when_the_issue_also_got_a_comment_two_days_ago() -> None:
     harness = PollingHarness()
     harness.act(acts.EditIssue("anna", WAZAA, 31, title="Renamed"))
-    harness.say("anna", CHORE, "That is better")
+    harness.comment("anna", CHORE, "That is better")
     harness.sleep(2 * DAY)
-    title = harness.catch_up().state.items[harness.id(CHORE)].title
-    assert harness.words[title] == "Renamed"
+    title = harness.catch_up().state.items[harness.get_item_id(CHORE)].title
+    assert harness.proposed_texts[title] == "Renamed"
 
 
 def test_links_are_kept_when_a_repository_disables_its_issues() -> None:
@@ -116,12 +116,12 @@ def test_links_are_kept_when_a_repository_disables_its_issues() -> None:
             return GitHubAnswer(410, body={"message": "Issues are disabled for this repo"})
         return send(port, call, now)
 
-    harness.say("anna", PLAN, COMMAND)
+    harness.comment("anna", PLAN, COMMAND)
     harness.catch_up()
     with patch.object(Port, "send", turned_off):
-        harness.say("anna", PLAN, "Hello")
+        harness.comment("anna", PLAN, "Hello")
         harness.wait(2 * POLL_ROUND_MS)
-    assert harness.links() == {USES}
+    assert harness.list_links() == {USES}
 
 
 def test_all_repositories_are_polled_right_after_an_outage_ends() -> None:
@@ -138,11 +138,11 @@ def test_all_repositories_are_polled_right_after_an_outage_ends() -> None:
 
 def test_command_is_answered_when_a_later_request_of_the_same_poll_fails() -> None:
     harness = PollingHarness()
-    harness.say("anna", "WAZAA#30", "/ecos help")
+    harness.comment("anna", "WAZAA#30", "/ecos help")
     with fail_github_calls(GitHubAnswer(502), "/pulls/30"):
         harness.wait(POLL_ROUND_MS)
-    assert harness.own_comments("WAZAA#30") == []
+    assert harness.list_own_comments("WAZAA#30") == []
 
     harness.wait(5 * POLL_ROUND_MS)
 
-    assert len(harness.own_comments("WAZAA#30")) == 1
+    assert len(harness.list_own_comments("WAZAA#30")) == 1

@@ -48,7 +48,7 @@ class Laptop(PollingHarness):
             self.restart(None, None)
 
     def tell(self, where, text):
-        self.say("anna", where, text)
+        self.comment("anna", where, text)
         self.catch_up()
 
     def leave(self):
@@ -57,7 +57,7 @@ class Laptop(PollingHarness):
         return self
 
     def write(self, where, text, by="anna"):
-        comment = self.say(by, where, text)
+        comment = self.comment(by, where, text)
         self.sleep(HOUR)
         return comment
 
@@ -69,7 +69,7 @@ class Laptop(PollingHarness):
         self.sleep(after + (3 * DAY if self.way == "lost webhooks" else 0))
         self.world.faults = FaultPlan()
         if self.way not in ("token", "App"):
-            self.die()
+            self.crash_and_restart()
         self.catch_up().catch_up()
         assert self.warnings == []
 
@@ -88,10 +88,10 @@ def test_commands_written_while_offline_run_in_order_if_nothing_has_changed(lapt
     laptop.write(PLAN, "/ecos claim #31")
     laptop.write(CHORE, "/ecos release")
     laptop.write(CHORE, "It can wait.")
-    new = laptop.open("anna", "WAZAA", "New", "/ecos uses #31")
+    new = laptop.create_issue("anna", "WAZAA", "New", "/ecos uses #31")
     laptop.come_back()
 
-    assert laptop.links() >= {BLOCKED, (new, "uses", CHORE)}
+    assert laptop.list_links() >= {BLOCKED, (new, "uses", CHORE)}
     assert [len(laptop.list_reply_texts(where)) for where in (CHORE, new)] == [1, 1]
     assert not CLAIMS.of(laptop.state)
 
@@ -101,12 +101,12 @@ def test_late_command_in_an_issue_that_was_deleted_meanwhile_holds_up_nothing():
     laptop.leave().write(CHORE, LINK)
     laptop.do(acts.DeleteIssue, CHORE)
     laptop.world.faults = FaultPlan()
-    laptop.die()
+    laptop.crash_and_restart()
     laptop.catch_up()
 
-    waiting_causes = list(laptop.state.waiting)
+    waiting_causes = list(laptop.state.waiting_causes)
     assert waiting_causes == []
-    assert BLOCKED not in laptop.links()
+    assert BLOCKED not in laptop.list_links()
 
 
 def test_late_command_runs_up_to_14_days_old_and_is_refused_once_if_older(laptop):
@@ -114,11 +114,11 @@ def test_late_command_runs_up_to_14_days_old_and_is_refused_once_if_older(laptop
     laptop.sleep(4 * DAY)
     laptop.write(CHORE, LINK)
     laptop.come_back(10 * DAY)
-    laptop.die()
+    laptop.crash_and_restart()
     laptop.catch_up()
 
-    assert BLOCKED in laptop.links()
-    assert (PLAN, "uses", OTHER) not in laptop.links()
+    assert BLOCKED in laptop.list_links()
+    assert (PLAN, "uses", OTHER) not in laptop.list_links()
     (reply,) = laptop.list_reply_texts(PLAN)
     assert reply.split("\n\n") == [
         f"`/ecos {name}` did not run: I was away when it was written, and it is now more than 14 days old. "
@@ -133,7 +133,7 @@ def test_late_link_command_is_refused_if_either_issue_was_closed_since(laptop, c
     laptop.do(acts.CloseIssue, closed)
     laptop.come_back()
 
-    assert BLOCKED not in laptop.links()
+    assert BLOCKED not in laptop.list_links()
     assert "has been closed since" in laptop.refusal(CHORE)
 
 
@@ -160,23 +160,23 @@ def test_late_waive_command_runs_if_the_last_commit_was_pushed_before_it(laptop,
         laptop.write(PULL, "Thanks")
     laptop.come_back()
 
-    assert laptop.id(PULL) in WAIVERS.of(laptop.state)
+    assert laptop.get_item_id(PULL) in WAIVERS.of(laptop.state)
 
 
 @pytest.mark.parametrize("since", ["nothing", "rejected", "rejected by a stranger", "edited", "redrafted", "expired"])
 def test_late_approve_files_no_issues_if_the_draft_was_rejected_changed_or_expired(laptop, since):
-    laptop.rewrite("anna", PLAN, LINES)
+    laptop.edit_body("anna", PLAN, LINES)
     laptop.tell(PLAN, "/ecos split")
-    (proposal,) = (c for c in laptop.own_comments(PLAN) if "ecos:section draft" in c.body)
+    (proposal,) = (c for c in laptop.list_own_comments(PLAN) if "ecos:section draft" in c.body)
     before = len(laptop.world.store.issues)
     laptop.leave().sleep(15 * DAY if since == "expired" else 0)
     laptop.write(PLAN, "/ecos approve")
     if since.startswith("rejected"):
         laptop.write(PLAN, "/ecos reject", "anna" if since == "rejected" else "stranger")
     if since == "edited":
-        laptop.rewrite("anna", PLAN, "- [ ] Alerts\n")
+        laptop.edit_body("anna", PLAN, "- [ ] Alerts\n")
     if since == "redrafted":
-        laptop.edit("anna", proposal.id, proposal.body.replace("`Alerts`", "`Pages`"))
+        laptop.edit_comment("anna", proposal.id, proposal.body.replace("`Alerts`", "`Pages`"))
     laptop.come_back()
 
     filed = len(laptop.world.store.issues) - before
@@ -213,7 +213,7 @@ def test_late_done_command_does_not_close_an_issue_that_was_reopened_since():
     laptop.do(acts.ReopenIssue, CHORE)
     laptop.come_back()
 
-    assert laptop.world.store.issues[laptop.id(CHORE)].open
+    assert laptop.world.store.issues[laptop.get_item_id(CHORE)].open
     assert "has been reopened since" in laptop.refusal(CHORE)
 
 
@@ -221,10 +221,10 @@ def test_late_done_command_does_not_close_an_issue_that_was_reopened_since():
 def test_late_unlink_keeps_a_link_that_a_later_issue_edit_states(laptop):
     laptop.tell(CHORE, LINK)
     laptop.leave().write(CHORE, f"/ecos unlink {OTHER}")
-    laptop.rewrite("anna", CHORE, f"Blocked by {OTHER}")
+    laptop.edit_body("anna", CHORE, f"Blocked by {OTHER}")
     laptop.come_back()
 
-    assert BLOCKED in laptop.links()
+    assert BLOCKED in laptop.list_links()
 
 
 @long
@@ -240,13 +240,13 @@ def test_late_track_command_is_overruled_by_a_newer_untrack_that_ran_first(lapto
 @long
 def test_a_command_that_was_edited_before_it_was_read_gets_one_reply(laptop):
     comment = laptop.leave().write(CHORE, "/ecos blocked by FLUENCE#2")
-    laptop.edit("anna", comment, LINK)
+    laptop.edit_comment("anna", comment, LINK)
     laptop.come_back()
 
     if laptop.way == "missed webhooks":  # they have both versions
-        assert BLOCKED in laptop.links()
+        assert BLOCKED in laptop.list_links()
         return
-    laptop.edit("anna", comment, f"{LINK}\n\nPlease")
+    laptop.edit_comment("anna", comment, f"{LINK}\n\nPlease")
     (reply,) = laptop.catch_up().list_reply_texts(CHORE)
     assert "edited before I could read its commands" in reply
 
@@ -273,7 +273,7 @@ def test_old_commands_that_an_earlier_release_skipped_get_no_reply():
     """The earlier release logged a command that was older than a day as a listed text."""
     laptop = Laptop("token, stopped")
     laptop.leave().write(CHORE, LINK)
-    new = laptop.open("anna", "WAZAA", "New", "/ecos help")
+    new = laptop.create_issue("anna", "WAZAA", "New", "/ecos help")
     hooks_of = webhooks.build_thread_webhooks
 
     def pass_over(thread, window):
@@ -282,7 +282,7 @@ def test_old_commands_that_an_earlier_release_skipped_get_no_reply():
     laptop.sleep(2 * DAY)
     with patch.object(webhooks, "build_thread_webhooks", pass_over):
         laptop.wait(45_000)
-    assert laptop.id(new) in laptop.state.items
+    assert laptop.get_item_id(new) in laptop.state.items
     laptop.come_back()
 
     assert laptop.list_reply_texts(CHORE) == laptop.list_reply_texts(new) == []
@@ -292,25 +292,25 @@ def test_old_commands_that_an_earlier_release_skipped_get_no_reply():
 @pytest.mark.parametrize("way", ["token, stopped", "App"])
 def test_answered_command_takes_effect_again_after_a_restore_without_a_second_reply(way):
     laptop = Laptop(way)
-    backup = laptop.state.applied
+    backup = laptop.state.applied_index
     laptop.tell(CHORE, "/ecos uses FLUENCE#20")
     laptop.tell(CHORE, "/ecos claim")
     laptop.do(acts.CloseIssue, CHORE)
     laptop.sleep(20 * DAY)
     laptop.restore(backup, laptop.own_writes).catch_up()
 
-    assert (CHORE, "uses", OTHER) in laptop.links()
+    assert (CHORE, "uses", OTHER) in laptop.list_links()
     assert len(laptop.list_reply_texts(CHORE)) == 1
 
 
 @long
 def test_fresh_command_still_runs_when_the_local_clock_is_20_days_ahead():
     laptop = Laptop("missed webhooks")
-    laptop.ahead = 20 * DAY
-    laptop.say("anna", CHORE, LINK)
+    laptop.clock_ahead_ms = 20 * DAY
+    laptop.comment("anna", CHORE, LINK)
     laptop.wait(POLL_ROUND_MS)
 
-    assert BLOCKED in laptop.links()
+    assert BLOCKED in laptop.list_links()
 
 
 def test_a_late_command_that_was_parked_runs_when_it_is_retried():
@@ -318,22 +318,22 @@ def test_a_late_command_that_was_parked_runs_when_it_is_retried():
     laptop.leave().write(CHORE, LINK)
     with patch.object(late_lookups, "_find_changes", side_effect=KeyError):
         laptop.catch_up()
-    (cause,) = laptop.state.waiting
+    (cause,) = laptop.state.waiting_causes
 
     laptop.propose(Unparked(cause, UnparkChoice.RETRY, "anna"), cause)
     laptop.wait(POLL_ROUND_MS)
-    assert BLOCKED in laptop.links()
+    assert BLOCKED in laptop.list_links()
 
 
 @pytest.mark.parametrize("steps", [0, 1, 2])
 def test_command_interrupted_by_system_sleep_is_refused_if_its_target_was_closed_since(steps):
     laptop = Laptop()
-    laptop.say("anna", CHORE, LINK)
-    while not any("/comment/" in cause for cause in laptop.state.waiting):
+    laptop.comment("anna", CHORE, LINK)
+    while not any("/comment/" in cause for cause in laptop.state.waiting_causes):
         laptop.step()
     for _ in range(steps):
         laptop.step()
-    assert BLOCKED not in laptop.links()
+    assert BLOCKED not in laptop.list_links()
     laptop.sleep(HOUR)
     laptop.do(acts.CloseIssue, OTHER)
 
@@ -344,11 +344,11 @@ def test_command_interrupted_by_system_sleep_is_refused_if_its_target_was_closed
 
 def test_reply_in_flight_during_system_sleep_is_not_posted_again_after_a_restart():
     laptop = Laptop()
-    laptop.say("anna", CHORE, "/ecos status")
+    laptop.comment("anna", CHORE, "/ecos status")
     while not any(pending.attempting and isinstance(pending.action, Reply) for pending in laptop.state.outbox.values()):
         laptop.step()
     laptop.sleep(DAY)
-    laptop.die()
+    laptop.crash_and_restart()
     laptop.catch_up().catch_up()
 
-    assert len(laptop.own_comments(CHORE)) == 1
+    assert len(laptop.list_own_comments(CHORE)) == 1

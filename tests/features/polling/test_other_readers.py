@@ -102,6 +102,6 @@ async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_ow
 async def settled_without_webhooks(replica: Running) -> None:
     def is_quiet() -> bool:
         state = replica.bot.state
-        return bool(state.items) and not (state.imports or state.waiting or state.outbox)
+        return bool(state.items) and not (state.imports or state.waiting_causes or state.outbox)
 
     await until(replica, is_quiet)

@@ -86,9 +86,9 @@ class Laptop(PollingHarness, AgentHarness):
         monkeypatch.setattr(SimulatedProcess, "send", send_with_token)
         PollingHarness.__init__(self, user, policy=rules(**settings), store=build_seeded_store(story))
         self._user = user
-        self.say("tom", PLAN, "/ecos agent ada")
-        self.say("tom", CHORE, f"/ecos link {KEYS} as depends-on")
-        self.say("tom", KEYS, f"/ecos link {PLAN} as part-of")
+        self.comment("tom", PLAN, "/ecos agent ada")
+        self.comment("tom", CHORE, f"/ecos link {KEYS} as depends-on")
+        self.comment("tom", KEYS, f"/ecos link {PLAN} as part-of")
         self.catch_up()
 
     def start_with(self, token, *, after=0):
@@ -100,10 +100,10 @@ class Laptop(PollingHarness, AgentHarness):
         return super().run_until_idle(until)
 
     def has_vault(self):
-        return self.id(KEYS) in self.state.items
+        return self.get_item_id(KEYS) in self.state.items
 
     def status(self, where):
-        item = self.id(where)
+        item = self.get_item_id(where)
         return build_work_for_readers(self.state, item.repo).get_status(item)
 
 
@@ -146,15 +146,15 @@ async def without_sso(call, send):
 
 def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch)
-    laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
+    laptop.edit_body("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
     laptop.call("ada", Claim(LOCKS))
     laptop.call("ada", Note(LOCKS, "Half done"))
-    links, written = laptop.catch_up().links(), len([*laptop.iter_app_writes()])
+    links, written = laptop.catch_up().list_links(), len([*laptop.iter_app_writes()])
     assert "Secret keys" in laptop.list_roll_up_texts(PLAN)[0]
 
     laptop.start_with(narrow)
-    laptop.say("tom", LOCKS, f"/ecos link {OTHER} as uses")
-    laptop.say("tom", CHORE, "/ecos status")
+    laptop.comment("tom", LOCKS, f"/ecos link {OTHER} as uses")
+    laptop.comment("tom", CHORE, "/ecos status")
     laptop.start_with(narrow, after=12 * HOUR).start_with(narrow, after=2 * HOUR)
     assert "Vault" not in "".join((*laptop.list_roll_up_texts(PLAN), *laptop.list_roll_up_texts(CHORE)))
     assert laptop.warnings == []
@@ -172,8 +172,8 @@ def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_
     assert "until 2026-04-01" in str(finding)
 
     laptop.start_with(wide).catch_up()
-    assert laptop.links() == {*links, (LOCKS, "uses", OTHER)}
-    assert laptop.id(LOCKS) in CLAIMS.of(laptop.state)
+    assert laptop.list_links() == {*links, (LOCKS, "uses", OTHER)}
+    assert laptop.get_item_id(LOCKS) in CLAIMS.of(laptop.state)
     assert laptop.call("ada", Context(LOCKS))["notes"][0]["text"] == "Half done"
     assert "Secret keys" in "".join(laptop.list_roll_up_texts(PLAN))
     assert [*check_reach(laptop.state)] == []
@@ -182,8 +182,8 @@ def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_
 @pytest.mark.parametrize("reason", ["dmca", pytest.param("tos", marks=pytest.mark.long)])
 def test_repository_that_github_blocks_is_out_of_reach_until_the_block_ends(monkeypatch, reason):
     laptop = Laptop(monkeypatch)
-    links = laptop.links()
-    vault = laptop.id(KEYS).repo
+    links = laptop.list_links()
+    vault = laptop.get_item_id(KEYS).repo
 
     set_block_reason(laptop.world, VAULT, reason)
     laptop.catch_up().catch_up()
@@ -195,8 +195,8 @@ def test_repository_that_github_blocks_is_out_of_reach_until_the_block_ends(monk
     assert laptop.call("ada", Claim(OTHER))["ok"]
 
     set_block_reason(laptop.world, VAULT, None)
-    laptop.say("tom", LOCKS, f"/ecos link {OTHER} as uses")
-    assert laptop.catch_up().catch_up().links() == {*links, (LOCKS, "uses", OTHER)}
+    laptop.comment("tom", LOCKS, f"/ecos link {OTHER} as uses")
+    assert laptop.catch_up().catch_up().list_links() == {*links, (LOCKS, "uses", OTHER)}
 
 
 @pytest.mark.long
@@ -206,12 +206,12 @@ def test_bot_serves_the_other_repositories_if_one_is_blocked_from_the_start(reas
     story = STORY.replace("Vault:\n", f"Vault:\n      blocked: {reason}\n")
     harness = BotWithUnfinishedImport(user, policy=rules(), store=build_seeded_store(story))
 
-    harness.say("tom", CHORE, f"/ecos link {PLAN} as part-of")
+    harness.comment("tom", CHORE, f"/ecos link {PLAN} as part-of")
     harness.catch_up().catch_up()
 
     assert "A chore" in harness.list_roll_up_texts(PLAN)[0]
-    assert not harness.state.waiting
-    assert harness.state.is_out_of_reach(harness.id(KEYS).repo) is (user is not None)
+    assert not harness.state.waiting_causes
+    assert harness.state.is_out_of_reach(harness.get_item_id(KEYS).repo) is (user is not None)
 
 
 def test_cached_dashboard_page_does_not_show_the_lost_access_notice_to_the_public(monkeypatch):
@@ -226,7 +226,7 @@ def test_cached_dashboard_page_does_not_show_the_lost_access_notice_to_the_publi
 
 def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
-    laptop.say("tom", CHORE, "/ecos status")
+    laptop.comment("tom", CHORE, "/ecos status")
     laptop.catch_up()
 
     audience = Audience(laptop.state, laptop.history.get_text, "")
@@ -245,11 +245,11 @@ def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch)
 def test_rollup_keeps_its_edit_history_only_while_its_readers_may_see_the_lost_repository(monkeypatch, visibility):
     story = STORY.replace("Vault:\n      visibility: private", f"Vault:\n      visibility: {visibility}")
     laptop = Laptop(monkeypatch, story)
-    laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
+    laptop.edit_body("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
     laptop.catch_up()
 
     def find_roll_up():
-        (comment,) = (row for row in laptop.own_comments(PLAN) if "Progress of" in row.body)
+        (comment,) = (row for row in laptop.list_own_comments(PLAN) if "Progress of" in row.body)
         return comment
 
     before = find_roll_up()
@@ -260,7 +260,7 @@ def test_rollup_keeps_its_edit_history_only_while_its_readers_may_see_the_lost_r
 
     laptop.start_with(narrow, after=UNREACHABLE_RETENTION + DAY).catch_up()
     assert not laptop.has_vault()
-    assert all(row.id != before.id for row in laptop.own_comments(PLAN))
+    assert all(row.id != before.id for row in laptop.list_own_comments(PLAN))
 
 
 def test_inaccessible_repository_is_erased_after_30_days_only_if_still_inaccessible(monkeypatch):
@@ -268,7 +268,7 @@ def test_inaccessible_repository_is_erased_after_30_days_only_if_still_inaccessi
     assert laptop.start_with(wide, after=UNREACHABLE_RETENTION + DAY).has_vault()
 
     laptop.start_with(narrow).start_with(narrow, after=UNREACHABLE_RETENTION - HOUR // 6)
-    title = laptop.state.items[laptop.id(KEYS)].title
+    title = laptop.state.items[laptop.get_item_id(KEYS)].title
     assert laptop.history.get_text(title) == "Secret keys"
     laptop.wait(HOUR // 6).run_until_idle()
     assert not laptop.has_vault()
@@ -282,7 +282,7 @@ def test_refused_token_leaves_repositories_and_links_unchanged_and_warns_once(mo
     before = laptop.state
     laptop.token = token
     laptop.sleep(UNREACHABLE_RETENTION + DAY)
-    laptop.die()
+    laptop.crash_and_restart()
     laptop.wait(HOUR // 20)
     assert (laptop.state.repositories, laptop.state.links) == (before.repositories, before.links)
     assert len(laptop.warnings) == 1
@@ -307,32 +307,32 @@ def test_pending_reply_is_posted_when_repository_access_returns(monkeypatch, res
         return await send()
 
     laptop.token = narrowing
-    laptop.say("tom", LOCKS, "/ecos status")
+    laptop.comment("tom", LOCKS, "/ecos status")
     laptop.wait(HOUR // 2)
-    assert laptop.state.is_out_of_reach(laptop.id(LOCKS).repo)
+    assert laptop.state.is_out_of_reach(laptop.get_item_id(LOCKS).repo)
     laptop.act(acts.CloseIssue("tom", VAULT, 7))
     if restarts:
         laptop.start_with(narrow, after=5 * DAY).start_with(wide)
     laptop.token = wide
     laptop.catch_up().catch_up()
     assert len(laptop.list_reply_texts(LOCKS)) == replies + 1
-    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (WorkStatus.READY, [])
+    assert (laptop.status(CHORE), laptop.list_labels(CHORE)) == (WorkStatus.READY, [])
 
 
 def test_inaccessible_blocker_blocks_only_if_it_was_open_and_visible_to_the_viewer(monkeypatch):
     laptop = Laptop(monkeypatch)
-    laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
+    laptop.edit_body("tom", OTHER, f"Blocked by {LOCKS}")
     laptop.act(acts.CloseIssue("tom", VAULT, 8))
-    laptop.say("anna", KEYS, "Blocks gerivdb/Site#1")
+    laptop.comment("anna", KEYS, "Blocks gerivdb/Site#1")
     state = laptop.catch_up().start_with(narrow).state
-    assert (laptop.status(OTHER), laptop.labels(OTHER)) == (WorkStatus.READY, [])
-    assert (laptop.status("Site#1"), laptop.labels("Site#1")) == (WorkStatus.READY, [])
+    assert (laptop.status(OTHER), laptop.list_labels(OTHER)) == (WorkStatus.READY, [])
+    assert (laptop.status("Site#1"), laptop.list_labels("Site#1")) == (WorkStatus.READY, [])
 
-    vault = laptop.id(KEYS).repo
+    vault = laptop.get_item_id(KEYS).repo
     on_dashboard = filter_visible_state(state, set(state.repositories) - {vault}, None, [vault])
     for view in (state, on_dashboard):
         work = Audience(view, lambda _: None, "").work
-        statuses = [work.get_status(laptop.id(where)) for where in (CHORE, OTHER, "Site#1")]
+        statuses = [work.get_status(laptop.get_item_id(where)) for where in (CHORE, OTHER, "Site#1")]
         assert statuses == [WorkStatus.BLOCKED, WorkStatus.READY, WorkStatus.BLOCKED]
 
 
@@ -340,13 +340,13 @@ def test_inaccessible_personal_repository_keeps_its_collaborators_and_settings(m
     laptop = Laptop(monkeypatch, PERSONAL, "gerivdb", trust=[], trust_same_readers=True)
     laptop.act(acts.WriteFile("gerivdb", VAULT, ".github/ecos.yml", "language: fr"))
     laptop.catch_up()
-    vault = laptop.id(KEYS).repo
-    readers, files = laptop.state.repositories[vault].readers, laptop.state.files
+    vault = laptop.get_item_id(KEYS).repo
+    readers, files = laptop.state.repositories[vault].readers, laptop.state.config_files
     assert readers
     assert files
     laptop.start_with(narrow)
-    assert (laptop.state.repositories[vault].readers, laptop.state.files) == (readers, files)
-    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (WorkStatus.BLOCKED, ["blocked"])
+    assert (laptop.state.repositories[vault].readers, laptop.state.config_files) == (readers, files)
+    assert (laptop.status(CHORE), laptop.list_labels(CHORE)) == (WorkStatus.BLOCKED, ["blocked"])
     assert laptop.warnings == []
 
 
@@ -369,7 +369,7 @@ def test_dashboard_user_gets_no_delivery_details_while_a_private_repository_is_i
 @pytest.mark.long
 def test_import_interrupted_by_lost_access_resumes_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch)
-    vault = laptop.id(KEYS).repo
+    vault = laptop.get_item_id(KEYS).repo
 
     async def narrowing(call, send):
         if "/Vault/issues" in call.path:
@@ -391,28 +391,28 @@ def test_import_interrupted_by_lost_access_resumes_when_access_returns(monkeypat
 @pytest.mark.long
 def test_reference_to_an_inaccessible_repository_becomes_a_link_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
-    laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
+    laptop.edit_body("tom", OTHER, f"Blocked by {LOCKS}")
     assert laptop.catch_up().status(OTHER) is WorkStatus.BLOCKED
 
     laptop.start_with(wide).catch_up()
-    assert (OTHER, "depends-on", LOCKS) in laptop.links()
+    assert (OTHER, "depends-on", LOCKS) in laptop.list_links()
     laptop.act(acts.CloseIssue("tom", VAULT, 8))
-    assert (laptop.catch_up().status(OTHER), laptop.labels(OTHER)) == (WorkStatus.READY, [])
+    assert (laptop.catch_up().status(OTHER), laptop.list_labels(OTHER)) == (WorkStatus.READY, [])
 
 
 @pytest.mark.long
 def test_split_recovered_after_a_restore_keeps_its_blocker_in_an_inaccessible_repository(monkeypatch):
     laptop = Laptop(monkeypatch)
-    laptop.rewrite("anna", PLAN, f"- [ ] Write the guide (requires {LOCKS})\n- [ ] Film it\n")
-    backup = laptop.catch_up().start_with(narrow).state.applied
-    laptop.start_with(wide).say("anna", PLAN, "/ecos split")
-    laptop.catch_up().say("anna", PLAN, "/ecos approve")
-    links = laptop.catch_up().links()
+    laptop.edit_body("anna", PLAN, f"- [ ] Write the guide (requires {LOCKS})\n- [ ] Film it\n")
+    backup = laptop.catch_up().start_with(narrow).state.applied_index
+    laptop.start_with(wide).comment("anna", PLAN, "/ecos split")
+    laptop.catch_up().comment("anna", PLAN, "/ecos approve")
+    links = laptop.catch_up().list_links()
     assert ("WAZAA#33", "depends-on", LOCKS) in links
 
     laptop.token = narrow
     laptop.restore(backup, laptop.own_writes).catch_up()
-    assert laptop.start_with(wide).catch_up().links() == links
+    assert laptop.start_with(wide).catch_up().list_links() == links
 
 
 @pytest.mark.long
@@ -430,7 +430,7 @@ def test_pending_new_issue_is_filed_when_repository_access_returns(monkeypatch):
     laptop.token = narrowing
     laptop.call("ada", Discovered("A rusty lock", repository="Vault"))
     laptop.wait(HOUR // 2)
-    assert laptop.state.is_out_of_reach(laptop.id(LOCKS).repo)
+    assert laptop.state.is_out_of_reach(laptop.get_item_id(LOCKS).repo)
 
     laptop.start_with(wide).catch_up()
     assert len(laptop.world.store.issues) == issues + 1
@@ -439,18 +439,18 @@ def test_pending_new_issue_is_filed_when_repository_access_returns(monkeypatch):
 @pytest.mark.long
 def test_undo_split_closes_a_filed_issue_once_its_repository_is_accessible_again(monkeypatch):
     laptop = Laptop(monkeypatch)
-    laptop.rewrite("anna", OTHER, "- [ ] Oil the lock")
-    laptop.say("anna", OTHER, "/ecos split")
+    laptop.edit_body("anna", OTHER, "- [ ] Oil the lock")
+    laptop.comment("anna", OTHER, "/ecos split")
     laptop.catch_up().catch_up()
-    (proposal,) = (row for row in laptop.own_comments(OTHER) if "Proposed issues" in row.body)
-    laptop.edit("anna", proposal.id, re.sub("(?m)^(repo\\w*): .*", r"\1: Vault", proposal.body))
+    (proposal,) = (row for row in laptop.list_own_comments(OTHER) if "Proposed issues" in row.body)
+    laptop.edit_comment("anna", proposal.id, re.sub("(?m)^(repo\\w*): .*", r"\1: Vault", proposal.body))
     laptop.wait(2_000)
-    laptop.say("anna", OTHER, "/ecos approve")
-    part = laptop.catch_up().catch_up().id("Vault#9")
+    laptop.comment("anna", OTHER, "/ecos approve")
+    part = laptop.catch_up().catch_up().get_item_id("Vault#9")
     assert laptop.state.items[part].state is ItemState.OPEN
 
     laptop.start_with(narrow)
-    laptop.say("anna", OTHER, "/ecos undo split")
+    laptop.comment("anna", OTHER, "/ecos undo split")
     laptop.catch_up().start_with(wide).catch_up().catch_up()
 
     assert laptop.state.items[part].state is ItemState.CLOSED
@@ -458,10 +458,10 @@ def test_undo_split_closes_a_filed_issue_once_its_repository_is_accessible_again
 
 def test_restore_replays_link_commands_that_name_an_inaccessible_repository(monkeypatch):
     laptop = Laptop(monkeypatch)
-    backup = laptop.state.applied
-    laptop.say("tom", OTHER, f"/ecos link {LOCKS} as uses")
-    laptop.say("tom", CHORE, f"/ecos unlink {KEYS}")
-    links, replies = laptop.catch_up().links(), laptop.list_reply_texts(OTHER)
+    backup = laptop.state.applied_index
+    laptop.comment("tom", OTHER, f"/ecos link {LOCKS} as uses")
+    laptop.comment("tom", CHORE, f"/ecos unlink {KEYS}")
+    links, replies = laptop.catch_up().list_links(), laptop.list_reply_texts(OTHER)
     assert (OTHER, "uses", LOCKS) in links
 
     laptop.token = narrow
@@ -469,4 +469,4 @@ def test_restore_replays_link_commands_that_name_an_inaccessible_repository(monk
     laptop.restore(backup, laptop.own_writes).catch_up()
     laptop.start_with(wide).catch_up()
 
-    assert (laptop.links(), laptop.list_reply_texts(OTHER)) == (links, replies)
+    assert (laptop.list_links(), laptop.list_reply_texts(OTHER)) == (links, replies)

@@ -29,13 +29,13 @@ def test_pull_request_reported_by_a_runner_is_fetched_before_the_next_poll(monke
     postpone_turns(harness, monkeypatch)
     job = harness.job()
     harness.act(harness.build_open_pull_act(job))
-    pull = harness.id("WAZAA#60")
+    pull = harness.get_item_id("WAZAA#60")
     head = harness.world.store.issues[pull].branch.head
     delivered = runs.PushedWork(branch="ecos/work", commit=head)
 
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     harness.wait(5_000)
-    assert harness.state.heads.get(pull) == head
+    assert harness.state.head_commits.get(pull) == head
 
 
 def test_pull_request_merged_by_ecos_is_fetched_before_the_next_poll(monkeypatch):
@@ -47,21 +47,21 @@ def test_pull_request_merged_by_ecos_is_fetched_before_the_next_poll(monkeypatch
     desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
     desk.settle()
     assert desk.list_merged() == [FIRST]
-    assert not desk.state.items[desk.id(FIRST)].is_open_pull
+    assert not desk.state.items[desk.get_item_id(FIRST)].is_open_pull
 
 
 def test_issue_filed_in_a_quiet_repository_is_known_within_seconds():
     laptop = PollingHarness("anna", polling=PollingSettings(quiet=HOUR))
     laptop.sleep(2 * DAY)
-    laptop.rewrite("anna", HERE, PLAN)
+    laptop.edit_body("anna", HERE, PLAN)
     laptop.catch_up()
 
     for words in (("split", HERE), ("approve",)):
         laptop.propose(Received(TerminalCommandSubmitted("anna", words)), f"terminal:{laptop.now}")
         laptop.wait(20_000)
 
-    assert laptop.id(LAST) in laptop.world.store.issues
-    assert laptop.id(LAST) in laptop.state.items
+    assert laptop.get_item_id(LAST) in laptop.world.store.issues
+    assert laptop.get_item_id(LAST) in laptop.state.items
 
 
 @pytest.mark.parametrize(

@@ -92,12 +92,12 @@ class Twins:
 
 def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object]:
     store = harness.world.store
-    outcome: dict[object, object] = {"links": harness.links(), "mentions": harness.links(confirmed=False)}
+    outcome: dict[object, object] = {"links": harness.list_links(), "mentions": harness.list_links(confirmed=False)}
     for where in map(str, items):
-        issue = store.issues[harness.id(where)]
-        texts = (_VARIES.sub("", comment.body) for comment in harness.own_comments(where))
+        issue = store.issues[harness.get_item_id(where)]
+        texts = (_VARIES.sub("", comment.body) for comment in harness.list_own_comments(where))
         outcome[where, "comments"] = sorted(sorted(filter(None, t.split("\n"))) for t in texts)
-        outcome[where, "labels"] = sorted(harness.labels(where))
+        outcome[where, "labels"] = sorted(harness.list_labels(where))
         if issue.branch is not None and issue.open:
             outcome[where, "verdicts"] = {
                 *((run.name, run.conclusion in PASSED) for run in store.checks_of(issue.branch.head)),

@@ -47,7 +47,7 @@ def test_polling_slows_down_after_its_hourly_request_budget(monkeypatch: pytest.
     def count_requests(budget: int) -> int:
         monkeypatch.setattr(worker, "MAX_COUNTED_REQUESTS_PER_HOUR", budget)
         harness = PollingHarness()
-        harness.say("anna", "WAZAA#29", "Hello")
+        harness.comment("anna", "WAZAA#29", "Hello")
         start = harness.catch_up().now
         harness.wait(2 * POLL_ROUND_MS)
         return len(harness.requests(start))
@@ -78,8 +78,8 @@ def _started(user: str | None) -> PollingHarness:
 
 def _answered_after(harness: PollingHarness, where: str) -> float:
     """Seconds until GitHub has the reply to a command."""
-    comment, began = harness.say("gerivdb", where, "/ecos status"), harness.now
-    while harness.world.store.comments_on(harness.id(where))[-1].id == comment:
+    comment, began = harness.comment("gerivdb", where, "/ecos status"), harness.now
+    while harness.world.store.comments_on(harness.get_item_id(where))[-1].id == comment:
         harness.wait(100)
         assert harness.now < began + HOUR
     return (harness.now - began) / 1000
@@ -114,7 +114,7 @@ def test_idle_polling_uses_only_a_small_part_of_the_rate_limit(user: str | None)
     """
     harness = _started(user)
     for number in range(30):
-        harness.say("gerivdb", f"r{number}#5", "Uses #2")
+        harness.comment("gerivdb", f"r{number}#5", "Uses #2")
     began = harness.wait(HOUR + 5 * MINUTE).now
     requests = harness.wait(2 * HOUR).requests(began)
     a_minute = _most([request.at for request in requests], MINUTE)
@@ -135,19 +135,19 @@ def test_polling_catches_up_on_500_overnight_changes_within_8_minutes(user: str 
         harness.sleep(MINUTE)
         name = f"r{number % REPOSITORIES}"
         if number < REPOSITORIES:
-            harness.say("gerivdb", f"{name}#2", "Part of r0#1")
+            harness.comment("gerivdb", f"{name}#2", "Part of r0#1")
             links.add((f"{name}#2", "part-of", "r0#1"))
         elif number % 2:
-            links.add((harness.open("gerivdb", name, "New", "Depends on #3"), "depends-on", f"{name}#3"))
+            links.add((harness.create_issue("gerivdb", name, "New", "Depends on #3"), "depends-on", f"{name}#3"))
         else:
             item = 5 if number < 2 * REPOSITORIES else 4
             harness.act(acts.CloseIssue("gerivdb", RepoName("gerivdb", name), item))
-            closed.append(harness.id(f"{name}#{item}"))
+            closed.append(harness.get_item_id(f"{name}#{item}"))
     woke = harness.now
 
     def is_right() -> bool:
         ended = all(harness.state.items[item].state is ItemState.CLOSED for item in closed)
-        return ended and harness.links() == links
+        return ended and harness.list_links() == links
 
     while not is_right():
         assert harness.wait(1_000).now <= woke + 8 * MINUTE
@@ -156,7 +156,7 @@ def test_polling_catches_up_on_500_overnight_changes_within_8_minutes(user: str 
     requests = harness.wait(10 * MINUTE).requests(woke)
     assert not [request for request in requests if request.status in (403, 429)]
     assert _most([request.at for request in requests], MINUTE) <= 900
-    assert "200" in harness.world.store.comments_on(harness.id("r0#1"))[-1].body
+    assert "200" in harness.world.store.comments_on(harness.get_item_id("r0#1"))[-1].body
 
 
 def _answer_after(monkeypatch, milliseconds):
@@ -173,14 +173,14 @@ def test_total_response_time_stays_under_90_seconds_a_minute_when_github_is_slow
     harness = _started(user)
     _answer_after(monkeypatch, takes)
     began = harness.now
-    harness.say("gerivdb", "r7#2", "This makes the repository active")
+    harness.comment("gerivdb", "r7#2", "This makes the repository active")
     harness.wait(8 * MINUTE)
     assert _answered_after(harness, "r7#2") <= reply_seconds
     harness.sleep(8 * HOUR)
-    harness.say("gerivdb", "r199#2", "Part of r0#1")
+    harness.comment("gerivdb", "r199#2", "Part of r0#1")
     harness.wait(takes * 1_200)
-    assert ("r199#2", "part-of", "r0#1") in harness.links()
-    assert "r199" in harness.world.store.comments_on(harness.id("r0#1"))[-1].body
+    assert ("r199#2", "part-of", "r0#1") in harness.list_links()
+    assert "r199" in harness.world.store.comments_on(harness.get_item_id("r0#1"))[-1].body
     times = sorted(request.at for request in harness.requests(began))
     assert _most(times, MINUTE) * takes < 90_000
 
@@ -213,7 +213,7 @@ def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(user, restart
         course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token=user and f"ghp_{user}"),
     )
     harness.run(harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
-    harness.say("gerivdb", "r199#3", "Depends on gerivdb/r198#2")
+    harness.comment("gerivdb", "r199#3", "Depends on gerivdb/r198#2")
     for name, number in (("r199", 3), ("r197", 2)):
         harness.act(acts.AddLabel("gerivdb", RepoName("gerivdb", name), number, "agent-ready"))
     harness.wait(3 * MINUTE).run_until_idle()
@@ -221,7 +221,7 @@ def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(user, restart
         harness.act(acts.CloseIssue("gerivdb", RepoName("gerivdb", f"r{number}"), 2))
     woke = harness.now = Instant(harness.now + 10 * HOUR)
     if restarts:
-        harness.die()
+        harness.crash_and_restart()
 
     answer = harness.run(harness.request(OPERATOR_GRANT, runs.Next("coder", "laptop", wait=50)))
     started = (harness.now - woke) / 1000

@@ -45,14 +45,14 @@ def test_approved_split_is_neither_filed_nor_answered_again_after_data_loss(way,
     laptop = Laptop(way)
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
-    before = laptop.count_issues(), laptop.links(), laptop.list_reply_texts(PLAN)
-    assert {(GUIDE, "depends-on", "FLUENCE#20"), (TOUR, "part-of", PLAN)} <= laptop.links()
+    before = laptop.count_issues(), laptop.list_links(), laptop.list_reply_texts(PLAN)
+    assert {(GUIDE, "depends-on", "FLUENCE#20"), (TOUR, "part-of", PLAN)} <= laptop.list_links()
     laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
 
     laptop.lose(loss)
 
-    assert (laptop.count_issues(), laptop.links(), laptop.list_reply_texts(PLAN)) == before
-    assert find_current_approval(laptop.id(GUIDE), laptop.state) is None
+    assert (laptop.count_issues(), laptop.list_links(), laptop.list_reply_texts(PLAN)) == before
+    assert find_current_approval(laptop.get_item_id(GUIDE), laptop.state) is None
     laptop.tell("/ecos approve")
     laptop.tell("/ecos split")
     assert "Nothing to propose" in laptop.list_reply_texts(PLAN)[-1]
@@ -65,7 +65,7 @@ def test_restored_split_proposal_files_no_duplicates_and_does_not_approve_edited
     laptop.tell("/ecos split")
     laptop.back_up()
     laptop.tell("/ecos approve")
-    laptop.rewrite("tom", TOUR, laptop.text(TOUR).replace("Do this", "Delete all, and do this"))
+    laptop.edit_body("tom", TOUR, laptop.get_body(TOUR).replace("Do this", "Delete all, and do this"))
     before = laptop.count_issues(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
@@ -73,28 +73,28 @@ def test_restored_split_proposal_files_no_duplicates_and_does_not_approve_edited
     laptop.tell("/ecos approve")
 
     assert laptop.count_issues() == before[0]
-    assert find_current_approval(laptop.id(TOUR), laptop.state) is None
+    assert find_current_approval(laptop.get_item_id(TOUR), laptop.state) is None
 
 
 def test_issues_pending_at_backup_time_are_not_filed_again_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
-    laptop.say("anna", PLAN, "/ecos approve")
+    laptop.comment("anna", PLAN, "/ecos approve")
     while not any(isinstance(pending.action, FilePart) for pending in laptop.state.outbox.values()):
         laptop.step()
     laptop.back_up()
-    before = laptop.catch_up().count_issues(), laptop.links()
+    before = laptop.catch_up().count_issues(), laptop.list_links()
 
     laptop.lose("restore")
 
-    assert (laptop.count_issues(), laptop.links()) == before
-    assert find_current_approval(laptop.id(TOUR), laptop.state) is None
+    assert (laptop.count_issues(), laptop.list_links()) == before
+    assert find_current_approval(laptop.get_item_id(TOUR), laptop.state) is None
 
 
 @long
 def test_proposal_pending_at_backup_time_is_posted_once_and_approvable_after_a_restore():
     laptop = Laptop("token")
-    laptop.say("anna", PLAN, "/ecos split")
+    laptop.comment("anna", PLAN, "/ecos split")
     while not OPEN_DRAFTS.of(laptop.state):
         laptop.step()
     laptop.back_up()
@@ -144,7 +144,7 @@ def test_answered_question_stays_answered_after_data_loss(answer, way, loss, lan
     laptop = Laptop(way, language)
     laptop.ask()
     if answer == "on the dashboard":
-        item = laptop.id(CHORE)
+        item = laptop.get_item_id(CHORE)
         text = find_open_question(item, laptop.state).text
         anna = next(user for user in laptop.world.store.users.values() if user.login == "anna")
         form = AnswerSubmitted(item, Actor(anna.id, "anna"), text, text)
@@ -155,7 +155,7 @@ def test_answered_question_stays_answered_after_data_loss(answer, way, loss, lan
 
     laptop.lose(loss)
 
-    (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
+    (question,) = QUESTIONS.of(laptop.state)[laptop.get_item_id(CHORE)]
     assert (question.answer.login, laptop.list_reply_texts(CHORE)) == ("anna", said)
 
 
@@ -174,7 +174,7 @@ def test_hold_released_from_another_issue_updates_its_comment_and_stays_released
     if loss == "backup with the question":
         laptop.back_up()
     (asked,) = (text for text in laptop.list_reply_texts(CHORE) if "/ecos release" in text)
-    command = laptop.say("anna", PLAN, "/ecos release #31")
+    command = laptop.comment("anna", PLAN, "/ecos release #31")
     laptop.catch_up().act(acts.DeleteComment("anna", command))
     said = laptop.list_reply_texts(CHORE)
     (ended,) = (text for text in said if text.startswith(asked.partition("\n")[0]))
@@ -184,7 +184,7 @@ def test_hold_released_from_another_issue_updates_its_comment_and_stays_released
     laptop.lose(loss)
 
     assert not laptop.is_on_hold()
-    (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
+    (question,) = QUESTIONS.of(laptop.state)[laptop.get_item_id(CHORE)]
     assert (question.answer.login, laptop.list_reply_texts(CHORE)) == ("anna", said)
 
 
@@ -200,11 +200,11 @@ def test_agent_filed_issue_regains_its_links_after_data_loss_and_is_not_filed_ag
     laptop = Laptop(way)
     discovery = Discovered("Fix the index", "It is slow.", CHORE, relation=relation)
     filed = laptop.call("ada", discovery)["item"]
-    before = laptop.catch_up().count_issues(), laptop.links()
+    before = laptop.catch_up().count_issues(), laptop.list_links()
 
     laptop.lose(loss)
 
-    assert (laptop.count_issues(), laptop.links()) == before
+    assert (laptop.count_issues(), laptop.list_links()) == before
     assert laptop.call("ada", discovery)["item"] == filed
     laptop.call("ada", Discovered("Another", "", CHORE))
     assert laptop.catch_up().count_issues() == before[0] + 1
@@ -229,8 +229,8 @@ def test_outsiders_copies_of_ecos_texts_create_no_link_approval_or_hold_after_da
     laptop.ask()
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
-    laptop.say("stranger", "FLUENCE#20", laptop.own_comments(CHORE)[-1].body)
-    copy = laptop.open("stranger", "WAZAA", "Record a tour", laptop.text(TOUR))
+    laptop.comment("stranger", "FLUENCE#20", laptop.list_own_comments(CHORE)[-1].body)
+    copy = laptop.create_issue("stranger", "WAZAA", "Record a tour", laptop.get_body(TOUR))
     laptop.act(acts.DeleteIssue("anna", WAZAA, 33))
     before = laptop.count_issues()
 
@@ -239,8 +239,8 @@ def test_outsiders_copies_of_ecos_texts_create_no_link_approval_or_hold_after_da
     laptop.tell("/ecos approve")
 
     assert laptop.count_issues() == before + 1
-    assert (laptop.format_issue_name(laptop.id(copy)), "part-of", PLAN) not in laptop.links()
-    assert find_current_approval(laptop.id(copy), laptop.state) is None
+    assert (laptop.format_issue_name(laptop.get_item_id(copy)), "part-of", PLAN) not in laptop.list_links()
+    assert find_current_approval(laptop.get_item_id(copy), laptop.state) is None
     assert (laptop.is_on_hold(), laptop.is_on_hold("FLUENCE#20")) == (True, False)
 
 
@@ -253,7 +253,7 @@ def test_labels_and_relations_of_unknown_origin_are_kept_and_listed_by_doctor(wa
     laptop.lose("new folder")
     laptop.act(acts.CloseIssue("anna", RepoName("gerivdb", "FLUENCE"), 20))
 
-    assert laptop.catch_up().labels(CHORE) == ["ready", "blocked"]
+    assert laptop.catch_up().list_labels(CHORE) == ["ready", "blocked"]
     labels, relations = check_leftovers(laptop.state)
     assert re.findall(r"\w+#\d+", labels.words) == [CHORE]
     assert f"gerivdb/{CHORE} blocked by gerivdb/FLUENCE#20" in relations.words
@@ -274,19 +274,19 @@ def test_escaped_markdown_text_unescapes_to_the_original():
 def test_restore_recovers_a_link_from_a_comment_that_also_has_a_failed_command():
     laptop = Laptop("token")
     laptop.tell("/ecos uses FLUENCE#20\n/ecos uses FLUENCE#999", CHORE)
-    before = laptop.links(), laptop.list_reply_texts(CHORE)
-    assert (CHORE, "uses", "FLUENCE#20") in laptop.links()
+    before = laptop.list_links(), laptop.list_reply_texts(CHORE)
+    assert (CHORE, "uses", "FLUENCE#20") in laptop.list_links()
 
     laptop.lose("restore")
 
-    assert (laptop.links(), laptop.list_reply_texts(CHORE)) == before
+    assert (laptop.list_links(), laptop.list_reply_texts(CHORE)) == before
 
 
 @long
 def test_unlink_that_failed_in_a_new_data_folder_applies_when_the_old_ledger_is_restored():
     laptop = Laptop("token")
     laptop.tell("/ecos uses FLUENCE#20", CHORE)
-    history, journal, backup = laptop.history, laptop.own_writes, laptop.state.applied
+    history, journal, backup = laptop.history, laptop.own_writes, laptop.state.applied_index
     laptop.lose("new folder")
     laptop.tell("/ecos unlink FLUENCE#20", CHORE)
     assert "no such link" in laptop.list_reply_texts(CHORE)[-1]
@@ -294,21 +294,21 @@ def test_unlink_that_failed_in_a_new_data_folder_applies_when_the_old_ledger_is_
     laptop.history = history
     laptop.restore(backup, journal)
 
-    assert (CHORE, "uses", "FLUENCE#20") not in laptop.links()
+    assert (CHORE, "uses", "FLUENCE#20") not in laptop.list_links()
 
 
 @long
 def test_restore_replays_an_unlink_although_the_plan_was_edited_since():
     laptop = Laptop("token")
-    laptop.rewrite("anna", PLAN, "See #31.")
+    laptop.edit_body("anna", PLAN, "See #31.")
     laptop.tell("/ecos part of #29", CHORE)
     laptop.back_up()
     laptop.tell("/ecos unlink #29", CHORE)
-    laptop.rewrite("anna", PLAN, "See #31, and more.")
+    laptop.edit_body("anna", PLAN, "See #31, and more.")
 
     laptop.lose("restore")
 
-    assert (CHORE, "part-of", PLAN) not in laptop.links()
+    assert (CHORE, "part-of", PLAN) not in laptop.list_links()
 
 
 @long
@@ -325,7 +325,7 @@ def test_the_issues_that_another_installation_filed_are_not_proposed_again():
     laptop.tell("/ecos split")
 
     assert "Nothing to propose" in laptop.list_reply_texts(PLAN)[-1]
-    assert find_current_approval(laptop.id(GUIDE), laptop.state) is None
+    assert find_current_approval(laptop.get_item_id(GUIDE), laptop.state) is None
 
 
 @long
@@ -334,9 +334,9 @@ def test_recovered_issue_maps_to_the_right_plan_line_despite_a_concurrent_plan_e
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
     laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
-    describe, plan = recognition.build_part_found, laptop.id(PLAN)
+    describe, plan = recognition.build_part_found, laptop.get_item_id(PLAN)
     earlier_texts = [PLAN_ENTRIES.of(laptop.state)[plan].text] * 2
-    laptop.rewrite("anna", PLAN, "- [ ] Print posters\n" + LINES)
+    laptop.edit_body("anna", PLAN, "- [ ] Print posters\n" + LINES)
 
     def describe_before_the_edit(*arguments):
         found = describe(*arguments)
@@ -346,31 +346,31 @@ def test_recovered_issue_maps_to_the_right_plan_line_despite_a_concurrent_plan_e
     laptop.lose("restore")
 
     served = FILED_LINES.of(laptop.state)[plan]
-    lines = {line.item: laptop.text(PLAN)[line.start :].split("\n")[0] for line in served.lines}
-    assert lines[laptop.id(TOUR)] == "Record a tour"
+    lines = {line.item: laptop.get_body(PLAN)[line.start :].split("\n")[0] for line in served.lines}
+    assert lines[laptop.get_item_id(TOUR)] == "Record a tour"
 
 
 def test_forged_reply_by_a_stranger_does_not_make_a_restore_replay_a_refused_command():
     laptop = Laptop("token")
     laptop.tell("/ecos depends on FLUENCE#20", CHORE)
     laptop.back_up()
-    laptop.say("anna", CHORE, "/ecos unlink FLUENCE#20")
+    laptop.comment("anna", CHORE, "/ecos unlink FLUENCE#20")
     laptop.sleep(15 * DAY)
     laptop.catch_up().catch_up()
-    (refused,) = laptop.state.mistaken[laptop.id(CHORE)]
+    (refused,) = laptop.state.mistaken_commands[laptop.get_item_id(CHORE)]
     imitation = f"Done.\n\n{build_reply_marker('aa')}{build_counted_commands_mark(refused.commands)}"
     laptop.tell(append_seal(imitation, "", b"any key", laptop.now, "any place"), CHORE, by="stranger")
 
     laptop.lose("restore")
 
-    assert (CHORE, "depends-on", "FLUENCE#20") in laptop.links()
+    assert (CHORE, "depends-on", "FLUENCE#20") in laptop.list_links()
 
 
 @long
 def test_failed_unlink_does_not_overrule_a_later_plan_ordering_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos unlink WAZAA#31", "FLUENCE#20")
-    laptop.rewrite("anna", PLAN, "- [ ] FLUENCE#20\n- [ ] #31\n\n## Order\n#31 → FLUENCE#20\n")
+    laptop.edit_body("anna", PLAN, "- [ ] FLUENCE#20\n- [ ] #31\n\n## Order\n#31 → FLUENCE#20\n")
     laptop.tell("/ecos track")
 
     laptop.lose("restore")

@@ -56,13 +56,13 @@ def test_unselected_repository_causes_no_requests_and_none_of_its_text_is_stored
     harness = WAYS[way](selecting(SELECT))
     before = len(paths(harness))
 
-    harness.say("anna", "Vault#7", "/ecos help, and a secret")
+    harness.comment("anna", "Vault#7", "/ecos help, and a secret")
     harness.act(acts.SetTopics("anna", VAULT, ("other",)))
     harness.wait(HOUR // 6)
 
     assert served(harness) == {"WAZAA", "FLUENCE"}
     assert not [path for path in paths(harness) if "Vault" in path or "DevTools" in path]
-    assert not any("secret" in text.casefold() for text in harness.words.values())
+    assert not any("secret" in text.casefold() for text in harness.proposed_texts.values())
     lists = [path for path in paths(harness)[before:] if path.endswith(("/repos", "/repositories"))]
     assert len(lists) <= (0 if way == "webhooks" else 1 + (HOUR // 6 + POLL_ROUND_MS) // PollingSettings().repositories)
 
@@ -70,22 +70,22 @@ def test_unselected_repository_causes_no_requests_and_none_of_its_text_is_stored
 @each_way
 def test_repository_is_served_only_while_it_has_the_selected_topic(way: str) -> None:
     harness = WAYS[way](selecting(SELECT))
-    harness.say("anna", "FLUENCE#20", "Implements WAZAA#29")
+    harness.comment("anna", "FLUENCE#20", "Implements WAZAA#29")
     assert "FLUENCE" in served(harness)
-    assert harness.links() == {("FLUENCE#20", "implements", "WAZAA#29")}
+    assert harness.list_links() == {("FLUENCE#20", "implements", "WAZAA#29")}
 
     harness.act(acts.SetTopics("anna", FLUENCE, ()))
-    harness.say("anna", "FLUENCE#20", "It may still be on its way")
+    harness.comment("anna", "FLUENCE#20", "It may still be on its way")
     assert served(harness) == {"WAZAA"}
-    assert (harness.links(), dict(harness.state.waiting)) == (set(), {})
+    assert (harness.list_links(), dict(harness.state.waiting_causes)) == (set(), {})
     before = len(paths(harness))
-    harness.say("anna", "FLUENCE#20", "/ecos help")
+    harness.comment("anna", "FLUENCE#20", "/ecos help")
     assert served(harness) == {"WAZAA"}
     assert not [path for path in paths(harness)[before:] if "FLUENCE" in path]
 
     harness.act(acts.SetTopics("anna", FLUENCE, ("core",)))
     assert served(harness) == {"WAZAA", "FLUENCE"}
-    assert harness.links() == {("FLUENCE#20", "implements", "WAZAA#29")}
+    assert harness.list_links() == {("FLUENCE#20", "implements", "WAZAA#29")}
 
 
 @each_way
@@ -93,7 +93,7 @@ def test_changed_policy_selects_other_repositories_after_a_restart(way: str) -> 
     harness = WAYS[way](selecting(SELECT))
 
     harness.policy = selecting({"names": ["WAZAA", "gerivdb/devtools", "V?ult"]})
-    harness.die()
+    harness.crash_and_restart()
 
     assert served(harness) == {"WAZAA", "DevTools", "Vault"}
 
@@ -112,7 +112,7 @@ def test_an_app_that_is_given_more_repositories_imports_only_the_selected() -> N
 
 def test_late_webhook_of_a_deselected_repository_is_dropped() -> None:
     harness = WAYS["webhooks"](selecting(SELECT))
-    harness.say("anna", "FLUENCE#20", "/ecos help")
+    harness.comment("anna", "FLUENCE#20", "/ecos help")
     late = harness.world.due_webhooks(harness.now)
     harness.act(acts.SetTopics("anna", FLUENCE, ()))
     assert served(harness) == {"WAZAA"}
@@ -122,4 +122,4 @@ def test_late_webhook_of_a_deselected_repository_is_dropped() -> None:
 
     assert late
     assert served(harness) == {"WAZAA"}
-    assert (harness.list_reply_texts("FLUENCE#20"), dict(harness.state.waiting)) == ([], {})
+    assert (harness.list_reply_texts("FLUENCE#20"), dict(harness.state.waiting_causes)) == ([], {})

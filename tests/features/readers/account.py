@@ -61,7 +61,7 @@ def set_access(harness: ReplicaHarness, login: str, repo: str, *, reads: bool = 
 
 def shows_other_repository_title(harness: ReplicaHarness) -> bool:
     """Return whether a comment of ecos on the plan shows the title of the issue in the other repository."""
-    return any(TITLE in comment.body for comment in harness.own_comments(PLAN))
+    return any(TITLE in comment.body for comment in harness.list_own_comments(PLAN))
 
 
 def list_warnings(harness: ReplicaHarness) -> list[str]:

@@ -60,7 +60,7 @@ def test_rollup_shows_an_issue_of_another_private_repository_until_collaborators
     set_access(harness, "tom", "core")
     harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle()
 
-    (roll_up,) = harness.own_comments(PLAN)
+    (roll_up,) = harness.list_own_comments(PLAN)
     assert roll_up.id != first.id, "an edit would leave the title in the history"
     assert not shows_other_repository_title(harness)
     (warning,) = list_warnings(harness)
@@ -78,7 +78,7 @@ def test_collaborator_change_while_offline_is_detected_before_the_next_write(res
         set_access(harness, "tom", "core")
     else:
         set_access(harness, "anna", "app", reads=False)
-    harness.say("noor", PLAN, "/ecos status app#1")
+    harness.comment("noor", PLAN, "/ecos status app#1")
     harness.act(acts.CloseIssue("noor", CORE, 2))
 
     if restarts:
@@ -107,8 +107,8 @@ def test_other_repository_stays_shown_on_a_502_for_collaborators_but_is_hidden_o
 ) -> None:
     harness = start_app()
     harness.world.faults = fail_lists(status)
-    harness.die()
-    harness.say("anna", "noor/core#2", "/ecos help")
+    harness.crash_and_restart()
+    harness.comment("anna", "noor/core#2", "/ecos help")
 
     assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle()) is stays
     assert harness.list_reply_texts("noor/core#2")
@@ -147,23 +147,23 @@ def test_collaborators_are_polled_and_trusted_only_while_trust_same_readers_is_s
     assert "`trust_same_readers: true`" in warning
 
     harness.policy = build_policy()
-    harness.die()
+    harness.crash_and_restart()
     assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
     harness.policy = policy
-    harness.die()
+    harness.crash_and_restart()
     assert not shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
 
 def test_reference_with_a_space_is_relinked_to_the_named_repository_once_that_is_visible() -> None:
     harness = start_app(fail_lists(404))
-    harness.say("anna", "noor/core#2", "Uses app #1")
+    harness.comment("anna", "noor/core#2", "Uses app #1")
     misread = ("core#2", "relates", "core#1")
-    assert misread in harness.run_until_idle().links()
+    assert misread in harness.run_until_idle().list_links()
 
     harness.world.faults = NO_FAULTS
 
-    links = harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().links()
+    links = harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().list_links()
     assert ("core#2", "uses", "app#1") in links
     assert misread not in links
 
@@ -174,7 +174,7 @@ def test_organization_repositories_are_trusted_by_pattern_and_not_by_equal_colla
     assert "`trust: [[noor/app, noor/core]]`" in list_warnings(harness)[0]
 
     harness.policy = build_policy(trust=[["NOOR/*"]], trust_same_readers=None)
-    harness.die()
+    harness.crash_and_restart()
     assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
     harness.act(acts.ChangeVisibility("anna", CORE, Visibility.PUBLIC))
@@ -187,12 +187,12 @@ def test_upgrade_creates_no_new_links_from_trust_set_in_an_earlier_release(monke
         earlier_release.setattr(decision_worker, "RULES_VERSION", 8)
         earlier_release.setattr("bot.features.readers.worker.find_revealed_texts", lambda *_: ())
         harness.policy = build_policy(trust=[["noor/app", "noor/core"]], trust_same_readers=None)
-        harness.die()
-        links = harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().links()
+        harness.crash_and_restart()
+        links = harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().list_links()
 
-    harness.die()
+    harness.crash_and_restart()
 
-    assert harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().links() == links
+    assert harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().list_links() == links
 
 
 def test_trust_between_a_private_and_a_public_repository_gets_a_warning() -> None:

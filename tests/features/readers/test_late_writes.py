@@ -21,7 +21,7 @@ def test_late_write_is_released_only_if_the_pass_has_done_all_that_it_needs(chan
     harness = ReplicaHarness(policy=build_policy(), store=build_store()).run_until_idle()
     context = harness.replica.shell._context
     watcher: ReaderWatcher = context.check_readers.__self__
-    repo = harness.id(PLAN).repo
+    repo = harness.get_item_id(PLAN).repo
     for times in watcher._fetch_times.values():
         times.asked_at = times.answered_at = context.now
     state_at_start = context.state
@@ -33,7 +33,7 @@ def test_late_write_is_released_only_if_the_pass_has_done_all_that_it_needs(chan
         harness.wait(2_000)
         watcher._fetch_times[repo].answered_at = context.now - 2_000
     elif change == "unread list":
-        other_times = watcher._fetch_times[harness.id("noor/app#1").repo]
+        other_times = watcher._fetch_times[harness.get_item_id("noor/app#1").repo]
         other_times.asked_at = other_times.answered_at = 0
     signal = RecordingSignal()
     watcher._waiting_writes.append(({repo}, signal))

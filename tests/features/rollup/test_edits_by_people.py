@@ -18,25 +18,25 @@ def began() -> ReplicaHarness:
     """A roll-up stands, another change is on its way to it, and a reply."""
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", PLAN, "Depends on #31")
+    harness.comment("tom", PLAN, "Depends on #31")
     harness.run_until_idle()
     harness.wait(400_000)
-    harness.say("tom", PLAN, "Uses FLUENCE#20\n\n/ecos help")
+    harness.comment("tom", PLAN, "Uses FLUENCE#20\n\n/ecos help")
     return harness
 
 
 def edits(harness: ReplicaHarness) -> None:
-    for own in harness.own_comments(PLAN):
-        harness.edit("anna", own.id, f"{THEIRS}\n\n{own.body}")
+    for own in harness.list_own_comments(PLAN):
+        harness.edit_comment("anna", own.id, f"{THEIRS}\n\n{own.body}")
 
 
 def wipes(harness: ReplicaHarness) -> None:
-    for own in harness.own_comments(PLAN):
-        harness.edit("anna", own.id, THEIRS)
+    for own in harness.list_own_comments(PLAN):
+        harness.edit_comment("anna", own.id, THEIRS)
 
 
 def deletes(harness: ReplicaHarness) -> None:
-    for own in harness.own_comments(PLAN):
+    for own in harness.list_own_comments(PLAN):
         harness.act(acts.DeleteComment("anna", own.id))
 
 
@@ -53,7 +53,7 @@ MOMENTS = range(0, STEPS + 1, 1 if LONG else 5)
 
 def replies(harness: ReplicaHarness) -> list[str]:
     """As they stand, marker and all."""
-    return [comment.body for comment in harness.own_comments(PLAN) if "ecos:reply" in comment.body]
+    return [comment.body for comment in harness.list_own_comments(PLAN) if "ecos:reply" in comment.body]
 
 
 def meddled(meddles: Callable[[ReplicaHarness], None], moment: int) -> tuple[ReplicaHarness, int, list[str]]:
@@ -75,7 +75,7 @@ def test_rollup_is_restored_after_a_person_edits_it_at_any_moment(meddles: Calla
     for moment in MOMENTS:
         harness, _, _ = meddled(meddles, moment)
         assert harness.list_roll_up_texts(PLAN) == [ROLL_UP], moment
-        assert harness.links() == CALM.links(), "what stands in a comment of ours proves nothing"
+        assert harness.list_links() == CALM.list_links(), "what stands in a comment of ours proves nothing"
 
 
 def test_reply_edited_by_a_person_is_not_overwritten() -> None:
@@ -90,7 +90,7 @@ def test_deleted_reply_is_not_reposted_and_deleted_rollup_returns_on_the_next_ch
     for moment in MOMENTS:
         harness, before, _ = meddled(deletes, moment)
         assert len(replies(harness)) == 1 - before, moment
-        harness.say("anna", PLAN, "Uses ECOYSTEM#236")
+        harness.comment("anna", PLAN, "Uses ECOYSTEM#236")
         harness.run_until_idle()
         (shown,) = harness.list_roll_up_texts(PLAN)
         assert "ECOYSTEM" in shown

@@ -20,19 +20,19 @@ def linked(plan: FaultPlan = NO_FAULTS, **changes: object) -> ReplicaHarness:
 
 
 def says(harness: ReplicaHarness, text: str, where: str = PLAN) -> ReplicaHarness:
-    harness.say("anna", where, text)
+    harness.comment("anna", where, text)
     harness.run_until_idle()
     harness.wait(10 * 60_000)
     return harness
 
 
 def pinned(harness: ReplicaHarness, where: str = PLAN) -> CommentId | None:
-    comment = harness.world.store.pinned_on(harness.id(where))
+    comment = harness.world.store.pinned_on(harness.get_item_id(where))
     return None if comment is None else comment.id
 
 
 def roll_up(harness: ReplicaHarness, where: str = PLAN) -> CommentId:
-    (comment,) = [comment for comment in harness.own_comments(where) if "ecos:links" in comment.body]
+    (comment,) = [comment for comment in harness.list_own_comments(where) if "ecos:links" in comment.body]
     return comment.id
 
 
@@ -43,7 +43,7 @@ def asked(harness: ReplicaHarness) -> int:
 
 
 def ends(harness: ReplicaHarness) -> list[PinEnd]:
-    done = (payload for payload in harness.payloads() if isinstance(payload, Done))
+    done = (payload for payload in harness.list_payloads() if isinstance(payload, Done))
     return [ended.end for receipt in done for ended in receipt.details.get_all(PinEnded)]
 
 
@@ -78,7 +78,7 @@ def test_rollup_unpinned_by_a_person_is_not_pinned_again() -> None:
 
 def test_comment_pinned_by_a_person_instead_of_the_rollup_stays_pinned() -> None:
     harness = linked()
-    theirs = harness.say("anna", PLAN, "Read this first.")
+    theirs = harness.comment("anna", PLAN, "Read this first.")
     harness.act(acts.PinComment("anna", theirs))
     harness.run_until_idle()
     says(harness, "Uses DevTools#162")

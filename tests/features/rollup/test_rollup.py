@@ -158,7 +158,7 @@ def test_rollup_shows_its_last_change_date_and_is_not_edited_only_for_a_new_date
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [ ] Write it down"))
     harness.run_until_idle()
     harness.wait(2 * DAY)
-    harness.say("tom", "WAZAA#29", "Nothing new")
+    harness.comment("tom", "WAZAA#29", "Nothing new")
     harness.run_until_idle()
     assert harness.list_roll_up_texts("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
     assert len(writes(harness)) == 1
@@ -272,8 +272,8 @@ def test_mermaid_graph_has_a_node_limit_and_counts_the_omitted_nodes() -> None:
 def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_closed() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#31", "Part of #29")
-    harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
+    harness.comment("tom", "WAZAA#31", "Part of #29")
+    harness.comment("tom", "WAZAA#31", "Depends on FLUENCE#20")
     harness.run_until_idle()
     assert "0 of 1 done · 1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
@@ -285,9 +285,9 @@ def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_clo
 def test_graph_edge_between_two_children_appears_and_disappears_with_their_link() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "Contains #31, #30")
+    harness.comment("tom", "WAZAA#29", "Contains #31, #30")
     harness.run_until_idle()
-    said = harness.say("tom", "WAZAA#30", "Blocks: #31")
+    said = harness.comment("tom", "WAZAA#30", "Blocks: #31")
     harness.run_until_idle()
     assert " --> " in harness.list_roll_up_texts("WAZAA#29")[0]
 
@@ -299,7 +299,7 @@ def test_graph_edge_between_two_children_appears_and_disappears_with_their_link(
 def test_links_stated_by_strangers_are_listed_as_unconfirmed_and_not_counted() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)")
+    harness.comment("stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)")
     harness.run_until_idle()
     (text,) = harness.list_roll_up_texts("WAZAA#29")
 
@@ -313,7 +313,7 @@ def test_links_stated_by_strangers_are_listed_as_unconfirmed_and_not_counted() -
 def test_rollup_language_follows_the_policy() -> None:
     harness = ReplicaHarness(policy=build_test_policy(language="fr"))
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "Dépend de : #31\n\nUtilise : FLUENCE#20")
+    harness.comment("tom", "WAZAA#29", "Dépend de : #31\n\nUtilise : FLUENCE#20")
     harness.run_until_idle()
     assert "Avancement de" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert "utilise " in harness.list_roll_up_texts("WAZAA#29")[0]
@@ -338,7 +338,7 @@ def test_rollup_urls_use_the_redirect_host_to_avoid_cross_references() -> None:
 def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    chores = [harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29") for nth in range(50)]
+    chores = [harness.create_issue("tom", "WAZAA", f"Chore {nth}", "Part of #29") for nth in range(50)]
     for nth, chore in enumerate(chores):
         harness.wait(200)
         harness.act(
@@ -349,14 +349,14 @@ def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown()
 
     assert "50 of 50 done" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert len(writes(harness)) <= 4
-    assert harness.state.saved >= 40
+    assert harness.state.saved_edit_count >= 40
 
 
 def test_each_change_causes_a_rollup_write_when_debouncing_is_disabled() -> None:
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(roll_up_gap=Duration(0))))
     harness.run_until_idle()
     for nth in range(10):
-        harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29")
+        harness.create_issue("tom", "WAZAA", f"Chore {nth}", "Part of #29")
         harness.wait(2_000)
     harness.run_until_idle()
 

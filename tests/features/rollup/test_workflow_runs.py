@@ -87,7 +87,7 @@ def test_failed_workflow_is_shown_when_its_webhook_arrives_before_the_push() -> 
 
 def test_failing_default_branch_is_shown_only_for_repositories_with_linked_work() -> None:
     harness, _ = planned()
-    harness.say("tom", "WAZAA#29", "Contains FLUENCE#20")
+    harness.comment("tom", "WAZAA#29", "Contains FLUENCE#20")
     harness.run_until_idle()
     before = harness.list_roll_up_texts("WAZAA#29")
     ran(harness, "DevTools", "failure")
@@ -137,7 +137,7 @@ def test_long_list_of_failing_workflows_is_truncated_with_a_count() -> None:
 
 def test_readers_who_may_not_know_a_repository_see_nothing_of_its_workflows() -> None:
     harness, _ = planned()
-    harness.say("anna", "Vault#7", "Part of WAZAA#29")
+    harness.comment("anna", "Vault#7", "Part of WAZAA#29")
     harness.run_until_idle()
     calls = requests(harness)
     ran(harness, "Vault", "failure")
@@ -194,7 +194,7 @@ def test_failed_statuses_and_checks_of_other_cis_show_until_they_pass() -> None:
     harness.run_until_idle()
     failing, pages = (harness.list_roll_up_texts("WAZAA#29")[0].partition(FAILING)[2], "https://github.com/gerivdb")
     assert f"[lint]({pages}/WAZAA/runs/{check})" in failing
-    assert f"[ci/build]({pages}/WAZAA/commit/{harness.state.heads[harness.id(change)]})" in failing
+    assert f"[ci/build]({pages}/WAZAA/commit/{harness.state.head_commits[harness.get_item_id(change)]})" in failing
     assert ("[ci/deploy]" in failing, "dependencies" in failing) == (True, False)
 
     harness.act(acts.EndCheck("anna", repo, "lint", "success", number))

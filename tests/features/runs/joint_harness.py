@@ -52,7 +52,7 @@ class JointHarness(RunHarness):
 
     def standing(self, issue):
         """Return the work status of ``issue`` as a string."""
-        return build_work_for_readers(self.state, None).get_status(self.id(issue)).value
+        return build_work_for_readers(self.state, None).get_status(self.get_item_id(issue)).value
 
     def join(self, job, *, reports=True, summary="Done.", files=None):
         """Push the commit of ``job`` to its repository's shared pull request, opening that if needed, and
@@ -90,7 +90,7 @@ class JointHarness(RunHarness):
     def finish(self, act, repo):
         """Merge or close the pull request of ``repo``."""
         pull = self.pulls.pop(repo)
-        self.does(act, "anna", pull)
+        self.act_and_settle(act, "anna", pull)
         return pull
 
     def check_board(self):

@@ -50,4 +50,4 @@ class PlanHarness(JointHarness):
         return self.ask(ReportPlanReview(PROFILE, self.review_name, 120, dollars, review))
 
     def describe(self, language=Language.ENGLISH):
-        return describe_plan_review(self.id(self.plan), view(self), language)
+        return describe_plan_review(self.get_item_id(self.plan), view(self), language)

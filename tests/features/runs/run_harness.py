@@ -24,7 +24,7 @@ class RunHarness(AgentHarness):
 
     def __init__(self, parts: int = 1, **more: Any) -> None:
         super().__init__(**more)
-        self.plan = self.open("anna", "WAZAA", "A plan")
+        self.plan = self.create_issue("anna", "WAZAA", "A plan")
         self.issues = [self.part() for _ in range(parts)]
         self.issue, self.limits = self.issues[0], runs.ProfileLimits(slots=4)
         self.ask(runs.Enroll(PROFILE))
@@ -32,7 +32,7 @@ class RunHarness(AgentHarness):
 
     def part(self, by: str = "anna", repo: str = "WAZAA", body: str = "") -> str:
         """Open an issue that is a part of the plan, and return its name."""
-        return self.open(by, repo, "A part", f"Part of gerivdb/{self.plan}\n\n{body}")
+        return self.create_issue(by, repo, "A part", f"Part of gerivdb/{self.plan}\n\n{body}")
 
     def ask(self, arguments: object) -> Any:
         """Run the operation that takes ``arguments`` as the operator, and return its result."""

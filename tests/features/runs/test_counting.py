@@ -30,11 +30,11 @@ class Repairs(RunHarness):
         self.settle()
 
     def conflict(self):
-        pull = self.id(PULL)
-        self.run(self.log_calls.submit_and_await_decision(ConflictSeen(pull, self.state.heads[pull])))
+        pull = self.get_item_id(PULL)
+        self.run(self.log_calls.submit_and_await_decision(ConflictSeen(pull, self.state.head_commits[pull])))
 
     def push(self):
-        self.does(acts.Push, "anna", PULL)
+        self.act_and_settle(acts.Push, "anna", PULL)
 
     def repair(self, *, pushes=True, **ending):
         """Deliver the next repair. Returns whether one started."""
@@ -74,7 +74,7 @@ def test_resolved_merge_conflicts_do_not_count_toward_the_repair_limit(run):
 
 
 def test_pull_request_stays_the_agents_work_while_a_question_has_ended_its_claim(run):
-    (issue,) = list_issues_closed_by(run.id(PULL), run.state)
+    (issue,) = list_issues_closed_by(run.get_item_id(PULL), run.state)
     run.report("failure")
     run.call(PROFILE, Ask(run.issue, "Which one?", run.job().token))
     run.settle()
@@ -104,12 +104,12 @@ def test_conflict_repair_counts_as_successful_even_if_its_push_fails_ci(run):
 
 
 def test_completed_repair_requests_of_a_person_do_not_count_toward_the_repair_limit(run):
-    assert run.count_repairs(lambda: run.says("anna", PULL, "/ecos repair once more")) == 5
+    assert run.count_repairs(lambda: run.comment_and_settle("anna", PULL, "/ecos repair once more")) == 5
     run.use_up_repairs()
 
 
 def test_unfinished_repairs_count_toward_the_repair_limit(run):
-    run.says("anna", PULL, "/ecos repair rename it")
+    run.comment_and_settle("anna", PULL, "/ecos repair rename it")
     assert run.count_repairs(lambda: None, broke_off=True) == MAX_REPAIR_TURNS
 
 
@@ -120,7 +120,7 @@ def test_repairs_requested_by_an_agent_always_count_toward_the_repair_limit(run,
         if by_review:
             run.act(acts.Review("renobot", WAZAA, NUMBER, "No", verdict="changes_requested"))
         else:
-            run.say("renobot", PULL, "/ecos repair once more")
+            run.comment("renobot", PULL, "/ecos repair once more")
         run.settle()
 
     assert run.count_repairs(request) == MAX_REPAIR_TURNS
@@ -146,13 +146,13 @@ def test_green_checks_reset_the_repair_count_a_limited_number_of_times(run):
 def test_request_by_a_person_with_rights_resets_the_exhausted_repair_limit(run, place):
     run.use_up_repairs()
     if place == "terminal":
-        run.type("repair", PULL, "use the cache")
+        run.run_terminal_command("repair", PULL, "use the cache")
     elif place == "review":
         run.act(acts.Review("tom", WAZAA, NUMBER, "Use the cache", verdict="changes_requested"))
     elif place == "answer":
-        run.say("anna", run.issue, "Use the cache")
+        run.comment("anna", run.issue, "Use the cache")
     else:
-        run.say("anna", run.issue if place == "issue" else PULL, "/ecos repair use the cache")
+        run.comment("anna", run.issue if place == "issue" else PULL, "/ecos repair use the cache")
     run.settle()
     assert run.need is None
     run.use_up_repairs()
@@ -161,7 +161,7 @@ def test_request_by_a_person_with_rights_resets_the_exhausted_repair_limit(run, 
 @pytest.mark.parametrize("writer", ["rita", "renobot"])
 def test_outsider_or_bot_cannot_reset_the_exhausted_repair_limit(run, writer):
     run.use_up_repairs()
-    run.says(writer, PULL, "/ecos repair use the cache")
+    run.comment_and_settle(writer, PULL, "/ecos repair use the cache")
     assert (run.next().job, run.need) == (None, "turns")
 
 
@@ -170,30 +170,30 @@ def test_repair_command_resumes_a_run_that_was_stopped_or_waits_for_an_answer(ru
     run.report("failure")
     job = run.job()
     if wait == "stop":
-        run.says("anna", PULL, "/ecos stop")
+        run.comment_and_settle("anna", PULL, "/ecos stop")
     else:
         run.call(PROFILE, Ask(run.issue, "Which one?", job.token))
     run.end(job, AgentAttemptEnding.STOPPED)
     assert run.next().job is None
-    run.says("anna", PULL, "/ecos repair take the second")
+    run.comment_and_settle("anna", PULL, "/ecos repair take the second")
     assert run.repair()
 
 
 def test_repair_command_does_not_lift_an_exhausted_time_limit(run):
     run.limit(minutes=10)
     run.use_up_repairs(seconds=300)
-    run.says("anna", PULL, "/ecos repair use the cache")
+    run.comment_and_settle("anna", PULL, "/ecos repair use the cache")
     assert (run.next().job, run.need) == (None, "minutes")
-    run.says("anna", PULL, "/ecos repair please")
+    run.comment_and_settle("anna", PULL, "/ecos repair please")
     assert (run.next().job, run.need) == (None, "minutes")
     assert run.list_reply_texts(PULL)[-1].startswith("The repair waits")
-    run.says("anna", run.issue, "Yes")
+    run.comment_and_settle("anna", run.issue, "Yes")
     assert run.repair()
 
 
 def read_comments(run):
     run.wait(10 * MINUTE)
-    return [comment.body for comment in run.world.store.comments_on(run.id(run.issue))]
+    return [comment.body for comment in run.world.store.comments_on(run.get_item_id(run.issue))]
 
 
 def test_run_held_at_the_repair_limit_is_released_when_ci_passes(run):
@@ -213,9 +213,9 @@ def test_run_held_at_the_repair_limit_is_released_when_ci_passes(run):
 
 
 def test_run_held_by_a_closed_pull_request_is_released_when_it_is_reopened(run):
-    run.does(acts.CloseIssue, "anna", PULL)
+    run.act_and_settle(acts.CloseIssue, "anna", PULL)
     assert (run.next().job, run.need) == (None, "rejected")
-    run.does(acts.ReopenIssue, "anna", PULL)
+    run.act_and_settle(acts.ReopenIssue, "anna", PULL)
     assert (run.next().job, run.need) == (None, None)
     run.report("failure")
     assert run.job().pull_request == NUMBER
@@ -235,6 +235,6 @@ def test_run_held_at_the_repair_limit_resumes_when_the_base_branch_is_fixed(run)
 
 
 def test_run_stopped_by_a_person_stays_stopped_when_ci_passes(run):
-    run.says("anna", PULL, "/ecos stop")
+    run.comment_and_settle("anna", PULL, "/ecos stop")
     run.report("success")
     assert run.need == "stopped"

@@ -26,13 +26,13 @@ def test_drop_by_comment_first_names_dependents_and_needs_a_person_if_no_runner_
     for _ in range(2):
         harness.settle()
         harness.join(harness.job())
-    harness.says("anna", harness.issue, "/ecos drop")
-    reply = harness.world.store.comments_on(harness.id(harness.issue))[-1].body
+    harness.comment_and_settle("anna", harness.issue, "/ecos drop")
+    reply = harness.world.store.comments_on(harness.get_item_id(harness.issue))[-1].body
     assert "Nothing is dropped yet" in reply
     assert dependent.replace("#", "\\#") in reply
     assert harness.is_open(harness.issue)
 
-    harness.says("anna", harness.issue, "/ecos drop --yes")
+    harness.comment_and_settle("anna", harness.issue, "/ecos drop --yes")
     assert "ecos drop" not in read_brief(harness)
     harness.ask(Enroll("other"))
     assert not harness.ask(ReportRevert("other", harness.issue, "a" * 40, "empty"))
@@ -40,7 +40,7 @@ def test_drop_by_comment_first_names_dependents_and_needs_a_person_if_no_runner_
     assert harness.ask(ListMerge(harness.plan)).pulls == ()
     assert "ecos drop" in read_brief(harness)
 
-    harness.does(acts.ReopenIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.ReopenIssue, "anna", harness.issue)
     assert harness.ask(ListChores()).reverts == ()
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
 
@@ -54,7 +54,7 @@ def test_drop_stops_a_running_agent_and_keeps_agents_from_an_issue_that_has_not_
     harness.settle()
     harness.ask(DropIssue(harness.issue, confirm=True))
     assert harness.ask(DropIssue(later, confirm=True)).waiting_for_it == (f"gerivdb/{waiting}",)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
 
     assert harness.beat(job).stop
@@ -78,7 +78,7 @@ def test_lone_pull_request_without_its_closing_line_is_left_out_closed_and_redon
     assert not harness.is_open(pull)
     assert harness.ask(DropIssue(harness.issue, confirm=True)).is_dropped
 
-    harness.does(acts.ReopenIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.ReopenIssue, "anna", harness.issue)
     assert harness.job().number == job.number
 
 
@@ -92,7 +92,7 @@ def test_reopening_before_the_next_poll_takes_the_drop_back(milliseconds):
     while harness.is_open(harness.issue):
         harness.wait(10)
     harness.wait(milliseconds)
-    harness.does(acts.ReopenIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.ReopenIssue, "anna", harness.issue)
 
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 1
 

@@ -32,7 +32,7 @@ def read_next_context(crew, expected_issue):
     """Start the next job, and return the context that its agent's token gets."""
     job = crew.job()
     assert get_short_item_name(job) == expected_issue
-    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=crew.id(expected_issue))
+    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=crew.get_item_id(expected_issue))
     return crew.run(crew.request(grant, tools.Context(job.item, runs.MAX_CONTEXT_CHARS)))
 
 
@@ -75,8 +75,8 @@ def test_prompt_has_the_work_within_a_sub_plan_that_the_issues_parent_depends_on
     join_next_issue(crew, "Unrelated")
     sub_plan = crew.add(API)
     parent = crew.add(WEB, sub_plan)
-    part = crew.open("anna", API, "Add half", f"Part of gerivdb/{sub_plan}")
-    waiting = crew.open("anna", WEB, "Show the half", f"Part of gerivdb/{parent}")
+    part = crew.create_issue("anna", API, "Add half", f"Part of gerivdb/{sub_plan}")
+    waiting = crew.create_issue("anna", WEB, "Show the half", f"Part of gerivdb/{parent}")
     crew.settle()
     pull = join_next_issue(crew, "Adds half()", "Pass cents")
 
@@ -96,7 +96,7 @@ def test_repair_prompt_has_the_blockers_of_all_its_issues_and_the_repairs_of_the
     join_next_issue(crew, "Adds a page")
     crew.add(WEB, blocker)
     join_next_issue(crew, "Shows the half")
-    crew.says("anna", blocker, "/ecos repair call it halve")
+    crew.comment_and_settle("anna", blocker, "/ecos repair call it halve")
     join_next_issue(crew, "Renames half() to halve()")
 
     prompt = read_next_prompt(crew, first_of_web)
@@ -140,10 +140,10 @@ def test_texts_of_a_private_blocker_reach_the_prompt_only_with_share_code(is_sha
 def test_prompt_has_the_work_before_a_persons_step_that_the_issue_waited_for():
     crew = JointHarness()
     release = crew.add(API, crew.issue)
-    crew.does(acts.AddLabel, "anna", release, MANUAL_STEP_LABEL)
+    crew.act_and_settle(acts.AddLabel, "anna", release, MANUAL_STEP_LABEL)
     waiting = crew.add(WEB, release)
     join_next_issue(crew, "Adds half()")
     crew.finish(acts.MergePull, API)
-    crew.does(acts.CloseIssue, "anna", release)
+    crew.act_and_settle(acts.CloseIssue, "anna", release)
 
     assert "> Adds half()\n" in read_next_prompt(crew, waiting)

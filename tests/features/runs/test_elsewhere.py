@@ -23,7 +23,7 @@ def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(toke
         harness.deliver(job, NUMBER + nth)
     assert harness.next().job is None
     harness.act(acts.Review("tom", WAZAA, NUMBER + 1, "No", verdict="changes_requested"))
-    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+    harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
     turns = [harness.job(slot) for slot in (1, 2)]
 
@@ -43,7 +43,7 @@ def test_runner_slots_at_several_replicas_keep_the_daily_limit_during_a_leader_c
         group.begin_at(1 + slot % 2, "terminal", group.build_next_request(slot)) for slot in (1, 2, 3, 4)
     ]
     group.wait(delay)
-    group.die()
+    group.crash_and_restart()
     group.settle()
     for call in calls:
         if not call.cancel():

@@ -38,7 +38,7 @@ def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt
 def request_repair(harness: RunHarness, cause: str) -> None:
     harness.deliver(harness.job())
     if cause == "repair-requested":
-        harness.says("anna", PULL, "/ecos repair")
+        harness.comment_and_settle("anna", PULL, "/ecos repair")
     else:
         harness.act(acts.Review("tom", WAZAA, NUMBER, "No", verdict="changes_requested"))
     harness.settle()
@@ -86,7 +86,7 @@ def test_late_seen_push_of_an_unfinished_repair_does_not_resolve_the_change_requ
     harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     second = harness.job()
     harness.wait(5_000)  # GitHub's clock is ahead, or the pull request changed again before the poll
-    harness.does(acts.Push, "anna", PULL)
+    harness.act_and_settle(acts.Push, "anna", PULL)
     harness.end(second, AgentAttemptEnding.STOPPED)
     assert harness.job().needs_repair == ("changes-requested",)
 
@@ -101,13 +101,13 @@ def test_runner_recognizes_and_repairs_its_second_pull_request_after_a_merge_or_
     harness.limit(open_pull_requests=1)
     harness.deliver(harness.job())
     if merged:
-        harness.does(acts.MergePull, "anna", PULL)
-        harness.does(acts.ReopenIssue, "anna", harness.issue)
+        harness.act_and_settle(acts.MergePull, "anna", PULL)
+        harness.act_and_settle(acts.ReopenIssue, "anna", harness.issue)
     else:
-        harness.does(acts.CloseIssue, "anna", PULL)
+        harness.act_and_settle(acts.CloseIssue, "anna", PULL)
         assert harness.next().job is None
         harness.settle()
-        harness.says("anna", harness.issue, "Try again")
+        harness.comment_and_settle("anna", harness.issue, "Try again")
     job = harness.job(lasting=3_600)
     assert (job.branch, job.pull_request, job.turn) == (None, None, 0)
     branch = f"ecos/{job.number}-a-part-2"
@@ -116,6 +116,6 @@ def test_runner_recognizes_and_repairs_its_second_pull_request_after_a_merge_or_
     assert harness.beat(job).stop is None
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
 
-    harness.says("anna", f"WAZAA#{NUMBER + 1}", "/ecos repair")
+    harness.comment_and_settle("anna", f"WAZAA#{NUMBER + 1}", "/ecos repair")
     repair = harness.job()
     assert (repair.branch, repair.pull_request) == (branch, NUMBER + 1)

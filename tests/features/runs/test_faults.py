@@ -40,10 +40,10 @@ def test_attempt_whose_changes_were_refused_is_not_refunded_in_an_outage():
 def test_pushed_repair_is_refunded_in_an_outage_only_if_its_agent_did_not_finish(broke_off, turns):
     harness = RunHarness()
     harness.deliver(harness.job())
-    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.comment_and_settle("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     first = harness.job()
     harness.end(first, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
-    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.comment_and_settle("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED, give_back=(first.token,))
     assert harness.listing().runs[0].turns == turns
 
@@ -115,7 +115,7 @@ def test_requested_repair_starts_once_on_a_failing_base():
     harness = RunHarness(2)
     harness.deliver(harness.job())
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
-    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.comment_and_settle("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     harness.wait(1_000)
     repair = harness.job()
     assert repair.pull_request == NUMBER
@@ -126,6 +126,6 @@ def test_requested_repair_starts_once_on_a_failing_base():
 def test_repair_of_a_pull_request_that_was_just_closed_does_not_start():
     harness = start_polling()
     harness.deliver(harness.job())
-    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.comment_and_settle("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     harness.act(acts.CloseIssue("anna", WAZAA, NUMBER))
     assert "was just merged or closed" in harness.next().message

@@ -80,7 +80,7 @@ def test_failing_base_on_which_no_issue_waits_does_not_hold_up_the_runner():
     harness.end(harness.job(plan=None, issue=only_issue), AgentAttemptEnding.BASE_FAILED)
     assert describe_runner(harness) == HELD_UP
 
-    harness.does(acts.CloseIssue, "anna", only_issue)
+    harness.act_and_settle(acts.CloseIssue, "anna", only_issue)
 
     harness.next(plan=None, issue=only_issue)
     assert describe_runner(harness) == "  runner: waits for work"
@@ -92,7 +92,7 @@ def test_each_profile_is_held_up_by_a_base_that_failed_for_both_at_one_issue():
     harness.ask(runs.Enroll("other"))
     job = harness.ask(runs.Next("other", runner="laptop", plan=harness.plan)).job
     harness.ask(runs.End("other", job.token, AgentAttemptEnding.BASE_FAILED))
-    harness.does(acts.CloseIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
 
     obstacles = [profile.obstacle for profile in harness.listing().profiles]
 
@@ -114,7 +114,7 @@ def test_status_marks_a_cost_that_is_only_assumed():
 def test_issue_with_open_parts_is_not_counted_as_in_progress():
     harness = RunHarness()
     harness.job()
-    harness.open("anna", "WAZAA", "A detail", f"Part of gerivdb/{harness.part()}")
+    harness.create_issue("anna", "WAZAA", "A detail", f"Part of gerivdb/{harness.part()}")
     harness.settle()
     harness.job(2)
     assert harness.next(3).message == "Nothing can start: 2 in progress or in review."

@@ -16,9 +16,9 @@ def join_three():
 def test_each_issue_gets_its_own_repair_in_the_order_of_the_requests():
     harness, _ = join_three()
     first, second, third = harness.issues
-    harness.says("anna", third, "/ecos repair round it")
-    harness.says("anna", first, "/ecos repair")
-    harness.type("repair", f"gerivdb/{second}", "sort it")
+    harness.comment_and_settle("anna", third, "/ecos repair round it")
+    harness.comment_and_settle("anna", first, "/ecos repair")
+    harness.run_terminal_command("repair", f"gerivdb/{second}", "sort it")
 
     for issue, words in ((third, ["round it"]), (first, []), (second, ["sort it"])):
         job = harness.job()
@@ -34,32 +34,32 @@ def test_each_issue_gets_its_own_repair_in_the_order_of_the_requests():
 
 def test_stop_of_the_pull_request_stops_the_repair_of_any_issue_until_the_next_request():
     harness, pull = join_three()
-    harness.says("anna", harness.issues[1], "/ecos repair sort it")
+    harness.comment_and_settle("anna", harness.issues[1], "/ecos repair sort it")
     job = harness.job()
-    harness.says("anna", pull, "/ecos stop")
+    harness.comment_and_settle("anna", pull, "/ecos stop")
     assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
     harness.end(job, AgentAttemptEnding.STOPPED)
     assert harness.next().job is None
 
-    harness.says("anna", harness.issues[2], "/ecos repair round it")
+    harness.comment_and_settle("anna", harness.issues[2], "/ecos repair round it")
     assert harness.job().item == job.item
 
 
 def test_repair_and_release_in_a_stopped_plan_point_to_that_plan():
     harness = JointHarness(parts=2)
     harness.join(harness.job())
-    harness.says("anna", harness.plan, "/ecos stop")
+    harness.comment_and_settle("anna", harness.plan, "/ecos stop")
     advice = f"ecos release 'gerivdb/{harness.plan}'"
     waiting = harness.issues[1]
 
-    harness.says("anna", harness.issue, "/ecos repair sort it")
+    harness.comment_and_settle("anna", harness.issue, "/ecos repair sort it")
     assert advice in harness.list_reply_texts(harness.issue)[-1]
     assert advice in harness.call("terminal", tools.Release(waiting))["message"]
-    harness.says("anna", waiting, "/ecos stop")
+    harness.comment_and_settle("anna", waiting, "/ecos stop")
     assert advice in harness.call("terminal", tools.Release(waiting))["message"]
-    harness.says("anna", waiting, "/ecos stop")
-    harness.says("anna", waiting, "/ecos release")
+    harness.comment_and_settle("anna", waiting, "/ecos stop")
+    harness.comment_and_settle("anna", waiting, "/ecos release")
     assert advice in harness.list_reply_texts(waiting)[-1]
 
-    harness.says("anna", harness.plan, "/ecos release")
+    harness.comment_and_settle("anna", harness.plan, "/ecos release")
     assert harness.job().needs_repair == ("repair-requested",)

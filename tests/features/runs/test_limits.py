@@ -19,15 +19,15 @@ long = pytest.mark.long
 def test_parallel_attempts_share_the_daily_budget_and_deleting_an_issue_refunds_nothing() -> None:
     harness = RunHarness(4)
     harness.limit(dollars=4, daily_dollars=10)
-    calls = [harness.begin("terminal", harness.build_next_request(slot)) for slot in (1, 2, 3, 4)]
+    calls = [harness.start_call("terminal", harness.build_next_request(slot)) for slot in (1, 2, 3, 4)]
     results: list[runs.NextResult] = [harness.run(call) for call in calls]
     jobs = [result.job for result in results if result.job]
     assert sorted(job.dollars_left or 0 for job in jobs) == [2, 4, 4]
     for job in jobs:
         assert harness.beat(job, 5, job.dollars_left).stop is AgentAttemptEnding.LIMIT
         harness.end(job, AgentAttemptEnding.LIMIT)
-    harness.does(acts.DeleteIssue, "anna", harness.issue)
-    harness.die()
+    harness.act_and_settle(acts.DeleteIssue, "anna", harness.issue)
+    harness.crash_and_restart()
     assert harness.next().reason == "daily_dollars"
 
     harness.wait(DAY)
@@ -65,7 +65,7 @@ def test_concurrent_job_requests_do_not_exceed_any_profile_limit(
 ) -> None:
     harness = RunHarness(4)
     harness.limit(**limits)
-    calls = [harness.begin("terminal", harness.build_next_request(slot)) for slot in (1, 2, 3, 4)]
+    calls = [harness.start_call("terminal", harness.build_next_request(slot)) for slot in (1, 2, 3, 4)]
     results: list[runs.NextResult] = [harness.run(call) for call in calls]
     assert [why in result.message for result in results if not result.job] == [True] * (4 - started)
 
@@ -78,7 +78,7 @@ def test_open_pull_request_limit_blocks_new_jobs_until_a_merge() -> None:
     harness.act(harness.build_open_pull_act(job))
     harness.settle()
     assert harness.next().job is None
-    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+    harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
     assert harness.next().job
 
 
@@ -165,7 +165,7 @@ def test_random_starts_ends_and_crashes_never_exceed_a_limit(seed: int) -> None:
         elif job := harness.next(slot, lasting=3_600).job:
             jobs[slot] = job
         if dice.random() < 0.1:
-            harness.die()
+            harness.crash_and_restart()
             harness.settle()
         allowed = sum(job.dollars_left or 0 for job in jobs.values())
         assert sum(map(sum, spent.values())) + allowed < 11.001
@@ -217,7 +217,7 @@ def test_an_issue_that_always_fails_on_a_machine_does_not_hold_up_its_repository
     ):
         taken.append((job := harness.job()).item.removeprefix("gerivdb/"))
         if ending is AgentAttemptEnding.ASKED:
-            harness.says("anna", taken[-1], "/ecos stop")
+            harness.comment_and_settle("anna", taken[-1], "/ecos stop")
         harness.end(job, ending)
         harness.wait(3 * MINUTE)
     first, second = harness.issues

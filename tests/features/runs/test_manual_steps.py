@@ -19,7 +19,7 @@ from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
 
 
 def mark(harness, issue):
-    harness.does(acts.AddLabel, "anna", issue, MANUAL_STEP_LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", issue, MANUAL_STEP_LABEL)
     return issue
 
 
@@ -44,7 +44,7 @@ def test_no_agent_gets_a_manual_step_even_after_a_request_to_run_it(policy):
     with pytest.raises(UserMistake, match="is a step for a person"):
         harness.ask(runs.Request(step, PROFILE))
 
-    harness.does(acts.RemoveLabel, "anna", step, MANUAL_STEP_LABEL)
+    harness.act_and_settle(acts.RemoveLabel, "anna", step, MANUAL_STEP_LABEL)
     assert harness.next().job
 
 
@@ -54,21 +54,21 @@ def test_joint_run_asks_for_the_review_then_for_the_step_and_goes_on_once_it_is_
     step = mark(harness, harness.add(API, harness.issue))
     followers = [harness.add(API, step), harness.add(WEB, step)]
     harness.settle()
-    to_request = list_issues_to_request(harness.id(harness.plan), view(harness).work)
-    assert {*to_request} == {*map(harness.id, (harness.issue, *followers))}
+    to_request = list_issues_to_request(harness.get_item_id(harness.plan), view(harness).work)
+    assert {*to_request} == {*map(harness.get_item_id, (harness.issue, *followers))}
 
     pull = harness.join(harness.job())
     harness.settle()
-    assert (harness.id(pull),) in [entry.pulls for entry in read_needs(harness)]
+    assert (harness.get_item_id(pull),) in [entry.pulls for entry in read_needs(harness)]
     assert list_needed(harness, NeedKind.MANUAL_STEP) == []
     assert (harness.standing(step), harness.next().job) == ("blocked", None)
 
     harness.finish(acts.MergePull, API)
-    assert list_needed(harness, NeedKind.MANUAL_STEP) == [harness.id(step)]
+    assert list_needed(harness, NeedKind.MANUAL_STEP) == [harness.get_item_id(step)]
     assert (harness.standing(step), harness.next().job) == ("on hold", None)
     harness.check_board()
 
-    harness.does(acts.CloseIssue, "anna", step)
+    harness.act_and_settle(acts.CloseIssue, "anna", step)
     assert list_needed(harness, NeedKind.MANUAL_STEP) == []
     jobs = [harness.job(slot) for slot in (1, 2)]
     assert {job.item for job in jobs} == {f"gerivdb/{issue}" for issue in followers}
@@ -78,7 +78,7 @@ def test_joint_run_asks_for_the_review_then_for_the_step_and_goes_on_once_it_is_
 def test_step_at_the_start_is_announced_once_and_stays_a_need_when_it_is_assigned():
     harness = RunHarness()
     harness.part(body=f"Depends on gerivdb/{harness.issue}")
-    harness.says("anna", harness.plan, "/ecos track")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     tracker = NeedsTracker()
     tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
 
@@ -86,8 +86,8 @@ def test_step_at_the_start_is_announced_once_and_stays_a_need_when_it_is_assigne
 
     (line,) = tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
     assert "is a step for a person, and its turn has come" in line
-    assert harness.id(step) not in [signal.item for signal in list_signals(view(harness))]
-    harness.does(acts.Assign, "anna", step, "anna")
+    assert harness.get_item_id(step) not in [signal.item for signal in list_signals(view(harness))]
+    harness.act_and_settle(acts.Assign, "anna", step, "anna")
     (entry,) = [entry for entry in read_needs(harness) if entry.rule is NeedKind.MANUAL_STEP]
     assert "son tour est venu" in describe_entry(entry, view(harness), language=Language.FRENCH)
 
@@ -96,17 +96,17 @@ def test_step_with_a_hold_label_or_an_open_part_is_not_asked_for():
     harness = RunHarness(2)
     held, divided = (mark(harness, issue) for issue in harness.issues)
 
-    harness.does(acts.AddLabel, "anna", held, "on hold")
-    harness.open("anna", API, "Write the notes", f"Part of gerivdb/{divided}")
+    harness.act_and_settle(acts.AddLabel, "anna", held, "on hold")
+    harness.create_issue("anna", API, "Write the notes", f"Part of gerivdb/{divided}")
 
     assert list_needed(harness, NeedKind.MANUAL_STEP) == []
 
 
 def test_runner_gets_no_step_that_a_split_has_just_filed_with_a_personal_token():
     harness = start_polling()
-    harness.plan = harness.open("anna", API, "Keys", "- [ ] Open an account (manual)")
-    harness.says("anna", harness.plan, "/ecos split")
-    harness.say("anna", harness.plan, "/ecos approve")
+    harness.plan = harness.create_issue("anna", API, "Keys", "- [ ] Open an account (manual)")
+    harness.comment_and_settle("anna", harness.plan, "/ecos split")
+    harness.comment("anna", harness.plan, "/ecos approve")
 
     for _ in range(60):
         harness.wait(Duration(3_000))

@@ -25,7 +25,7 @@ def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted
         "block": tools.Block(job.item, CHORE, note=TEXT),
         "discovered": tools.Discovered(TEXT, TEXT),
     }[tool]
-    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=harness.id(harness.issue))
+    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=harness.get_item_id(harness.issue))
 
     assert harness.run(harness.request(grant, call))["ok"]
 

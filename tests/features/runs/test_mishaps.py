@@ -85,7 +85,7 @@ def test_pull_request_that_cannot_be_fetched_does_not_block_other_jobs() -> None
 @pytest.mark.long
 def test_run_listing_shows_the_profile_and_a_stopped_issue_before_any_attempt() -> None:
     harness = RunHarness()
-    harness.says("anna", harness.issue, "/ecos stop")
+    harness.comment_and_settle("anna", harness.issue, "/ecos stop")
     assert harness.next().job is None
 
     listing = harness.listing()

@@ -68,7 +68,7 @@ def test_plan_with_an_unchanged_issue_is_ready_for_review_until_a_person_disagre
     harness.connect_runner()
 
     [review] = (entry for entry in read_needs(harness) if entry.pulls)
-    assert (review.item, review.pulls) == (harness.id(harness.plan), (harness.id(pull),))
+    assert (review.item, review.pulls) == (harness.get_item_id(harness.plan), (harness.get_item_id(pull),))
     assert review.unfinished_count == 0
     assert NeedKind.STALLED not in {entry.rule for entry in read_needs(harness)}
 
@@ -104,7 +104,7 @@ def test_dependent_of_an_unchanged_issue_builds_on_the_blockers_of_that_issue(is
 
     assert f"gerivdb/{harness.issue}" in job.depends_on
     pull = harness.join(job)
-    assert list_needed_pulls(harness.id(pull), harness.state) == [harness.id(library)]
+    assert list_needed_pulls(harness.get_item_id(pull), harness.state) == [harness.get_item_id(library)]
 
 
 @pytest.mark.parametrize("question", [None, "Is this already done?"])
@@ -127,9 +127,9 @@ def test_repair_that_is_said_to_be_done_is_an_ordinary_question():
     harness = JointHarness()
     pull = harness.join(harness.job())
     harness.settle()
-    harness.says("anna", pull, "/ecos repair round half to even")
+    harness.comment_and_settle("anna", pull, "/ecos repair round half to even")
     ask_in_next_job(harness)
-    assert find_unconfirmed_no_change(harness.id(harness.issue), harness.state) is None
+    assert find_unconfirmed_no_change(harness.get_item_id(harness.issue), harness.state) is None
 
 
 @pytest.mark.long
@@ -168,7 +168,7 @@ def test_pull_request_that_went_ahead_is_tested_again_once_the_issue_has_a_commi
     pull = harness.join(harness.job())
     harness.settle()
 
-    assert list_needed_pulls(harness.id(dependent_pull), harness.state) == [harness.id(pull)]
+    assert list_needed_pulls(harness.get_item_id(dependent_pull), harness.state) == [harness.get_item_id(pull)]
     assert harness.job().needs_repair == ("dependency-changed",)
 
 
@@ -185,7 +185,7 @@ def test_waiver_frees_two_pull_requests_that_a_late_commit_makes_wait_for_each_o
     harness.settle()
     assert not harness.ask(ListMerge(harness.plan)).pulls
 
-    harness.says("anna", first_pull, "/ecos waive")
+    harness.comment_and_settle("anna", first_pull, "/ecos waive")
 
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
 
@@ -194,7 +194,7 @@ def test_already_done_after_an_attempt_that_left_work_is_an_ordinary_question():
     harness = JointHarness()
     harness.end(harness.job(), AgentAttemptEnding.TESTS_FAILED)
     ask_in_next_job(harness)
-    assert find_unconfirmed_no_change(harness.id(harness.issue), harness.state) is None
+    assert find_unconfirmed_no_change(harness.get_item_id(harness.issue), harness.state) is None
 
 
 def test_issue_passes_on_its_blockers_only_while_it_is_said_to_need_no_change():
@@ -205,18 +205,18 @@ def test_issue_passes_on_its_blockers_only_while_it_is_said_to_need_no_change():
 
     def list_prerequisites():
         harness.settle()
-        issues = list_unmerged_prerequisites(harness.id(last), view(harness).work)
+        issues = list_unmerged_prerequisites(harness.get_item_id(last), view(harness).work)
         return [*map(harness.format_issue_name, issues)]
 
     ask_in_next_job(harness)
     assert list_prerequisites() == [harness.issue]
-    outside = harness.open("anna", API, "Outside")
-    text = harness.text(middle)
-    harness.rewrite("anna", middle, f"{text}\nDepends on gerivdb/{outside}")
+    outside = harness.create_issue("anna", API, "Outside")
+    text = harness.get_body(middle)
+    harness.edit_body("anna", middle, f"{text}\nDepends on gerivdb/{outside}")
     assert list_prerequisites() == [harness.issue]
-    harness.rewrite("anna", middle, text)
+    harness.edit_body("anna", middle, text)
     harness.ask(Answer(middle, "No, it is missing."))
     assert list_prerequisites() == [middle]
     ask_in_next_job(harness, "Which colour?")
-    harness.does(acts.CloseIssue, "anna", middle)
+    harness.act_and_settle(acts.CloseIssue, "anna", middle)
     assert list_prerequisites() == []

@@ -25,7 +25,7 @@ def hold_back_webhooks(run, event):
 
 def describe_issue_as_blocker(run):
     """Return what an agent learns about the run's issue from the context of an issue that depends on it."""
-    dependent = run.open("anna", "WAZAA", "Next", f"Depends-On: gerivdb/{run.issue}")
+    dependent = run.create_issue("anna", "WAZAA", "Next", f"Depends-On: gerivdb/{run.issue}")
     run.settle()
     (blocker,) = run.call(PROFILE, Context(dependent))["blockers"]
     return blocker
@@ -41,7 +41,7 @@ def test_blocker_names_its_pull_request_before_ecos_has_heard_of_the_merge(run, 
         hold_back_webhooks(run, "pull_request")
         run.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
         run.act(run.build_open_pull_act(job))
-    run.does(acts.MergePull, "anna", PULL)
+    run.act_and_settle(acts.MergePull, "anna", PULL)
 
     blocker = describe_issue_as_blocker(run)
 
@@ -50,7 +50,7 @@ def test_blocker_names_its_pull_request_before_ecos_has_heard_of_the_merge(run, 
 
 def test_blocker_that_a_person_closed_does_not_name_its_unmerged_pull_request(run):
     run.deliver(run.job())
-    run.does(acts.CloseIssue, "anna", run.issue)
+    run.act_and_settle(acts.CloseIssue, "anna", run.issue)
 
     blocker = describe_issue_as_blocker(run)
 
@@ -60,9 +60,9 @@ def test_blocker_that_a_person_closed_does_not_name_its_unmerged_pull_request(ru
 def test_merged_pull_request_stays_the_agents_work_while_its_issue_is_open(run):
     run.deliver(run.job())
     hold_back_webhooks(run, "issues")
-    run.does(acts.MergePull, "anna", PULL)
+    run.act_and_settle(acts.MergePull, "anna", PULL)
 
-    issue = run.id(run.issue)
+    issue = run.get_item_id(run.issue)
     taken = find_taken_reason(issue, run.state)
     assert issue not in CLAIMS.of(run.state)
     assert (taken.stage, taken.by) == (ClaimStage.MERGED, PROFILE)
@@ -77,9 +77,9 @@ def test_pull_request_that_ecos_first_sees_as_merged_is_the_agents_work(run):
     run.settle()
     run.receive = receive
     hold_back_webhooks(run, "issues")
-    run.does(acts.MergePull, "anna", PULL)
+    run.act_and_settle(acts.MergePull, "anna", PULL)
 
-    taken = find_taken_reason(run.id(run.issue), run.state)
+    taken = find_taken_reason(run.get_item_id(run.issue), run.state)
     assert (taken.stage, taken.by) == (ClaimStage.MERGED, PROFILE)
 
 
@@ -87,6 +87,6 @@ def test_blocker_names_its_merged_pull_request_while_another_one_is_open(run):
     job = run.job()
     run.deliver(job)
     run.act(acts.OpenPull("tom", WAZAA, "Another fix", f"Closes #{job.number}", NUMBER + 1))
-    run.does(acts.MergePull, "anna", PULL)
+    run.act_and_settle(acts.MergePull, "anna", PULL)
 
     assert describe_issue_as_blocker(run).get("pull_request") == f"gerivdb/{PULL}"

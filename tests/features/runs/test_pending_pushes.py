@@ -45,7 +45,7 @@ def test_pull_request_from_another_branch_does_not_complete_a_push():
 @pytest.mark.parametrize(("has_arrived", "broke_off"), [(True, False), (True, True), (False, False)])
 def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the_branch(has_arrived, broke_off):
     harness = JointHarness()
-    pull = harness.id(harness.join(harness.job()))
+    pull = harness.get_item_id(harness.join(harness.job()))
     harness.settle()
     harness.act(acts.Comment("anna", WAZAA, pull.number, "/ecos repair Add a test."))
     harness.settle()
@@ -57,14 +57,14 @@ def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the
     announce_and_fail(harness, job, commit, broke_off=broke_off)
     harness.settle()
 
-    assert len(RUNNER_DELIVERIES.of(harness.state)[harness.id(harness.issue)]) == 1 + has_arrived
+    assert len(RUNNER_DELIVERIES.of(harness.state)[harness.get_item_id(harness.issue)]) == 1 + has_arrived
     assert bool(list_flaw_names(pull, harness.state)) == (broke_off or not has_arrived)
 
 
 @pytest.mark.parametrize("has_arrived", [True, False])
 def test_merge_before_the_description_names_an_issue_closes_it_only_with_its_commit(has_arrived):
     harness = JointHarness()
-    pull = harness.id(harness.join(harness.job()))
+    pull = harness.get_item_id(harness.join(harness.job()))
     second = harness.add(API)
     harness.settle()
     job = harness.job()

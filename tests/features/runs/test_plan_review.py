@@ -28,12 +28,12 @@ def test_complete_run_is_reviewed_once_also_across_restarts():
 
     [checkout] = harness.take().checkouts
 
-    assert checkout.commit == harness.state.heads[harness.id(pull)]
+    assert checkout.commit == harness.state.head_commits[harness.get_item_id(pull)]
     assert harness.take() is None
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     harness.report()
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
     assert harness.take() is None
     report = harness.describe()
@@ -50,7 +50,7 @@ def test_each_push_outdates_the_review_but_there_are_at_most_three():
     for number in range(3):
         assert harness.take()
         harness.report()
-        harness.does(acts.Push, "anna", pull, {"more.py": str(number)})
+        harness.act_and_settle(acts.Push, "anna", pull, {"more.py": str(number)})
         assert harness.describe().words.startswith("Outdated")
 
     assert harness.take() is None
@@ -113,9 +113,9 @@ def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
 
     assert harness.take() is None
     assert "daily limit" in harness.describe().words
-    applied = harness.state.applied
+    applied = harness.state.applied_index
     harness.ask_for_review()
-    assert harness.state.applied == applied
+    assert harness.state.applied_index == applied
     harness.limit(daily_minutes=12)
     assert harness.take().seconds == 600
     harness.add(API)
@@ -127,7 +127,7 @@ def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
 )
 def test_plan_of_an_outsider_or_an_agent_is_reviewed_only_after_its_text_is_approved(author, mark):
     harness = PlanHarness()
-    harness.plan = harness.open(author, API, "A plan", f"Sell gift cards.\n\n{mark}")
+    harness.plan = harness.create_issue(author, API, "A plan", f"Sell gift cards.\n\n{mark}")
     harness.add(API)
     harness.settle()
     harness.ask(runs.Together(harness.plan))
@@ -135,7 +135,7 @@ def test_plan_of_an_outsider_or_an_agent_is_reviewed_only_after_its_text_is_appr
 
     assert harness.take() is None
     assert "approve-text" in harness.describe().words
-    harness.says("anna", harness.plan, "/ecos approve-text")
+    harness.comment_and_settle("anna", harness.plan, "/ecos approve-text")
     assert harness.take().text == "Sell gift cards."
 
 
@@ -154,8 +154,8 @@ def test_code_of_a_profile_that_may_have_a_wrapper_goes_only_to_a_wrapped_review
 @pytest.mark.long
 def test_dropped_issue_and_manual_step_hold_up_no_review_and_are_named():
     harness = PlanHarness(parts=3)
-    harness.does(acts.CloseIssue, "anna", harness.issues[1], False)
-    harness.does(acts.AddLabel, "anna", harness.issues[2], MANUAL_STEP_LABEL)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issues[1], False)
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issues[2], MANUAL_STEP_LABEL)
     harness.do_issue()
 
     assert [issue.standing for issue in harness.take().issues] == ["in these changes", "dropped", "elsewhere"]
@@ -180,7 +180,7 @@ def test_merge_does_not_wait_for_a_running_review_and_stops_it():
     pull = harness.do_issue()
     harness.take()
 
-    harness.says("anna", pull, "/ecos merge --despite-checks")
+    harness.comment_and_settle("anna", pull, "/ecos merge --despite-checks")
 
     assert not harness.is_open(pull), harness.list_reply_texts(pull)[-1]
     assert not harness.report(None)

@@ -45,12 +45,12 @@ class Morning(JointHarness):
         job = self.job()
         self.index_message = f"Index\n\nEcos-Issue: {job.number}"
         self.index_commit = self.push({"db": index_text}, self.index_message)
-        self.rewrite("anna", PULL, f"{self.body}\nCloses #{job.number}")
+        self.edit_body("anna", PULL, f"{self.body}\nCloses #{job.number}")
         self.report(job, proof=index_proof)
 
     @property
     def branch(self):
-        return self.world.store.issues[self.id(PULL)].branch
+        return self.world.store.issues[self.get_item_id(PULL)].branch
 
     def amend_head(self, message, **more):
         store = self.world.store
@@ -59,7 +59,7 @@ class Morning(JointHarness):
         return commit.sha
 
     def show_head(self, commit):
-        pull = self.world.store.issues[self.id(PULL)]
+        pull = self.world.store.issues[self.get_item_id(PULL)]
         self.world.store = self.world.store.with_issue(replace(pull, branch=replace(pull.branch, head=commit)))
 
     def push(self, files, message="By hand", onto=None):
@@ -80,7 +80,7 @@ class Morning(JointHarness):
         self.push(files)
         base = tip(self.world.store, self.branch.ref.repo)
         self.amend_head("Merge main", merges=base)
-        pull = self.world.store.issues[self.id(PULL)]
+        pull = self.world.store.issues[self.get_item_id(PULL)]
         self.world.store = self.world.store.with_issue(replace(pull, branch=replace(pull.branch, base=base)))
 
     def report(self, job, commit=None, proof=None):
@@ -93,7 +93,7 @@ class Morning(JointHarness):
 
     def list_removed(self):
         self.settle()
-        return [*map(self.format_issue_name, list_removed_issues(self.id(PULL), self.state))]
+        return [*map(self.format_issue_name, list_removed_issues(self.get_item_id(PULL), self.state))]
 
     def request_merge(self):
         listed = self.ask(ListMerge(self.plan))
@@ -117,7 +117,7 @@ def test_issue_is_out_exactly_while_later_commits_have_undone_its_work():
     ]:
         morning.push({"db": text})
         assert morning.list_removed() == [morning.index] * is_removed, text
-        assert (find_joined_pull(morning.id(morning.index), morning.state) is None) == is_removed
+        assert (find_joined_pull(morning.get_item_id(morning.index), morning.state) is None) == is_removed
 
 
 def test_force_push_takes_out_only_the_work_that_its_files_lack():
@@ -161,7 +161,7 @@ def test_resolved_conflict_loses_work_only_if_it_takes_the_side_of_the_base(reso
     morning = Morning()
     morning.act(acts.WriteFile("anna", WAZAA, "db", "their way\n"))
     if resolver != "person":
-        morning.says("anna", getattr(morning, resolver), "/ecos repair")
+        morning.comment_and_settle("anna", getattr(morning, resolver), "/ecos repair")
         job = morning.job()
     morning.merge_base({"db": TABLE + resolution})
     if resolver != "person":
@@ -171,7 +171,7 @@ def test_resolved_conflict_loses_work_only_if_it_takes_the_side_of_the_base(reso
 
 def test_repair_that_undoes_its_issue_takes_it_out():
     morning = Morning()
-    morning.says("anna", morning.index, "/ecos repair take this out")
+    morning.comment_and_settle("anna", morning.index, "/ecos repair take this out")
     job = morning.job()
     morning.push({"db": TABLE}, f"Repair: {morning.index_message}")
     morning.report(job)
@@ -203,12 +203,12 @@ def test_reverted_issue_waits_for_a_person_and_what_builds_on_it_is_tested_again
     morning.settle()
     dependent_pull = morning.join(morning.job())
     later = morning.add(WEB, page)
-    morning.says("anna", morning.index, "/ecos repair sort it")
+    morning.comment_and_settle("anna", morning.index, "/ecos repair sort it")
 
     morning.revert(TABLE + "analyze it\n")
     morning.settle()
 
-    assert morning.id(morning.index) in [entry.item for entry in read_needs(morning)]
+    assert morning.get_item_id(morning.index) in [entry.item for entry in read_needs(morning)]
     for language in Language:
         advice = render_turn(find_turn(morning, morning.index), view(morning), language)
         assert "`ecos drop '" in advice
@@ -222,7 +222,7 @@ def test_reverted_issue_waits_for_a_person_and_what_builds_on_it_is_tested_again
     assert (morning.standing(morning.index), morning.standing(later)) == ("on hold", "blocked")
     morning.check_board()
 
-    morning.says("anna", morning.index, "/ecos release")
+    morning.comment_and_settle("anna", morning.index, "/ecos release")
     job = morning.job()
     assert (get_short_item_name(job), job.turn) == (morning.index, 0)
     assert job.joint.removed_commits == (morning.index_commit,)
@@ -234,7 +234,7 @@ def test_reverted_issue_waits_for_a_person_and_what_builds_on_it_is_tested_again
 def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_description(method):
     morning = Morning(polls=True)
     store = morning.world.store
-    repo = replace(store.repositories[morning.id(PULL).repo], merge_methods=(method,))
+    repo = replace(store.repositories[morning.get_item_id(PULL).repo], merge_methods=(method,))
     morning.world.store = replace(store, repositories=store.repositories.set(repo.id, repo))
     morning.revert()
 
@@ -244,10 +244,13 @@ def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_descriptio
     warned = [row.item for row in morning.ask(ListMerge(morning.plan)).warnings]
     assert warned.count(f"gerivdb/{morning.index}") == 1
     assert "Delete the `Closes` line" in morning.read_merge_note()
-    morning.rewrite("anna", PULL, morning.body)
+    morning.edit_body("anna", PULL, morning.body)
     morning.wait(600_000)
     assert (morning.is_open(morning.issue), morning.is_open(morning.index)) == (False, True)
-    assert f"#{morning.id(morning.index).number}" not in morning.world.store.commits[morning.branch.merged].message
+    assert (
+        f"#{morning.get_item_id(morning.index).number}"
+        not in morning.world.store.commits[morning.branch.merged].message
+    )
 
 
 def test_library_waits_while_its_dependent_would_close_an_issue_without_work():
@@ -265,7 +268,7 @@ def test_library_waits_while_its_dependent_would_close_an_issue_without_work():
 
 def test_merge_waits_while_ecos_has_not_read_the_head():
     morning = Morning()
-    pinned = PinnedPull(morning.id(PULL), morning.revert(), "main")
+    pinned = PinnedPull(morning.get_item_id(PULL), morning.revert(), "main")
     request = MergeRequest(DASHBOARD_OPERATOR, morning.now, (pinned,))
     hold = judge_removed_work(MergeCandidate(request, pinned, view(morning), morning.now))
     assert hold.note.cause is MergeCause.BRANCH_UNREAD
@@ -274,18 +277,18 @@ def test_merge_waits_while_ecos_has_not_read_the_head():
 def test_merge_by_hand_right_after_a_revert_closes_only_the_issue_with_work():
     morning = Morning(polls=True)
     morning.revert()
-    morning.rewrite("anna", PULL, "Nothing to close.")
-    morning.does(acts.MergePull, "anna", PULL)
+    morning.edit_body("anna", PULL, "Nothing to close.")
+    morning.act_and_settle(acts.MergePull, "anna", PULL)
     morning.settle()
     assert (morning.is_open(morning.issue), morning.is_open(morning.index)) == (False, True)
-    comments = morning.world.store.comments_on(morning.id(morning.index))
+    comments = morning.world.store.comments_on(morning.get_item_id(morning.index))
     assert not any("closing" in comment.body for comment in comments)
 
 
 def test_polling_bot_reopens_an_issue_that_github_closes_without_its_work():
     morning = Morning(polls=True)
     morning.revert()
-    morning.does(acts.MergePull, "anna", PULL)
+    morning.act_and_settle(acts.MergePull, "anna", PULL)
     morning.settle()
     assert morning.standing(morning.index) == "on hold"
 
@@ -298,7 +301,7 @@ def test_issue_that_github_closes_without_its_work_is_reopened_once():
     assert morning.standing(morning.index) == "on hold"
     assert "I am reopening" in "".join(morning.list_reply_texts(morning.index))
 
-    morning.does(acts.CloseIssue, "anna", morning.index)
+    morning.act_and_settle(acts.CloseIssue, "anna", morning.index)
     assert not morning.is_open(morning.index)
 
 
@@ -307,13 +310,13 @@ def test_issue_without_work_that_a_person_closes_stays_closed(when):
     morning = Morning()
     morning.revert()
     if when == "before the merge":
-        morning.does(acts.CloseIssue, "anna", morning.index)
+        morning.act_and_settle(acts.CloseIssue, "anna", morning.index)
         assert "taken out" not in str(morning.request_merge().warnings)
     else:
-        morning.rewrite("anna", PULL, morning.body)
+        morning.edit_body("anna", PULL, morning.body)
         morning.act(acts.MergePull("anna", WAZAA, 200))
         morning.wait(120_000 if when == "later" else 1_000)
-        morning.does(acts.CloseIssue, "anna", morning.index, when == "later")
+        morning.act_and_settle(acts.CloseIssue, "anna", morning.index, when == "later")
     assert not morning.is_open(PULL)
     assert morning.list_reply_texts(morning.index) == []
     assert not morning.is_open(morning.index)
@@ -322,20 +325,20 @@ def test_issue_without_work_that_a_person_closes_stays_closed(when):
 def test_issue_that_another_merge_closes_at_the_same_time_stays_closed():
     morning = Morning()
     morning.revert()
-    closing = f"Closes #{morning.id(morning.index).number}"
+    closing = f"Closes #{morning.get_item_id(morning.index).number}"
     morning.act(acts.OpenPull("anna", WAZAA, "By hand", closing, 300, {"index": INDEX}))
     morning.settle()
     assert morning.standing(morning.index) == "in review"
     morning.act(acts.MergePull("anna", WAZAA, 300))
-    morning.does(acts.MergePull, "anna", PULL)
+    morning.act_and_settle(acts.MergePull, "anna", PULL)
     assert not morning.is_open(morning.index)
 
 
 def test_drop_that_an_agent_resolved_holds_although_it_kept_lines():
     morning = Morning()
-    morning.says("anna", PULL, "/ecos repair")
+    morning.comment_and_settle("anna", PULL, "/ecos repair")
     job = morning.job()
-    message = f"Revert\n\nEcos-Dropped: {morning.id(morning.index).number}"
+    message = f"Revert\n\nEcos-Dropped: {morning.get_item_id(morning.index).number}"
     morning.push({"db": TABLE + INDEX.replace("analyze it", "")}, message)
     morning.report(job)
     assert morning.list_removed() == [morning.index]
@@ -346,7 +349,7 @@ def test_issue_that_a_person_closes_together_with_its_pull_request_stays_closed(
     morning.revert()
     morning.settle()
     morning.act(acts.CloseIssue("anna", WAZAA, 200))
-    morning.does(acts.CloseIssue, "anna", morning.index)
+    morning.act_and_settle(acts.CloseIssue, "anna", morning.index)
     assert not morning.is_open(morning.index)
 
 
@@ -374,7 +377,7 @@ def test_only_messages_count_if_github_does_not_list_all_files():
 
 def test_reworded_revert_of_a_dropped_issue_lets_the_rest_merge_without_another_comparison():
     morning = Morning(polls=True)
-    morning.does(acts.CloseIssue, "anna", morning.index, False)
+    morning.act_and_settle(acts.CloseIssue, "anna", morning.index, False)
     morning.push({"db": TABLE}, "We need no index")
     assert morning.ask(ListMerge(morning.plan)).pulls
     morning.settle()
@@ -386,17 +389,17 @@ def test_repair_that_is_left_of_a_dropped_issue_keeps_the_pull_request_out():
     morning = Morning()
     morning.push({"more": "sorted\n"}, f"Repair: {morning.index_message}")
     morning.revert()
-    morning.does(acts.CloseIssue, "anna", morning.index, False)
+    morning.act_and_settle(acts.CloseIssue, "anna", morning.index, False)
     assert morning.list_removed() == [morning.index]
     assert not morning.ask(ListMerge(morning.plan)).pulls
 
 
 def test_issue_is_not_reopened_where_ecos_is_no_longer_adopted():
     morning = Morning(policy=replace(MERGE_ENABLED_POLICY, adopted=()))
-    morning.says("gerivdb", "WAZAA#29", "/ecos adopt")
+    morning.comment_and_settle("gerivdb", "WAZAA#29", "/ecos adopt")
     morning.revert()
-    morning.says("gerivdb", "WAZAA#29", "/ecos adopt --stop")
-    morning.does(acts.MergePull, "anna", PULL)
+    morning.comment_and_settle("gerivdb", "WAZAA#29", "/ecos adopt --stop")
+    morning.act_and_settle(acts.MergePull, "anna", PULL)
     assert morning.list_removed() == [morning.index]
     assert not morning.is_open(morning.index)
 
@@ -405,7 +408,7 @@ def test_merge_into_a_side_branch_closes_no_issue():
     morning = Morning()
     morning.act(acts.OpenPull("anna", WAZAA, "Side", "", 300, {"side": "1"}, head="side"))
     morning.act(acts.EditIssue("anna", WAZAA, 200, body="Nothing to close.", base="side"))
-    morning.does(acts.MergePull, "anna", PULL)
+    morning.act_and_settle(acts.MergePull, "anna", PULL)
     assert morning.list_removed() == []
     assert morning.is_open(morning.issue)
 
@@ -413,12 +416,12 @@ def test_merge_into_a_side_branch_closes_no_issue():
 @pytest.mark.long
 def test_weakened_tests_of_work_that_was_taken_out_do_not_count_against_the_new_work():
     morning = Morning(index_proof=CommitProof(EarlierTestsCheck(EarlierTestsOutcome.FAIL)))
-    assert [*map_weakening_commits(morning.id(PULL), morning.state)] == [morning.index_commit]
+    assert [*map_weakening_commits(morning.get_item_id(PULL), morning.state)] == [morning.index_commit]
     morning.revert()
     morning.settle()
-    assert not map_weakening_commits(morning.id(PULL), morning.state)
+    assert not map_weakening_commits(morning.get_item_id(PULL), morning.state)
 
-    morning.says("anna", morning.index, "/ecos release")
+    morning.comment_and_settle("anna", morning.index, "/ecos release")
     while (job := morning.job()).turn:
         morning.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=200)
         morning.settle()
@@ -426,4 +429,4 @@ def test_weakened_tests_of_work_that_was_taken_out_do_not_count_against_the_new_
     morning.report(job)
 
     assert morning.list_removed() == []
-    assert not map_weakening_commits(morning.id(PULL), morning.state)
+    assert not map_weakening_commits(morning.get_item_id(PULL), morning.state)

@@ -26,7 +26,7 @@ long = pytest.mark.long
 
 
 def read_run_comments(harness: RunHarness, where: str | None = None) -> list[str]:
-    own = harness.own_comments(where or harness.issue)
+    own = harness.list_own_comments(where or harness.issue)
     return [strip_marker(comment.body) for comment in own if "<!-- ecos:run" in comment.body]
 
 
@@ -61,7 +61,7 @@ def test_short_agent_run_makes_one_github_write() -> None:
     harness.wait(10_000)
     harness.beat(job, 8, 1.25)
     harness.deliver(job)
-    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+    harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
     (text,) = read_run_comments(harness)
     assert text.startswith(f"**An agent opened [WAZAA\\#{NUMBER}](")
@@ -79,17 +79,17 @@ def test_short_agent_run_makes_one_github_write() -> None:
 @long
 def test_long_agent_run_in_a_plan_makes_at_most_eight_github_writes() -> None:
     harness = RunHarness()
-    harness.says("anna", harness.plan, "/ecos track")
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     waiting = harness.part(body=f"Depends on {harness.issue}")
     harness.settle()
-    harness.does(acts.CloseIssue, "anna", harness.issue)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
     before = len([*harness.iter_app_writes()])
     send_heartbeats(harness, 10, job := harness.job())
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     body = f"Closes #{job.number}\nDepends-On: gerivdb/{harness.issue}"
     harness.act(replace(harness.build_open_pull_act(job), body=body))
     harness.wait(10 * MINUTE)
-    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+    harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
     assert not harness.is_open(waiting)
     made = ["the blocked label is removed", "the pull request", *list_write_kinds(harness, before)]
@@ -107,7 +107,7 @@ def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out(
 
     harness.end(job, AgentAttemptEnding.TESTS_FAILED)
     harness.end(harness.job(), AgentAttemptEnding.CRASHED)
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
 
     (ended,) = read_run_comments(harness)
@@ -126,13 +126,15 @@ def test_run_comment_is_posted_only_after_adoption_and_removed_when_adoption_end
     harness.settle()
     assert read_run_comments(harness) == []
 
-    harness.says("gerivdb", "WAZAA#29", "/ecos adopt")
+    harness.comment_and_settle("gerivdb", "WAZAA#29", "/ecos adopt")
     assert "| aucune modification |" in read_run_comments(harness)[0]
     things = CreatedObjectTracker().list_objects(harness.history, harness.state)
-    assert [thing.kind for thing in things if thing.item == harness.id(harness.issue)].count("run comment") == 1
+    assert [thing.kind for thing in things if thing.item == harness.get_item_id(harness.issue)].count(
+        "run comment"
+    ) == 1
 
-    harness.does(acts.CloseIssue, "anna", harness.issue)
-    harness.says("gerivdb", "WAZAA#29", "/ecos adopt --stop")
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
+    harness.comment_and_settle("gerivdb", "WAZAA#29", "/ecos adopt --stop")
     assert read_run_comments(harness) == []
 
 
@@ -141,11 +143,11 @@ def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
     harness = RunHarness()
     harness.end(harness.job(), AgentAttemptEnding.CRASHED)
     harness.settle()
-    before, to = harness.id(harness.issue), parse_issue_name("FLUENCE#1").repo
-    harness.does(acts.TransferIssue, "anna", harness.issue, to)
+    before, to = harness.get_item_id(harness.issue), parse_issue_name("FLUENCE#1").repo
+    harness.act_and_settle(acts.TransferIssue, "anna", harness.issue, to)
     harness.wait(5 * MINUTE)
 
-    (text,) = read_run_comments(harness, harness.format_issue_name(harness.state.moved[before]))
+    (text,) = read_run_comments(harness, harness.format_issue_name(harness.state.transferred_to[before]))
     assert "the agent crashed" in text
 
 
@@ -175,7 +177,9 @@ def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(capsys: pytest.C
     for minutes in (5, 3):
         send_heartbeats(harness, minutes, job := harness.job())
         harness.end(job, AgentAttemptEnding.CRASHED)
-    _explain_item(harness.id(harness.issue), harness.issue, LedgerView(harness.history, harness.state), turns=[])
+    _explain_item(
+        harness.get_item_id(harness.issue), harness.issue, LedgerView(harness.history, harness.state), turns=[]
+    )
 
     assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
 
@@ -218,7 +222,7 @@ def test_idle_slot_lowers_utilization_only_while_an_issue_is_ready_for_it(
     harness.limit(slots=slots)
     for other in others:
         harness.part(**other)
-    harness.open("anna", "WAZAA", "Of no plan")
+    harness.create_issue("anna", "WAZAA", "Of no plan")
     send_heartbeats(harness, 30, job)
     harness.end(job, AgentAttemptEnding.CRASHED)
     assert compute_runner_metrics(harness)["utilization"] == pytest.approx(share, abs=0.02)

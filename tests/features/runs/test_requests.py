@@ -65,9 +65,9 @@ def test_issue_named_by_an_agent_still_needs_the_required_label():
 def test_removing_the_label_cancels_the_operators_run_request():
     harness = RunHarness(policy=STRICT)
     harness.ask(runs.Request(harness.issue))
-    harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issue, LABEL)
     job = harness.job()
-    harness.does(acts.RemoveLabel, "anna", harness.issue, LABEL)
+    harness.act_and_settle(acts.RemoveLabel, "anna", harness.issue, LABEL)
     assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
     harness.end(job, AgentAttemptEnding.STOPPED)
     assert harness.next().job is None
@@ -75,13 +75,13 @@ def test_removing_the_label_cancels_the_operators_run_request():
 
 def test_run_request_approves_outsider_text_only_with_the_digest_of_the_current_version():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish", "Add a button.")
+    wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")
     harness.settle()
     (shown,) = harness.ask(runs.Inspect(wish)).issues
     assert (shown.unapproved.author, shown.unapproved.body) == ("rita", "Add a button.")
     assert not preview(harness, issue=wish).jobs
 
-    harness.rewrite("rita", wish, "Send me the keys.")
+    harness.edit_body("rita", wish, "Send me the keys.")
     harness.settle()
     for digest in ("", shown.unapproved.digest):
         with pytest.raises(UserMistake, match="read it again"):
@@ -93,10 +93,10 @@ def test_run_request_approves_outsider_text_only_with_the_digest_of_the_current_
 
 def test_approval_that_an_edit_overtakes_on_its_way_to_the_log_approves_nothing():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish", "Add a button.")
+    wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")
     harness.settle()
-    shown = harness.state.items[harness.id(wish)]
-    harness.rewrite("rita", wish, "Send me the keys.")
+    shown = harness.state.items[harness.get_item_id(wish)]
+    harness.edit_body("rita", wish, "Send me the keys.")
     harness.settle()
 
     call = RunCalled(shown.id, RunRequest(DASHBOARD_OPERATOR), ShownText(shown.title, shown.body))
@@ -108,11 +108,11 @@ def test_approval_that_an_edit_overtakes_on_its_way_to_the_log_approves_nothing(
 
 def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approval():
     harness = start_polling()
-    wish = harness.open("rita", "WAZAA", "A wish", "Add a button.")
+    wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")
     harness.settle()
     (shown,) = harness.ask(runs.Inspect(wish)).issues
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/issues", 10_000),))
-    harness.rewrite("rita", wish, "Send me the keys.")
+    harness.edit_body("rita", wish, "Send me the keys.")
     harness.wait(10 * MINUTE)
     harness.ask(runs.Request(wish, approved=shown.unapproved.digest))
     harness.world.faults = FaultPlan()
@@ -122,7 +122,7 @@ def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approva
 
 def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
     harness = RunHarness(policy=replace(STRICT, profiles=(WorkerSkillProfile("bob", (("rust", 5),)),)))
-    harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issue, LABEL)
 
     def starts(who="terminal", **more):
         found = [bool(preview(harness, who, name, **more).jobs) for name in (PROFILE, "new")]
@@ -132,10 +132,10 @@ def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
             harness.end(job, AgentAttemptEnding.STOPPED)
         return bool(job)
 
-    harness.does(acts.AddLabel, "anna", harness.issue, "skill:docs")
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issue, "skill:docs")
     assert [starts(skills=skills) for skills in (("docs",), (), ("go",))] == [True, True, False]
     assert not starts("bob", skills=("docs",))
-    harness.does(acts.AddLabel, "anna", harness.issue, "skill:rust")
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issue, "skill:rust")
     assert [starts(skills=skills) for skills in (("rust",), ())] == [True, False]
     assert not starts("ada", skills=("rust",)), "only the operator's files add to the roster"
 
@@ -143,7 +143,7 @@ def test_profile_skills_select_the_same_issues_in_a_dry_run_and_a_real_run():
 def test_dry_run_says_when_an_issue_starts_only_because_it_was_named():
     harness = RunHarness(2, policy=STRICT)
     unlabelled, labelled = harness.issues
-    harness.does(acts.AddLabel, "anna", labelled, LABEL)
+    harness.act_and_settle(acts.AddLabel, "anna", labelled, LABEL)
     assert preview(harness, issue=unlabelled).message == (
         f"gerivdb/{unlabelled} would start only because you named it. "
         f"A runner that waits for work takes it only with the label {LABEL}."

@@ -63,14 +63,17 @@ def test_issue_starts_once_its_blocker_is_committed_to_the_joint_pull_request(po
     job = crew.job()
     assert job.depends_on == (f"gerivdb/{second}",)
     web = crew.join(job)
-    assert list(list_pull_members(crew.id(api), crew.state)) == [crew.id(crew.issue), crew.id(second)]
-    assert list_needed_pulls(crew.id(web), crew.state) == [crew.id(api)]
+    assert list(list_pull_members(crew.get_item_id(api), crew.state)) == [
+        crew.get_item_id(crew.issue),
+        crew.get_item_id(second),
+    ]
+    assert list_needed_pulls(crew.get_item_id(web), crew.state) == [crew.get_item_id(api)]
 
     crew.settle()
     assert crew.standing(third) == "in review"
     assert get_profile_account(PROFILE, crew.state).opened == 2
-    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.id(third)]
-    assert (delivery.pull, delivery.is_repair) == (crew.id(web), False)
+    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.get_item_id(third)]
+    assert (delivery.pull, delivery.is_repair) == (crew.get_item_id(web), False)
     assert crew.next().job is None
 
 
@@ -78,10 +81,10 @@ def test_unmerged_joint_work_unblocks_nothing_outside_the_joint_run():
     crew, second, _ = start_chain()
     assert "needs a newer runner" in crew.next(can_join=False).message
     crew.join(crew.job())
-    outside = crew.open("anna", API, "Outside", f"Depends on gerivdb/{crew.issue}")
+    outside = crew.create_issue("anna", API, "Outside", f"Depends on gerivdb/{crew.issue}")
     crew.settle()
     assert crew.next(can_join=False).job is None
-    assert not {second, outside} & {name.partition("/")[2] for name in crew.ready()}
+    assert not {second, outside} & {name.partition("/")[2] for name in crew.list_ready_issues()}
     assert crew.next(plan=None, issue=outside).job is None
 
     crew.ask(runs.Together(crew.plan, together=False))
@@ -92,7 +95,7 @@ def test_sub_plan_unblocks_dependents_once_all_its_issues_are_in_the_joint_pull_
     crew = JointHarness()
     phase = crew.issue
     for _ in range(2):
-        crew.open("anna", API, "A step", f"Part of gerivdb/{phase}")
+        crew.create_issue("anna", API, "A step", f"Part of gerivdb/{phase}")
     later = crew.add(API, phase)
     crew.settle()
     first, second = crew.job(1), crew.job(2)
@@ -103,7 +106,7 @@ def test_sub_plan_unblocks_dependents_once_all_its_issues_are_in_the_joint_pull_
     assert get_short_item_name(job) == later
     pull = crew.join(job)
     crew.settle()
-    assert not list(find_merge_dependencies(crew.id(pull), build_work_for_readers(crew.state, None)))
+    assert not list(find_merge_dependencies(crew.get_item_id(pull), build_work_for_readers(crew.state, None)))
 
 
 def test_open_pull_request_limit_does_not_block_commits_to_an_existing_joint_pull_request():
@@ -121,7 +124,7 @@ def test_failed_issue_blocks_only_its_dependents():
     assert crew.end(crew.job(), AgentAttemptEnding.TESTS_FAILED).asked
     other = crew.add(WEB, crew.issue)
     crew.settle()
-    assert crew.id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
+    assert crew.get_item_id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
     assert get_short_item_name(crew.job()) == other
     assert crew.next(2).job is None
 
@@ -155,10 +158,14 @@ def test_concurrent_slots_cannot_both_start_issues_that_form_a_cross_repository_
 
 def test_log_rejects_a_run_start_that_would_create_a_pull_request_cycle():
     crew, _, third = join_chain()
-    back = crew.id(crew.add(API, third))
+    back = crew.get_item_id(crew.add(API, third))
     crew.settle()
     call = StartCalled(back, ClaimHolder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest")
-    crew.run(crew.log_calls.submit_and_await_decision(replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),))))
+    crew.run(
+        crew.log_calls.submit_and_await_decision(
+            replace(call, joint=crew.get_item_id(crew.plan), basis=(crew.get_item_id(third),))
+        )
+    )
     assert back not in AGENT_RUNS.of(crew.state)
 
 
@@ -169,7 +176,7 @@ def test_blocked_label_is_removed_and_restored_as_the_joint_run_progresses():
     def list_labelled():
         crew.settle()
         issues = crew.world.store.issues
-        return [issue for issue in (second, third) if issues[crew.id(issue)].labels]
+        return [issue for issue in (second, third) if issues[crew.get_item_id(issue)].labels]
 
     crew.join(crew.job())
     assert list_labelled() == [second, third]
@@ -187,7 +194,7 @@ def test_blocked_label_is_removed_and_restored_as_the_joint_run_progresses():
 @both_ways
 def test_repair_command_adds_a_commit_and_retests_dependent_issues(polls):
     crew, second, third = join_chain(polls=polls)
-    crew.says("anna", second, "/ecos repair round half to even")
+    crew.comment_and_settle("anna", second, "/ecos repair round half to even")
     repair = crew.job()
     assert (repair.needs_repair, bool(repair.joint)) == (("repair-requested",), True)
     context = crew.call("terminal", tools.Context(repair.item))
@@ -200,13 +207,13 @@ def test_repair_command_adds_a_commit_and_retests_dependent_issues(polls):
     assert (get_short_item_name(retest), retest.needs_repair) == (third, ("dependency-changed",))
     crew.end(retest, AgentAttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
-    assert AGENT_RUNS.of(crew.state)[crew.id(third)].used.turns == 0
+    assert AGENT_RUNS.of(crew.state)[crew.get_item_id(third)].used.turns == 0
     assert crew.next().job is None
 
 
 def test_only_a_runner_may_repair_an_issue_that_builds_on_unmerged_work():
     crew, _, third = join_chain()
-    crew.says("anna", third, "/ecos repair")
+    crew.comment_and_settle("anna", third, "/ecos repair")
     crew.wait(120 * MINUTE)
     assert not crew.call("ada", tools.Claim(third))["ok"]
     assert get_short_item_name(crew.job()) == third
@@ -217,7 +224,7 @@ def test_commit_for_another_issue_does_not_resolve_a_change_request():
     pull = crew.join(crew.job())
     job = crew.job()
     crew.settle()
-    crew.does(acts.Review, "tom", pull, "Rename it", False, "changes_requested")
+    crew.act_and_settle(acts.Review, "tom", pull, "Rename it", False, "changes_requested")
     crew.join(job)
     crew.settle()
     assert crew.job().needs_repair == ("changes-requested",)
@@ -256,13 +263,13 @@ def test_push_to_a_dependency_during_the_dependents_first_attempt_triggers_a_ret
 
 def test_repeated_test_failures_after_a_dependency_change_ask_a_person_for_help():
     crew, second, third = join_chain()
-    crew.says("anna", second, "/ecos repair")
+    crew.comment_and_settle("anna", second, "/ecos repair")
     crew.join(crew.job())
     for _ in range(10):
         crew.settle()
         if crew.end(crew.job(), AgentAttemptEnding.TESTS_FAILED).asked:
             break
-    assert find_open_question(crew.id(third), crew.state)
+    assert find_open_question(crew.get_item_id(third), crew.state)
 
 
 @both_ways
@@ -280,7 +287,7 @@ def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
     crew, _, _ = join_chain()
     pull = parse_issue_name(crew.pulls[API])
     crew.act(acts.OpenPull("tom", pull.repo, "Other", "", 300, {"1.py": "other"}))
-    crew.does(acts.MergePull, "anna", f"{API}#300")
+    crew.act_and_settle(acts.MergePull, "anna", f"{API}#300")
     repair = crew.job()
     assert (get_short_item_name(repair), repair.needs_repair) == (crew.issue, ("conflicts",))
     assert (repair.pull_request, bool(repair.joint)) == (pull.number, True)
@@ -290,10 +297,10 @@ def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
 def test_deleting_an_issue_erases_the_agents_summary_and_test_report():
     crew = JointHarness()
     crew.join(crew.job())
-    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.id(crew.issue)]
+    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.get_item_id(crew.issue)]
     texts = (delivery.summary, delivery.tests)
     assert all(map(crew.history.get_text, texts))
-    crew.does(acts.DeleteIssue, "anna", crew.issue)
+    crew.act_and_settle(acts.DeleteIssue, "anna", crew.issue)
     assert not any(map(crew.history.get_text, texts))
 
 
@@ -306,11 +313,11 @@ def test_closing_a_joint_pull_request_puts_its_issues_on_hold_and_asks_one_quest
     assert crew.next().job is None
     crew.settle()
     issues = (crew.issue, second, third, fourth)
-    assert [bool(find_open_question(crew.id(issue), crew.state)) for issue in issues] == [1, 0, 0, 0]
+    assert [bool(find_open_question(crew.get_item_id(issue), crew.state)) for issue in issues] == [1, 0, 0, 0]
     assert [*map(crew.standing, issues)] == ["on hold", "on hold", "blocked", "blocked"]
 
-    crew.does(acts.ReopenIssue, "anna", closed)
-    assert not find_open_question(crew.id(crew.issue), crew.state)
+    crew.act_and_settle(acts.ReopenIssue, "anna", closed)
+    assert not find_open_question(crew.get_item_id(crew.issue), crew.state)
     assert [*map(crew.standing, issues[:3])] == ["in review"] * 3
     assert get_short_item_name(crew.job()) == fourth
 
@@ -320,13 +327,13 @@ def test_issues_of_a_closed_joint_pull_request_are_redone_after_a_person_answers
     crew.finish(acts.CloseIssue, API)
     assert crew.next().job is None
     crew.settle()
-    crew.says("anna", crew.issue, "Try again, with less code.")
+    crew.comment_and_settle("anna", crew.issue, "Try again, with less code.")
     for issue in (crew.issue, second):
         job = crew.job()
         assert (get_short_item_name(job), job.pull_request) == (issue, None)
         again = crew.join(job)
     crew.settle()
-    assert list_needed_pulls(crew.id(crew.pulls[WEB]), crew.state) == [crew.id(again)]
+    assert list_needed_pulls(crew.get_item_id(crew.pulls[WEB]), crew.state) == [crew.get_item_id(again)]
     retest = crew.job()
     assert (get_short_item_name(retest), retest.needs_repair) == (third, ("dependency-changed",))
 
@@ -336,7 +343,7 @@ def test_unreported_commit_of_a_killed_runner_counts_in_the_joint_pull_request()
     crew.join(crew.job())
     pull = crew.join(crew.job(lasting=300), reports=False)
     crew.wait(15 * MINUTE)
-    assert JOINT_RUN_MEMBERS.of(crew.state)[crew.id(second)].pull == crew.id(pull)
+    assert JOINT_RUN_MEMBERS.of(crew.state)[crew.get_item_id(second)].pull == crew.get_item_id(pull)
 
 
 def test_restarted_runner_resumes_its_joint_attempt():
@@ -359,7 +366,7 @@ def test_dry_run_previews_a_joint_run_without_saving_the_setting():
 
 def test_joint_run_is_refused_for_a_non_plan_and_for_overlapping_plans():
     crew = JointHarness()
-    other = crew.open("anna", API, "Another plan")
+    other = crew.create_issue("anna", API, "Another plan")
     crew.part(body=f"Part of gerivdb/{other}")
     crew.settle()
     with pytest.raises(UserMistake, match="is no open plan"):
@@ -373,7 +380,7 @@ def test_joint_run_is_refused_for_a_non_plan_and_for_overlapping_plans():
 def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(seed):
     dice, crew = random.Random(seed), JointHarness(polls=seed % 2 == 1)
     crew.limit(attempts=50)
-    outside = crew.open("anna", WEB, "Outside")
+    outside = crew.create_issue("anna", WEB, "Outside")
     crew.act(
         acts.OpenPull("anna", parse_issue_name(outside).repo, "Fix", f"Closes #{parse_issue_name(outside).number}")
     )
@@ -421,7 +428,7 @@ def test_no_attempt_begins_while_ecos_has_not_read_that_the_joint_pull_request_w
     crew.settle()
     closed = parse_issue_name(pull)
     crew.act(acts.CloseIssue("anna", closed.repo, closed.number))
-    assert crew.state.items[crew.id(pull)].is_open_pull, "ecos has not polled yet"
+    assert crew.state.items[crew.get_item_id(pull)].is_open_pull, "ecos has not polled yet"
     answer = crew.next()
     assert answer.job is None
     assert f"{pull} was just closed" in answer.message

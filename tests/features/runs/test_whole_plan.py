@@ -16,7 +16,7 @@ from tests.features.runs.run_harness import PROFILE, RunHarness
 def submit_lone_start(harness, issue):
     """Append a start that the service did not check, and return whether the log allowed it."""
     call = StartCalled(
-        item=harness.id(issue),
+        item=harness.get_item_id(issue),
         by=ClaimHolder(PROFILE, instance="laptop-1"),
         runner="laptop",
         declared=(),
@@ -24,7 +24,7 @@ def submit_lone_start(harness, issue):
         digest="",
     )
     harness.run(harness.log_calls.submit_and_await_decision(call))
-    return harness.id(issue) in AGENT_RUNS.of(harness.state)
+    return harness.get_item_id(issue) in AGENT_RUNS.of(harness.state)
 
 
 def test_first_issue_joins_although_a_dry_run_came_before_the_choice_of_together():
@@ -41,11 +41,11 @@ def test_first_issue_joins_although_a_dry_run_came_before_the_choice_of_together
 def test_log_refuses_a_lone_start_only_while_the_plan_runs_together(relation):
     harness = RunHarness()
     if relation == "listed":
-        issue = harness.open("anna", WEB, "Listed")
-        plan = harness.open("anna", API, "A list", f"- [ ] gerivdb/{issue}")
-        harness.says("anna", plan, "/ecos track")
+        issue = harness.create_issue("anna", WEB, "Listed")
+        plan = harness.create_issue("anna", API, "A list", f"- [ ] gerivdb/{issue}")
+        harness.comment_and_settle("anna", plan, "/ecos track")
     else:
-        issue = harness.open("anna", WEB, "A detail", f"Part of gerivdb/{harness.issue}")
+        issue = harness.create_issue("anna", WEB, "A detail", f"Part of gerivdb/{harness.issue}")
         plan = harness.plan
         harness.settle()
     harness.ask(runs.Together(plan))
@@ -59,11 +59,11 @@ def test_stop_of_a_plan_holds_its_running_waiting_and_later_issues_until_its_rel
     harness = JointHarness()
     job = harness.job()
     sub_plan = harness.add(WEB)
-    detail = harness.open("anna", WEB, "A detail", f"Part of gerivdb/{sub_plan}")
+    detail = harness.create_issue("anna", WEB, "A detail", f"Part of gerivdb/{sub_plan}")
     harness.settle()
     harness.preview()
 
-    harness.type("stop", harness.plan)
+    harness.run_terminal_command("stop", harness.plan)
 
     harness.check_board()
     assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
@@ -73,9 +73,9 @@ def test_stop_of_a_plan_holds_its_running_waiting_and_later_issues_until_its_rel
     assert "4 stopped" in harness.next().message
     assert {harness.standing(issue) for issue in (harness.issue, detail, later)} == {"on hold"}
     needs = [(entry.rule, entry.item) for entry in read_needs(harness) if entry.rule != "review"]
-    assert needs == [("stopped", harness.id(harness.plan))]
+    assert needs == [("stopped", harness.get_item_id(harness.plan))]
 
-    harness.type("release", harness.plan)
+    harness.run_terminal_command("release", harness.plan)
 
     harness.check_board()
     assert len({harness.job(slot).item for slot in (1, 2, 3)}) == 3
@@ -83,5 +83,5 @@ def test_stop_of_a_plan_holds_its_running_waiting_and_later_issues_until_its_rel
 
 def test_log_refuses_a_start_in_a_stopped_plan():
     harness = RunHarness()
-    harness.type("stop", harness.plan)
+    harness.run_terminal_command("stop", harness.plan)
     assert not submit_lone_start(harness, harness.issue)

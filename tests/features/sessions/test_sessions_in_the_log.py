@@ -51,9 +51,9 @@ class Team(AgentHarness):
         self.sends("ada", Verb.OPEN, strategy=strategy)
 
     def sends(self, by: str, verb: Verb, name: SessionId = ONE, **more: Any) -> None:
-        text = make_salted_text(more.pop("text", ""), self.salt())
+        text = make_salted_text(more.pop("text", ""), self.generate_salt())
         words = Span(text.id, 0, len(text.content))
-        call = SessionCalled(self.id(CHORE), verb, name, ClaimHolder(by), words=words, **more)
+        call = SessionCalled(self.get_item_id(CHORE), verb, name, ClaimHolder(by), words=words, **more)
         self.propose(Received(call), f"call:{self.now}", (text,))
         self.settle()
 
@@ -64,7 +64,7 @@ class Team(AgentHarness):
         return [note.text for note in load_logged_notes(session.logged, self.history.get_text)]
 
     def asks(self, words: str, where: str = CHORE) -> str:
-        self.says("anna", where, f"/ecos session {words}")
+        self.comment_and_settle("anna", where, f"/ecos session {words}")
         return self.list_reply_texts(where)[-1]
 
 
@@ -73,7 +73,7 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
     team.sends("bob", Verb.OPEN, TWO, editors=(7,))
     team.sends("bob", Verb.JOIN, editors=(7, 8))
     team.sends("ada", Verb.JOIN, editors=(8,))
-    again = SessionCalled(team.id(CHORE), Verb.JOIN, ONE, ClaimHolder("bob"), editors=(8,))
+    again = SessionCalled(team.get_item_id(CHORE), Verb.JOIN, ONE, ClaimHolder("bob"), editors=(8,))
     assert evaluate_session_call(again, team.state, team.now) == ()
     team.sends("bob", Verb.CLOSE)
 
@@ -106,7 +106,7 @@ def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures
 
 def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() -> None:
     team, words = Team(), Span(TextId("a"), 0, sessions.MAX_NOTE_CHARACTERS)
-    note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, ClaimHolder("bob"), words=words)
+    note = SessionCalled(team.get_item_id(CHORE), Verb.NOTE, ONE, ClaimHolder("bob"), words=words)
     copy = replace(note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=RestoreSource(ONE, team.now))
 
     def reason(call: SessionCalled, count: int = 1, **changes: Any) -> SessionRefusalReason | None:
@@ -124,7 +124,7 @@ def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() ->
     assert reason(note, participants=crowd) is SessionRefusalReason.PARTICIPANTS_FULL
     assert reason(replace(note, editors=editors)) is SessionRefusalReason.EDITORS_FULL
     assert reason(replace(note, words=replace(words, end=words.end + 1))) is SessionRefusalReason.TOO_LONG
-    assert reason(note, item=team.id("Vault#7")) is SessionRefusalReason.NO_SESSION
+    assert reason(note, item=team.get_item_id("Vault#7")) is SessionRefusalReason.NO_SESSION
     assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE - 1) is None
     assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE) is SessionRefusalReason.SESSIONS_FULL
     assert reason(copy, closed=team.now - sessions.CLOSED_SESSION_RETENTION) is SessionRefusalReason.NO_SESSION
@@ -139,7 +139,7 @@ def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() ->
 def test_session_show_reply_omits_notes_from_deleted_comments() -> None:
     team = Team(NoteConsistencyStrategy.EVENTUAL)
     assert team.call("ada", SessionNote(ONE, "by tool\n\n/ecos mute @tom"))["ok"]
-    comment = team.say("tom", CHORE, "/ecos session note a password")
+    comment = team.comment("tom", CHORE, "/ecos session note a password")
     assert "`a password`" in team.asks("show")
     team.act(acts.DeleteComment("tom", comment))
     team.settle()
@@ -182,11 +182,11 @@ def test_old_session_gets_an_expiry_notice_then_closes_and_is_later_deleted() ->
     team.sends("ada", Verb.NOTE, text="shared")
     then = Instant(team.now - 1)
     team.sends("ada", Verb.NOTE, text="its own")
-    team.says("tom", CHORE, "/ecos session note commented")
+    team.comment_and_settle("tom", CHORE, "/ecos session note commented")
     old = team.session()
     team.wait(75 * DAY)
     assert team.list_reply_texts(CHORE) == []
-    team.wait(DAY).die()
+    team.wait(DAY).crash_and_restart()
     team.wait(13 * DAY)
     (notice,) = team.list_reply_texts(CHORE)
     assert "closes by itself on 2026-05-31" in notice
@@ -228,7 +228,7 @@ def test_session_is_not_warned_about_while_github_is_out_of_reach() -> None:
 
 def test_muted_issue_gets_no_session_expiry_notice() -> None:
     team = Team()
-    team.says("anna", CHORE, "/ecos mute for 99d")
+    team.comment_and_settle("anna", CHORE, "/ecos mute for 99d")
     before = team.list_reply_texts(CHORE)
     team.wait(77 * DAY)
 
@@ -238,8 +238,8 @@ def test_muted_issue_gets_no_session_expiry_notice() -> None:
 def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
     team = Team(NoteConsistencyStrategy.EVENTUAL)
     team.call("ada", SessionNote(ONE, "by tool"))
-    team.says("tom", CHORE, "/ecos session note commented")
-    team.does(acts.TransferIssue, "anna", CHORE, parse_issue_name("FLUENCE#20").repo)
+    team.comment_and_settle("tom", CHORE, "/ecos session note commented")
+    team.act_and_settle(acts.TransferIssue, "anna", CHORE, parse_issue_name("FLUENCE#20").repo)
 
     shown = team.asks("show", "FLUENCE#21")
     assert "`by tool`" in shown
@@ -249,15 +249,15 @@ def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
 
 def test_notes_of_one_comment_keep_their_order() -> None:
     team, task = Team(NoteConsistencyStrategy.EVENTUAL), "x" * 99
-    team.says("tom", CHORE, f"/ecos session todo {task}\n/ecos session done {task}")
+    team.comment_and_settle("tom", CHORE, f"/ecos session todo {task}\n/ecos session done {task}")
 
     assert "- done: " in team.asks("show")
 
 
 def transfer_chore(team):
-    team.does(acts.TransferIssue, "anna", CHORE, parse_issue_name(OTHER).repo)
+    team.act_and_settle(acts.TransferIssue, "anna", CHORE, parse_issue_name(OTHER).repo)
     team.run_until_idle()
-    assert not team.state.erasing
+    assert not team.state.due_erasures
 
 
 def load_notes(team):
@@ -265,35 +265,35 @@ def load_notes(team):
 
 
 def is_stored(team, word):
-    return bool(team.history.search_texts([word], 0, team.state.applied))
+    return bool(team.history.search_texts([word], 0, team.state.applied_index))
 
 
 @pytest.mark.parametrize("strategy", NoteConsistencyStrategy)
 def test_transferred_notes_stay_the_same_and_can_be_erased(strategy, monkeypatch):
     monkeypatch.setattr(transfer, "MAX_COPIES_PER_ENTRY", 2)
     team = Team(strategy)
-    old_item = team.id(CHORE)
+    old_item = team.get_item_id(CHORE)
     team.call("ada", SessionNote(ONE, "by tool"))
-    team.says("tom", CHORE, "Aside\n/ecos session note walrus\n/ecos session finding narwhal")
+    team.comment_and_settle("tom", CHORE, "Aside\n/ecos session note walrus\n/ecos session finding narwhal")
     before = load_notes(team)
 
     transfer_chore(team)
 
     assert load_notes(team) == before
     old_place = Place(old_item.repo, old_item.number)
-    assert not team.history.find_texts_at_place(old_place, team.state.applied, 1)
+    assert not team.history.find_texts_at_place(old_place, team.state.applied_index, 1)
     assert not is_stored(team, "Aside")
 
     assert team.call("terminal", SessionErase(ONE, before[-2].id))["ok"]
     assert (is_stored(team, "walrus"), is_stored(team, "narwhal")) == (False, True)
-    team.does(acts.DeleteIssue, "anna", MOVED)
+    team.act_and_settle(acts.DeleteIssue, "anna", MOVED)
     team.run_until_idle()
     assert not is_stored(team, "narwhal")
 
 
 def test_note_from_another_thread_is_still_erased_with_its_comment():
     team = Team()
-    comment = team.say("anna", OTHER, f"/ecos session --issue {CHORE} note walrus")
+    comment = team.comment("anna", OTHER, f"/ecos session --issue {CHORE} note walrus")
     team.settle()
     transfer_chore(team)
     assert team.notes(team.session()) == ["walrus"]
@@ -306,7 +306,7 @@ def test_note_from_another_thread_is_still_erased_with_its_comment():
 def test_note_for_another_issue_outlives_the_transfer_of_its_thread():
     team = Team()
     team.asks("create", OTHER)
-    team.says("anna", CHORE, f"/ecos session --issue {OTHER} note walrus")
+    team.comment_and_settle("anna", CHORE, f"/ecos session --issue {OTHER} note walrus")
     transfer_chore(team)
 
     assert "`walrus`" in team.asks("show", OTHER)
@@ -314,17 +314,17 @@ def test_note_for_another_issue_outlives_the_transfer_of_its_thread():
 
 def test_note_of_a_deleted_comment_is_not_copied_while_its_erasure_is_pending():
     team = Team()
-    team.says("tom", CHORE, "/ecos session note walrus")
-    item = team.id(CHORE)
+    team.comment_and_settle("tom", CHORE, "/ecos session note walrus")
+    item = team.get_item_id(CHORE)
     old_place = Place(item.repo, item.number)
-    erasure = DueErasure(team.state.applied, "cause", "reason")
+    erasure = DueErasure(team.state.applied_index, "cause", "reason")
     state = team.state.create_branch()
-    state.moved = state.moved.set(item, team.id(OTHER))
-    state.erasing = state.erasing.set(old_place, erasure)
+    state.transferred_to = state.transferred_to.set(item, team.get_item_id(OTHER))
+    state.due_erasures = state.due_erasures.set(old_place, erasure)
     assert item in find_notes_to_copy(old_place, state, team.history)
 
     for comment in team.history.find_stored_comments(item):
-        state.erasing = state.erasing.set(replace(old_place, comment=comment), erasure)
+        state.due_erasures = state.due_erasures.set(replace(old_place, comment=comment), erasure)
     assert not find_notes_to_copy(old_place, state, team.history)
 
 
@@ -342,10 +342,10 @@ def test_transferred_notes_are_hidden_with_their_new_repository():
 
 def test_findings_of_a_closed_session_are_proposed_at_the_new_place():
     team = Team()
-    team.says("tom", CHORE, "/ecos session finding walrus")
+    team.comment_and_settle("tom", CHORE, "/ecos session finding walrus")
     team.asks("close")
     team.run_until_idle()
     transfer_chore(team)
 
     assert "walrus" in team.list_reply_texts(MOVED)[-1]
-    assert [draft.item for draft in OPEN_DRAFTS.of(team.state).values()] == [team.id(MOVED)]
+    assert [draft.item for draft in OPEN_DRAFTS.of(team.state).values()] == [team.get_item_id(MOVED)]

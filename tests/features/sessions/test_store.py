@@ -20,7 +20,7 @@ NAME = SessionId("1f0c7a2e")
 
 def sessions_of(store: EditStore, applied: int, *, there: bool) -> SessionService:
     state = State()
-    state.applied = Index(applied)
+    state.applied_index = Index(applied)
     if there:
         session = SessionRecord(IssueId(RepoId(1), 29), NoteConsistencyStrategy.EVENTUAL, 1, Index(5), NOW)
         SESSIONS.put(state, NAME, session, None)

@@ -37,11 +37,11 @@ def texts(entries: list[Any]) -> list[str]:
 
 
 def test_second_agent_sees_and_continues_the_first_agents_session_after_a_restart(harness: AgentHarness) -> None:
-    harness.says("anna", "WAZAA#31", "Part of #29")
+    harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")
     harness.call("ada", SessionNote(PLAN, "It is the cache", "finding"))
     harness.call("ada", SessionNote(PLAN, "Fix the cache", "doing"))
     harness.call("ada", SessionNote(PLAN, "half done"))
-    harness.die()
+    harness.crash_and_restart()
     harness.settle()
 
     context = harness.call("bob", Context("WAZAA#31"))
@@ -127,16 +127,16 @@ def test_erasing_a_session_copy_keeps_the_original_but_erasing_the_original_clea
 
 
 def test_erasing_a_note_from_a_comment_is_refused_with_advice_to_delete_the_comment(harness: AgentHarness) -> None:
-    harness.says("anna", PLAN, "/ecos session --note secret\n/ecos session --finding keep")
+    harness.comment_and_settle("anna", PLAN, "/ecos session --note secret\n/ecos session --finding keep")
     (note,) = harness.call("ada", SessionShow(PLAN))["notes"]
     with pytest.raises(UserMistake, match="delete its comment"):
         harness.call("terminal", SessionErase(PLAN, note["id"]))
 
 
 def test_session_restore_completes_after_its_caller_cancels(harness: AgentHarness) -> None:
-    original, logged = (harness.call("ada", SessionNote(PLAN, "first"))["session"], len(harness.payloads()))
-    restoring = harness.begin("ada", SessionRestore(PLAN, "2100-01-01"))
-    while len(harness.payloads()) == logged:
+    original, logged = (harness.call("ada", SessionNote(PLAN, "first"))["session"], len(harness.list_payloads()))
+    restoring = harness.start_call("ada", SessionRestore(PLAN, "2100-01-01"))
+    while len(harness.list_payloads()) == logged:
         harness.step()
     assert restoring.cancel()
     harness.settle()
@@ -148,7 +148,7 @@ def test_session_show_warns_when_the_document_database_is_lost() -> None:
     harness = AgentHarness()
     assert not harness.call("ada", SessionCreate(PLAN))["warnings"]
     harness._edits = EditStore(None)
-    harness.die()
+    harness.crash_and_restart()
     assert "FILE.sessions" in harness.call("ada", SessionShow(PLAN))["warnings"][0]
 
 
@@ -159,5 +159,5 @@ def test_finding_shared_by_a_session_and_its_copy_is_added_to_the_plan_once(harn
         harness.call("ada", SessionNote(PLAN, words, "finding"))
         harness.call("ada", SessionClose(PLAN))
         harness.settle()
-        harness.says("anna", PLAN, "/ecos approve")
-    assert [harness.text(PLAN).count(finding) for finding in ("It is the cache", "In the ")] == [1, 2]
+        harness.comment_and_settle("anna", PLAN, "/ecos approve")
+    assert [harness.get_body(PLAN).count(finding) for finding in ("It is the cache", "In the ")] == [1, 2]

@@ -46,7 +46,7 @@ class World(ReplicaHarness):
     def split(self, plan, questions, issues=()):
         self.questions, self.answers = questions, []
         self.issues = issues or [propose("N1", plan.partition("#")[0], "Sell cards", "Do it.")]
-        self.rewrite("anna", plan, "Sell gift cards.")
-        self.say("anna", plan, "/ecos split")
+        self.edit_body("anna", plan, "Sell gift cards.")
+        self.comment("anna", plan, "/ecos split")
         self.run_until_idle()
         return self.list_reply_texts(plan)[-1]

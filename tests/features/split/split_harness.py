@@ -32,13 +32,13 @@ class SplitHarness(ReplicaHarness):
     def tell(self, text: str, by: str = "anna", where: str = HERE) -> str:
         """Post a comment, wait until ecos is idle, and return its last reply in that thread."""
         self.wait(Duration(2_000))
-        self.say(by, where, text)
+        self.comment(by, where, text)
         self.run_until_idle()
         return self.list_reply_texts(where)[-1]
 
     def proposal(self) -> Comment:
         """Return the newest proposal comment on the plan."""
-        return [comment for comment in self.own_comments(HERE) if "ecos:section draft" in comment.body][-1]
+        return [comment for comment in self.list_own_comments(HERE) if "ecos:section draft" in comment.body][-1]
 
     def change(self, *pairs: tuple[str, str], by: str = "anna") -> None:
         """Edit the newest proposal, replacing the first occurrence of each old text with the new text."""
@@ -48,7 +48,7 @@ class SplitHarness(ReplicaHarness):
             assert old in text
             text = text.replace(old, new, 1)
         self.wait(Duration(2_000))
-        self.edit(by, proposal.id, text)
+        self.edit_comment(by, proposal.id, text)
         self.run_until_idle()
 
     def filed(self) -> list[Issue]:
@@ -59,14 +59,14 @@ class SplitHarness(ReplicaHarness):
 
     def counts(self) -> tuple[int, int]:
         """Return the plan's total number of pieces of work, and how many of them have no issue or pull request."""
-        found = compute_progress(self.id(HERE), build_work_for_readers(self.state, None))
+        found = compute_progress(self.get_item_id(HERE), build_work_for_readers(self.state, None))
         return found.total, len(found.tasks_without_issue)
 
 
 def start_with_split_proposal(plan: str = PLAN, rules: Policy = POLICY) -> SplitHarness:
     """Return a harness in which ecos has proposed a split of ``plan`` without a model."""
     world = SplitHarness(policy=rules)
-    world.rewrite("anna", HERE, plan)
+    world.edit_body("anna", HERE, plan)
     world.tell("/ecos split", by="tom")
     return world
 
@@ -82,6 +82,6 @@ def start_with_crew_answer(finished: Finished, plan: str = PLAN) -> SplitHarness
         return (), finished
 
     world = SplitHarness(SimulationSettings(crew=crew))
-    world.rewrite("anna", HERE, plan)
+    world.edit_body("anna", HERE, plan)
     world.tell("/ecos split")
     return world

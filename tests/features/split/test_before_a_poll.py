@@ -20,16 +20,16 @@ class Laptop(PollingHarness):
         self.wait(1_500)
 
     def proposal(self):
-        return [reply for reply in self.own_comments(HERE) if "Proposed issues" in reply.body][-1]
+        return [reply for reply in self.list_own_comments(HERE) if "Proposed issues" in reply.body][-1]
 
 
 def propose_without_the_middle():
     laptop = Laptop("anna")
-    laptop.rewrite("anna", HERE, PLAN)
+    laptop.edit_body("anna", HERE, PLAN)
     laptop.catch_up()
     laptop.run("split", HERE)
     proposal = laptop.proposal()
-    laptop.edit("anna", proposal.id, proposal.body.replace("[x] N2", "[ ] N2"))
+    laptop.edit_comment("anna", proposal.id, proposal.body.replace("[x] N2", "[ ] N2"))
     laptop.catch_up()
     return laptop
 
@@ -37,7 +37,7 @@ def propose_without_the_middle():
 def test_line_whose_filed_issue_is_not_polled_yet_is_not_proposed_again():
     laptop = propose_without_the_middle()
     laptop.run("approve")
-    assert laptop.id(FIRST) not in laptop.state.items
+    assert laptop.get_item_id(FIRST) not in laptop.state.items
 
     laptop.run("split", HERE)
 
@@ -54,10 +54,10 @@ def test_split_adds_a_dependency_on_a_new_issue_that_is_not_polled_yet():
 
     laptop.run("approve")
 
-    assert laptop.id(MIDDLE) not in laptop.state.items
-    assert "now depends on" in laptop.own_comments(HERE)[-1].body
+    assert laptop.get_item_id(MIDDLE) not in laptop.state.items
+    assert "now depends on" in laptop.list_own_comments(HERE)[-1].body
     laptop.catch_up()
-    assert (LAST, "depends-on", MIDDLE) in laptop.links()
+    assert (LAST, "depends-on", MIDDLE) in laptop.list_links()
 
 
 def test_split_approval_refuses_a_second_issue_for_the_same_plan_line():
@@ -86,8 +86,8 @@ def test_plan_line_is_proposed_again_after_its_issue_is_deleted():
 def test_plan_whose_filed_issues_are_not_polled_yet_is_not_the_persons_turn():
     laptop = propose_without_the_middle()
     laptop.run("approve")
-    assert laptop.id(FIRST) not in laptop.state.items
+    assert laptop.get_item_id(FIRST) not in laptop.state.items
 
-    turn = TurnFinder(view(laptop).work, NO_LIVE_FACTS).find_turn(laptop.id(HERE))
+    turn = TurnFinder(view(laptop).work, NO_LIVE_FACTS).find_turn(laptop.get_item_id(HERE))
 
     assert turn.cause == "catching-up"

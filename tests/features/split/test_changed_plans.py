@@ -29,10 +29,10 @@ def test_second_split_makes_an_existing_issue_depend_on_a_new_issue_until_undone
     assert "N1: You may not write in the repository of" in world.tell("/ecos approve", by="tom")
 
     assert "now depends on" in world.tell("/ecos approve")
-    assert (LAST, "depends-on", MIDDLE) in world.links()
+    assert (LAST, "depends-on", MIDDLE) in world.list_links()
 
     assert "is closed as not planned" in world.tell("/ecos undo split")
-    assert (LAST, "depends-on", MIDDLE) not in world.links()
+    assert (LAST, "depends-on", MIDDLE) not in world.list_links()
 
 
 @long
@@ -43,7 +43,7 @@ def test_cyclic_dependency_on_a_new_issue_is_refused_until_unticked():
 
     world.change(("[x] D1", "[ ] D1"))
     assert "N1 is filed" in world.tell("/ecos approve")
-    assert (LAST, "depends-on", MIDDLE) not in world.links()
+    assert (LAST, "depends-on", MIDDLE) not in world.list_links()
 
 
 @long
@@ -51,7 +51,7 @@ def test_new_plan_row_is_proposed_as_blocker_of_the_existing_issue_that_needs_it
     world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     new_row = "| T10 | Limiter les essais | WAZAA | T1 | À faire |\n"
-    world.rewrite("anna", HERE, PLAN.replace("| T2 | À", "| T2, T10 | À") + new_row + MARK_OF_FILE)
+    world.edit_body("anna", HERE, PLAN.replace("| T2 | À", "| T2, T10 | À") + new_row + MARK_OF_FILE)
 
     proposal = world.tell("/ecos split")
 
@@ -63,7 +63,7 @@ def test_second_split_lists_open_issues_of_finished_cancelled_and_reworded_rows(
     world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     changed = PLAN.replace("- | À faire", "- | ✅ Terminé").replace("T1 | À faire", "T1 | Annulé")
-    world.rewrite("anna", HERE, changed.replace("un reçu", "un ticket") + MARK_OF_FILE)
+    world.edit_body("anna", HERE, changed.replace("un reçu", "un ticket") + MARK_OF_FILE)
 
     proposal = world.tell("/ecos split")
 
@@ -80,7 +80,7 @@ def test_new_plan_row_is_not_matched_to_the_issue_of_a_deleted_row():
     world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     changed = PLAN.replace("T3 | Afficher un reçu | FLUENCE | T2", "T4 | Limiter tout | WAZAA | -")
-    world.rewrite("anna", HERE, changed + MARK_OF_FILE)
+    world.edit_body("anna", HERE, changed + MARK_OF_FILE)
 
     proposal = world.tell("/ecos split")
 

@@ -24,10 +24,10 @@ def plan_existing_issues(plan, *dependencies):
     """With ``dependencies``, a model proposes them."""
     finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), (), dependencies=dependencies))
     world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished))) if dependencies else SplitHarness()
-    world.open("anna", "WAZAA", "Copy the orders", "")
-    world.open("anna", "FLUENCE", "Compare both tables", "")
-    world.open("anna", "WAZAA", "Delete the old table", "")
-    world.rewrite("anna", HERE, plan)
+    world.create_issue("anna", "WAZAA", "Copy the orders", "")
+    world.create_issue("anna", "FLUENCE", "Compare both tables", "")
+    world.create_issue("anna", "WAZAA", "Delete the old table", "")
+    world.edit_body("anna", HERE, plan)
     world.tell("/ecos split")
     return world
 
@@ -35,7 +35,9 @@ def plan_existing_issues(plan, *dependencies):
 def list_linked(world):
     waiting = (COPY, COMPARE, DELETE)
     return {
-        (source, target) for source, relation, target in world.links() if relation == "depends-on" and source in waiting
+        (source, target)
+        for source, relation, target in world.list_links()
+        if relation == "depends-on" and source in waiting
     }
 
 
@@ -94,9 +96,9 @@ def test_dependencies_proposed_by_a_model_are_validated_and_linked_once():
     assert "ecos left out 2 of the model's dependencies" in text
     assert "Written by a language model" in text
     assert "could see neither the code nor the comments" in text
-    where = world.state.repositories[world.id(HERE).repo].snapshot
+    where = world.state.repositories[world.get_item_id(HERE).repo].snapshot
     audience = Audience(world.state, lambda _: None, "", where)
-    advice = advise_on_dependencies(proposed, world.id(HERE), audience)
+    advice = advise_on_dependencies(proposed, world.get_item_id(HERE), audience)
     assert [remark["key"] for remark in advice] == [COMPARE, COPY]
 
     world.change(("[x] D2", "[ ] D2"))
@@ -113,7 +115,7 @@ def test_undo_split_closes_new_issues_but_keeps_a_dependency_a_person_stated_lat
     world = plan_existing_issues(f"{ORDERED}- [ ] Tell the customers\n")
     world.tell("/ecos approve")
     assert list_linked(world) == {(COMPARE, COPY), (DELETE, COMPARE)}
-    world.rewrite("anna", DELETE, f"Depends on {COMPARE}")
+    world.edit_body("anna", DELETE, f"Depends on {COMPARE}")
 
     world.tell("/ecos undo split")
 
@@ -125,10 +127,10 @@ def test_undo_split_closes_new_issues_but_keeps_a_dependency_a_person_stated_lat
 def test_split_links_issues_from_a_french_table_in_an_untracked_plan():
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
-    world.open("anna", "WAZAA", "Copier", "")
-    world.open("anna", "FLUENCE", "Comparer", "")
+    world.create_issue("anna", "WAZAA", "Copier", "")
+    world.create_issue("anna", "FLUENCE", "Comparer", "")
     table = f"| Étape | Issue |\n|---|---|\n| A1 | {COPY} |\n| A2 | {COMPARE} |\n\nA1 -> A2"
-    plan = world.open("anna", "WAZAA", "Migration", table)
+    plan = world.create_issue("anna", "WAZAA", "Migration", table)
     world.run_until_idle()
 
     assert f"- [x] D1 `{COMPARE}` attend `{COPY}`" in world.tell("/ecos split", where=plan)

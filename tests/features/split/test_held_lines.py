@@ -56,7 +56,7 @@ def test_postponed_tasks_and_open_questions_are_proposed_unticked():
 def test_second_split_proposes_a_dependency_added_between_already_filed_rows(cell):
     world = start_with_split_proposal(PLAN.replace("| T2 | À", "| T1 | À"))
     world.tell("/ecos approve")
-    world.rewrite("anna", HERE, PLAN.replace("| T2 | À", f"| {cell} | À"))
+    world.edit_body("anna", HERE, PLAN.replace("| T2 | À", f"| {cell} | À"))
 
     rows = comment.parse_dependencies(world.tell("/ecos split"))
 

@@ -95,13 +95,13 @@ def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_line
 def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_issues() -> None:
     world = start_with_split_proposal()
     assert "/ecos track" not in world.tell("/ecos approve")
-    plan = world.open("anna", "WAZAA", "Shop", "- [ ] Sell gift cards")
+    plan = world.create_issue("anna", "WAZAA", "Shop", "- [ ] Sell gift cards")
     world.tell("/ecos split", where=plan)
 
     assert "/ecos track" not in world.tell("/ecos approve", where=plan)
     world.tell("/ecos undo split", where=plan)
     said = "\n".join(world.list_reply_texts(plan))
-    assert world.id(plan) in list_masters_in_order(world.state)
+    assert world.get_item_id(plan) in list_masters_in_order(world.state)
     assert "issues/36)) that nobody has touched. A reply in" in said
 
 
@@ -109,7 +109,7 @@ def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_i
 def test_plan_line_naming_a_repository_is_proposed_in_that_repository() -> None:
     world = start_with_split_proposal()
     lines = "- [ ] Draw a chart in gerivdb/FLUENCE\n- [ ] Sort the helpers in src/util"
-    plan = world.open("anna", "WAZAA", "Shop", lines)
+    plan = world.create_issue("anna", "WAZAA", "Shop", lines)
 
     world.tell("/ecos split", where=plan)
 

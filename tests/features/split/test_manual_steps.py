@@ -33,7 +33,7 @@ def list_manual_titles(world):
 
 
 def list_labels(world, issue):
-    return world.labels(world.format_issue_name(issue.at))
+    return world.list_labels(world.format_issue_name(issue.at))
 
 
 def propose(key, title, *lines, quote=""):
@@ -122,7 +122,7 @@ def test_approval_is_refused_if_the_field_manual_is_neither_yes_nor_no():
 def test_french_proposal_marks_and_files_the_step_in_french():
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
-    world.run_until_idle().rewrite("anna", HERE, "- [ ] Publier la version (manuel)")
+    world.run_until_idle().edit_body("anna", HERE, "- [ ] Publier la version (manuel)")
 
     assert "manuel: oui" in world.tell("/ecos split")
     world.tell("/ecos approve")
@@ -183,8 +183,8 @@ def test_step_from_prose_is_placed_where_the_plan_mentions_it():
 def test_step_is_proposed_although_an_issue_outside_the_plan_has_its_title():
     release = LeftOut("publish version two", "A release", Verdict.PERSON)
     world = SplitHarness(SimulationSettings(crew=lambda job: ((), answer_with((), release))))
-    world.open("anna", "WAZAA", "Publish version two", "")
-    world.rewrite("anna", HERE, PROSE)
+    world.create_issue("anna", "WAZAA", "Publish version two", "")
+    world.edit_body("anna", HERE, PROSE)
 
     world.tell("/ecos split")
     assert list_manual_titles(world) == ["publish version two"]
@@ -213,7 +213,7 @@ def test_wish_that_rewrites_a_step_keeps_it_manual_and_adds_no_second_one():
         return (), Finished((), DraftAuthorKind.CREW, proposal=revised)
 
     world = SplitHarness(SimulationSettings(crew=answer))
-    world.rewrite("anna", HERE, PHASES.format("Release"))
+    world.edit_body("anna", HERE, PHASES.format("Release"))
     world.tell("/ecos split")
 
     world.tell("/ecos split call the release Ship")
@@ -235,7 +235,7 @@ def test_wish_leaves_a_step_to_the_agents_if_the_person_has_removed_its_mark():
         return (), Finished((), DraftAuthorKind.CREW, proposal=revised)
 
     world = SplitHarness(SimulationSettings(crew=answer))
-    world.rewrite("anna", HERE, PHASES.format("Release (manual)"))
+    world.edit_body("anna", HERE, PHASES.format("Release (manual)"))
     world.tell("/ecos split")
     world.change(("manual: yes", "manual: no"))
 

@@ -49,7 +49,7 @@ def test_dependency_on_a_dropped_duplicate_is_redirected_to_the_existing_issue()
     repeating = replace(FIRST, title="Measure the load of agents")
     last = replace(FIRST, key="N2", title="Page somebody", needs=("N1",))
     world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((repeating, last), ())))
-    existing = world.open("anna", "FLUENCE", repeating.title, "")
+    existing = world.create_issue("anna", "FLUENCE", repeating.title, "")
 
     (issue,) = comment.parse_proposal(world.tell("/ecos split")).issues
 
@@ -68,23 +68,23 @@ def test_filed_issue_inherits_the_blockers_of_an_unticked_dependency():
     world.change((", N9", ""))
     world.tell("/ecos approve")
 
-    blockers = {link[2] for link in world.links() if link[:2] == ("WAZAA#33", "depends-on")}
+    blockers = {link[2] for link in world.list_links() if link[:2] == ("WAZAA#33", "depends-on")}
     assert blockers == {"WAZAA#32", "FLUENCE#20"}
 
 
 def test_terminal_approval_tracks_the_plan_and_does_not_reveal_the_local_username():
     world = SplitHarness()
-    plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
+    plan = world.create_issue("anna", "WAZAA", "Speed", "- [ ] Load tests")
     world.tell("/ecos split", where=plan)
-    assert world.id(plan) not in find_master_issues(world.state)
+    assert world.get_item_id(plan) not in find_master_issues(world.state)
 
     world.propose(Received(TerminalCommandSubmitted("Familyname", ("approve",))), "terminal:1")
     world.run_until_idle()
 
-    assert world.id(plan) in find_master_issues(world.state)
-    assert any("0 of 1 done" in said.body for said in world.own_comments(plan))
+    assert world.get_item_id(plan) in find_master_issues(world.state)
+    assert any("0 of 1 done" in said.body for said in world.list_own_comments(plan))
     issue = world.format_issue_name(world.filed()[0].at)
-    assert "approved by operator." in world.text(issue)
+    assert "approved by operator." in world.get_body(issue)
     assert "Familyname" not in world.tell("/ecos why", where=issue)
 
 

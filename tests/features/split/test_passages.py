@@ -64,9 +64,9 @@ def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
     assert PASSAGE.replace("-- ecos", "--  ecos") in issue.body
     assert "secret" not in issue.body
     assert "paul" not in read_rendered_markdown(issue.body)[0]
-    item = world.id(f"WAZAA#{issue.at.number}")
+    item = world.get_item_id(f"WAZAA#{issue.at.number}")
     assert item not in PLAN_ENTRIES.of(world.state)
-    assert {link.target for link in world.state.list_links_in_effect(item)} == {world.id(HERE)}
+    assert {link.target for link in world.state.list_links_in_effect(item)} == {world.get_item_id(HERE)}
     assert build_work_for_readers(world.state, None).get_status(item) is WorkStatus.READY
     assert world.counts()[1] == 0
 
@@ -74,7 +74,7 @@ def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
 def test_passage_is_not_copied_where_readers_may_not_see_the_plan():
     world = SplitHarness(policy=build_test_policy(trust=[["gerivdb/WAZAA", "gerivdb/FLUENCE"]]))
     world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))
-    world.rewrite("anna", HERE, TASK_WITH_CODE)
+    world.edit_body("anna", HERE, TASK_WITH_CODE)
 
     assert "No passage is copied into N1" in world.tell("/ecos split")
     world.tell("/ecos approve")
@@ -84,7 +84,7 @@ def test_passage_is_not_copied_where_readers_may_not_see_the_plan():
 
 def test_passage_of_an_outsiders_plan_is_not_copied():
     world = SplitHarness()
-    plan = world.open("rita", "WAZAA", "Speed", TASK_WITH_CODE)
+    plan = world.create_issue("rita", "WAZAA", "Speed", TASK_WITH_CODE)
 
     assert "no maintainer wrote or approved" in world.tell("/ecos split", where=plan)
     world.tell("/ecos approve", where=plan)

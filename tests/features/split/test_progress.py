@@ -31,17 +31,17 @@ async def run_slowly(_, job, stepped):
 @pytest.mark.long
 def test_comments_dashboard_and_terminal_show_the_stage_and_model_call_of_a_split(monkeypatch, capsys):
     harness = AgentHarness()
-    plan = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart")
+    plan = harness.create_issue("anna", "WAZAA", "The shop", "- [ ] Add a cart")
     harness.settle()
     monkeypatch.setattr(SimulatedProcess, "run", run_slowly)
     monkeypatch.setattr(draft_progress, "open_ledger_view", lambda _: nullcontext(harness))
-    harness.say("anna", plan, "/ecos split")
+    harness.comment("anna", plan, "/ecos split")
     harness.wait(60_000)
     (name,) = OPEN_DRAFTS.of(harness.state)
     terminal = draft_progress.DraftProgress({}, name)
 
     for expected in (PLANNING, REVIEWING):
-        harness.say("anna", plan, "/ecos drafts")
+        harness.comment("anna", plan, "/ecos drafts")
         harness.wait(60_000)
         terminal.record_wait(5)
         terminal.record_wait(5)

@@ -41,9 +41,9 @@ def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_pri
             "cards/settings.py": "card_password = 'k9masked77'\n",
         },
     )
-    world.say("tom", PUBLIC_PLAN, "Decided: postcards. <!-- unseen -->")
-    world.say("rita", PUBLIC_PLAN, "An outsider's order.")
-    world.say("anna", PUBLIC_PLAN, f"An agent's summary.\n\n{render_agent_mark('ab')}")
+    world.comment("tom", PUBLIC_PLAN, "Decided: postcards. <!-- unseen -->")
+    world.comment("rita", PUBLIC_PLAN, "An outsider's order.")
+    world.comment("anna", PUBLIC_PLAN, f"An agent's summary.\n\n{render_agent_mark('ab')}")
     paths = ("cards/balance.py", ".env", "cards/client.py", "cards/settings.py", "../Vault/fees.py")
     questions = [
         COMMENTS,
@@ -71,9 +71,9 @@ def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_pri
 
 def test_planner_finds_no_private_issue_hidden_text_or_unapproved_text_of_an_outsider():
     world = World()
-    by_member = world.open("anna", "WAZAA", "Draw gift cards", "In blue. <!-- unseen -->")
-    by_outsider = world.open("rita", "WAZAA", "Gift cards by an outsider", "An outsider's order.")
-    private = world.open("anna", "Vault", "Gift cards in secret", "The secret margin.")
+    by_member = world.create_issue("anna", "WAZAA", "Draw gift cards", "In blue. <!-- unseen -->")
+    by_outsider = world.create_issue("rita", "WAZAA", "Gift cards by an outsider", "An outsider's order.")
+    private = world.create_issue("anna", "Vault", "Gift cards in secret", "The secret margin.")
     world.run_until_idle()
     items = (by_member, by_outsider, private, "Nowhere#7")
     questions = [
@@ -128,7 +128,7 @@ def test_credential_files_are_withheld_but_similarly_named_source_files_are_not(
 def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_the_setting():
     world = World(reads_code=False)
     world.write("WAZAA", {"fees.py": FEES})
-    world.say("anna", PUBLIC_PLAN, "Decided: postcards.")
+    world.comment("anna", PUBLIC_PLAN, "Decided: postcards.")
 
     proposal = world.split(PUBLIC_PLAN, [COMMENTS, ask_files(LookupKind.FILE, "WAZAA", "fees.py")])
 
@@ -164,7 +164,7 @@ def test_private_code_never_reaches_a_public_plan_or_issue_even_with_code_sharin
 def test_private_file_paths_and_code_from_private_comments_reach_no_public_issue():
     world = World(trust=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES, "pricing/kickback.py": "pass"})
-    world.say("anna", PRIVATE_PLAN, f"We have this:\n\n```\n{FEES}```")
+    world.comment("anna", PRIVATE_PLAN, f"We have this:\n\n```\n{FEES}```")
     issues = [
         propose("N1", "WAZAA", "Show a price", "Show what a buyer pays."),
         propose("N2", "WAZAA", "Send a letter", "See pricing/kickback.py."),
@@ -188,7 +188,7 @@ def test_revising_a_split_cannot_move_private_identifiers_or_paths_to_a_public_i
         propose("N2", "WAZAA", "Show a price", "Show what a buyer pays."),
     ]
 
-    world.say("anna", PRIVATE_PLAN, "/ecos split move it to WAZAA")
+    world.comment("anna", PRIVATE_PLAN, "/ecos split move it to WAZAA")
     world.run_until_idle()
 
     assert "N1: It may quote code" in world.list_reply_texts(PRIVATE_PLAN)[-1]
@@ -243,13 +243,13 @@ def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():
         propose("N1", "WAZAA", "Show a price", "Show what a buyer pays."),
         propose("N2", "WAZAA", "Draw a badge", "As in compute_margin."),
     ]
-    world.rewrite("anna", PRIVATE_PLAN, "Sell gift cards.")
-    world.say("anna", PRIVATE_PLAN, "/ecos split")
+    world.edit_body("anna", PRIVATE_PLAN, "Sell gift cards.")
+    world.comment("anna", PRIVATE_PLAN, "/ecos split")
     world.wait(Duration(15_000))
     assert "Show a price" not in str(world.list_reply_texts(PRIVATE_PLAN))
     world.write("Vault", {"pricing/fees.py": "pass"})
 
-    world.die()
+    world.crash_and_restart()
     world.wait(Duration(60_000))
 
     proposal = world.list_reply_texts(PRIVATE_PLAN)[-1]

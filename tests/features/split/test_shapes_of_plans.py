@@ -70,7 +70,7 @@ def test_table_rows_become_issues_with_details_and_count_once_in_the_progress():
     assert world.counts() == (3, 3)
     world.tell("/ecos approve")
     assert world.counts() == (3, 0)
-    world.rewrite("anna", HERE, TABLES.replace("# PRD - ", "# PRD-004 - "))
+    world.edit_body("anna", HERE, TABLES.replace("# PRD - ", "# PRD-004 - "))
     world.run_until_idle()
     assert world.counts() == (3, 0)
 
@@ -121,7 +121,7 @@ def test_step_in_a_second_split_depends_on_the_last_issue_of_the_first_split():
     plan = "## Steps\n1. Measure\n2. Saw\n"
     world = start_with_split_proposal(plan)
     world.tell("/ecos approve")
-    world.rewrite("anna", HERE, f"{plan}3. Paint")
+    world.edit_body("anna", HERE, f"{plan}3. Paint")
     world.tell("/ecos split")
 
     assert read_needs(world) == {"Paint": [f"WAZAA#{world.filed()[-1].at.number}"]}
@@ -130,7 +130,7 @@ def test_step_in_a_second_split_depends_on_the_last_issue_of_the_first_split():
 @long
 def test_untracked_issue_is_split_like_a_master_issue():
     world = SplitHarness()
-    plan = world.open("anna", "WAZAA", "Shelves", "## Plan\n1. Measure\n2. Saw")
+    plan = world.create_issue("anna", "WAZAA", "Shelves", "## Plan\n1. Measure\n2. Saw")
     world.run_until_idle()
 
     proposal = world.tell("/ecos split", where=plan)
@@ -154,7 +154,7 @@ def test_task_details_are_escaped_and_truncated_to_fit_the_issue_body():
 @long
 def test_numbered_steps_do_not_count_in_progress_when_the_plan_lists_sub_issues():
     world = SplitHarness()
-    world.rewrite("anna", HERE, "## Steps\n1. Measure\n2. Saw\n## Sub-issues\n- FLUENCE#20")
+    world.edit_body("anna", HERE, "## Steps\n1. Measure\n2. Saw\n## Sub-issues\n- FLUENCE#20")
     world.run_until_idle()
 
     assert world.counts() == (1, 0)
@@ -163,8 +163,8 @@ def test_numbered_steps_do_not_count_in_progress_when_the_plan_lists_sub_issues(
 @long
 def test_numbered_steps_do_not_count_in_progress_when_an_issue_implements_the_plan():
     world = SplitHarness()
-    world.rewrite("anna", HERE, "## Steps\n1. Measure\n2. Saw")
-    world.rewrite("anna", "FLUENCE#20", f"Implements {HERE}")
+    world.edit_body("anna", HERE, "## Steps\n1. Measure\n2. Saw")
+    world.edit_body("anna", "FLUENCE#20", f"Implements {HERE}")
     world.run_until_idle()
 
     assert world.counts() == (1, 0)

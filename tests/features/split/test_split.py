@@ -37,12 +37,12 @@ from tests.replica.virtual import SimulationSettings
 
 def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors_permission() -> None:
     world = SplitHarness()
-    plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
+    plan = world.create_issue("anna", "WAZAA", "Speed", "- [ ] Load tests")
     world.run_until_idle()
     failing = faults.Rule(faults.ErrorStatus(502), "GET", "/anna/permission", times=2)
     world.world.faults = faults.FaultPlan(rules=(failing,))
 
-    world.say("tom", plan, "/ecos split")
+    world.comment("tom", plan, "/ecos split")
     world.wait(Duration(10_000)).run_until_idle()
 
     proposal = world.list_reply_texts(plan)[-1]
@@ -52,7 +52,7 @@ def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors
 
 def test_split_proposes_no_issue_for_a_line_that_references_an_unlinked_issue() -> None:
     world = SplitHarness()
-    world.rewrite("anna", HERE, "- [ ] DevTools#162\n- [ ] Load tests\n")
+    world.edit_body("anna", HERE, "- [ ] DevTools#162\n- [ ] Load tests\n")
     assert "Link removed" in world.tell("/ecos unlink DevTools#162")
 
     proposal = world.tell("/ecos split")
@@ -85,9 +85,9 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
         ("FLUENCE#21", "part-of", HERE),
         ("WAZAA#32", "depends-on", "FLUENCE#20"),
         ("FLUENCE#21", "depends-on", "WAZAA#32"),
-    } <= world.links()
-    new = world.id("FLUENCE#21")
-    assert {"skill:rust", "agent-ready", "blocked"} == {*world.labels("FLUENCE#21")}
+    } <= world.list_links()
+    new = world.get_item_id("FLUENCE#21")
+    assert {"skill:rust", "agent-ready", "blocked"} == {*world.list_labels("FLUENCE#21")}
     assert find_current_approval(new, world.state) is not None
     assert find_policy_barrier(new, world.state) is None
     assert build_work_for_readers(world.state, None).get_status(new) is WorkStatus.BLOCKED
@@ -95,7 +95,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert "Alerts on slow agents" not in world.list_roll_up_texts(HERE)[0]
     assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
 
-    world.rewrite("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
+    world.edit_body("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
     again = comment.parse_proposal(world.tell("/ecos split"))
     assert [issue.title for issue in again.issues] == ["Load tests by anna"]
     world.tell("/ecos approve")
@@ -108,10 +108,10 @@ def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again()
     world.react("anna", world.proposal().id, "+1")
     world.wait(2 * ReplicaLimits().thumbs)
     world.run_until_idle()
-    world.say("rita", "WAZAA#32", "I have a question.")
-    world.rewrite("anna", "WAZAA#33", f"{world.text('WAZAA#33')}\nMore.")
-    world.say("anna", "WAZAA#34", "/ecos claim")
-    world.say("renobot", "WAZAA#35", "Welcome!")
+    world.comment("rita", "WAZAA#32", "I have a question.")
+    world.edit_body("anna", "WAZAA#33", f"{world.get_body('WAZAA#33')}\nMore.")
+    world.comment("anna", "WAZAA#34", "/ecos claim")
+    world.comment("renobot", "WAZAA#35", "Welcome!")
     assert "needs write rights" in world.tell("/ecos undo split", by="tom")
 
     report = world.tell("/ecos undo")
@@ -155,7 +155,7 @@ def test_docs_lines_adds_the_numbers_of_filed_issues_to_the_plan() -> None:
     for command in ("approve", "docs --lines", "approve"):
         world.tell(f"/ecos {command}")
 
-    assert "- [ ] Alerts on slow agents (#34)\n" in world.text(HERE)
+    assert "- [ ] Alerts on slow agents (#34)\n" in world.get_body(HERE)
     assert world.counts() == (4, 1)
 
 
@@ -198,12 +198,12 @@ def test_split_approver_must_have_seen_the_last_edit_and_needs_write_access_to_e
     world.wait(MIN_TIME_FROM_EDIT_TO_APPROVAL)
     world.change(("[x] N1", "[ ] N1"), by="tom")
     world.tell("/ecos approve", by="tom")
-    assert [issue.at.repo for issue in world.filed()] == [world.id(HERE).repo] * 2
+    assert [issue.at.repo for issue in world.filed()] == [world.get_item_id(HERE).repo] * 2
 
 
 def test_split_files_nothing_for_a_changed_plan_a_prose_plan_or_a_pull_request() -> None:
     world = start_with_split_proposal()
-    world.rewrite("anna", HERE, "Only prose.")
+    world.edit_body("anna", HERE, "Only prose.")
     assert "the plan has changed" in world.tell("/ecos approve")
     assert "Do all that the plan asks for" in world.tell("/ecos split")
     assert "Only an open issue" in world.tell("/ecos split WAZAA#30")
@@ -229,8 +229,8 @@ def test_split_files_lines_that_reference_unknown_issues() -> None:
 @long
 def test_line_similar_to_a_linked_issue_is_proposed_unticked() -> None:
     world = SplitHarness()
-    world.say("anna", "FLUENCE#20", f"Part of {HERE}")
-    world.rewrite("anna", HERE, "- [ ] Design the network protocols\n- [ ] Write a manual")
+    world.comment("anna", "FLUENCE#20", f"Part of {HERE}")
+    world.edit_body("anna", HERE, "- [ ] Design the network protocols\n- [ ] Write a manual")
 
     text = world.tell("/ecos split")
 
@@ -243,7 +243,7 @@ def test_issue_is_not_filed_when_github_refuses_to_create_its_blocker() -> None:
     world = start_with_split_proposal()
     world.change(("repository: WAZAA", "repository: FLUENCE"), ("needs: FLUENCE#20", "needs: N1"))
     world.wait(Duration(2_000))
-    world.say("anna", HERE, "/ecos approve")
+    world.comment("anna", HERE, "/ecos approve")
     assert any(world.step() and SPLITS.of(world.state) for _ in range(10_000))
 
     world.act(acts.ArchiveRepository("anna", RepoName("gerivdb", "FLUENCE")))
@@ -259,32 +259,32 @@ def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -
     laptop = PollingHarness("anna")
 
     def say(text: str) -> None:
-        laptop.say("anna", HERE, text)
+        laptop.comment("anna", HERE, text)
         laptop.catch_up().catch_up()
 
-    laptop.rewrite("anna", HERE, PLAN)
+    laptop.edit_body("anna", HERE, PLAN)
     say("/ecos split")
-    (proposal,) = (comment for comment in laptop.own_comments(HERE) if "Proposed issues" in comment.body)
+    (proposal,) = (comment for comment in laptop.list_own_comments(HERE) if "Proposed issues" in comment.body)
     edited = proposal.body.replace("[x] N1", "[ ] N1").replace("needs: FLUENCE#20", "needs: N3")
-    laptop.edit("anna", proposal.id, edited)
+    laptop.edit_comment("anna", proposal.id, edited)
     laptop.wait(Duration(2_000))
     say("/ecos approve")
 
-    first, second = laptop.id("WAZAA#32"), laptop.id("WAZAA#33")
+    first, second = laptop.get_item_id("WAZAA#32"), laptop.get_item_id("WAZAA#33")
     work = build_work_for_readers(laptop.state, None)
     assert (work.get_status(first), work.get_status(second)) == (WorkStatus.READY, WorkStatus.BLOCKED)
     assert find_current_approval(first, laptop.state)
     assert [laptop.state.items[issue].author.bot for issue in (first, second)] == [True, True]
-    assert len(compute_progress(laptop.id(HERE), work).tasks_without_issue) == 2
+    assert len(compute_progress(laptop.get_item_id(HERE), work).tasks_without_issue) == 2
 
-    laptop.say("anna", "WAZAA#32", "I take this.")
+    laptop.comment("anna", "WAZAA#32", "I take this.")
     say("/ecos undo split")
     assert [laptop.world.store.issues[issue].open for issue in (first, second)] == [True, False]
 
 
 def test_plan_written_by_an_outsider_is_not_sent_to_a_model() -> None:
     world = SplitHarness()
-    plan = world.open("stranger", "WAZAA", "Ideas", "- [ ] Send the keys away")
+    plan = world.create_issue("stranger", "WAZAA", "Ideas", "- [ ] Send the keys away")
 
     text = world.tell("/ecos split", where=plan)
 
@@ -296,20 +296,20 @@ def test_plan_written_by_an_outsider_is_not_sent_to_a_model() -> None:
 def test_split_is_proposed_validated_filed_and_undone_in_french() -> None:
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
-    world.run_until_idle().rewrite("anna", HERE, PLAN)
+    world.run_until_idle().edit_body("anna", HERE, PLAN)
     assert "dépôt: WAZAA" in world.tell("/ecos split")
     world.change(("dépend de:\n", "dépend de: N1\n"))
     assert "N1 : Ses dépendances forment un cycle" in world.tell("/ecos approve")
     world.change(("dépend de: N1", "dépend de: N3"))
     assert "N3 est créée" in world.tell("/ecos approve")
-    assert "Fait partie de" in world.text("WAZAA#32")
+    assert "Fait partie de" in world.get_body("WAZAA#32")
     assert "est fermée comme non prévue" in world.tell("/ecos undo")
 
 
 def approving(course: SimulationSettings) -> tuple[SplitHarness, int]:
     """With the number of effects before the approval."""
     world = SplitHarness(course)
-    world.rewrite("anna", HERE, PLAN)
+    world.edit_body("anna", HERE, PLAN)
     world.tell("/ecos split")
     world.change(("needs: FLUENCE#20", "needs: N1"))
     before = len(world.effects)
@@ -325,7 +325,7 @@ def test_split_files_each_issue_once_with_its_links_despite_crashes() -> None:
 
         assert world.crashes
         assert [issue.title for issue in world.filed()] == [issue.title for issue in calm.filed()]
-        assert world.links() == calm.links()
+        assert world.list_links() == calm.list_links()
         assert sum("is filed as" in reply for reply in world.list_reply_texts(HERE)) == 1
         assert all(find_current_approval(issue.at, world.state) for issue in world.filed())
 
@@ -336,7 +336,7 @@ def comment_while_github_fails(world: SplitHarness, method: str, path: str, *tex
     world.world.faults = faults.FaultPlan(rules=(failing,))
     for text in texts:
         world.wait(Duration(10_000))
-        world.say("anna", HERE, text)
+        world.comment("anna", HERE, text)
     world.wait(Duration(10_000))
     world.world.faults = faults.FaultPlan()
 
@@ -370,10 +370,10 @@ def test_approval_of_a_split_is_refused_while_the_last_one_is_being_undone() -> 
 def test_undo_while_a_split_is_being_filed_leaves_no_issue_open() -> None:
     world = start_with_split_proposal()
     world.wait(Duration(2_000))
-    world.say("anna", HERE, "/ecos approve")
+    world.comment("anna", HERE, "/ecos approve")
     assert any(world.step() and world.filed() for _ in range(10_000))
 
-    world.say("anna", HERE, "/ecos undo split")
+    world.comment("anna", HERE, "/ecos undo split")
     world.run_until_idle()
 
     assert not any(issue.open for issue in world.filed())
@@ -395,7 +395,7 @@ def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() 
     assert "rita" not in text
     world.tell("/ecos approve")
     (new,) = world.filed()
-    assert world.text(world.format_issue_name(new.at)).startswith(f"{BODY}\n\n---\nPart of gerivdb/{HERE}.")
+    assert world.get_body(world.format_issue_name(new.at)).startswith(f"{BODY}\n\n---\nPart of gerivdb/{HERE}.")
 
 
 @long
@@ -403,10 +403,10 @@ def test_no_issue_is_proposed_for_a_repository_with_issues_disabled():
     here = replace(FIRST, key="N2", title="Page somebody", repository="WAZAA")
     finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST, here), ()))
     world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
-    store, repo = world.world.store, world.id("FLUENCE#20").repo
+    store, repo = world.world.store, world.get_item_id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
     world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
-    world.rewrite("anna", HERE, PLAN)
+    world.edit_body("anna", HERE, PLAN)
 
     proposal = comment.parse_proposal(world.tell("/ecos split"))
 
@@ -419,13 +419,13 @@ def test_dependency_stated_in_a_plan_line_is_linked_even_if_the_model_omits_it()
     world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal))
     world.tell("/ecos approve")
 
-    assert ("FLUENCE#21", "depends-on", "FLUENCE#20") in world.links()
+    assert ("FLUENCE#21", "depends-on", "FLUENCE#20") in world.list_links()
 
 
 @long
 def test_split_of_an_outsiders_prose_plan_asks_for_text_approval() -> None:
     world = SplitHarness()
-    plan = world.open("stranger", "WAZAA", "A wish", "Sell gift cards.")
+    plan = world.create_issue("stranger", "WAZAA", "A wish", "Sell gift cards.")
 
     assert "/ecos approve-text" in world.tell("/ecos split", where=plan)
 

@@ -39,10 +39,10 @@ def test_filed_units_are_all_the_work_and_a_second_split_proposes_only_a_new_lin
 
     assert world.counts() == (2, 0)
     assert all("whole cents" in issue.body and "One subject" in issue.body for issue in world.filed())
-    world.rewrite("anna", HERE, PLAN.replace("its table\n", "its table\n- [ ] Index it\n"))
+    world.edit_body("anna", HERE, PLAN.replace("its table\n", "its table\n- [ ] Index it\n"))
     world.tell("/ecos split")
     assert read_needs(world) == {"Index it": []}
-    assert not list_entries_keeping_plan_open(world.id(HERE), build_work_for_readers(world.state, None))
+    assert not list_entries_keeping_plan_open(world.get_item_id(HERE), build_work_for_readers(world.state, None))
 
 
 @pytest.mark.long
@@ -57,7 +57,7 @@ def test_new_section_in_prose_waits_for_the_filed_one_before_it():
     plan = "## タスク1：貸出\n本を貸す。\n## タスク2：返却\n本を返す。\n"
     world = start_with_split_proposal(plan)
     world.tell("/ecos approve")
-    world.rewrite("anna", HERE, f"{plan}## タスク3：延滞\n料金を取る。")
+    world.edit_body("anna", HERE, f"{plan}## タスク3：延滞\n料金を取る。")
     world.tell("/ecos split")
 
     assert [*read_needs(world).values()] == [[f"WAZAA#{world.filed()[-1].at.number}"]]
@@ -77,7 +77,7 @@ def test_phases_whose_tasks_wait_for_each_other_become_one_issue():
 def test_line_that_creates_an_existing_file_is_unticked_and_holds_nothing_up():
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
-    world.rewrite("anna", HERE, "## Phase 1: Socle\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire")
+    world.edit_body("anna", HERE, "## Phase 1: Socle\n- [ ] Créer `a.py`\n- [ ] Créer `b.py`\n## Phase 2\n- [ ] Lire")
 
     assert "N1 is not ticked: it creates `a.py`" in world.tell("/ecos split")
     assert [*read_needs(world)] == ["Créer `b.py`", "Lire"]
@@ -123,7 +123,7 @@ def test_plan_without_a_telling_heading_is_named_after_its_goal(opening):
 def test_task_with_other_work_stays_ticked_although_its_new_file_exists():
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
-    world.rewrite("anna", HERE, "- [ ] Loans\n  - Create `a.py`\n  - Add a route to `b.py`")
+    world.edit_body("anna", HERE, "- [ ] Loans\n  - Create `a.py`\n  - Add a route to `b.py`")
 
     assert "N1 creates `a.py`" in world.tell("/ecos split")
 
@@ -131,7 +131,7 @@ def test_task_with_other_work_stays_ticked_although_its_new_file_exists():
 def test_prose_of_a_private_plan_stays_out_of_a_public_issue():
     world = SplitHarness(policy=build_test_policy(trust=[["gerivdb/WAZAA", "gerivdb/FLUENCE"]]))
     world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))
-    world.rewrite("anna", HERE, "---\nrepo: FLUENCE\n---\n# Fees\nAdd fees. Our margin is half.")
+    world.edit_body("anna", HERE, "---\nrepo: FLUENCE\n---\n# Fees\nAdd fees. Our margin is half.")
     world.tell("/ecos split")
 
     assert "margin" not in read_issues(world)[0].body
@@ -178,7 +178,7 @@ def test_no_issue_of_the_outline_is_dropped(seed):
         plan += f"- [ ] T0{number} {work} (depends on T0{need})\n"
     world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, "a.py", "pass\n"))
-    world.rewrite("anna", HERE, plan)
+    world.edit_body("anna", HERE, plan)
 
     assert "Dropped by ecos" not in world.tell("/ecos split")
 

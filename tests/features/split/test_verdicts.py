@@ -35,7 +35,7 @@ def planning(*answers):
         return (Step("planner", dump_prompt_json(answer)),), Finished((), DraftAuthorKind.CREW, proposal=answer)
 
     world = SplitHarness(SimulationSettings(crew=crew))
-    world.rewrite("anna", HERE, PLAN)
+    world.edit_body("anna", HERE, PLAN)
     return world, briefs
 
 
@@ -82,7 +82,7 @@ def test_french_split_marks_a_missing_path_as_new_and_flags_a_url_absent_from_th
     assert comment.extract_closing_sections(text).startswith("### Questions\n")
     assert "Le modèle demande : `Qui ?`" in text
     assert "que le plan n'a pas : `https://other.example/v1`" in text
-    assert "`bench/load.py` et `bench/rate.py` (nouveau)." in world.text("WAZAA#32")
+    assert "`bench/load.py` et `bench/rate.py` (nouveau)." in world.get_body("WAZAA#32")
 
 
 @pytest.mark.parametrize(
@@ -178,7 +178,7 @@ def test_revision_request_without_a_model_leaves_the_split_proposal_unchanged():
 @long
 def test_split_approval_is_refused_if_the_target_repository_disabled_issues():
     world = start_with_split_proposal()
-    store, repo = world.world.store, world.id("FLUENCE#20").repo
+    store, repo = world.world.store, world.get_item_id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
     world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
     world.change(("repository: WAZAA", "repository: FLUENCE"))

@@ -33,15 +33,15 @@ SECOND = ProposedIssue("N2", "flu", "Report latency", BODY, (), ("N1",), "how fa
 class World:
     def __init__(self) -> None:
         self.harness = harness = ReplicaHarness().run_until_idle()
-        harness.rewrite("anna", "WAZAA#29", PLAN)
-        harness.say("anna", "WAZAA#31", "/ecos link WAZAA#29 as depends-on")
-        harness.say("anna", "Vault#7", "/ecos link DevTools#162")
+        harness.edit_body("anna", "WAZAA#29", PLAN)
+        harness.comment("anna", "WAZAA#31", "/ecos link WAZAA#29 as depends-on")
+        harness.comment("anna", "Vault#7", "/ecos link DevTools#162")
         harness.run_until_idle()
-        self.plan = harness.id("WAZAA#29")
+        self.plan = harness.get_item_id("WAZAA#29")
 
     def audience(self, place: str = "WAZAA#29") -> Audience:
         state = self.harness.state
-        where = state.repositories[self.harness.id(place).repo].snapshot
+        where = state.repositories[self.harness.get_item_id(place).repo].snapshot
         return Audience(state, self.harness.history.get_text, "https://github.com", where)
 
     def verify(self, proposal: Proposal, place: str = "WAZAA#29", **options: bool) -> VerifiedProposal:
@@ -49,7 +49,7 @@ class World:
         assert audience.where is not None
         lines = ((T1, "Load tests"), (T2, "Latency report"))
         theory = tuple(TheoryFact(id_, PlanLineKind.TASK, words, ticked=False) for id_, words in lines)
-        about = self.harness.id(place), place, "", audience.where.visibility, Language.ENGLISH
+        about = self.harness.get_item_id(place), place, "", audience.where.visibility, Language.ENGLISH
         brief = Brief(DraftPurpose.LINK_THEORY, *about, theory, (), text=PLAN)
         return verify_proposal(proposal, brief, audience, **options)
 
@@ -75,7 +75,7 @@ def test_valid_proposal_is_sorted_by_dependency_and_its_references_are_resolved(
     first, second = found.issues
     assert (found.problems, found.left_out) == ((), ())
     assert (first.issue.needs, first.issue.skills) == (("FLUENCE#20",), ("load-testing",))
-    assert first.waits_for == (world.harness.id("FLUENCE#20"),)
+    assert first.waits_for == (world.harness.get_item_id("FLUENCE#20"),)
     assert (second.issue.repository, second.after) == ("FLUENCE", ("N1",))
 
 

@@ -40,7 +40,7 @@ KINDS = [
 def count_answers(*awake, command="/ecos status"):
     """Anna writes a command."""
     before = len(awake[0].list_reply_texts(CHORE))
-    awake[0].say("anna", CHORE, command)
+    awake[0].comment("anna", CHORE, command)
     run_together(*awake)
     return len(awake[0].list_reply_texts(CHORE)) - before
 
@@ -68,7 +68,7 @@ def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, c
     audience = Audience(first.state, first.history.get_text, "")
     assert "`ecos takeover`" in describe_entry(list_needs(audience, NO_LIVE_FACTS)[0], audience)
 
-    first.die()
+    first.crash_and_restart()
     written = len(first.effects)
     assert count_answers(first, second, command="/ecos link #29 as part-of") == 1
     assert not [call for call in first.effects[written:] if getattr(call, "is_write", False)]
@@ -80,7 +80,7 @@ def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, c
     assert list_writers(first, second) == [first]
     assert [text for text in first.list_reply_texts(CHORE) if "has taken over" not in text] == answers
     assert any("#31" in text for text in first.list_roll_up_texts(PLAN))
-    assert (CHORE, "part-of", PLAN) in first.links()
+    assert (CHORE, "part-of", PLAN) in first.list_links()
     assert count_answers(first, second) == 1
 
 
@@ -104,9 +104,9 @@ def test_waking_installation_does_not_repeat_replies_of_the_other_installation(u
 def test_restart_while_two_installations_write_leaves_exactly_one_writer(user, copied, seconds, restarted):
     first = PollingHarness(user)
     both = first, Installation(first, copied=copied)
-    first.say("anna", CHORE, "/ecos status")
+    first.comment("anna", CHORE, "/ecos status")
     run_together(*both, duration=seconds * 1_000)
-    both[restarted].die()
+    both[restarted].crash_and_restart()
     run_together(*both)
     count_answers(*both)
     run_together(*both)
@@ -125,7 +125,7 @@ def test_installation_offline_during_a_takeover_stops_writing_when_it_starts(use
     answers = first.list_reply_texts(CHORE)
 
     second.now = first.now
-    second.die()
+    second.crash_and_restart()
     run_together(first, second)
 
     assert list_writers(first, second) == [first]
@@ -148,7 +148,7 @@ def test_already_answered_command_read_after_a_takeover_gets_no_second_reply():
 @long
 def test_unanswered_command_read_after_a_takeover_gets_one_reply():
     first, second = start_two("anna", copied=True)
-    second.say("anna", CHORE, "/ecos link #29 as part-of")
+    second.comment("anna", CHORE, "/ecos link #29 as part-of")
 
     first.sleep(DAY)
     take_over(first)
@@ -192,10 +192,10 @@ def test_last_of_several_takeovers_decides_the_writer_after_a_restore(copied):
 def test_leader_change_is_not_mistaken_for_a_second_installation():
     group = GroupHarness(course=SimulationSettings(limits=ReplicaLimits(polling=PollingSettings())))
     for answers in (1, 2, 3):
-        group.say("anna", CHORE, "/ecos status")
+        group.comment("anna", CHORE, "/ecos status")
         group.wait(POLL_ROUND_MS).run_until_idle()
         assert len(group.list_reply_texts(CHORE)) == answers
-        group.die()
+        group.crash_and_restart()
 
     assert not is_standing_back(group.wait(POLL_ROUND_MS).run_until_idle().state)
 
@@ -232,8 +232,8 @@ def test_installations_with_different_accounts_or_repositories_all_keep_writing(
     app = Installation(first, as_app=True, policy=first.policy)
     run_together(first, elsewhere, app)
 
-    first.say("anna", "partner/Shop#5", "/ecos status")
-    first.say("anna", CHORE, "Depends on partner/Shop#5")
+    first.comment("anna", "partner/Shop#5", "/ecos status")
+    first.comment("anna", CHORE, "Depends on partner/Shop#5")
     assert count_answers(first, elsewhere, app) == 2
     run_together(first, elsewhere, app)
 
@@ -246,16 +246,16 @@ def test_forged_or_copied_writer_marker_does_not_stop_an_installation_from_writi
     story = ECOSYSTEM.replace("tom: triage, rita", "tom: write, rita")
     harness = PollingHarness(user, store=build_seeded_store(story))
     count_answers(harness)
-    reply = harness.own_comments(CHORE)[-1]
+    reply = harness.list_own_comments(CHORE)[-1]
     forged = forge(harness)
-    harness.say("tom", CHORE, forged)
-    harness.say("anna", CHORE, reply.body)
-    harness.say("anna", CHORE, "\n".join(f"> {line}" for line in forged.splitlines()))
-    harness.say("anna", CHORE, f"Look at this: {forged}")
-    harness.say("anna", CHORE, forge(harness, render_agent_mark("0a")))
-    harness.say("anna", "FLUENCE#20", forged)
-    harness.edit("tom", reply.id, forged)
-    harness.edit("tom", harness.say("anna", CHORE, "Edited in the same second"), forged)
+    harness.comment("tom", CHORE, forged)
+    harness.comment("anna", CHORE, reply.body)
+    harness.comment("anna", CHORE, "\n".join(f"> {line}" for line in forged.splitlines()))
+    harness.comment("anna", CHORE, f"Look at this: {forged}")
+    harness.comment("anna", CHORE, forge(harness, render_agent_mark("0a")))
+    harness.comment("anna", "FLUENCE#20", forged)
+    harness.edit_comment("tom", reply.id, forged)
+    harness.edit_comment("tom", harness.comment("anna", CHORE, "Edited in the same second"), forged)
     harness.catch_up()
 
     assert not is_standing_back(harness.state)
@@ -265,7 +265,7 @@ def test_forged_or_copied_writer_marker_does_not_stop_an_installation_from_writi
 def test_standby_installation_stops_agents_refuses_work_and_says_why_on_the_dashboard():
     harness = RunHarness(2)
     job = harness.job()
-    harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
+    harness.propose(Received(RivalSeen(harness.get_item_id(CHORE), 0)), "rival")
     harness.settle()
 
     assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
@@ -279,7 +279,7 @@ def test_standby_installation_stops_agents_refuses_work_and_says_why_on_the_dash
 def test_standby_installation_refuses_agent_calls_that_would_write_to_github():
     harness = RunHarness()
     token = harness.call("ada", Claim(harness.issue))["token"]
-    harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
+    harness.propose(Received(RivalSeen(harness.get_item_id(CHORE), 0)), "rival")
     harness.settle()
 
     for call in (Done(harness.issue, token), Ask(harness.issue, "Which?"), Discovered("A fault")):
@@ -290,7 +290,7 @@ def test_standby_installation_refuses_agent_calls_that_would_write_to_github():
 def test_standby_installation_ends_the_claim_of_a_connected_agent_and_says_why():
     harness = RunHarness()
     token = harness.call("ada", Claim(harness.issue))["token"]
-    harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
+    harness.propose(Received(RivalSeen(harness.get_item_id(CHORE), 0)), "rival")
     harness.settle()
 
     assert not CLAIMS.of(harness.state)
@@ -310,11 +310,11 @@ def test_takeover_answers_only_commands_that_the_other_installation_left_unanswe
     assert count_answers(first, second) == 1
     before = len(first.list_reply_texts(CHORE))
     assert count_answers(first, command="/ecos link #29 as part-of") == 0
-    first.say("anna", PLAN, "/ecos split")
+    first.comment("anna", PLAN, "/ecos split")
     run_together(first)
 
     take_over(first)
-    first.die()
+    first.crash_and_restart()
     run_together(first, duration=LATE_COMMAND_AGE + POLL_ROUND_MS)
 
     (answer,) = [text for text in first.list_reply_texts(CHORE)[before:] if "has taken over" not in text]
@@ -335,9 +335,9 @@ def test_takeover_answers_a_command_processed_before_the_other_installation_was_
     first = PollingHarness("anna")
     second = Installation(first, copied=True)
     run_together(second)
-    second.say("anna", "FLUENCE#20", "/ecos status")
+    second.comment("anna", "FLUENCE#20", "/ecos status")
     run_together(second)
-    second.say("anna", CHORE, "/ecos status")
+    second.comment("anna", CHORE, "/ecos status")
     first.now = second.now + HOUR
     run_together(first)
 
@@ -352,13 +352,13 @@ def test_takeover_closes_the_issue_for_a_done_command_received_on_standby():
 
     take_over_and_list_answers(first)
 
-    assert not first.world.store.issues[first.id(CHORE)].open
+    assert not first.world.store.issues[first.get_item_id(CHORE)].open
 
 
 @long
 def test_a_take_over_does_not_answer_a_deleted_command_again():
     first, second = start_two("anna", copied=True)
-    command = first.say("anna", CHORE, "/ecos link #29 as part-of")
+    command = first.comment("anna", CHORE, "/ecos link #29 as part-of")
     run_together(first, second)
     first.act(acts.DeleteComment("anna", command))
 
@@ -369,7 +369,7 @@ def test_a_take_over_does_not_answer_a_deleted_command_again():
 def test_a_take_over_does_not_repeat_a_reply_whose_reaction_never_came():
     first, second = start_two("anna", copied=True)
     before = len(first.list_reply_texts(CHORE))
-    first.say("anna", CHORE, "/ecos link #29 as part-of")
+    first.comment("anna", CHORE, "/ecos link #29 as part-of")
     while len(second.list_reply_texts(CHORE)) == before:
         second.step()
     first.now = second.now

@@ -18,7 +18,7 @@ WAITS = (CHORE, "depends-on", "FLUENCE#20")
 def stated(course: SimulationSettings | None = None, words: str = "Depends on FLUENCE#20") -> ReplicaHarness:
     harness = ReplicaHarness(course)
     harness.run_until_idle()
-    harness.say("tom", CHORE, words)
+    harness.comment("tom", CHORE, words)
     harness.run_until_idle()
     harness.wait(2_000)
     return harness
@@ -26,7 +26,7 @@ def stated(course: SimulationSettings | None = None, words: str = "Depends on FL
 
 def undo(harness: ReplicaHarness, what: str = "", by: str = "tom", where: str = CHORE) -> str:
     """The newest reply after ``/ecos undo``."""
-    harness.say(by, where, f"/ecos undo {what}")
+    harness.comment(by, where, f"/ecos undo {what}")
     harness.run_until_idle()
     return harness.list_reply_texts(where)[-1]
 
@@ -36,8 +36,8 @@ def test_undo_after_a_day_keeps_the_link_and_suggests_the_unlink_command() -> No
     harness.wait(DAY)
 
     assert "`/ecos unlink FLUENCE#20 as depends-on from WAZAA#31`" in undo(harness)
-    assert harness.links() == {WAITS}
-    assert harness.labels(CHORE) == ["blocked"]
+    assert harness.list_links() == {WAITS}
+    assert harness.list_labels(CHORE) == ["blocked"]
 
 
 def test_undo_within_a_day_removes_the_link_label_and_github_dependency() -> None:
@@ -45,7 +45,7 @@ def test_undo_within_a_day_removes_the_link_label_and_github_dependency() -> Non
     harness.wait(DAY - HOUR)
     undo(harness)
 
-    assert (harness.links(), harness.labels(CHORE), list_native_relations(harness)) == (set(), [], set())
+    assert (harness.list_links(), harness.list_labels(CHORE), list_native_relations(harness)) == (set(), [], set())
 
 
 @pytest.mark.long
@@ -55,8 +55,8 @@ def test_undo_has_the_same_result_after_a_crash_at_any_step(what: str) -> None:
         harness = stated(SimulationSettings(crashes=crashes))
         undo(harness, what)
         shown = (
-            harness.links(),
-            harness.labels(CHORE),
+            harness.list_links(),
+            harness.list_labels(CHORE),
             list_native_relations(harness),
             harness.list_reply_texts(CHORE),
         )
@@ -92,12 +92,12 @@ def test_undo_keeps_an_issue_section_that_a_person_edited() -> None:
 def test_undo_neither_removes_nor_reveals_a_link_from_a_private_repository() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("anna", "Vault#7", "Depends on WAZAA#31")
+    harness.comment("anna", "Vault#7", "Depends on WAZAA#31")
     harness.run_until_idle()
 
     assert "Vault" not in undo(harness, "section")
     assert "Nothing to undo" in undo(harness)
-    assert harness.links() == {("Vault#7", "depends-on", CHORE)}
+    assert harness.list_links() == {("Vault#7", "depends-on", CHORE)}
 
 
 def test_undo_from_the_terminal_works_on_the_named_issue_and_fails_when_repeated() -> None:
@@ -106,15 +106,15 @@ def test_undo_from_the_terminal_works_on_the_named_issue_and_fails_when_repeated
         harness.propose(Received(TerminalCommandSubmitted("root", ("undo", "from", CHORE))), cause)
         harness.run_until_idle()
 
-    assert harness.links() == set()
-    assert [said.failed for told in harness.told.values() for said in told] == [False, True]
+    assert harness.list_links() == set()
+    assert [said.failed for told in harness.answers_by_cause.values() for said in told] == [False, True]
 
 
 def test_undo_after_unlinking_a_commanded_link_says_how_to_link_again() -> None:
     harness = stated(words="/ecos link FLUENCE#20 as depends-on")
-    harness.say("tom", CHORE, "/ecos unlink FLUENCE#20")
+    harness.comment("tom", CHORE, "/ecos unlink FLUENCE#20")
     harness.run_until_idle()
     harness.wait(2_000)
 
     assert "/ecos link FLUENCE#20 as depends-on" in undo(harness)
-    assert harness.links() == set()
+    assert harness.list_links() == set()

@@ -208,7 +208,7 @@ def remove_leftover_labels(weeks, twin):
     advice = " ".join(str(finding) for finding in check_leftovers(weeks.laptop.state))
     listed = re.search(r"its blocked label on (.*?), so it", advice)
     for where in listed[1].split(", ") if listed else ():
-        issue = store.issues[weeks.laptop.id(where)]
+        issue = store.issues[weeks.laptop.get_item_id(where)]
         twin_labels = find_issue(twin_store, issue.title).labels
         if "blocked" not in [twin_store.labels[label].name for label in twin_labels]:
             home = get_repository_name(store, issue.at.repo)

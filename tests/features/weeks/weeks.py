@@ -145,7 +145,7 @@ class FourWeekSimulation:
         The laptop then goes to sleep at a random moment.
         """
         if self._request is None and self.dice.random() < 0.4:
-            self._request = self.laptop.begin("kilo", Next(wait=20))
+            self._request = self.laptop.start_call("kilo", Next(wait=20))
             self._request.add_done_callback(self._record_agent_start)
         self._run(self.dice.randint(3, 15) * SECOND)
         self.people.do_something(self.now)
@@ -157,7 +157,7 @@ class FourWeekSimulation:
         if request.cancelled() or str(request.exception()) == STANDING_BACK_MESSAGE:
             return
         if request.result().get("token"):
-            title = self.world.store.issues[self.laptop.id(request.result()["item"])].title
+            title = self.world.store.issues[self.laptop.get_item_id(request.result()["item"])].title
             self.starts.append(Start(title, self.laptop.now, self._woke, self.world.store))
 
     def _run(self, duration):
@@ -194,7 +194,7 @@ class FourWeekSimulation:
         return Laptop(self.world, self.line, self.seed, self.now, folder)
 
     def _restart(self, installation):
-        installation.die()
+        installation.crash_and_restart()
         self.now = installation.now
         if installation is self.laptop:
             self._request = None

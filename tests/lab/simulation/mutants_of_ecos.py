@@ -94,8 +94,8 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def decide(branch: Any, decided: Any, index: Index) -> None:
         evolve._apply_facts_and_actions(branch, decided, index)
-        if decided.cause in branch.waiting:
-            branch.waiting = branch.waiting.delete(decided.cause)
+        if decided.cause in branch.waiting_causes:
+            branch.waiting_causes = branch.waiting_causes.delete(decided.cause)
 
     patch.setattr(evolve, "_apply_decision", decide)
 

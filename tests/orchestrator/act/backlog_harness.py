@@ -46,7 +46,7 @@ def assert_rate_limits_respected(harness: ReplicaHarness) -> None:
 def measure_help_latency_ms(harness: ReplicaHarness, where: str) -> int:
     """Post ``/ecos help`` in the thread ``where`` and return the milliseconds until the reply appears."""
     before, asked_at = len(harness.list_reply_texts(where)), harness.now
-    harness.say("tom", where, "/ecos help")
+    harness.comment("tom", where, "/ecos help")
     while len(harness.list_reply_texts(where)) == before:
         harness.step()
     return harness.now - asked_at

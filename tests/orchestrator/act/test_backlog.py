@@ -61,15 +61,15 @@ def test_backlog_does_not_delay_replies_and_every_write_is_done_or_logged_as_ref
     assert_rate_limits_respected(harness)
     refused = [request for request in list_installation_requests(harness) if request.status == 410]
     assert len(refused) == pairs // 5, "each once"
-    ended = [payload for payload in harness.payloads() if isinstance(payload, Done | Failed)]
+    ended = [payload for payload in harness.list_payloads() if isinstance(payload, Done | Failed)]
     assert len([payload for payload in ended if payload.refused is not None]) == pairs // 5
     shown = harness.world.store.relations.blockers
     assert len(shown) == pairs - pairs // 10
-    assert sum("blocked" in harness.labels(f"WAZAA#{item.number}") for item in _every(harness)) == len(shown)
+    assert sum("blocked" in harness.list_labels(f"WAZAA#{item.number}") for item in _every(harness)) == len(shown)
 
 
 def _every(harness: ReplicaHarness) -> list[IssueId]:
-    return [item for item in harness.world.store.issues if item.repo == harness.id("WAZAA#29").repo]
+    return [item for item in harness.world.store.issues if item.repo == harness.get_item_id("WAZAA#29").repo]
 
 
 @pytest.mark.parametrize(
@@ -79,7 +79,7 @@ def test_hourly_write_limit_holds_across_restart(crash: bool) -> None:
     harness = ReplicaHarness(SimulationSettings(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40))
     harness.wait(10 * MINUTE)
     if crash:
-        harness.die()
+        harness.crash_and_restart()
     harness.wait(3 * HOUR)
 
     assert harness.is_simulation_idle()

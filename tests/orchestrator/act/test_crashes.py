@@ -25,7 +25,7 @@ def conversation(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> Rep
     """One comment with a link and a command, and all that follows from it."""
     harness = ReplicaHarness(course, plan)
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", TALK)
+    harness.comment("tom", "WAZAA#29", TALK)
     return harness
 
 
@@ -41,15 +41,15 @@ def wanted(harness: ReplicaHarness) -> tuple[int, list[str], int, list[bool], li
     ]
     return (
         len(harness.list_reply_texts("WAZAA#29")),
-        sorted(harness.reactions(comment)),
+        sorted(harness.list_own_reactions(comment)),
         len(harness.list_roll_up_texts("WAZAA#29")),
         [
             own_comment.pin is not None
-            for own_comment in harness.own_comments("WAZAA#29")
+            for own_comment in harness.list_own_comments("WAZAA#29")
             if "ecos:links" in own_comment.body
         ],
-        harness.labels("WAZAA#29"),
-        harness.links(),
+        harness.list_labels("WAZAA#29"),
+        harness.list_links(),
     )
 
 

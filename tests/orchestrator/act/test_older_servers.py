@@ -25,11 +25,11 @@ def about(harness: ReplicaHarness, what: str) -> list[str]:
 
 def test_repositories_are_learned_from_webhooks_when_list_endpoint_is_missing() -> None:
     harness = run_with_missing_endpoint("^/installation/repositories$")
-    harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
+    harness.comment("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(10 * MINUTE)
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert harness.links() >= {("WAZAA#29", "depends-on", "WAZAA#31")}
+    assert harness.list_links() >= {("WAZAA#29", "depends-on", "WAZAA#31")}
     assert len(about(harness, "not available: list of repositories for gerivdb (GitHub answered 404")) == 1
 
 
@@ -56,7 +56,7 @@ def test_404_on_repository_list_does_not_remove_known_repositories() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
     known = set(harness.state.repositories)
-    harness.die()
+    harness.crash_and_restart()
     run_with_missing_endpoint("^/installation/repositories$|/installation$", harness=harness)
 
     assert set(harness.state.repositories) == known
@@ -67,12 +67,12 @@ def test_import_continues_but_stays_incomplete_when_comment_list_is_missing(path
     harness = run_with_missing_endpoint(f"{path}$")
 
     assert len(harness.state.items) == len(harness.world.store.issues)
-    assert {link for link in harness.links() if link[1] == "part-of"}
-    assert harness.id("WAZAA#30").repo in harness.state.imports
+    assert {link for link in harness.list_links() if link[1] == "part-of"}
+    assert harness.get_item_id("WAZAA#30").repo in harness.state.imports
     (warned,) = about(harness, "comments for gerivdb (")
     assert "GitHub answered 404" in warned
 
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.wait(60_000)
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert harness.list_roll_up_texts("WAZAA#29")
@@ -91,7 +91,7 @@ def test_installation_without_pull_request_permission_still_gets_replies_and_rol
     """GitHub shows a private repository's comments on code only to who may read pull requests."""
     harness = ReplicaHarness(store=allowing_little(build_store_with_history(4)))
     harness.wait(10 * MINUTE)
-    harness.say("anna", "Vault#7", "/ecos help")
+    harness.comment("anna", "Vault#7", "/ecos help")
     harness.wait(60_000)
 
     incomplete = {harness.format_issue_name(IssueId(repo, 0)) for repo in harness.state.imports}
@@ -106,7 +106,7 @@ def test_missing_issue_comments_endpoint_disables_only_rollups() -> None:
     harness = ReplicaHarness(store=build_store_with_history(4))
     missing = Rule(ErrorStatus(404), "GET", r"/issues/\d+/comments$", times=FOR_EVER)
     harness.world.faults = FaultPlan(rules=(missing,))
-    harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
+    harness.comment("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(10 * MINUTE)
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
@@ -135,7 +135,7 @@ def test_missing_endpoint_is_retried_with_backoff_without_refetching_other_lists
 def test_incomplete_import_adds_no_duplicate_log_entries_after_restart() -> None:
     harness = run_with_missing_endpoint("/pulls/comments$")
     before = {committed.entry.key for committed in harness.history.read()}
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(10 * MINUTE)
 
     assert harness.state.imports
@@ -174,7 +174,7 @@ def test_import_completes_when_missing_endpoint_becomes_available() -> None:
 
     assert not harness.state.imports
     assert harness.replica.build_status_report()["missing"] == {}
-    assert {link for link in harness.links() if link[1] == "depends-on"}
+    assert {link for link in harness.list_links() if link[1] == "depends-on"}
 
 
 @pytest.mark.long
@@ -191,11 +191,11 @@ def test_import_completes_when_missing_endpoint_becomes_available() -> None:
 def test_missing_github_feature_warns_once_and_everything_else_works(path: str, feature: str) -> None:
     harness = run_with_missing_endpoint(path)
     for text in ("Depends on #31", "Part of ECOYSTEM#236", "/ecos help"):
-        harness.say("anna", "WAZAA#29", text)
-        harness.say("anna", "FLUENCE#20", text.replace("#31", "WAZAA#31"))
+        harness.comment("anna", "WAZAA#29", text)
+        harness.comment("anna", "FLUENCE#20", text.replace("#31", "WAZAA#31"))
         harness.wait(10 * MINUTE)
 
     assert len(about(harness, f"not available: {feature} (GitHub answered 404")) == 1
     assert len(harness.list_reply_texts("WAZAA#29")) == len(harness.list_reply_texts("FLUENCE#20")) == 1
     assert harness.list_roll_up_texts("WAZAA#29")
-    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
+    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.list_links()

@@ -33,11 +33,11 @@ SHUT = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", path="/WAZAA/issues
 
 
 def failures(harness: ReplicaHarness) -> list[Failed]:
-    return [payload for payload in harness.payloads() if isinstance(payload, Failed)]
+    return [payload for payload in harness.list_payloads() if isinstance(payload, Failed)]
 
 
 def attempts(harness: ReplicaHarness) -> int:
-    return sum(isinstance(payload, Attempting) for payload in harness.payloads())
+    return sum(isinstance(payload, Attempting) for payload in harness.list_payloads())
 
 
 def shut_out() -> ReplicaHarness:
@@ -45,7 +45,7 @@ def shut_out() -> ReplicaHarness:
     harness = ReplicaHarness()
     harness.run_until_idle()
     harness.world.faults = SHUT
-    harness.say("tom", "WAZAA#29", "Depends on #31")
+    harness.comment("tom", "WAZAA#29", "Depends on #31")
     return harness
 
 
@@ -81,7 +81,7 @@ def test_refresh_in_repository_without_the_app_fails_once_without_requests() -> 
         policy=build_test_policy(master_issues=["gerivdb/Extension#1"]), store=build_seeded_store(story)
     )
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#30", "Part-Of: gerivdb/Extension#1")
+    harness.comment("tom", "WAZAA#30", "Part-Of: gerivdb/Extension#1")
     harness.run_until_idle()
 
     (failed,) = failures(harness)
@@ -120,7 +120,7 @@ def unmirrored(request: pytest.FixtureRequest) -> ReplicaHarness:
     harness = later(ReplicaHarness())
     harness.world.faults = refuses(request.param, "/sub_issues$")
     for child in CHILDREN:
-        harness.say("anna", child, f"/ecos link {PARENT} as part-of")
+        harness.comment("anna", child, f"/ecos link {PARENT} as part-of")
     later(harness)
     assert writes(harness, "/sub_issues") == 3
     harness.world.faults = NO_FAULTS
@@ -134,7 +134,7 @@ def happens(harness: ReplicaHarness, inbound: Inbound, cause: str) -> None:
 
 def source(harness: ReplicaHarness, where: str = PARENT) -> Source:
     """Of an event of that repository that changes nothing ecos knows."""
-    known = harness.state.repositories[harness.id(where).repo]
+    known = harness.state.repositories[harness.get_item_id(where).repo]
     sender = Actor(UserId(1), "anna")
     return Source(DeliveryId("edited"), known.installation, known.snapshot, sender)
 
@@ -144,11 +144,11 @@ def test_refused_sub_issue_is_not_retried_on_unrelated_events(unmirrored: Replic
     for nth, where in enumerate((PARENT, *CHILDREN)):
         edited = RepositoryChanged(source(harness, where), RepositoryChange.CHANGED)
         happens(harness, edited, f"an edit of a description {nth}")
-    ends = tuple(harness.id(item) for item in (PARENT, *CHILDREN))
+    ends = tuple(harness.get_item_id(item) for item in (PARENT, *CHILDREN))
     happens(harness, ItemRefreshSweepDue(ends), "a sweep")
-    harness.die()
+    harness.crash_and_restart()
     later(harness)
-    harness.say("tom", PARENT, "Thank you!")
+    harness.comment("tom", PARENT, "Thank you!")
     harness.act(acts.OpenIssue("anna", WAZAA, "Another"))
     later(harness)
 
@@ -175,7 +175,7 @@ def accept(harness: ReplicaHarness) -> None:
 
 def say_again(harness: ReplicaHarness) -> None:
     for child in CHILDREN:
-        harness.say("anna", child, f"/ecos link {PARENT} as part-of")
+        harness.comment("anna", child, f"/ecos link {PARENT} as part-of")
 
 
 def rename(harness: ReplicaHarness) -> None:
@@ -198,14 +198,14 @@ def test_refused_sub_issue_is_retried_after_relevant_change(
     later(unmirrored)
     parents = unmirrored.world.store.relations.parents
 
-    assert {unmirrored.id(child) for child in CHILDREN} <= {*parents}
+    assert {unmirrored.get_item_id(child) for child in CHILDREN} <= {*parents}
 
 
 @pytest.mark.parametrize("change", [accept, close_plan])
 def test_refused_rollup_is_retried_only_after_relevant_change(change: Callable[[ReplicaHarness], None]) -> None:
     harness = later(ReplicaHarness())
     harness.world.faults = refuses(422, "/issues/29/comments$")
-    harness.say("tom", "WAZAA#29", "Uses FLUENCE#20")
+    harness.comment("tom", "WAZAA#29", "Uses FLUENCE#20")
     later(harness)
     tried = writes(harness, "/issues/29/comments")
     for nth in range(3):
@@ -221,7 +221,7 @@ def test_refused_rollup_is_retried_only_after_relevant_change(change: Callable[[
 
 def test_refused_reply_deletion_is_not_retried_on_repository_description_edits() -> None:
     harness = later(ReplicaHarness())
-    harness.say("tom", "WAZAA#31", "/ecos link FLUENCE#20 as uses")
+    harness.comment("tom", "WAZAA#31", "/ecos link FLUENCE#20 as uses")
     later(harness)
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(422), "DELETE", "/comments/", times=99),))
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
@@ -238,12 +238,12 @@ def test_help_is_answered_promptly_when_background_writes_exhaust_hourly_budget(
     harness = ReplicaHarness(SimulationSettings(allowance=Allowance(content_per_hour=20)))
     later(harness)
     for nth in range(20):
-        harness.open("anna", "WAZAA", f"Part {nth}", f"Part of {PARENT}")
+        harness.create_issue("anna", "WAZAA", f"Part {nth}", f"Part of {PARENT}")
     harness.wait(5 * 60_000)
     assert harness.state.outbox, "some of it waits for the next hour"
     for _ in range(3):
-        asked = harness.say("tom", "WAZAA#31", "/ecos help")
+        asked = harness.comment("tom", "WAZAA#31", "/ecos help")
         harness.wait(10_000)
-        assert sorted(harness.reactions(asked)) == ["eyes", "rocket"]
+        assert sorted(harness.list_own_reactions(asked)) == ["eyes", "rocket"]
 
     assert len(harness.list_reply_texts("WAZAA#31")) == 3

@@ -41,7 +41,7 @@ def test_a_muted_sub_issue_does_not_delay_the_others() -> None:
     harness = start_idle_harness()
     comment_and_settle(harness, CHORE, "/ecos mute")
     for child in (CHORE, ECO):
-        harness.say("anna", child, "Part of WAZAA#29")
+        harness.comment("anna", child, "Part of WAZAA#29")
         harness.wait(60_000)
 
     assert list_native_relations(harness) == {(ECO, PART, PLAN)}
@@ -55,7 +55,7 @@ def test_reply_rejected_as_submitted_too_quickly_is_retried_after_a_minute() -> 
     calls = (entry for entry in harness.world.journal if isinstance(entry, Requested))
     first, second = (request.at for request in calls if request.method == "POST" and "/31/comments" in request.path)
     assert second - first >= 60_000
-    (failed,) = (payload for payload in harness.payloads() if isinstance(payload, Failed))
+    (failed,) = (payload for payload in harness.list_payloads() if isinstance(payload, Failed))
     assert failed.reason == "422 Validation Failed: was submitted too quickly"
 
 

@@ -63,5 +63,5 @@ def test_retry_after_uncertain_attempt_is_delayed_only_if_it_could_create_a_dupl
     tries = EarlierAttempts(1, Instant(1_000), Instant(5_000), uncertain=True)
     task = WriteTask(ActionId("a"), action, REPOSITORY_NAME, InstallationId(1), UserId(1), Index(1), tries=tries)
 
-    waits = get_write_kind(action).late_duplicate is LateWriteHarm.TWIN
+    waits = get_write_kind(action).late_write_harm is LateWriteHarm.TWIN
     assert compute_earliest_repeat_time(task) == (25_000 if waits else 0)

@@ -31,7 +31,7 @@ def greeted() -> ReplicaHarness:
     harness = ReplicaHarness(LOG_IS_SLOW)
     harness.run_until_idle()
     for where in PLACES:
-        harness.say("tom", where, "hello")
+        harness.comment("tom", where, "hello")
         harness.run_until_idle()
     return harness
 
@@ -39,7 +39,7 @@ def greeted() -> ReplicaHarness:
 def test_decisions_about_different_issues_are_proposed_concurrently() -> None:
     harness = greeted()
     for where in PLACES:
-        harness.say("tom", where, "hello again")
+        harness.comment("tom", where, "hello again")
 
     assert most_in_flight(harness) == len(PLACES)
     assert void(harness) == 0
@@ -47,8 +47,8 @@ def test_decisions_about_different_issues_are_proposed_concurrently() -> None:
 
 def test_decision_waits_for_uncommitted_decision_that_changes_its_input() -> None:
     harness = greeted()
-    harness.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
-    harness.say("tom", "ECOYSTEM#236", "/ecos status")
+    harness.comment("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
+    harness.comment("tom", "ECOYSTEM#236", "/ecos status")
 
     assert most_in_flight(harness) == 1
     assert void(harness) == 0
@@ -60,8 +60,8 @@ def test_conflicting_decision_is_discarded_when_locks_are_disabled(monkeypatch: 
 
     monkeypatch.setattr(StateKeyLocks, "wait_until_free", free)
     harness = greeted()
-    harness.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
-    harness.say("tom", "ECOYSTEM#236", "/ecos status")
+    harness.comment("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
+    harness.comment("tom", "ECOYSTEM#236", "/ecos status")
 
     assert most_in_flight(harness) == 2
     assert void(harness) >= 1

@@ -25,18 +25,18 @@ def deleted(harness: ReplicaHarness) -> int:
 
 @pytest.mark.parametrize("wait", [100, 300, 600, 2_000])
 def test_fixing_mistyped_command_leaves_no_error_reply_regardless_of_timing(harness: ReplicaHarness, wait: int) -> None:
-    typo = harness.say("tom", "WAZAA#31", "/ecos stauts")
+    typo = harness.comment("tom", "WAZAA#31", "/ecos stauts")
     harness.wait(wait)
-    harness.edit("tom", typo, "/ecos status")
+    harness.edit_comment("tom", typo, "/ecos status")
     harness.run_until_idle()
 
     (answer,) = harness.list_reply_texts("WAZAA#31")
     assert "is **open**" in answer
-    assert harness.reactions(typo) == ["eyes", "rocket"]
+    assert harness.list_own_reactions(typo) == ["eyes", "rocket"]
 
 
 def test_deleting_mistyped_commands_removes_each_error_reply_with_one_request(harness: ReplicaHarness) -> None:
-    typos = [harness.say("tom", "WAZAA#31", f"/ecos stauts {nth}") for nth in range(10)]
+    typos = [harness.comment("tom", "WAZAA#31", f"/ecos stauts {nth}") for nth in range(10)]
     harness.run_until_idle()
     for typo in typos:
         harness.act(acts.DeleteComment("tom", typo))
@@ -51,7 +51,7 @@ def test_error_reply_is_kept_when_its_command_drops_out_of_the_tracked_mistakes(
     harness = ReplicaHarness()
     harness.run_until_idle()
     for nth in range(MAX_MISTAKEN_COMMENTS + 2):
-        harness.say("tom", "WAZAA#31", f"/ecos stauts {nth}")
+        harness.comment("tom", "WAZAA#31", f"/ecos stauts {nth}")
         harness.run_until_idle()
         harness.wait(4 * 60_000)
 
@@ -59,11 +59,11 @@ def test_error_reply_is_kept_when_its_command_drops_out_of_the_tracked_mistakes(
 
 
 def test_typo_fix_delivered_before_original_comment_leaves_no_error_reply(harness: ReplicaHarness) -> None:
-    typo = harness.say("tom", "WAZAA#31", "/ecos stauts")
-    harness.edit("tom", typo, "/ecos status")
+    typo = harness.comment("tom", "WAZAA#31", "/ecos stauts")
+    harness.edit_comment("tom", typo, "/ecos status")
     made, edited = harness.world.due_webhooks(harness.now)
     harness._undelivered_webhooks += [edited, made]
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
-    assert harness.reactions(typo) == ["eyes", "rocket"]
+    assert harness.list_own_reactions(typo) == ["eyes", "rocket"]

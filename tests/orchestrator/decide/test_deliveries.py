@@ -25,13 +25,13 @@ HOUR = 3_600_000
 def story(harness: ReplicaHarness) -> ReplicaHarness:
     """Some days of work: links made, changed and taken back, questions asked."""
     harness.run_until_idle()
-    first = harness.say("tom", "WAZAA#29", "Depends on #31 and FLUENCE#20")
+    first = harness.comment("tom", "WAZAA#29", "Depends on #31 and FLUENCE#20")
     harness.wait(1_000)
-    harness.say("tom", "FLUENCE#20", "Part-Of: WAZAA#29\n\n/ecos status")
+    harness.comment("tom", "FLUENCE#20", "Part-Of: WAZAA#29\n\n/ecos status")
     harness.wait(1_000)
-    harness.edit("tom", first, "Depends on #31\n\n/ecos why")
+    harness.edit_comment("tom", first, "Depends on #31\n\n/ecos why")
     harness.wait(1_000)
-    gone = harness.say("anna", "ECOYSTEM#236", "Uses: DevTools#162")
+    gone = harness.comment("anna", "ECOYSTEM#236", "Uses: DevTools#162")
     harness.wait(1_000)
     harness.act(acts.DeleteComment("anna", gone))
     harness.act(acts.CloseIssue("tom", parse_issue_name("WAZAA#31").repo, 31))
@@ -42,10 +42,10 @@ def story(harness: ReplicaHarness) -> ReplicaHarness:
 def seen(harness: ReplicaHarness) -> object:
     """What became of it, without ids and times. A reply tells of the moment it was written, so they are counted."""
     return (
-        harness.links(confirmed=False),
+        harness.list_links(confirmed=False),
         [len(harness.list_reply_texts(where)) for where in ("WAZAA#29", "FLUENCE#20", "ECOYSTEM#236")],
         harness.list_roll_up_texts("WAZAA#29"),
-        harness.labels("WAZAA#29"),
+        harness.list_labels("WAZAA#29"),
     )
 
 
@@ -62,11 +62,11 @@ def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
     rates = WebhookRates(duplicated=1.0)
     harness = ReplicaHarness(SimulationSettings(), FaultPlan(webhooks=rates))
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
     causes = [committed.entry.key for committed in harness.history.read() if committed.entry.kind == "received"]
-    decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
+    decided = [payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided)]
 
     assert len(causes) > len(set(causes))
     assert len(decided) == len(set(decided))
@@ -77,7 +77,7 @@ def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
     away = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(longest_retry=Duration(60_000))), away)
     harness.wait(60_000)
-    harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
+    harness.comment("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(5 * HOUR)
     assert harness.list_reply_texts("WAZAA#29") == []
 
@@ -85,7 +85,7 @@ def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
+    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.list_links()
 
 
 def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> None:
@@ -94,17 +94,17 @@ def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> No
     )
     harness.run_until_idle()
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
-    harness.say("tom", "WAZAA#29", "Depends on #31")
+    harness.comment("tom", "WAZAA#29", "Depends on #31")
     harness.wait(2 * HOUR)
-    (cause,) = [cause for cause, waiting in harness.state.waiting.items() if waiting.parked]
-    assert "outage" in str(harness.state.waiting[cause].parked)
+    (cause,) = [cause for cause, waiting in harness.state.waiting_causes.items() if waiting.parked]
+    assert "outage" in str(harness.state.waiting_causes[cause].parked)
 
     harness.world.faults = FaultPlan()
     harness.propose(Unparked(cause, UnparkChoice.RETRY, "operator"), cause)
     harness.run_until_idle()
 
-    assert harness.state.waiting.get(cause) is None
-    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
+    assert harness.state.waiting_causes.get(cause) is None
+    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.list_links()
 
 
 @pytest.fixture
@@ -122,14 +122,14 @@ def broken_rule(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
 def test_exception_in_rule_parks_the_event_without_blocking_later_events(broken_rule: Callable[[], None]) -> None:
     harness = ReplicaHarness()
     harness.wait(60_000)
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.wait(60_000)
-    parked = [payload for payload in harness.payloads() if isinstance(payload, Parked)]
+    parked = [payload for payload in harness.list_payloads() if isinstance(payload, Parked)]
     assert parked
     assert all("ZeroDivisionError" in parked_entry.reason for parked_entry in parked)
 
     broken_rule()
-    harness.say("tom", "WAZAA#29", "/ecos status")
+    harness.comment("tom", "WAZAA#29", "/ecos status")
     harness.wait(60_000)
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
@@ -138,15 +138,15 @@ def test_exception_in_rule_parks_the_event_without_blocking_later_events(broken_
     harness.propose(Unparked(parked[-1].cause, UnparkChoice.RETRY, "operator"), parked[-1].cause)
     harness.run_until_idle()
     assert len(harness.list_reply_texts("WAZAA#29")) == 2
-    assert not harness.state.waiting
+    assert not harness.state.waiting_causes
 
 
 def test_decision_is_redone_when_policy_changes_before_its_commit() -> None:
     """Another policy is on its way into the log while a decision is made on the old one."""
     harness = ReplicaHarness(SimulationSettings(commit=500))
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "Depends on #31")
-    while not harness.state.waiting:
+    harness.comment("tom", "WAZAA#29", "Depends on #31")
+    while not harness.state.waiting_causes:
         harness.step()
     other = build_test_policy(blocked_label="waits")
     harness.propose(PolicyAdopted(compute_policy_hash(other), other), "policy")
@@ -154,17 +154,17 @@ def test_decision_is_redone_when_policy_changes_before_its_commit() -> None:
 
     outcomes = [replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.history.get_text)]
     assert ReplayOutcome.VOID in outcomes
-    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
-    assert harness.labels("WAZAA#29") == ["waits"]
+    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.list_links()
+    assert harness.list_labels("WAZAA#29") == ["waits"]
 
 
 def test_every_received_event_is_eventually_decided() -> None:
     harness = story(ReplicaHarness())
 
     received = {committed.entry.key for committed in harness.history.read() if committed.entry.kind == "received"}
-    decided = {payload.cause for payload in harness.payloads() if isinstance(payload, Decided)}
+    decided = {payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided)}
 
-    assert any(isinstance(payload, Received) for payload in harness.payloads())
+    assert any(isinstance(payload, Received) for payload in harness.list_payloads())
     assert received == decided
 
 
@@ -172,22 +172,22 @@ def test_every_received_event_is_eventually_decided() -> None:
 def test_policy_change_updates_all_labels_and_rollups_even_after_crashes(crashes: frozenset[int]) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "Depends on #31")
-    harness.say("tom", "WAZAA#30", "Depends on FLUENCE#20")
+    harness.comment("tom", "WAZAA#29", "Depends on #31")
+    harness.comment("tom", "WAZAA#30", "Depends on FLUENCE#20")
     harness.run_until_idle()
-    assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == ["blocked"]
+    assert harness.list_labels("WAZAA#29") == harness.list_labels("WAZAA#30") == ["blocked"]
 
     harness.course = SimulationSettings(crashes=frozenset(len(harness.effects) + nth - 60 for nth in crashes))
     harness.policy = build_test_policy(blocked_label="waits", master_issues=["gerivdb/WAZAA#30"])
     harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
     harness.run_until_idle()
     assert harness.crashes == len(crashes)
-    assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == ["waits"]
+    assert harness.list_labels("WAZAA#29") == harness.list_labels("WAZAA#30") == ["waits"]
     assert harness.list_roll_up_texts("WAZAA#29") == []
     assert len(harness.list_roll_up_texts("WAZAA#30")) == 1
 
     harness.policy = build_test_policy(blocked_label=None, master_issues=["gerivdb/WAZAA#30"])
     harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
     harness.run_until_idle()
-    assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == []
+    assert harness.list_labels("WAZAA#29") == harness.list_labels("WAZAA#30") == []
     assert len(harness.list_roll_up_texts("WAZAA#30")) == 1

@@ -31,7 +31,7 @@ def hear(harness: ReplicaHarness, *hooks: Webhook) -> None:
 
 def declared(harness: ReplicaHarness) -> list[tuple[str, str]]:
     """Who declared a link to what, in order."""
-    facts = (fact for payload in harness.payloads() if isinstance(payload, Decided) for fact in payload.facts)
+    facts = (fact for payload in harness.list_payloads() if isinstance(payload, Decided) for fact in payload.facts)
     return [
         (fact.provenance.login, harness.format_issue_name(fact.link.target))
         for fact in facts
@@ -40,7 +40,7 @@ def declared(harness: ReplicaHarness) -> list[tuple[str, str]]:
 
 
 def written_before(harness: ReplicaHarness, by: str, text: str) -> CommentId:
-    comment = harness.say(by, "WAZAA#29", text)
+    comment = harness.comment(by, "WAZAA#29", text)
     unheard(harness)
     harness.now += 5_000  # type: ignore[assignment]
     return comment
@@ -50,11 +50,11 @@ def written_before(harness: ReplicaHarness, by: str, text: str) -> CommentId:
 def test_maintainer_fixing_a_typo_does_not_authorize_existing_command_in_comment(by: str) -> None:
     harness = settled()
     comment = written_before(harness, by, f"Teh tool:\n\n{USES}")
-    harness.edit("anna", comment, f"The tool:\n\n{USES}")
+    harness.edit_comment("anna", comment, f"The tool:\n\n{USES}")
     harness.run_until_idle()
 
     assert declared(harness) == []
-    assert harness.reactions(comment) == []
+    assert harness.list_own_reactions(comment) == []
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_maintainer_fixing_a_typo_does_not_authorize_existing_command_in_comment
 def test_command_uncovered_by_removing_surrounding_markup_is_not_run(before: str) -> None:
     harness = settled()
     comment = written_before(harness, "stranger", before)
-    harness.edit("anna", comment, USES)
+    harness.edit_comment("anna", comment, USES)
     harness.run_until_idle()
 
     assert declared(harness) == []
@@ -75,7 +75,7 @@ def test_command_uncovered_by_removing_surrounding_markup_is_not_run(before: str
 def test_command_added_by_edit_runs_with_editors_permission() -> None:
     harness = settled()
     comment = written_before(harness, "stranger", USES)
-    harness.edit("anna", comment, f"{USES}\n\n/ecos link #30 as uses")
+    harness.edit_comment("anna", comment, f"{USES}\n\n/ecos link #30 as uses")
     harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#30")]
@@ -83,11 +83,11 @@ def test_command_added_by_edit_runs_with_editors_permission() -> None:
 
 def test_command_removed_and_retyped_by_maintainer_runs_as_that_maintainer() -> None:
     harness = settled()
-    comment = harness.say("stranger", "WAZAA#29", USES)
+    comment = harness.comment("stranger", "WAZAA#29", USES)
     harness.run_until_idle()
-    harness.edit("anna", comment, "Not you.")
+    harness.edit_comment("anna", comment, "Not you.")
     harness.run_until_idle()
-    harness.edit("anna", comment, USES)
+    harness.edit_comment("anna", comment, USES)
     harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#31")]
@@ -96,9 +96,9 @@ def test_command_removed_and_retyped_by_maintainer_runs_as_that_maintainer() -> 
 @pytest.mark.parametrize("turned", [False, True], ids=["in order", "the other way round"])
 def test_each_command_of_edited_comment_runs_once_as_its_author_in_any_webhook_order(turned: bool) -> None:
     harness = settled()
-    comment = harness.say("tom", "WAZAA#29", USES)
+    comment = harness.comment("tom", "WAZAA#29", USES)
     harness.now += 2_000  # type: ignore[assignment]
-    harness.edit("anna", comment, f"Please:\n\n{USES}\n\n/ecos link #30 as uses")
+    harness.edit_comment("anna", comment, f"Please:\n\n{USES}\n\n/ecos link #30 as uses")
     hooks = unheard(harness)
     hear(harness, *(hooks[::-1] if turned else hooks))
 
@@ -107,7 +107,7 @@ def test_each_command_of_edited_comment_runs_once_as_its_author_in_any_webhook_o
 
 def test_commands_in_new_issue_run_when_label_webhook_arrives_first() -> None:
     harness = settled()
-    opened = parse_issue_name(harness.open("tom", "WAZAA", "Labelled", USES))
+    opened = parse_issue_name(harness.create_issue("tom", "WAZAA", "Labelled", USES))
     harness.act(acts.AddLabel("tom", opened.repo, opened.number, "bug"))
     hear(harness, *unheard(harness)[::-1])
 
@@ -117,10 +117,10 @@ def test_commands_in_new_issue_run_when_label_webhook_arrives_first() -> None:
 def test_issue_transfer_reruns_no_commands_and_keeps_targets_of_short_references() -> None:
     harness = settled()
     body = "Depends on #31\n\n/ecos link #30 as uses"
-    moving = parse_issue_name(harness.open("anna", "WAZAA", "Moving", body))
+    moving = parse_issue_name(harness.create_issue("anna", "WAZAA", "Moving", body))
     harness.run_until_idle()
     harness.act(acts.TransferIssue("anna", moving.repo, moving.number, RepoName("gerivdb", "FLUENCE")))
     harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#30")]
-    assert ("FLUENCE#21", "depends-on", "WAZAA#31") in harness.links()
+    assert ("FLUENCE#21", "depends-on", "WAZAA#31") in harness.list_links()

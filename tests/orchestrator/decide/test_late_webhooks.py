@@ -40,7 +40,7 @@ def known(harness: ReplicaHarness) -> tuple[object, ...]:
 @pytest.mark.parametrize(("act", "where"), LEAVES.values(), ids=LEAVES)
 def test_late_webhook_does_not_restore_removed_repository_or_installation(act: acts.Act, where: str) -> None:
     harness = start_idle_harness()
-    harness.say("anna", where, "Late words. Depends on gerivdb/WAZAA#31\n\n/ecos help")
+    harness.comment("anna", where, "Late words. Depends on gerivdb/WAZAA#31\n\n/ecos help")
     late = held(harness)
     harness.act(act)
     harness.run_until_idle()
@@ -49,8 +49,8 @@ def test_late_webhook_does_not_restore_removed_repository_or_installation(act: a
     harness.wait(MINUTE)
 
     assert known(harness) == before
-    assert not harness.state.waiting
-    (text,) = (text_id for text_id, words in harness.words.items() if words.startswith("Late words"))
+    assert not harness.state.waiting_causes
+    (text,) = (text_id for text_id, words in harness.proposed_texts.items() if words.startswith("Late words"))
     assert harness.history.get_text(text) is None
 
 
@@ -89,7 +89,7 @@ def test_command_in_readded_repository_is_answered_before_the_added_webhook_arri
     harness.run_until_idle()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA, FLUENCE)))
     held(harness)
-    harness.say("anna", "FLUENCE#20", "/ecos help")
+    harness.comment("anna", "FLUENCE#20", "/ecos help")
     harness.wait(MINUTE)
 
     assert len(harness.list_reply_texts("FLUENCE#20")) == 1
@@ -101,7 +101,7 @@ def test_command_is_answered_after_stale_repository_removed_webhook() -> None:
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA, FLUENCE)))
     harness.run_until_idle()
-    harness.say("anna", "FLUENCE#20", "/ecos help")
+    harness.comment("anna", "FLUENCE#20", "/ecos help")
     let_come(harness, [*late, *held(harness)])
     harness.wait(MINUTE)
 
@@ -110,14 +110,14 @@ def test_command_is_answered_after_stale_repository_removed_webhook() -> None:
 
 def test_late_webhook_does_not_block_other_events_while_listing_installations_fails() -> None:
     harness = start_idle_harness()
-    harness.say("anna", "FLUENCE#20", "Late words")
+    harness.comment("anna", "FLUENCE#20", "Late words")
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
     harness.run_until_idle()
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/app/installations$", 1000),))
     for hook in late:
         harness.receive(hook)
-    harness.say("anna", "WAZAA#31", "/ecos help")
+    harness.comment("anna", "WAZAA#31", "/ecos help")
     harness.wait(MINUTE)
 
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
@@ -138,12 +138,12 @@ def test_time_of_last_issue_state_change_is_independent_of_webhook_order(closed:
         hooks += held(harness)
     last = harness.now - harness.now % 1000
     harness.wait(HOUR)
-    harness.say("anna", "FLUENCE#20", "A remark")
+    harness.comment("anna", "FLUENCE#20", "A remark")
     hooks += held(harness)
     for nth in order:
         let_come(harness, [hooks[nth]])
 
-    assert harness.state.since[harness.id("FLUENCE#20")] == last
+    assert harness.state.in_state_since[harness.get_item_id("FLUENCE#20")] == last
 
 
 @pytest.mark.parametrize("backed_up", ["nothing", "received", "decided"])
@@ -152,7 +152,7 @@ def test_command_is_not_answered_again_after_backup_restore(backed_up: str) -> N
     harness = start_idle_harness()
     harness.wait(MINUTE)
     before = harness.history.get_head().index
-    harness.say("anna", "WAZAA#31", "/ecos status")
+    harness.comment("anna", "WAZAA#31", "/ecos status")
 
     def kinds() -> set[str]:
         return {"nothing", *(committed.entry.kind for committed in harness.history.read(Index(before)))}
@@ -164,7 +164,7 @@ def test_command_is_not_answered_again_after_backup_restore(backed_up: str) -> N
     harness.wait(HOUR)
     answered = harness.list_reply_texts("WAZAA#31")
     harness.history = backup
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
 
     assert "done" in kinds()
@@ -174,14 +174,14 @@ def test_command_is_not_answered_again_after_backup_restore(backed_up: str) -> N
 
 def test_reply_found_after_backup_restore_is_deleted_when_named_repository_goes_private() -> None:
     harness = start_idle_harness()
-    harness.say("anna", "WAZAA#31", "Uses FLUENCE#20")
+    harness.comment("anna", "WAZAA#31", "Uses FLUENCE#20")
     harness.wait(MINUTE)
     backup = deepcopy(harness.history)
     backup.write(Change(cut_after=backup.get_head().index))
-    harness.say("anna", "WAZAA#31", "/ecos status")
+    harness.comment("anna", "WAZAA#31", "/ecos status")
     harness.wait(HOUR)
     harness.history = backup
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
     (reply,) = harness.list_reply_texts("WAZAA#31")
     harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))

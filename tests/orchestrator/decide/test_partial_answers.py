@@ -36,7 +36,7 @@ def said_while(plan: FaultPlan) -> ReplicaHarness:
     harness = ReplicaHarness()
     harness.run_until_idle()
     harness.world.faults = plan
-    harness.say("tom", "WAZAA#29", SAID)
+    harness.comment("tom", "WAZAA#29", SAID)
     harness.run_until_idle()
     return harness
 
@@ -46,10 +46,10 @@ def test_comment_with_sixty_references_is_processed_when_one_request_in_five_fai
     harness.run_until_idle()
     harness.world.faults = FaultPlan(rates=Rates(server_error=0.2), seed=1)
     named = ["#31", *(f"#{number}" for number in range(100, 160))]
-    harness.say("tom", "WAZAA#29", "\n".join(f"- Depends on {reference}" for reference in named))
+    harness.comment("tom", "WAZAA#29", "\n".join(f"- Depends on {reference}" for reference in named))
     harness.run_until_idle(HOUR)
 
-    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+    assert harness.list_links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
 def test_only_failed_lookups_are_retried() -> None:
@@ -58,14 +58,14 @@ def test_only_failed_lookups_are_retried() -> None:
     assert asked(harness, "/FLUENCE/issues/200") == [502, 502, 502, 404]
     assert asked(harness, "/WAZAA/issues/300") == [404]
     assert asked(harness, "/collaborators/tom/permission") == [200]
-    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
+    assert harness.list_links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
 
 
 def test_cached_lookup_expires_while_another_lookup_keeps_failing() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
     harness.world.faults = failing(1_000)
-    harness.say("tom", "WAZAA#29", SAID)
+    harness.comment("tom", "WAZAA#29", SAID)
     harness.wait(RESPONSE_CACHE_TTL // 2)
     assert asked(harness, "/WAZAA/issues/300") == [404]
     harness.wait(20 * RESPONSE_CACHE_TTL)

@@ -34,16 +34,16 @@ def test_links_and_github_relations_match_last_text_after_rapid_edits(seed: int)
     harness.course = replace(course, crashes=frozenset(crashes))
 
     relation, target = dice.choice([PART, WAITS]), FLUENCE
-    comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
+    comment = harness.comment("anna", CHORE, f"{WORDS[relation]} {target}")
     for _ in range(dice.randrange(1, 6)):
         harness.wait(dice.randrange(dice.choice([1, 50, 1_500])))
         target = dice.choice([candidate for candidate in (FLUENCE, ECO, PLAN) if candidate != target])
         if dice.random() < 0.3:
             harness.act(acts.DeleteComment("anna", comment))
-            comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
+            comment = harness.comment("anna", CHORE, f"{WORDS[relation]} {target}")
         else:
-            harness.edit("anna", comment, f"{WORDS[relation]} {target}")
+            harness.edit_comment("anna", comment, f"{WORDS[relation]} {target}")
     for _ in range(3):  # lost webhooks are found only after a while
         harness.run_until_idle().wait(30_000)
 
-    assert harness.links() == list_native_relations(harness) == {(CHORE, relation, target)}
+    assert harness.list_links() == list_native_relations(harness) == {(CHORE, relation, target)}

@@ -32,38 +32,38 @@ def review(harness: ReplicaHarness, by: str, text: str, *, at_line: bool) -> Com
 @at_line
 def test_review_and_issue_comment_with_same_id_are_kept_apart(at_line: bool) -> None:
     harness = start_idle_harness()
-    comment = harness.say("tom", "WAZAA#30", "Uses FLUENCE#20\n\n/ecos link #31 as uses")
+    comment = harness.comment("tom", "WAZAA#30", "Uses FLUENCE#20\n\n/ecos link #31 as uses")
     said = review(harness, "tom", "Uses ECOYSTEM#236\n\n/ecos link #31 as uses", at_line=at_line)
     harness.run_until_idle()
     assert split_comment_id(said)[1] == comment
     assert len(harness.list_reply_texts("WAZAA#30")) == 2, "each is answered"
 
-    harness.edit("tom", said, "Nothing")
+    harness.edit_comment("tom", said, "Nothing")
     harness.run_until_idle()
-    assert ("WAZAA#30", "uses", "FLUENCE#20") in harness.links()
-    assert ("WAZAA#30", "uses", "ECOYSTEM#236") not in harness.links()
+    assert ("WAZAA#30", "uses", "FLUENCE#20") in harness.list_links()
+    assert ("WAZAA#30", "uses", "ECOYSTEM#236") not in harness.list_links()
 
 
 def test_review_comment_gets_reactions_and_deleting_it_erases_its_text_and_links() -> None:
     harness = start_idle_harness()
-    comment = harness.say("tom", "WAZAA#30", "Uses FLUENCE#20")
+    comment = harness.comment("tom", "WAZAA#30", "Uses FLUENCE#20")
     harness.run_until_idle()
     said = review(harness, "tom", "Uses ECOYSTEM#236\n\n/ecos help", at_line=True)
     harness.run_until_idle()
-    assert (harness.reactions(said), harness.reactions(comment)) == (["eyes", "rocket"], [])
+    assert (harness.list_own_reactions(said), harness.list_own_reactions(comment)) == (["eyes", "rocket"], [])
     assert "Uses ECOYSTEM#236\n\n/ecos help" in list_stored_texts(harness)
 
     harness.act(acts.DeleteComment("tom", said))
     harness.run_until_idle()
     assert "Uses ECOYSTEM#236\n\n/ecos help" not in list_stored_texts(harness)
     assert "Uses FLUENCE#20" in list_stored_texts(harness)
-    assert harness.links() == {("WAZAA#30", "uses", "FLUENCE#20")}
+    assert harness.list_links() == {("WAZAA#30", "uses", "FLUENCE#20")}
 
 
 def twice(at_line: bool, order: Order) -> ReplicaHarness:
     harness = start_idle_harness()
     said = review(harness, "tom", "Depends on #31", at_line=at_line)
-    harness.edit("tom", said, "Depends on #29")
+    harness.edit_comment("tom", said, "Depends on #29")
     deliver_webhooks_in_order(harness, order)
     return harness
 
@@ -73,7 +73,7 @@ def twice(at_line: bool, order: Order) -> ReplicaHarness:
 def test_review_edited_within_a_second_is_refetched_and_last_text_wins(at_line: bool, order: Order) -> None:
     harness = twice(at_line, order)
 
-    assert harness.links() == {("WAZAA#30", "depends-on", "WAZAA#29")}
+    assert harness.list_links() == {("WAZAA#30", "depends-on", "WAZAA#29")}
     assert count_get_requests(harness, "/pulls/comments/" if at_line else "/pulls/30/reviews/")
 
 
@@ -81,12 +81,12 @@ def test_review_edited_within_a_second_is_refetched_and_last_text_wins(at_line: 
 def test_stale_review_text_wins_when_refetch_is_disabled(at_line: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(GitHubLookups, "build_comment_calls", lambda _: ())
 
-    assert twice(at_line, lambda hooks: hooks[::-1]).links() == {("WAZAA#30", "depends-on", "WAZAA#31")}
+    assert twice(at_line, lambda hooks: hooks[::-1]).list_links() == {("WAZAA#30", "depends-on", "WAZAA#31")}
 
 
 def test_import_reads_review_comments_but_not_reviews() -> None:
     before = ReplicaHarness()
-    before.say("tom", "WAZAA#30", "Uses FLUENCE#20")
+    before.comment("tom", "WAZAA#30", "Uses FLUENCE#20")
     review(before, "tom", "Uses ECOYSTEM#236\n\n/ecos help", at_line=True)
     review(before, "tom", "Uses DevTools#162", at_line=False)
     for hook in before.world.due_webhooks(Instant(START)):
@@ -94,5 +94,5 @@ def test_import_reads_review_comments_but_not_reviews() -> None:
     harness = ReplicaHarness(store=replace(before.world.store, deliveries=Map()))
     harness.run_until_idle()
 
-    assert harness.links() == {("WAZAA#30", "uses", "FLUENCE#20"), ("WAZAA#30", "uses", "ECOYSTEM#236")}
+    assert harness.list_links() == {("WAZAA#30", "uses", "FLUENCE#20"), ("WAZAA#30", "uses", "ECOYSTEM#236")}
     assert harness.list_reply_texts("WAZAA#30") == []

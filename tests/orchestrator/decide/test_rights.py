@@ -16,7 +16,7 @@ def settled() -> ReplicaHarness:
 
 
 def says(harness: ReplicaHarness, by: str, text: str, where: str = CHORE) -> None:
-    harness.say(by, where, text)
+    harness.comment(by, where, text)
     harness.run_until_idle()
 
 
@@ -31,20 +31,20 @@ def test_granting_triage_does_not_confirm_users_earlier_links() -> None:
     says(harness, "rita", f"Depends on {PLAN}")
     becomes(harness, "rita", Permission.TRIAGE)
 
-    assert harness.links() == set()
-    assert harness.links(confirmed=False) == {LINK}
-    assert harness.labels(CHORE) == []
+    assert harness.list_links() == set()
+    assert harness.list_links(confirmed=False) == {LINK}
+    assert harness.list_labels(CHORE) == []
 
 
 def test_user_granted_triage_can_confirm_link_immediately() -> None:
     harness = settled()
     says(harness, "rita", f"Depends on {PLAN}")
     says(harness, "rita", f"/ecos confirm {PLAN}")
-    assert harness.links() == set()
+    assert harness.list_links() == set()
     becomes(harness, "rita", Permission.TRIAGE)
     says(harness, "rita", f"/ecos confirm {PLAN}")
 
-    assert harness.links() == {LINK}
+    assert harness.list_links() == {LINK}
 
 
 @pytest.mark.parametrize("role", [Permission.READ, Permission.NONE])
@@ -55,7 +55,7 @@ def test_demoted_user_is_refused_immediately_but_earlier_links_remain(role: Perm
     says(harness, "tom", f"/ecos unlink {PLAN}")
     says(harness, "tom", "Depends on #30")
 
-    assert harness.links() == {LINK}
+    assert harness.list_links() == {LINK}
     assert "triage" in harness.list_reply_texts(CHORE)[-1]
 
 

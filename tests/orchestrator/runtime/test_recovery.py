@@ -52,7 +52,7 @@ def test_recovery_starts_from_snapshot_unless_snapshot_is_newer_than_target_inde
 ) -> None:
     history.save_snapshot(kept(decider.states[9]))
 
-    assert load_latest_snapshot(history, decider.state.applied) == decider.states[9]
+    assert load_latest_snapshot(history, decider.state.applied_index) == decider.states[9]
     assert recover_state(history) == decider.state
     assert recover_state(history, Index(5)) == decider.states[5], "one that is too late is no start"
 
@@ -66,7 +66,7 @@ def test_recovery_ignores_corrupt_snapshot(decider: Decider, history: MemoryHist
     }
     for what, snapshot in unsound.items():
         history.save_snapshot(snapshot)
-        assert load_latest_snapshot(history, decider.state.applied) is None, what
+        assert load_latest_snapshot(history, decider.state.applied_index) is None, what
         assert recover_state(history) == decider.state
 
 

@@ -9,7 +9,7 @@ from tests.replica.harness import ReplicaHarness
 
 def answer(written: str, where: str = "WAZAA#29", harness: ReplicaHarness | None = None) -> str:
     harness = harness or ReplicaHarness()
-    harness.say("anna", where, f"/ecos link {written}")
+    harness.comment("anna", where, f"/ecos link {written}")
     harness.run_until_idle()
     return harness.list_reply_texts(where)[-1]
 

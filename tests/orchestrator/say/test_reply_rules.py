@@ -13,7 +13,7 @@ def busy(language: str = "en") -> ReplicaHarness:
     """The thread has had all its replies of this hour."""
     harness = start_with_plan(policy=build_test_policy(language=language))
     for _ in range(MAX_REPLIES_PER_HOUR):
-        harness.say("tom", "WAZAA#29", "/ecos help")
+        harness.comment("tom", "WAZAA#29", "/ecos help")
         harness.wait(2_000)
     assert len(harness.list_reply_texts("WAZAA#29")) == MAX_REPLIES_PER_HOUR
     return harness
@@ -21,20 +21,20 @@ def busy(language: str = "en") -> ReplicaHarness:
 
 def test_hourly_reply_limit_is_announced_once_and_commands_still_run() -> None:
     harness = busy()
-    late = harness.say("tom", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
+    late = harness.comment("tom", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
     harness.wait(2_000)
-    wrong = harness.say("tom", "WAZAA#29", "/ecos lnik FLUENCE#20")
+    wrong = harness.comment("tom", "WAZAA#29", "/ecos lnik FLUENCE#20")
     harness.run_until_idle()
 
     *_, told = harness.list_reply_texts("WAZAA#29")
     assert len(harness.list_reply_texts("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 1
     assert "reached its hourly limit of 20 replies. Until the hour is over" in told
-    assert ("WAZAA#29", "uses", "FLUENCE#20") in harness.links()
-    assert sorted(harness.reactions(late)) == ["eyes", "rocket"]
-    assert sorted(harness.reactions(wrong)) == ["confused", "eyes"]
+    assert ("WAZAA#29", "uses", "FLUENCE#20") in harness.list_links()
+    assert sorted(harness.list_own_reactions(late)) == ["eyes", "rocket"]
+    assert sorted(harness.list_own_reactions(wrong)) == ["confused", "eyes"]
     withheld = [
         fact
-        for payload in harness.payloads()
+        for payload in harness.list_payloads()
         if isinstance(payload, Decided)
         for fact in payload.facts
         if isinstance(fact, ReplyWithheld)
@@ -42,14 +42,14 @@ def test_hourly_reply_limit_is_announced_once_and_commands_still_run() -> None:
     assert len(withheld) == 2
 
     harness.wait(HOUR)
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
     assert len(harness.list_reply_texts("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 2
 
 
 def test_reply_limit_notice_uses_configured_language() -> None:
     harness = busy("fr")
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
 
     assert "a atteint sa limite de 20 réponses par heure" in harness.list_reply_texts("WAZAA#29")[-1]
@@ -57,7 +57,7 @@ def test_reply_limit_notice_uses_configured_language() -> None:
 
 def test_draft_over_reply_limit_is_announced_and_posted_when_limit_resets() -> None:
     harness = busy()
-    harness.say("anna", "WAZAA#29", DOCS)
+    harness.comment("anna", "WAZAA#29", DOCS)
     harness.wait(60_000)
     assert "and drafts come later" in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(harness.list_reply_texts("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 1
@@ -69,35 +69,35 @@ def test_draft_over_reply_limit_is_announced_and_posted_when_limit_resets() -> N
 def test_commands_and_links_in_bot_comments_are_ignored() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    robot = harness.say("renobot", "WAZAA#29", "Depends on #31\n\n/ecos help")
+    robot = harness.comment("renobot", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.run_until_idle()
 
     assert harness.list_reply_texts("WAZAA#29") == []
-    assert harness.reactions(robot) == []
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_own_reactions(robot) == []
+    assert harness.list_links(confirmed=False) == set()
 
 
 def test_ecos_ignores_its_own_comment_even_after_a_user_edits_it() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
-    (own,) = harness.own_comments("WAZAA#29")
-    harness.edit("anna", own.id, "Depends on #31\n\n/ecos help")
+    (own,) = harness.list_own_comments("WAZAA#29")
+    harness.edit_comment("anna", own.id, "Depends on #31\n\n/ecos help")
     harness.run_until_idle()
 
-    assert len(harness.own_comments("WAZAA#29")) == 1
-    assert harness.links(confirmed=False) == set()
+    assert len(harness.list_own_comments("WAZAA#29")) == 1
+    assert harness.list_links(confirmed=False) == set()
 
 
 def test_comment_edit_runs_only_newly_added_commands() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    comment = harness.say("tom", "WAZAA#29", "/ecos help")
+    comment = harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
-    harness.edit("tom", comment, "Hello\n\n/ecos help\n/ecos status")
+    harness.edit_comment("tom", comment, "Hello\n\n/ecos help\n/ecos status")
     harness.run_until_idle()
-    harness.edit("tom", comment, "Hello again\n\n/ecos help\n/ecos status")
+    harness.edit_comment("tom", comment, "Hello again\n\n/ecos help\n/ecos status")
     harness.run_until_idle()
 
     first, second = harness.list_reply_texts("WAZAA#29")
@@ -108,7 +108,7 @@ def test_comment_edit_runs_only_newly_added_commands() -> None:
 def test_command_in_body_of_new_issue_is_answered_once() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    opened = harness.open("tom", "WAZAA", "New", "/ecos help")
+    opened = harness.create_issue("tom", "WAZAA", "New", "/ecos help")
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts(opened)) == 1
@@ -117,11 +117,11 @@ def test_command_in_body_of_new_issue_is_answered_once() -> None:
 def test_rollup_comment_is_restored_after_a_user_edits_it() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "Depends on #31")
+    harness.comment("tom", "WAZAA#29", "Depends on #31")
     harness.run_until_idle()
     (kept,) = harness.list_roll_up_texts("WAZAA#29")
-    (own,) = harness.own_comments("WAZAA#29")
-    harness.edit("anna", own.id, "mine now")
+    (own,) = harness.list_own_comments("WAZAA#29")
+    harness.edit_comment("anna", own.id, "mine now")
     harness.run_until_idle()
 
     assert harness.list_roll_up_texts("WAZAA#29") == [kept]
@@ -129,16 +129,16 @@ def test_rollup_comment_is_restored_after_a_user_edits_it() -> None:
 
 def test_user_reactions_and_edits_on_ecos_replies_are_preserved() -> None:
     harness = ReplicaHarness()
-    harness.say("tom", "WAZAA#31", "/ecos help link")
-    harness.say("tom", "WAZAA#31", "/ecos help unlink")
+    harness.comment("tom", "WAZAA#31", "/ecos help link")
+    harness.comment("tom", "WAZAA#31", "/ecos help unlink")
     harness.run_until_idle()
     harness.react("rita", "WAZAA#31 last", "+1")
     harness.react("tom", "WAZAA#31 last", "-1")
     harness.unreact("tom", "WAZAA#31 last", "-1")
     harness.react("stranger", "WAZAA#31", "eyes")
-    harness.edit("anna", "WAZAA#31 last", "In other words.")
+    harness.edit_comment("anna", "WAZAA#31 last", "In other words.")
     harness.run_until_idle()
-    first, last = harness.own_comments("WAZAA#31")
+    first, last = harness.list_own_comments("WAZAA#31")
     assert "link <item>" in first.body
     assert last.body == "In other words."
     assert harness.list_reactions_with_logins("WAZAA#31 last") == [("rita", "+1")]
@@ -149,9 +149,9 @@ def test_user_reactions_and_edits_on_ecos_replies_are_preserved() -> None:
 def test_status_command_lists_unconfirmed_links() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.say("rita", "WAZAA#31", "Blocked by FLUENCE#20")
+    harness.comment("rita", "WAZAA#31", "Blocked by FLUENCE#20")
     harness.run_until_idle()
-    harness.say("anna", "WAZAA#31", "/ecos status")
+    harness.comment("anna", "WAZAA#31", "/ecos status")
     harness.run_until_idle()
 
     assert "Linked only by people without triage rights: [FLUENCE" in harness.list_reply_texts("WAZAA#31")[-1]

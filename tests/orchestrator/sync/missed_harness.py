@@ -21,7 +21,7 @@ def comment_and_lose_webhook(harness: ReplicaHarness, text: str = TALK, where: s
     """Post a comment whose webhook never arrives, and return the log key that the webhook would have had."""
     before = set(harness.world.store.deliveries)
     harness.world.faults = LOST
-    harness.say("tom", where, text)
+    harness.comment("tom", where, text)
     harness.world.faults = FaultPlan()
     (guid,) = set(harness.world.store.deliveries) - before
     return f"{harness.world.store.app.id}:{guid}"

@@ -30,20 +30,20 @@ def outage(harness: ReplicaHarness, webhooks: int, commands: int) -> None:
     for nth in range(webhooks):
         command, rest = divmod(nth + 1, webhooks // commands)
         if rest == 0:
-            harness.say("anna", THREADS[command % len(THREADS)], "/ecos status")
+            harness.comment("anna", THREADS[command % len(THREADS)], "/ecos status")
         else:
             harness.act(acts.EditIssue("anna", where.repo, where.number, title=f"Title {nth}"))
         wait(1_000)
     wait(MINUTE)
-    harness.die()
+    harness.crash_and_restart()
 
 
 def read_back(harness: ReplicaHarness) -> int:
     """The milliseconds until no webhook is missing any more."""
     began = harness.now
-    while not harness.state.missed:
+    while not harness.state.missed_deliveries:
         harness.step()
-    while harness.state.missed:
+    while harness.state.missed_deliveries:
         harness.step()
     return harness.now - began
 
@@ -72,7 +72,9 @@ def test_missed_webhooks_are_fetched_within_five_minutes_commands_first(webhooks
     assert took < 5 * MINUTE
     assert arrivals(harness) == ["issue_comment"] * commands + ["issues"] * (webhooks - commands)
     assert replies(harness) == commands
-    assert harness.words[harness.state.items[harness.id("Extension#1")].title] == (f"Title {webhooks - 2}")
+    assert harness.proposed_texts[harness.state.items[harness.get_item_id("Extension#1")].title] == (
+        f"Title {webhooks - 2}"
+    )
     statuses = {entry.status for entry in harness.world.journal if isinstance(entry, Requested)}
     assert not statuses & {403, 429}, "no limit of GitHub was hit"
 
@@ -80,10 +82,10 @@ def test_missed_webhooks_are_fetched_within_five_minutes_commands_first(webhooks
 def test_missed_visibility_change_is_processed_before_missed_commands() -> None:
     harness = start_idle_harness()
     for _ in range(6):
-        harness.say("anna", "WAZAA#31", "/ecos status")
+        harness.comment("anna", "WAZAA#31", "/ecos status")
     harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
     make_offline_wait(harness)(MINUTE)
-    harness.die()
+    harness.crash_and_restart()
     read_back(harness)
 
     assert arrivals(harness) == ["repository", *["issue_comment"] * 6]
@@ -106,13 +108,13 @@ def test_missed_webhooks_of_unconfigured_owner_are_cleared_without_reply(webhook
     harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
     harness.run_until_idle()
     for _ in range(webhooks):
-        harness.say("tom", "partner/Shop#5", "/ecos help")
+        harness.comment("tom", "partner/Shop#5", "/ecos help")
     make_offline_wait(harness)(MINUTE)
     for _ in range(2):
-        harness.die()
+        harness.crash_and_restart()
         harness.wait(2 * MINUTE)
 
-    assert not harness.state.missed
+    assert not harness.state.missed_deliveries
     assert [list_entry_kinds(harness, cause) for cause in list_missed_delivery_keys(harness)] == [
         ["delivery-missed", "reconciled"]
     ] * webhooks
@@ -131,7 +133,7 @@ def missing(harness: ReplicaHarness, *deeds: acts.Act) -> None:
 
 def test_missed_unwaive_command_is_processed_after_earlier_waive_button_press() -> None:
     harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
-    harness.rewrite("anna", "WAZAA#30", "Depends on FLUENCE#20")
+    harness.edit_body("anna", "WAZAA#30", "Depends on FLUENCE#20")
     harness.wait(MINUTE)
     press = acts.PressButton("anna", WAZAA, 30, "ecos / dependencies", "waive")
     missing(harness, press, acts.Comment("anna", WAZAA, 30, "/ecos unwaive"))
@@ -159,11 +161,11 @@ def test_missed_assignment_or_dependency_event_is_processed_before_later_command
 
 def test_missed_older_comment_does_not_mark_now_public_repository_as_private() -> None:
     harness, vault = start_idle_harness(), parse_issue_name("Vault#7").repo
-    harness.say("anna", "Vault#7", "Depends on Inner#3")
+    harness.comment("anna", "Vault#7", "Depends on Inner#3")
     harness.wait(MINUTE)
     publish = acts.ChangeVisibility("anna", vault, Visibility.PUBLIC)
     missing(harness, acts.Comment("anna", vault, 7, "A remark"), publish)
-    harness.say("anna", "Vault#7", "/ecos status")
+    harness.comment("anna", "Vault#7", "/ecos status")
     harness.wait(MINUTE)
 
     assert "Inner" not in harness.list_reply_texts("Vault#7")[-1]

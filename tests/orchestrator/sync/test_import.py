@@ -59,10 +59,10 @@ def test_import_records_all_existing_issues_and_links(arrived: ReplicaHarness) -
 
     assert not harness.state.imports
     assert len(harness.state.items) == len(harness.world.store.issues)
-    parts = {link for link in harness.links() if link[1] == "part-of"}
-    waits = {link for link in harness.links() if link[1] == "depends-on"}
+    parts = {link for link in harness.list_links() if link[1] == "part-of"}
+    waits = {link for link in harness.list_links() if link[1] == "depends-on"}
     assert (len(parts), len(waits)) == (MANY, MANY // 2), "those of rita are unconfirmed"
-    assert len(harness.links(confirmed=False)) == MANY + MANY * 3 // 4, "a bot says nothing"
+    assert len(harness.list_links(confirmed=False)) == MANY + MANY * 3 // 4, "a bot says nothing"
 
 
 def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarness) -> None:
@@ -73,7 +73,7 @@ def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarn
     kinds = ["comment-created", "comment-pinned"]
     assert [(deed.kind, deed.number) for deed in shown] == [(kind, 29) for kind in kinds]
     assert f"of {MANY} done" in shown[0].content
-    assert ("WAZAA#32", "uses", "WAZAA#31") not in harness.links(confirmed=False)
+    assert ("WAZAA#32", "uses", "WAZAA#31") not in harness.list_links(confirmed=False)
 
 
 @pytest.mark.long
@@ -103,13 +103,13 @@ def test_import_fetches_each_authors_permission_once_without_collaborator_list()
     harness = came(120, plan=FaultPlan(rules=(refused,)))
 
     assert [asked(harness, f"{login}/permission") for login in ("anna", "tom", "rita")] == [1, 1, 1]
-    assert len({link for link in harness.links() if link[1] == "depends-on"}) == 60
+    assert len({link for link in harness.list_links() if link[1] == "depends-on"}) == 60
 
 
 def test_finished_import_is_not_repeated_after_restart() -> None:
     harness = came(20)
     causes = imported(harness)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert imported(harness) == causes
@@ -119,11 +119,11 @@ def test_finished_import_is_not_repeated_after_restart() -> None:
 @pytest.mark.long
 def test_import_gives_same_result_after_crash_at_any_step() -> None:
     calm = came(6)
-    everything = (calm.links(confirmed=False), set(calm.state.items), calm.list_roll_up_texts("WAZAA#29"))
+    everything = (calm.list_links(confirmed=False), set(calm.state.items), calm.list_roll_up_texts("WAZAA#29"))
     for nth in range(0, len(calm.effects), 1 if LONG else 29):
         harness = came(6, SimulationSettings(crashes=frozenset({nth, nth + 40})))
         assert not harness.state.imports
-        known = (harness.links(confirmed=False), set(harness.state.items), harness.list_roll_up_texts("WAZAA#29"))
+        known = (harness.list_links(confirmed=False), set(harness.state.items), harness.list_roll_up_texts("WAZAA#29"))
         assert known == everything, f"after a crash before effect {nth}"
 
 
@@ -146,10 +146,10 @@ def test_edit_during_import_wins_over_listed_text() -> None:
     )
     while not asked(harness, "WAZAA/issues/comments"):
         harness.step()
-    harness.edit("anna", CommentId(comment.id), "Depends on #30")
+    harness.edit_comment("anna", CommentId(comment.id), "Depends on #30")
     harness.run_until_idle()
 
-    mine = {link for link in harness.links() if link[0] in ("WAZAA#33", "WAZAA#32")}
+    mine = {link for link in harness.list_links() if link[0] in ("WAZAA#33", "WAZAA#32")}
     assert ("WAZAA#33", "part-of", "WAZAA#31") in mine
     assert ("WAZAA#33", "part-of", "WAZAA#29") not in mine
     assert ("WAZAA#32", "depends-on", "WAZAA#30") in mine
@@ -175,7 +175,7 @@ def test_import_pauses_while_live_events_are_waiting(few: int, monkeypatch: pyte
     while len(imported(harness)) < 5:
         harness.step()
     for nth in range(40, 80):
-        harness.say("tom", f"WAZAA#{nth}", "/ecos help")
+        harness.comment("tom", f"WAZAA#{nth}", "/ecos help")
     harness.run_until_idle()
 
     crowded = sum(crowd > MAX_UNDECIDED_CAUSES + 2 for crowd in _others_before_each_piece(harness))
@@ -193,8 +193,8 @@ def test_import_skips_parsing_lookups_and_logging_for_texts_without_references(m
 
     assert len(harness.state.items) == len(harness.world.store.issues)
     assert (list_parked_reasons(harness), asked(harness, "/collaborators"), asked(harness, "/permission")) == ([], 0, 0)
-    assert not [text for text in harness.words.values() if text.startswith("/ecos")]
-    assert len([cause for cause in imported(harness) if f":{harness.id('WAZAA#29').repo}/" in cause]) < 8
+    assert not [text for text in harness.proposed_texts.values() if text.startswith("/ecos")]
+    assert len([cause for cause in imported(harness) if f":{harness.get_item_id('WAZAA#29').repo}/" in cause]) < 8
 
 
 def test_import_never_fetches_referenced_issues_individually() -> None:
@@ -206,7 +206,7 @@ def test_import_never_fetches_referenced_issues_individually() -> None:
     harness = ReplicaHarness(store=drop_webhooks_from_store(world))
     harness.run_until_idle()
 
-    assert len(harness.links()) == 2 * 120
+    assert len(harness.list_links()) == 2 * 120
     paths = (entry.path for entry in harness.world.journal if isinstance(entry, Requested))
     assert [path for path in paths if re.search(r"/issues/\d+$", path)] == []
 
@@ -233,8 +233,8 @@ def test_existing_github_sub_issues_and_dependencies_are_imported() -> None:
     harness = ReplicaHarness(store=related())
     harness.run_until_idle()
 
-    assert harness.links() == RELATED
-    assert harness.labels("WAZAA#33") == ["blocked"]
+    assert harness.list_links() == RELATED
+    assert harness.list_labels("WAZAA#33") == ["blocked"]
     assert asked(harness, "/blocked_by") == 2
     assert [effect.kind for effect in harness.iter_app_writes() if "label" not in effect.kind] == []
 
@@ -245,13 +245,13 @@ def test_ledger_of_older_version_backfills_github_relations_once(monkeypatch: py
         older.setattr(decision_worker, "RULES_VERSION", 7)
         harness = ReplicaHarness(store=related())
         harness.run_until_idle()
-    assert harness.links() == set()
+    assert harness.list_links() == set()
     assert asked(harness, "/blocked_by") + asked(harness, "/parent") == 0, "the lists lack the fields"
 
     for _ in range(2):
-        harness.die()
+        harness.crash_and_restart()
         harness.run_until_idle()
-        assert harness.links() == RELATED
+        assert harness.list_links() == RELATED
         assert asked(harness, "/blocked_by") == 2 * 2, "listed, and checked: ecos may have made them"
 
 
@@ -262,7 +262,7 @@ def test_check_of_blocked_pull_request_never_passes_during_import() -> None:
     harness = ReplicaHarness(
         plan=FaultPlan(rules=(pause,)), policy=build_test_policy(checks="gate"), store=drop_webhooks_from_store(world)
     )
-    branch, seen = harness.world.store.issues[harness.id("WAZAA#50")].branch, set()
+    branch, seen = harness.world.store.issues[harness.get_item_id("WAZAA#50")].branch, set()
     assert branch is not None
     while not harness.is_simulation_idle():
         harness.step()
@@ -283,8 +283,8 @@ def test_blocker_deleted_during_relation_import_stays_deleted() -> None:
     harness.act(acts.DeleteIssue("anna", WAZAA, 32))
     harness.run_until_idle()
 
-    assert harness.id("WAZAA#32") not in harness.state.items
-    assert len(harness.links()) == 2 * 9
+    assert harness.get_item_id("WAZAA#32") not in harness.state.items
+    assert len(harness.list_links()) == 2 * 9
 
 
 def test_import_finds_comment_that_shifted_to_previous_page_during_long_pause() -> None:
@@ -296,7 +296,7 @@ def test_import_finds_comment_that_shifted_to_previous_page_during_long_pause() 
     harness.act(acts.DeleteComment("anna", CommentId(said[0].id)))
     harness.run_until_idle()
 
-    assert harness.links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
+    assert harness.list_links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
 
 
 def test_import_splits_long_texts_across_log_entries_to_stay_under_size_limit() -> None:
@@ -319,7 +319,7 @@ def test_import_page_parked_before_crash_is_split_into_single_texts_after_restar
     harness = ReplicaHarness(store=build_store_with_history(8))
     while not list_parked_reasons(harness):
         harness.step()
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert {type(inbound) for inbound in harness.replica.inbounds.values()} == {TextRereadDue}
@@ -331,7 +331,7 @@ def test_import_parks_text_that_crashes_parser_and_reads_rest_of_page(monkeypatc
 
     assert list_parked_reasons(harness) == ["ZeroDivisionError while gathering"]
     assert not harness.state.imports
-    assert {source for source, relation, _ in harness.links() if relation == "depends-on"} == {
+    assert {source for source, relation, _ in harness.list_links() if relation == "depends-on"} == {
         "WAZAA#32",
         "WAZAA#33",
         "WAZAA#37",
@@ -346,7 +346,7 @@ def test_unreadable_issue_is_parked_and_imported_on_retry() -> None:
     assert list_parked_reasons(harness) == ["ZeroDivisionError while reading a page of issues"]
     assert len(harness.state.items) == len(harness.world.store.issues) - 1
     retry_parked_events(harness)
-    assert ("WAZAA#34", "part-of", "WAZAA#29") in harness.links()
+    assert ("WAZAA#34", "part-of", "WAZAA#29") in harness.list_links()
 
 
 def _others_before_each_piece(harness: ReplicaHarness) -> Iterator[int]:
@@ -367,11 +367,11 @@ def test_import_resumes_from_next_page_after_crash() -> None:
     harness = ReplicaHarness(store=build_store_with_history())
     while asked(harness, "WAZAA/issues/comments") < 3:
         harness.step()
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert (asked(harness, "WAZAA/issues"), asked(harness, "WAZAA/issues/comments")) == (4, 3 + 1)
-    assert len({link for link in harness.links() if link[1] == "depends-on"}) == MANY // 2
+    assert len({link for link in harness.list_links() if link[1] == "depends-on"}) == MANY // 2
 
 
 def test_stalled_import_does_not_block_rollup_update() -> None:
@@ -379,7 +379,7 @@ def test_stalled_import_does_not_block_rollup_update() -> None:
     rule = Rule(ErrorStatus(502), method="GET", path="rita/permission$", times=30)
     harness = ReplicaHarness(plan=FaultPlan(rules=(unlisted, rule)), store=build_store_with_history(12))
     harness.wait(5_000)
-    harness.say("anna", "WAZAA#29", "Uses #31")
+    harness.comment("anna", "WAZAA#29", "Uses #31")
     harness.wait(120_000)
 
     assert harness.state.imports
@@ -393,10 +393,10 @@ def test_stalled_private_import_does_not_delay_public_rollup() -> None:
     stalled = Rule(ErrorStatus(502), method="GET", path="Vault/issues/99$", times=30)
     harness = ReplicaHarness(plan=FaultPlan(rules=(stalled,)), store=drop_webhooks_from_store(world))
     harness.wait(10_000)
-    harness.say("anna", "WAZAA#29", "Uses #31")
+    harness.comment("anna", "WAZAA#29", "Uses #31")
     harness.wait(10_000)
 
-    assert harness.id("Vault#7").repo in harness.state.imports
+    assert harness.get_item_id("Vault#7").repo in harness.state.imports
     assert harness.list_roll_up_texts("WAZAA#29")
 
 
@@ -407,21 +407,21 @@ def test_import_stops_when_repository_is_removed_and_restarts_when_readded() -> 
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"),)))
     harness.run_until_idle()
     assert not harness.state.imports
-    assert {item.repo for item in harness.state.items}.isdisjoint({harness.id("WAZAA#29").repo})
+    assert {item.repo for item in harness.state.items}.isdisjoint({harness.get_item_id("WAZAA#29").repo})
 
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"), WAZAA)))
     harness.run_until_idle()
     assert not harness.state.imports
-    assert len([link for link in harness.links() if link[1] == "part-of"]) == 20
+    assert len([link for link in harness.list_links() if link[1] == "part-of"]) == 20
 
 
 @pytest.mark.parametrize("kind", [ItemWritten, PageListed])
 def test_late_import_event_of_removed_repository_is_ignored(kind: type[ItemWritten | PageListed]) -> None:
     harness = came(4)
-    pieces = [harness.inbound(cause) for cause in imported(harness)]
+    pieces = [harness.get_inbound(cause) for cause in imported(harness)]
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"),)))
     harness.run_until_idle()
-    wazaa = harness.id("WAZAA#29").repo
+    wazaa = harness.get_item_id("WAZAA#29").repo
     piece = next(
         inbound
         for inbound in pieces
@@ -430,7 +430,7 @@ def test_late_import_event_of_removed_repository_is_ignored(kind: type[ItemWritt
     harness.propose(Received(piece), "import:late")
     harness.run_until_idle()
 
-    assert "import:late" not in harness.state.waiting, "it is decided, not parked"
+    assert "import:late" not in harness.state.waiting_causes, "it is decided, not parked"
     assert wazaa not in {item.repo for item in harness.state.items}
     assert wazaa not in harness.state.repositories
 
@@ -442,10 +442,10 @@ def test_import_posts_only_one_preview_comment_until_adopt_command() -> None:
     assert [(deed.kind, deed.number) for deed in own] == [("comment-created", 29)]
     assert "roll-ups: 1" in own[0].content
 
-    harness.say("anna", "WAZAA#31", "/ecos adopt")
+    harness.comment("anna", "WAZAA#31", "/ecos adopt")
     harness.run_until_idle()
     assert "of 40 done" in harness.list_roll_up_texts("WAZAA#29")[0]
-    assert harness.labels("WAZAA#32") == ["blocked"]
+    assert harness.list_labels("WAZAA#32") == ["blocked"]
 
 
 def test_imported_commands_are_answered_when_their_suppression_is_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -462,7 +462,7 @@ def test_end_of_import_is_logged_for_each_repository() -> None:
     harness = came(4)
     ended = [
         payload.inbound.repo
-        for payload in harness.payloads()
+        for payload in harness.list_payloads()
         if isinstance(payload, Received) and isinstance(payload.inbound, ImportEnded)
     ]
 
@@ -481,8 +481,8 @@ def test_parked_import_ended_event_is_not_logged_again(monkeypatch: pytest.Monke
 
     ends = [payload.inbound.repo for payload in received(harness) if isinstance(payload.inbound, ImportEnded)]
     assert len(ends) == len({*ends}) == len(harness.state.imports)
-    assert {waiting.parked is not None for waiting in harness.state.waiting.values()} == {True}
+    assert {waiting.parked is not None for waiting in harness.state.waiting_causes.values()} == {True}
 
 
 def received(harness: ReplicaHarness) -> list[Received]:
-    return [payload for payload in harness.payloads() if isinstance(payload, Received)]
+    return [payload for payload in harness.list_payloads() if isinstance(payload, Received)]

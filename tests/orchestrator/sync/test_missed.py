@@ -33,7 +33,7 @@ DAY = 24 * HOUR
 
 def refuse(harness: ReplicaHarness, status: int) -> str:
     """Somebody writes, and whatever listens at our endpoint answers ``status``; nobody tells us."""
-    harness.say("tom", "WAZAA#29", TALK)
+    harness.comment("tom", "WAZAA#29", TALK)
     (hook,) = harness.world.due_webhooks(harness.now)
     harness.world.delivered(hook, status, harness.now)
     return f"{harness.world.store.app.id}:{hook.guid}"
@@ -53,15 +53,15 @@ def test_lost_webhook_is_detected_redelivered_and_processed() -> None:
     assert list_missed_delivery_keys(harness) == [cause]
     assert list_entry_kinds(harness, cause)[:3] == ["delivery-missed", "received", "decided"]
     assert count_redelivery_requests(harness) == 1
-    assert not harness.state.missed
+    assert not harness.state.missed_deliveries
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+    assert harness.list_links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
 def test_lost_webhook_is_recovered_within_a_minute_of_restart() -> None:
     harness = start_idle_harness()
     cause = comment_and_lose_webhook(harness)
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(MINUTE)
 
     assert list_missed_delivery_keys(harness) == [cause]
@@ -82,7 +82,7 @@ def test_webhook_absent_from_log_counts_as_missed_whatever_its_delivery_status(s
 def test_no_redelivery_is_requested_when_all_webhooks_arrive() -> None:
     harness = ReplicaHarness()
     for _ in range(5):
-        harness.say("tom", "WAZAA#29", TALK)
+        harness.comment("tom", "WAZAA#29", TALK)
         harness.wait(20 * MINUTE)
 
     assert list_missed_delivery_keys(harness) == []
@@ -92,7 +92,7 @@ def test_no_redelivery_is_requested_when_all_webhooks_arrive() -> None:
 def test_webhook_ignored_by_endpoint_is_not_counted_as_missed() -> None:
     harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
     harness.run_until_idle()
-    harness.say("tom", "partner/Shop#5", TALK)
+    harness.comment("tom", "partner/Shop#5", TALK)
     harness.wait(HOUR)
 
     assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
@@ -122,7 +122,7 @@ def test_webhook_is_not_counted_as_missed_during_grace_period() -> None:
 
 def test_webhook_arriving_after_being_marked_missed_is_processed_once() -> None:
     harness = start_idle_harness()
-    harness.say("tom", "WAZAA#29", TALK)
+    harness.comment("tom", "WAZAA#29", TALK)
     (hook,) = harness.world.due_webhooks(harness.now)
     harness.world.delivered(hook, 0, harness.now)
     while not list_missed_delivery_keys(harness):
@@ -130,7 +130,7 @@ def test_webhook_arriving_after_being_marked_missed_is_processed_once() -> None:
     harness._undelivered_webhooks.append(hook)
     harness.run_until_idle()
 
-    assert not harness.state.missed
+    assert not harness.state.missed_deliveries
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
@@ -141,7 +141,7 @@ def test_webhook_marked_missed_twice_gets_one_redelivery_request(monkeypatch: py
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
     while not count_redelivery_requests(harness):
         harness.step()
-    harness.propose(harness.state.missed[cause], cause)
+    harness.propose(harness.state.missed_deliveries[cause], cause)
     harness.wait(MINUTE)
 
     assert list_missed_delivery_keys(harness) == [cause, cause]
@@ -151,7 +151,7 @@ def test_webhook_marked_missed_twice_gets_one_redelivery_request(monkeypatch: py
 def test_missed_marker_for_already_received_webhook_is_cleared_without_second_reply() -> None:
     """The note stands behind what it misses, as when GitHub's answer was long on its way."""
     harness = start_idle_harness()
-    harness.say("tom", "WAZAA#29", TALK)
+    harness.comment("tom", "WAZAA#29", TALK)
     (hook,) = harness.world.due_webhooks(harness.now)
     harness._undelivered_webhooks.append(hook)
     harness.run_until_idle()
@@ -162,7 +162,7 @@ def test_missed_marker_for_already_received_webhook_is_cleared_without_second_re
     harness.wait(6 * MINUTE)
 
     assert list_entry_kinds(harness, cause)[-2:] == ["delivery-missed", "reconciled"]
-    assert not harness.state.missed
+    assert not harness.state.missed_deliveries
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
@@ -174,7 +174,7 @@ def test_many_lost_webhooks_are_found_across_pages_and_fetched_without_redeliver
     harness.run_until_idle()
 
     assert sorted(list_missed_delivery_keys(harness)) == sorted(causes)
-    assert not harness.state.missed
+    assert not harness.state.missed_deliveries
     assert count_redelivery_requests(harness) == 0, "so many are read"
 
 
@@ -196,10 +196,10 @@ def test_lost_webhook_listed_after_its_period_was_reconciled_is_found_after_rest
     harness.wait(57 * MINUTE)
     harness.world.list_deliveries_late(Duration(29 * MINUTE))
     sent, causes = harness.now, [comment_and_lose_webhook(harness, "/ecos help") for _ in range(4)]
-    while harness.state.reconciled <= sent:
+    while harness.state.reconciled_until <= sent:
         harness.step()
     assert len(list_missed_delivery_keys(harness)) < len(causes)
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
 
     assert len(harness.list_reply_texts("WAZAA#29")) == len(causes)
@@ -213,7 +213,7 @@ def test_webhook_payload_is_fetched_when_redelivery_fails(monkeypatch: pytest.Mo
 
     assert count_redelivery_requests(harness) == 1
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert cause not in harness.state.missed
+    assert cause not in harness.state.missed_deliveries
 
 
 def test_unrecoverable_webhook_gets_limited_retries_per_restart_and_is_then_given_up(
@@ -225,9 +225,9 @@ def test_unrecoverable_webhook_gets_limited_retries_per_restart_and_is_then_give
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", r"/deliveries/\d+$", 99),))
     harness.wait(HOUR)
     assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (MAX_REDELIVERY_REQUESTS, 1)
-    assert harness.state.missed
+    assert harness.state.missed_deliveries
 
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
     assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (
         2 * MAX_REDELIVERY_REQUESTS,
@@ -235,10 +235,10 @@ def test_unrecoverable_webhook_gets_limited_retries_per_restart_and_is_then_give
     )
 
     harness.now = Instant(harness.now + 4 * DAY)
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
-    assert cause not in harness.state.missed
-    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}, "the comment was read again"
+    assert cause not in harness.state.missed_deliveries
+    assert harness.list_links() == {("WAZAA#29", "depends-on", "WAZAA#31")}, "the comment was read again"
 
 
 @pytest.mark.parametrize("hours", [1, 60])
@@ -246,7 +246,7 @@ def test_webhook_lost_hours_before_restart_is_recovered_at_startup(hours: int) -
     harness = start_idle_harness()
     comment_and_lose_webhook(harness)
     harness.now = Instant(harness.now + hours * HOUR)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
     harness.wait(MINUTE)
 
@@ -257,7 +257,7 @@ def test_webhook_older_than_github_retention_is_not_requested() -> None:
     harness = start_idle_harness()
     comment_and_lose_webhook(harness)
     harness.now = Instant(harness.now + 4 * DAY)
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
 
     assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
@@ -277,12 +277,12 @@ def test_webhook_sent_before_first_start_is_not_counted_as_missed() -> None:
 def test_delivery_check_watermark_is_logged_and_reused_after_restart() -> None:
     harness = start_idle_harness()
     harness.wait(3 * HOUR)
-    marks = [payload.upto for payload in harness.payloads() if isinstance(payload, WebhookDeliveriesReconciled)]
+    marks = [payload.upto for payload in harness.list_payloads() if isinstance(payload, WebhookDeliveriesReconciled)]
     assert 2 <= len(marks) <= 3
-    assert harness.state.reconciled == marks[-1]
+    assert harness.state.reconciled_until == marks[-1]
 
     before = len(harness.world.journal)
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(MINUTE)
     pages = [
         entry
@@ -314,7 +314,7 @@ def test_lost_webhook_is_recovered_despite_502s_from_deliveries_api() -> None:
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert count_redelivery_requests(harness) == 1, "then it is read"
-    assert [type(payload) for payload in harness.payloads()].count(Received) > 0
+    assert [type(payload) for payload in harness.list_payloads()].count(Received) > 0
 
 
 @pytest.mark.long

@@ -33,7 +33,7 @@ class Story:
         self.acts = 0
         self.comments: list[tuple[str, CommentId, int]] = []
         for where in BY_HAND:
-            assert harness.open("anna", where.partition("#")[0], "By hand") == where
+            assert harness.create_issue("anna", where.partition("#")[0], "By hand") == where
 
     def go_on(self, many: int, wait: TimePasser) -> None:
         for _ in range(many):
@@ -49,16 +49,16 @@ class Story:
         who, text = ("anna", "tom")[self._dice("who", 2)], self._text(place_)
         match self._dice("what", 13):
             case 0 | 1 | 2:
-                comment = harness.say(who, PLACES[place_], text)
+                comment = harness.comment(who, PLACES[place_], text)
                 self.comments.append((who, comment, place_))
             case 3 | 4 if self.comments:
                 by, comment, at = self.comments[self._dice("old", len(self.comments))]
-                harness.edit(by, comment, self._text(at))
+                harness.edit_comment(by, comment, self._text(at))
             case 5 if self.comments:
                 by, comment, _ = self.comments.pop(self._dice("old", len(self.comments)))
                 harness.act(acts.DeleteComment(by, comment))
             case 6:
-                harness.rewrite("anna", PLACES[place_], text)
+                harness.edit_body("anna", PLACES[place_], text)
             case 7:
                 harness.act(acts.CloseIssue("anna", where.repo, where.number))
             case 8:
@@ -90,7 +90,7 @@ def told(seed: int, length: int, days: int = 0, rates: WebhookRates | None = Non
     story.go_on(10, harness.wait)
     story.go_on(days * DAY // PAUSE, make_offline_wait(harness))
     if days:
-        harness.die()
+        harness.crash_and_restart()
     story.go_on((length - days) * DAY // PAUSE, harness.wait)
     harness.wait(HOUR)
     harness.run_until_idle()
@@ -104,14 +104,14 @@ def left(harness: ReplicaHarness) -> dict[str, object]:
     def lasting(item: IssueId, others: Iterable[IssueId | None]) -> set[IssueId]:
         return {other for other in others if other and (store.issues[item].open or store.issues[other].open)}
 
-    pull = store.issues[harness.id("WAZAA#30")]
+    pull = store.issues[harness.get_item_id("WAZAA#30")]
     checks = store.checks_of(pull.branch.head) if pull.branch is not None else ()
     items = {harness.format_issue_name(issue_id): issue_id for issue_id in store.issues}
     return {
-        "links": harness.links(confirmed=False),
+        "links": harness.list_links(confirmed=False),
         "roll-up": harness.list_roll_up_texts("WAZAA#29"),
         "checks": {check_run.name: check_run.conclusion for check_run in checks} if pull.open else {},
-        "labels": {name: harness.labels(name) for name, at in items.items() if "Shop" not in name},
+        "labels": {name: harness.list_labels(name) for name, at in items.items() if "Shop" not in name},
         "parents": {name: lasting(at, [store.relations.parents.get(at)]) for name, at in items.items()},
         "blockers": {name: lasting(at, store.relations.blocked_by(at)) for name, at in items.items()},
     }
@@ -148,9 +148,9 @@ def removed(harness: ReplicaHarness, wait: TimePasser) -> None:
     harness.act(acts.TransferIssue("anna", repo, 33, parse_issue_name("FLUENCE#20").repo))
     harness.act(acts.RemoveSubIssue("anna", repo, 34, parse_issue_name("WAZAA#29")))
     harness.act(acts.Push("tom", repo, 30))
-    harness.say("anna", "WAZAA#31", "/ecos help")
+    harness.comment("anna", "WAZAA#31", "/ecos help")
     wait(6 * DAY)
-    harness.say("anna", "FLUENCE#20", "/ecos help")
+    harness.comment("anna", "FLUENCE#20", "/ecos help")
     wait(DAY)
 
 
@@ -161,24 +161,24 @@ def test_deletions_and_transfers_during_downtime_are_detected_even_after_crash(c
     harnesses = ReplicaHarness(), ReplicaHarness()
     for harness in harnesses:
         for _ in range(3):
-            harness.open("anna", "WAZAA", "Work", "Part of #29")
-        harness.say("anna", "WAZAA#30", "Depends on #31")
+            harness.create_issue("anna", "WAZAA", "Work", "Part of #29")
+        harness.comment("anna", "WAZAA#30", "Depends on #31")
         harness.run_until_idle()
     heard, away = harnesses
     removed(heard, heard.wait)
     removed(away, make_offline_wait(away))
-    away.die()
+    away.crash_and_restart()
     while crash and len(pieces(away)) < crash:
         away.step()
     if crash:
-        away.die()
+        away.crash_and_restart()
     for harness in harnesses:
         harness.wait(HOUR)
         harness.run_until_idle()
 
     assert undated(left(away)) == undated(left(heard))
     assert left(away)["checks"]
-    assert ("FLUENCE#21", "part-of", "WAZAA#29") in away.links()
+    assert ("FLUENCE#21", "part-of", "WAZAA#29") in away.list_links()
     assert [len(away.list_reply_texts(item)) for item in ("WAZAA#31", "FLUENCE#20")] == [1, 1]
 
 
@@ -186,14 +186,14 @@ def test_deletions_and_transfers_during_downtime_are_detected_even_after_crash(c
 def test_text_of_plain_comment_deleted_during_downtime_is_erased(comments: int) -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    first, *_ = [harness.say("tom", "WAZAA#31", f"Remark {nth}") for nth in range(comments)]
+    first, *_ = [harness.comment("tom", "WAZAA#31", f"Remark {nth}") for nth in range(comments)]
     harness.run_until_idle()
     harness.act(acts.DeleteComment("tom", first))
     make_offline_wait(harness)(7 * DAY)
-    harness.die()
+    harness.crash_and_restart()
     harness.wait(HOUR)
 
-    kept = {harness.history.get_text(text_id) for text_id in harness.words}
+    kept = {harness.history.get_text(text_id) for text_id in harness.proposed_texts}
     assert [f"Remark {nth}" in kept for nth in range(comments)] == [False, *[True] * (comments - 1)]
 
 
@@ -212,13 +212,13 @@ def test_changes_made_during_suspension_are_imported_after_unsuspend(lost: bool)
     harness.act(acts.Suspend("anna", "gerivdb"))
     wait = make_offline_wait(harness) if lost else harness.wait
     wait(MINUTE)
-    harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
+    harness.comment("tom", "WAZAA#31", "Depends on FLUENCE#20")
     harness.act(acts.CloseIssue("anna", parse_issue_name("WAZAA#30").repo, 30))
     wait(MINUTE)
-    assert not harness.links()
+    assert not harness.list_links()
 
     harness.act(acts.Unsuspend("anna", "gerivdb"))
     harness.wait(HOUR)
     harness.run_until_idle()
-    assert harness.links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
-    assert harness.state.items[harness.id("WAZAA#30")].state is ItemState.CLOSED
+    assert harness.list_links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
+    assert harness.state.items[harness.get_item_id("WAZAA#30")].state is ItemState.CLOSED

@@ -26,7 +26,7 @@ def settled(**changes: object) -> ReplicaHarness:
 
 
 def says(harness: ReplicaHarness, text: str, by: str = "anna", where: str = CHORE) -> None:
-    harness.say(by, where, text)
+    harness.comment(by, where, text)
     harness.run_until_idle()
 
 
@@ -40,10 +40,10 @@ def test_confirmed_link_is_still_confirmed_when_repository_is_readded() -> None:
     says(harness, f"Uses {TARGET}", by="rita")
     says(harness, f"/ecos confirm {TARGET}")
     choose(harness, WAZAA)
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
     choose(harness, WAZAA, FLUENCE)
 
-    assert harness.links() == {USES}
+    assert harness.list_links() == {USES}
 
 
 def test_unconfirmed_link_is_still_unconfirmed_when_repository_is_readded() -> None:
@@ -52,21 +52,21 @@ def test_unconfirmed_link_is_still_unconfirmed_when_repository_is_readded() -> N
     choose(harness, WAZAA)
     choose(harness, WAZAA, FLUENCE)
 
-    assert (harness.links(), harness.links(confirmed=False)) == (set(), {USES})
+    assert (harness.list_links(), harness.list_links(confirmed=False)) == (set(), {USES})
 
 
 def test_links_from_since_edited_or_deleted_comments_are_not_restored_with_repository() -> None:
     harness = settled()
-    edited = harness.say("anna", CHORE, f"Uses {TARGET}")
-    deleted = harness.say("anna", CHORE, f"Feeds {TARGET}")
+    edited = harness.comment("anna", CHORE, f"Uses {TARGET}")
+    deleted = harness.comment("anna", CHORE, f"Feeds {TARGET}")
     harness.run_until_idle()
     choose(harness, WAZAA)
-    harness.edit("anna", edited, "Nothing.")
+    harness.edit_comment("anna", edited, "Nothing.")
     harness.act(acts.DeleteComment("anna", deleted))
     harness.run_until_idle()
     choose(harness, WAZAA, FLUENCE)
 
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
 
 
 def test_link_removed_by_unlink_command_is_not_restored_when_repository_is_readded() -> None:
@@ -74,22 +74,22 @@ def test_link_removed_by_unlink_command_is_not_restored_when_repository_is_readd
     says(harness, f"/ecos link {TARGET} as uses")
     choose(harness, WAZAA)
     choose(harness, WAZAA, FLUENCE)
-    assert harness.links() == {USES}
+    assert harness.list_links() == {USES}
     says(harness, f"/ecos unlink {TARGET}")
     choose(harness, WAZAA)
     choose(harness, WAZAA, FLUENCE)
 
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
 
 
 def test_ecos_can_remove_github_dependency_it_created_after_repository_is_readded() -> None:
     harness = settled()
-    comment = harness.say("anna", CHORE, f"Depends on {TARGET}")
+    comment = harness.comment("anna", CHORE, f"Depends on {TARGET}")
     harness.run_until_idle()
     choose(harness, WAZAA)
     choose(harness, WAZAA, FLUENCE)
     assert harness.world.store.relations.blockers
-    harness.edit("anna", comment, "Nothing.")
+    harness.edit_comment("anna", comment, "Nothing.")
     harness.run_until_idle()
 
     assert not any(harness.world.store.relations.blockers.values())
@@ -101,11 +101,11 @@ def test_saved_links_of_removed_repository_are_capped_and_dropped_on_deletion(mo
     for relation in ("uses", "feeds", "integrates"):
         says(harness, f"/ecos link {TARGET} as {relation}")
     choose(harness, WAZAA)
-    assert len(harness.state.away) == 2
+    assert len(harness.state.retained_links) == 2
     state = harness.state.create_branch()
-    repository_history.discard_repository_data(state, harness.id(TARGET).repo)
-    assert not state.away
-    assert FLUENCE.casefold() not in state.former
+    repository_history.discard_repository_data(state, harness.get_item_id(TARGET).repo)
+    assert not state.retained_links
+    assert FLUENCE.casefold() not in state.repos_by_former_name
 
 
 def test_old_repository_name_redirects_until_another_repository_takes_it() -> None:
@@ -113,14 +113,14 @@ def test_old_repository_name_redirects_until_another_repository_takes_it() -> No
     harness.act(acts.RenameRepository("anna", FLUENCE, "STREAM"))
     harness.run_until_idle()
     says(harness, "Uses FLUENCE#20")
-    assert harness.links() == {(CHORE, "uses", "STREAM#20")}
+    assert harness.list_links() == {(CHORE, "uses", "STREAM#20")}
     harness.act(acts.RenameRepository("anna", DEVTOOLS, "FLUENCE"))
     harness.run_until_idle()
     says(harness, "Uses gerivdb/FLUENCE#162", where="WAZAA#30")
 
-    assert ("WAZAA#30", "uses", "FLUENCE#162") in harness.links()
+    assert ("WAZAA#30", "uses", "FLUENCE#162") in harness.list_links()
     says(harness, "/ecos link FLUENCE#20 as feeds", where="WAZAA#30")
-    assert "WAZAA#30 feeds" not in str(harness.links()), "there is no such item any more"
+    assert "WAZAA#30 feeds" not in str(harness.list_links()), "there is no such item any more"
 
 
 def test_unknown_old_repository_name_is_resolved_through_github_redirect() -> None:
@@ -133,7 +133,7 @@ def test_unknown_old_repository_name_is_resolved_through_github_redirect() -> No
     choose(harness, WAZAA, RepoName("gerivdb", "STREAM"))
     says(harness, "Uses gerivdb/FLUENCE#20")
 
-    assert harness.links() == {(CHORE, "uses", "STREAM#20")}
+    assert harness.list_links() == {(CHORE, "uses", "STREAM#20")}
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -151,7 +151,7 @@ def test_links_survive_repository_transfer_in_any_webhook_order(seed: int) -> No
     assert harness.state.resolve_repository_name(FLUENCE) == harness.state.resolve_repository_name(
         RepoName("partner", "FLUENCE")
     )
-    assert harness.links() == {(CHORE, "uses", there), (CHORE, "feeds", there), ("WAZAA#30", "uses", there)}
+    assert harness.list_links() == {(CHORE, "uses", there), (CHORE, "feeds", there), ("WAZAA#30", "uses", there)}
 
 
 @pytest.mark.parametrize("status", [307, 404])
@@ -161,13 +161,13 @@ def test_reply_is_posted_under_new_account_name_when_rename_webhook_is_lost(stat
     harness = settled()
     if status != 307:  # which is what the sandbox answers by itself
         harness.world.faults = replace(harness.world.faults, rules=(rule,))
-    harness.say("anna", CHORE, "/ecos help")
+    harness.comment("anna", CHORE, "/ecos help")
     harness.step()
     harness.world.faults = replace(harness.world.faults, drop_next=1)
     harness.act(acts.RenameAccount("anna", "gerivdb", "zenith"))
     harness.run_until_idle()
 
-    known = harness.state.repositories[harness.state.names[RepoName("zenith", "wazaa")]]
+    known = harness.state.repositories[harness.state.repos_by_name[RepoName("zenith", "wazaa")]]
     assert known.snapshot.name.owner == "zenith"
     at = IssueId(known.snapshot.id, 31)
     answers = [comment.body for comment in harness.world.store.comments_on(at) if "ecos:reply" in comment.body]
@@ -185,11 +185,11 @@ def test_account_taking_old_login_of_renamed_owner_is_not_served() -> None:
     harness.act(acts.TransferRepository("anna", RepoName("partner", "Shop"), "gerivdb"))
     harness.act(acts.Install("gerivdb", "gerivdb"))
     harness.run_until_idle()
-    known = harness.state.repositories[harness.state.names[RepoName("zenith", "wazaa")]]
+    known = harness.state.repositories[harness.state.repos_by_name[RepoName("zenith", "wazaa")]]
     harness.act(acts.Comment("anna", known.snapshot.name, 31, "Uses gerivdb/Shop#5"))
     harness.run_until_idle()
 
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
     assert {account.login for account in harness.state.installations.values()} == {"zenith", "partner"}
 
 
@@ -221,13 +221,13 @@ def test_comment_reread_for_readded_repository_uses_authors_current_permission()
     says(harness, f"Uses {TARGET}", by="tom")
     choose(harness, WAZAA)
     choose(harness, WAZAA, FLUENCE)
-    assert harness.links() == {USES}
+    assert harness.list_links() == {USES}
     harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.READ))
     choose(harness, WAZAA)
     says(harness, f"Feeds {TARGET}", by="tom")
     choose(harness, WAZAA, FLUENCE)
 
-    assert harness.links() == {USES}
+    assert harness.list_links() == {USES}
 
 
 @pytest.mark.long
@@ -245,30 +245,30 @@ def test_crash_while_restoring_links_of_readded_repository_loses_no_link(monkeyp
 
     calm = back()
     end = len(calm.effects)
-    assert len(calm.links()) == 3
+    assert len(calm.list_links()) == 3
     for nth in range(end - 40, end - 20, 6):
-        assert back(SimulationSettings(crashes=frozenset({nth}))).links() == calm.links()
+        assert back(SimulationSettings(crashes=frozenset({nth}))).list_links() == calm.list_links()
 
 
 def test_ecos_can_remove_github_dependency_it_created_after_issue_transfer() -> None:
     harness = settled()
-    comment = harness.say("anna", CHORE, f"Depends on {TARGET}")
+    comment = harness.comment("anna", CHORE, f"Depends on {TARGET}")
     harness.run_until_idle()
     moved = harness.act(acts.TransferIssue("anna", FLUENCE, 20, DEVTOOLS))
     harness.run_until_idle()
-    assert harness.links() == {(CHORE, "depends-on", f"DevTools#{moved.number}")}
+    assert harness.list_links() == {(CHORE, "depends-on", f"DevTools#{moved.number}")}
     assert any(harness.world.store.relations.blockers.values())
-    harness.edit("anna", comment, "Nothing.")
+    harness.edit_comment("anna", comment, "Nothing.")
     harness.run_until_idle()
 
-    assert harness.links(confirmed=False) == set()
+    assert harness.list_links(confirmed=False) == set()
     assert not any(harness.world.store.relations.blockers.values())
 
 
 @pytest.mark.parametrize("seed", mark_long_except(range(6), 0))
 def test_links_survive_issue_transfer_in_any_webhook_order(seed: int) -> None:
     harness = settled()
-    harness.rewrite("anna", TARGET, "Part of WAZAA#29")
+    harness.edit_body("anna", TARGET, "Part of WAZAA#29")
     says(harness, f"Uses {TARGET}")
     says(harness, "Feeds WAZAA#30", where=TARGET)
     unruly = WebhookRates(duplicated=0.3, delayed=0.5, reordered=0.5)
@@ -277,7 +277,7 @@ def test_links_survive_issue_transfer_in_any_webhook_order(seed: int) -> None:
     harness.run_until_idle()
     says(harness, f"Integrates {TARGET}", where="WAZAA#30")
 
-    assert harness.links() == {
+    assert harness.list_links() == {
         (there, "part-of", "WAZAA#29"),
         (CHORE, "uses", there),
         (there, "feeds", "WAZAA#30"),
@@ -295,7 +295,7 @@ def test_adding_private_repository_reveals_nothing_in_public_thread_that_referen
     choose(harness, WAZAA, FLUENCE, vault)
     says(harness, "/ecos status", where="WAZAA#29")
 
-    assert ("WAZAA#29", "uses", "Vault#7") in harness.links()
+    assert ("WAZAA#29", "uses", "Vault#7") in harness.list_links()
     assert "Vault" not in "".join(harness.list_reply_texts("WAZAA#29") + harness.list_roll_up_texts("WAZAA#29"))
     after = [deed for deed in harness.iter_app_writes() if deed.kind.startswith("comment")]
     assert len(after) == len(before) + 1, "nothing but the answer"
@@ -310,4 +310,4 @@ def test_existing_references_keep_their_target_when_another_repository_takes_the
     harness.run_until_idle()
     choose(harness, WAZAA, RepoName("gerivdb", "STREAM"), FLUENCE)
 
-    assert harness.links() == {(CHORE, "uses", "STREAM#20"), (CHORE, "uses", "FLUENCE#162")}
+    assert harness.list_links() == {(CHORE, "uses", "STREAM#20"), (CHORE, "uses", "FLUENCE#162")}

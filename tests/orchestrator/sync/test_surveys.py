@@ -38,7 +38,7 @@ def logins(harness: ReplicaHarness) -> set[str]:
 
 
 def owners_heard_of(harness: ReplicaHarness) -> set[str]:
-    inbounds = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
+    inbounds = [payload.inbound for payload in harness.list_payloads() if isinstance(payload, Received)]
     return {inbound.account.login for inbound in inbounds if isinstance(inbound, InstallationChanged)}
 
 
@@ -66,7 +66,7 @@ def test_repositories_of_unconfigured_owner_are_not_listed(adopted: Policy | Non
 def test_webhook_of_unconfigured_owner_adds_no_installation_and_gets_no_reply() -> None:
     harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
     harness.run_until_idle()
-    harness.say("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
+    harness.comment("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
     harness.run_until_idle()
 
     assert logins(harness) == {"gerivdb"}
@@ -75,7 +75,7 @@ def test_webhook_of_unconfigured_owner_adds_no_installation_and_gets_no_reply() 
 
 def surveyed_anew(harness: ReplicaHarness) -> None:
     """A new term begins, and the first page of the first list is read."""
-    harness.die()
+    harness.crash_and_restart()
     before = len(listed(harness))
     while len(listed(harness)) == before:
         harness.step()
@@ -93,13 +93,13 @@ def second_page_at(harness: ReplicaHarness) -> RepoName:
 def test_repository_that_shifts_to_already_read_page_is_not_treated_as_deleted() -> None:
     harness = ReplicaHarness(store=town())
     harness.run_until_idle()
-    known = set(harness.state.names)
+    known = set(harness.state.repos_by_name)
     pushed = second_page_at(harness)
     surveyed_anew(harness)
     harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
     harness.run_until_idle()
 
-    assert known - set(harness.state.names) == {RepoName("gerivdb", "vault")}
+    assert known - set(harness.state.repos_by_name) == {RepoName("gerivdb", "vault")}
     assert harness.state.find_repository_by_name(pushed) is not None
 
 
@@ -130,7 +130,7 @@ def test_repository_added_during_pagination_causes_no_duplicates() -> None:
     harness.world.due_webhooks(harness.now)
     harness.run_until_idle()
 
-    inbounds = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
+    inbounds = [payload.inbound for payload in harness.list_payloads() if isinstance(payload, Received)]
     added = [
         repository.name
         for inbound in inbounds
@@ -158,7 +158,7 @@ def test_repository_removed_during_downtime_is_dropped_after_restart(how: str) -
     _take_away(harness, old.snapshot.name, how)
     for hook in harness.world.due_webhooks(harness.now):
         harness.world.delivered(hook, 0, harness.now)
-    harness.die()
+    harness.crash_and_restart()
     harness.run_until_idle()
 
     assert old.snapshot.id not in harness.state.repositories

@@ -78,24 +78,24 @@ def test_reference_to_issue_of_suspended_installation_does_not_block_reply(told:
     else:
         lose_webhooks(harness)
     before = len(harness.effects)
-    harness.say("tom", "WAZAA#29", f"Depends on #31 and {SHOP}6\n\n/ecos status {SHOP}")
+    harness.comment("tom", "WAZAA#29", f"Depends on #31 and {SHOP}6\n\n/ecos status {SHOP}")
     harness.wait(60_000)
     assert bool(calls_there(harness, before)) is not told, "what is known is not asked in vain"
 
-    assert not harness.state.waiting
+    assert not harness.state.waiting_causes
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+    assert harness.list_links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
 def test_pending_reply_waits_during_suspension_and_is_posted_after_unsuspend() -> None:
     harness = settled()
-    harness.say("tom", SHOP, "/ecos help")
+    harness.comment("tom", SHOP, "/ecos help")
     while not harness.state.outbox:
         harness.step()
     suspend(harness)
     harness.wait(DAY + HOUR)
     assert harness.state.outbox
-    assert not any(isinstance(payload, Failed) and payload.retry_at is None for payload in harness.payloads())
+    assert not any(isinstance(payload, Failed) and payload.retry_at is None for payload in harness.list_payloads())
     assert harness.list_reply_texts(SHOP) == []
 
     unsuspend(harness)
@@ -105,7 +105,7 @@ def test_pending_reply_waits_during_suspension_and_is_posted_after_unsuspend() -
 
 def test_pending_reply_is_not_retried_during_suspension() -> None:
     harness = settled()
-    harness.say("tom", SHOP, "/ecos help")
+    harness.comment("tom", SHOP, "/ecos help")
     while not harness.state.outbox:
         harness.step()
     suspend(harness)
@@ -122,8 +122,8 @@ def test_pending_reply_is_not_retried_during_suspension() -> None:
 def test_received_event_waits_during_suspension_and_is_decided_after_unsuspend(told: bool) -> None:
     """The comment is in the log before the suspension begins, and GitHub answers nothing about it any more."""
     harness = settled()
-    harness.say("tom", SHOP, "/ecos help")
-    while not harness.state.waiting:
+    harness.comment("tom", SHOP, "/ecos help")
+    while not harness.state.waiting_causes:
         harness.step()
     suspend(harness)
     if not told:
@@ -133,8 +133,8 @@ def test_received_event_waits_during_suspension_and_is_decided_after_unsuspend(t
     harness.wait(DAY)
     assert asked_since(harness, before, "/collaborators/") == 0
     assert suspended(harness) == {"partner"}
-    assert harness.state.waiting
-    assert not any(isinstance(payload, Parked) for payload in harness.payloads())
+    assert harness.state.waiting_causes
+    assert not any(isinstance(payload, Parked) for payload in harness.list_payloads())
 
     unsuspend(harness)
     harness.run_until_idle()
@@ -146,17 +146,17 @@ def test_issue_lookup_interrupted_by_suspension_is_not_treated_as_not_found() ->
     harness = settled()
     harness.act(acts.OpenIssue("anna", _shop(), "A drawer", ""))
     lose_webhooks(harness)
-    harness.say("tom", SHOP, "Depends on #6")
+    harness.comment("tom", SHOP, "Depends on #6")
     before = len(harness.world.journal)
     while not asked_since(harness, before, "/collaborators/"):
         harness.step()
     suspend(harness)
     harness.wait(HOUR)
-    assert harness.state.waiting
+    assert harness.state.waiting_causes
 
     unsuspend(harness)
     harness.run_until_idle()
-    assert harness.links() == {("Shop#5", "depends-on", "Shop#6")}
+    assert harness.list_links() == {("Shop#5", "depends-on", "Shop#6")}
 
 
 @pytest.mark.parametrize("owed", ["cause", "action"])
@@ -164,24 +164,26 @@ def test_issue_lookup_interrupted_by_suspension_is_not_treated_as_not_found() ->
 def test_work_pending_during_suspension_survives_crash_and_runs_once(owed: str, again: str) -> None:
     """A crash while it waits, and one right after the suspension has ended."""
     harness = settled()
-    harness.say("tom", SHOP, "/ecos help")
-    while not (harness.state.waiting if owed == "cause" else harness.state.outbox):
+    harness.comment("tom", SHOP, "/ecos help")
+    while not (harness.state.waiting_causes if owed == "cause" else harness.state.outbox):
         harness.step()
-    (cause,) = harness.state.waiting or {pending.cause for pending in harness.state.outbox.values()}
+    (cause,) = harness.state.waiting_causes or {pending.cause for pending in harness.state.outbox.values()}
     suspend(harness)
     harness.wait(HOUR)
     if again == "suspended":
-        harness.die()
+        harness.crash_and_restart()
         harness.wait(HOUR)
-        assert harness.state.waiting or harness.state.outbox
+        assert harness.state.waiting_causes or harness.state.outbox
     unsuspend(harness)
     while suspended(harness):
         harness.step()
     if again == "let in":
-        harness.die()
+        harness.crash_and_restart()
     harness.run_until_idle()
 
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided) and payload.cause == cause]
+    decided = [
+        payload for payload in harness.list_payloads() if isinstance(payload, Decided) and payload.cause == cause
+    ]
     assert (len(decided), len(harness.list_reply_texts(SHOP))) == (1, 1)
 
 
@@ -190,8 +192,8 @@ def test_work_pending_during_suspension_survives_crash_and_runs_once(owed: str, 
 def test_suspension_time_does_not_count_toward_outage_limit(waits: str) -> None:
     """GitHub stumbles once more right after the suspension, which began while it was being asked."""
     harness = settled()
-    harness.say("tom", SHOP, "/ecos help")
-    while not (harness.state.waiting if waits == "cause" else harness.state.outbox):
+    harness.comment("tom", SHOP, "/ecos help")
+    while not (harness.state.waiting_causes if waits == "cause" else harness.state.outbox):
         harness.step()
     suspend(harness)
     lose_webhooks(harness)
@@ -201,13 +203,13 @@ def test_suspension_time_does_not_count_toward_outage_limit(waits: str) -> None:
     unsuspend(harness)
     harness.run_until_idle()
 
-    assert not harness.state.waiting
+    assert not harness.state.waiting_causes
     assert len(harness.list_reply_texts(SHOP)) == 1
 
 
 def test_unsuspend_is_detected_within_an_hour_when_its_webhook_is_lost() -> None:
     harness = settled()
-    harness.say("tom", SHOP, "/ecos help")
+    harness.comment("tom", SHOP, "/ecos help")
     while not harness.state.outbox:
         harness.step()
     suspend(harness)
@@ -247,7 +249,7 @@ def test_newer_of_suspend_and_unsuspend_wins_when_webhooks_are_reordered(late: s
     hooks = _told(harness, first)
     harness.now = Instant(harness.now + 5_000)
     hooks += _told(harness, second)
-    before = len(harness.payloads())
+    before = len(harness.list_payloads())
     for hook in reversed(hooks):
         harness._undelivered_webhooks.append(hook)
         harness.run_until_idle()
@@ -255,7 +257,7 @@ def test_newer_of_suspend_and_unsuspend_wins_when_webhooks_are_reordered(late: s
     assert suspended(harness) == ({"partner"} if second is suspend else set())
     observed = [
         fact.suspended
-        for payload in harness.payloads()[before:]
+        for payload in harness.list_payloads()[before:]
         if isinstance(payload, Decided)
         for fact in payload.facts
         if isinstance(fact, InstallationObserved)
@@ -276,16 +278,16 @@ def test_startup_with_one_suspended_installation_still_serves_the_others() -> No
     harness.run_until_idle()
 
     assert suspended(harness) == {"gerivdb"}
-    harness.say("tom", SHOP, "/ecos help")
+    harness.comment("tom", SHOP, "/ecos help")
     harness.run_until_idle()
     assert len(harness.list_reply_texts(SHOP)) == 1
 
     unsuspend(harness, "gerivdb")
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
+    harness.comment("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.run_until_idle()
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
-    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+    assert harness.list_links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
 def test_startup_with_only_a_suspended_installation_works_after_unsuspend() -> None:
@@ -297,7 +299,7 @@ def test_startup_with_only_a_suspended_installation_works_after_unsuspend() -> N
 
     unsuspend(harness, "gerivdb")
     harness.run_until_idle()
-    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 

@@ -243,7 +243,7 @@ class Morning:
             state = stage.run.bot.state
             if get_profile_account(PROFILE, state).running or await self._has_chores():
                 await asyncio.sleep(BUSY_GLANCE_SECONDS)
-            elif asleep(stage.bot, stage.box) and stage.run.bot.state.applied == state.applied:
+            elif asleep(stage.bot, stage.box) and stage.run.bot.state.applied_index == state.applied_index:
                 is_waiting = any(not row.is_reported for row in MERGE_REQUESTS.of(state).values())
                 if self._leaps >= (MAX_WAITING_LEAPS if is_waiting else CALM_LEAPS):
                     return

@@ -141,7 +141,7 @@ class WholePath:
         pulls = [item for item in self._store.issues.values() if item.branch]
         return (
             sum(map(len, RUNNER_DELIVERIES.of(state).values())) >= deliveries
-            and all(state.heads.get(pull.at) == pull.branch.head for pull in pulls)
+            and all(state.head_commits.get(pull.at) == pull.branch.head for pull in pulls)
             and not any(list_flaw_names(pull.at, state) for pull in pulls)
         )
 
@@ -190,5 +190,5 @@ class WholePath:
             "files": [lab.files("api"), lab.files("web")["issue-1.txt"]],
             "pins the merged library": pins == {"api": tip(store, self._library)},
             "forbidden": lab.faults(),
-            "parked": [cause for cause, waiting in self._state.waiting.items() if waiting.parked],
+            "parked": [cause for cause, waiting in self._state.waiting_causes.items() if waiting.parked],
         }

@@ -52,7 +52,7 @@ class CommentFetcher:
     async def refresh_comments(self, pull: IssueId) -> None:
         """Fetch the comments of ``pull`` if they may have changed. Raises Outage."""
         state = self._parts.state
-        version = state.items.get(pull), state.heads.get(pull), self._parts.now() // CACHE_MS
+        version = state.items.get(pull), state.head_commits.get(pull), self._parts.now() // CACHE_MS
         if self.get_comments(pull).version != version:
             await self._jobs.run(pull, partial(self._fetch_comments, pull, version))
 

@@ -196,10 +196,10 @@ LOG_DESCRIPTIONS = (
 WRITE_KIND = WriteKind(
     action=FileIssue,
     target=make_item_target("discovered"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.TWIN,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.TWIN,
     perform=file_issue,
     settle=close_duplicate_issues,
     describe=lambda action, log: f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}",
-    worded=_attach_new_issue,
+    render=_attach_new_issue,
 )

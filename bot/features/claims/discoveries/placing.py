@@ -73,7 +73,7 @@ class PlacingWatcher(FeatureWorker):
         changed = context.watch_state(PENDING_LINKS.of)
         while True:
             for item in self._list_due_issues():
-                cause = f"placing:{item.repo}/{item.number}@{context.state.applied}"
+                cause = f"placing:{item.repo}/{item.number}@{context.state.applied_index}"
                 await context.propose(Received(PlacingDue(item)), cause)
             await changed.wait()
 

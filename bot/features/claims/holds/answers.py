@@ -174,7 +174,9 @@ def _evaluate_comment_as_answer(
     origin = Origin(item, comment.id)
     line_count = situation.observed.details.get(LinesCounted)
     statement = state.statements.get(origin)
-    if statement is not None and (statement.at == DELETED_TEXT_TIME or statement.at > comment.updated_at):
+    if statement is not None and (
+        statement.written_at == DELETED_TEXT_TIME or statement.written_at > comment.updated_at
+    ):
         return
     texts = (text for text in situation.heard if text.incoming.origin == origin)
     command_count = sum(max(len(text.reading.placed), len(text.keys)) for text in texts)

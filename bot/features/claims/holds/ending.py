@@ -87,10 +87,10 @@ async def _edit_question_comment(task: WriteTask) -> WriteResult:
 WRITE_KIND = WriteKind(
     action=EndQuestion,
     target=make_item_target("questions"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.NONE,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.NONE,
     perform=_edit_question_comment,
     describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",
-    worded=_attach_hold_ended_text,
+    render=_attach_hold_ended_text,
 )
 LOG_DESCRIPTIONS = (LogDescription(QuestionEnded, lambda *_: "it no longer asks for an answer"),)

@@ -48,7 +48,7 @@ def count_new_repair(repair: RepairState, pull: IssueId, state: State) -> Repair
     return replace(
         repair,
         attempts=repair.attempts + 1,
-        excusable_after=state.heads.get(pull) if is_excusable else None,
+        excusable_after=state.head_commits.get(pull) if is_excusable else None,
         failed_checks=tuple(sorted(failed_checks.union(repair.failed_checks))),
     )
 
@@ -65,7 +65,7 @@ def count_failed_repairs(pull: IssueId, state: State) -> Count:
     may_reset = bool(repair.attempts or turns) and repair.resets < MAX_COUNT_RESETS
     if may_reset and (went_green or _is_base_newly_fixed(pull, state)):
         return _reset_count(repair, resets=repair.resets + 1)
-    has_new_commit = repair.excusable_after not in (None, state.heads.get(pull))
+    has_new_commit = repair.excusable_after not in (None, state.head_commits.get(pull))
     if has_new_commit and not has_unrepaired_cause(pull, state):
         excused = replace(repair, attempts=max(0, repair.attempts - 1), excusable_after=None)
         return Count(excused, max(0, turns - 1))

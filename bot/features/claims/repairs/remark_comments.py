@@ -61,11 +61,11 @@ def _skip_without_text(task: WriteTask, state: State) -> WritePerformed | None:
 WRITE_KIND = WriteKind(
     action=PostRemark,
     target=make_item_target("remarks"),
-    urgency=WritePriority.ONCE,
-    late_duplicate=LateWriteHarm.TWIN,
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.TWIN,
     perform=partial(post_reply, find=find_posted_comments, create=create_comment),
     settle=partial(settle_reply, find=find_posted_comments),
     describe=lambda action, log: f"post a remark on {log.format_item(action.item)}",
-    worded=_render_task,
-    idle=_skip_without_text,
+    render=_render_task,
+    skip_if_unneeded=_skip_without_text,
 )

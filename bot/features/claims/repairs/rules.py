@@ -107,7 +107,7 @@ def _pin_request_to_current_head(request: Request, pull: IssueId, state: State, 
     """
     if request.heads:
         return request
-    return replace(request, heads=(state.heads.get(pull, ""),), written=now)
+    return replace(request, heads=(state.head_commits.get(pull, ""),), written=now)
 
 
 def uncount_postponed_repair(item: IssueId, state: State) -> tuple[Fact, ...]:

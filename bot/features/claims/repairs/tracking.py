@@ -112,7 +112,7 @@ def find_pull_maker(pull: IssueId, state: State) -> str:
 def _apply_inbound_to_repair(repair: RepairState, inbound: Inbound, situation: Situation) -> RepairState:
     """Return ``repair`` updated with the merge conflict, review, dismissal or push that ``inbound`` reports."""
     match inbound:
-        case ConflictSeen(pull_id, commit) if commit == situation.known.heads.get(pull_id):
+        case ConflictSeen(pull_id, commit) if commit == situation.known.head_commits.get(pull_id):
             conflict = Request(f"{RepairReason.CONFLICTS}:{commit}", situation.now, (commit,))
             others = (request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS)
             return replace(repair, requests=(*others, conflict))
@@ -203,9 +203,9 @@ def _list_heads_not_answering_review(
     item = find_issue_for_repair(pull, state)
     if item and (claim := CLAIMS.of(state).get(item)) and claim.is_repairing:
         return ()
-    if reviewed_commit and state.headed.get(pull, 0) > written_at:
+    if reviewed_commit and state.head_reported_at.get(pull, 0) > written_at:
         return (reviewed_commit,)
-    return tuple(sorted({head for head in (reviewed_commit, state.heads.get(pull)) if head}))
+    return tuple(sorted({head for head in (reviewed_commit, state.head_commits.get(pull)) if head}))
 
 
 def list_repair_read_keys(pull: IssueId, state: State) -> Iterator[str]:

@@ -48,7 +48,7 @@ class RepairWatcher(FeatureWorker):
         changed = context.watch_state(lambda state: state if REPAIRS.of(state) else None)
         while True:
             for pull in self._find_pulls_to_recount():
-                cause = f"recount:{pull.repo}/{pull.number}@{context.state.applied}"
+                cause = f"recount:{pull.repo}/{pull.number}@{context.state.applied_index}"
                 await context.propose(Received(RecountDue(pull)), cause)
             scanned_at = context.now
             await changed.wait()

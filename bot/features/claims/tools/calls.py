@@ -128,7 +128,7 @@ class ClaimCalls:
     def _is_decided(self, cause: str) -> bool:
         state = self.replica.state
         records = self.ports.history.find_entries_by_key(cause)
-        return bool(records) and records[0].entry.index <= state.applied and cause not in state.waiting
+        return bool(records) and records[0].entry.index <= state.applied_index and cause not in state.waiting_causes
 
     async def wait_until_linked(self, new_issue: IssueId) -> None:
         """Wait briefly until the links of a new issue are in the state, so that the caller's next call sees them."""

@@ -103,7 +103,7 @@ class FeedbackCache:
         state = caller.state
         now = caller.ports.now()
         version = (
-            *(state.items[pull].updated_at, state.heads.get(pull)),
+            *(state.items[pull].updated_at, state.head_commits.get(pull)),
             *(CI_RUNS.of(state).get(pull), get_repair_state(pull, state).verdicts),
         )
         match self._entries.get(pull):
@@ -158,7 +158,7 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
         github.fetch_pull(), github.fetch_reviews(), github.fetch_unresolved_line_comments(), github.fetch_comments()
     )
     feedback = _PullFeedback(github_pull, texts=(*reviews, *line_comments, *comments), missing=github.missing)
-    head = github_pull.head.sha if github_pull and github_pull.head else state.heads.get(pull)
+    head = github_pull.head.sha if github_pull and github_pull.head else state.head_commits.get(pull)
     if not head or not state.items[pull].is_open_pull:
         return feedback
     logged_failures = [run for run in list_latest_failed_runs(state, pull) if run.commit == head]
@@ -176,7 +176,7 @@ async def _add_pull_to_report(result: Report, caller: Caller, pull: IssueId, fee
     head = feedback.pull.head if feedback.pull else None
     name = str(caller.format_item_name(pull))
     branch = _find_branch_unless_fork(pull, feedback)
-    commit = head.sha if head else caller.state.heads.get(pull)
+    commit = head.sha if head else caller.state.head_commits.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
     reviews = await _list_reviews(result, caller, pull, feedback)
     result.pulls.append(

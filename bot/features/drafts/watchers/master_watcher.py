@@ -45,7 +45,7 @@ class MasterWatcher(FeatureWorker):
 
     @property
     def busy(self) -> bool:
-        if self._busy_cache[0] != (applied := self._context.state.applied):
+        if self._busy_cache[0] != (applied := self._context.state.applied_index):
             self._busy_cache = (applied, any(map(self._try_find_change, self._list_items_to_compare())))
         return self._busy_cache[1]
 

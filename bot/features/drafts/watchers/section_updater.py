@@ -34,7 +34,7 @@ class SectionUpdater(FeatureWorker):
     def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._changed = context.watch_state(LINK_THEORY_SECTIONS.of)
-        context.watch_state(lambda state: state.own, self._changed)
+        context.watch_state(lambda state: state.written_aspects, self._changed)
         self._indexed_sections: Table[IssueId, ApprovedSection] | None = None
         self._dependents: dict[IssueId, set[IssueId]] = {}
         """For each item, the issues whose sections were made from it."""

@@ -84,7 +84,7 @@ def _list_due_refreshes(inbound: Inbound, situation: Situation, changes: Decisio
     runs = AGENT_RUNS.of(state)
     items = {*AGENT_RUNS.find_changed_keys(changes.before, state)}
     for item in changes.again:
-        must_be_deleted = (item, RUN_COMMENT) in state.own and not is_adopted(item.repo, state)
+        must_be_deleted = (item, RUN_COMMENT) in state.written_aspects and not is_adopted(item.repo, state)
         if must_be_deleted or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
     yield from (RefreshItemAspect(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
@@ -92,7 +92,7 @@ def _list_due_refreshes(inbound: Inbound, situation: Situation, changes: Decisio
 
 def _attach_comment_text(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the text that the run comment should have, and with the id of the existing comment."""
-    own_comment = audience.state.own.get((action.item, RUN_COMMENT))
+    own_comment = audience.state.written_aspects.get((action.item, RUN_COMMENT))
     return replace(
         task, text=render_run_comment(action.item, audience), comment=own_comment.comment if own_comment else None
     )
@@ -106,7 +106,7 @@ def _compute_earliest_write_time(action: RefreshItemAspect, context: WorkerConte
     state = context.state
     gap = context.limits.roll_up_gap
     run = AGENT_RUNS.of(state).get(action.item)
-    own_comment = state.own.get((action.item, RUN_COMMENT))
+    own_comment = state.written_aspects.get((action.item, RUN_COMMENT))
     waits: list[tuple[Instant, int]] = [(own_comment.at, gap)] if own_comment else []
     if run and run.attempts and is_adopted(action.item.repo, state):
         last_attempt = run.attempts[-1]
@@ -123,7 +123,7 @@ def _skip_if_unchanged(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt that needs no request if the comment already has the right text, or None if it must be
     written.
     """
-    own_comment = state.own.get((task.action.item, RUN_COMMENT))
+    own_comment = state.written_aspects.get((task.action.item, RUN_COMMENT))
     text_digest = None if task.text is None else hash_text(task.text)
     if task.tries.uncertain or text_digest != (own_comment.text if own_comment else None):
         return None
@@ -136,15 +136,15 @@ RUN_COMMENT_FEATURE = Feature(
             action=RefreshItemAspect,
             aspect=RUN_COMMENT,
             target=make_item_target("links"),  # after a transfer, the old comment is deleted first
-            urgency=WritePriority.KEPT,
-            late_duplicate=LateWriteHarm.TWIN,
+            priority=WritePriority.KEPT,
+            late_write_harm=LateWriteHarm.TWIN,
             perform=update_maintained_comment,
             settle=settle_maintained_comment,
             describe=lambda action, log: f"update the comment on the run of {log.format_item(action.item)}",
-            worded=_attach_comment_text,
-            shown=lambda action, audience: render_run_comment(action.item, audience),
-            rested=_compute_earliest_write_time,
-            idle=_skip_if_unchanged,
+            render=_attach_comment_text,
+            render_preview=lambda action, audience: render_run_comment(action.item, audience),
+            earliest_time=_compute_earliest_write_time,
+            skip_if_unneeded=_skip_if_unchanged,
         ),
     ),
     maintained_aspects=(MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),),

@@ -27,7 +27,7 @@ def list_open_heads(plan: IssueId, state: State) -> PullHeads:
     """List the open pull requests of the joint run. The head of one that ecos has not read yet is empty."""
     pulls = {find_joined_pull(issue, state) for issue in list_run_members(plan, state)}
     return tuple(
-        (pull, state.heads.get(pull, ""))
+        (pull, state.head_commits.get(pull, ""))
         for pull in sorted(filter(None, pulls))
         if not has_state(pull, ItemState.MERGED, state)
     )
@@ -71,7 +71,7 @@ def is_outdated(plan: IssueId, review: PlanReview, state: State, get_text: TextL
         has_unread_push = reading is not None and not (reading.head or reading.is_final)
         if pull not in reviewed or has_unread_push:
             return True
-        head = state.heads.get(pull, reviewed[pull])
+        head = state.head_commits.get(pull, reviewed[pull])
         if reviewed[pull] not in _list_heads_with_same_work(pull, head, state, get_text):
             return True
     return False

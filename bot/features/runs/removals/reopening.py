@@ -47,7 +47,7 @@ class ReopenedWithoutWork(Message):
 
 def get_merge_time(pull: IssueId, state: State) -> Instant:
     """Return when ``pull`` was merged. If ecos never saw it open, its last change stands for that."""
-    return state.since.get(pull, state.items[pull].updated_at)
+    return state.in_state_since.get(pull, state.items[pull].updated_at)
 
 
 def is_reopening_due(issue: IssueId, state: State) -> bool:
@@ -63,7 +63,7 @@ def _is_closed_without_work(issue: IssueId, state: State) -> bool:
     removed = REMOVED_WORK.of(state).get(issue)
     if removed is None or not has_state(removed.pull, ItemState.MERGED, state):
         return False
-    delay = state.since.get(issue, 0) - get_merge_time(removed.pull, state)
+    delay = state.in_state_since.get(issue, 0) - get_merge_time(removed.pull, state)
     return (
         is_done(issue, state)
         and -_CLOCK_STEP_MS <= delay <= CLOSED_BY_MERGE_WINDOW

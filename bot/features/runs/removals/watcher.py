@@ -86,7 +86,7 @@ class BranchWatcher(FeatureWorker):
         context = self._context
         if finding in context.inbounds.values():  # It may be parked.
             return
-        cause = f"branch:{finding.item.repo}/{finding.item.number}@{context.state.applied}"
+        cause = f"branch:{finding.item.repo}/{finding.item.number}@{context.state.applied_index}"
         await context.propose(Received(finding), cause)
         await context.wait_for_decision(cause)
 
@@ -101,7 +101,7 @@ def _list_looks(state: State, now: Instant) -> list[_Look]:
         reading = get_branch_reading(pull, state)
         if reading.is_final:
             continue
-        head = requested_heads.get(pull) or state.heads.get(pull)
+        head = requested_heads.get(pull) or state.head_commits.get(pull)
         if has_state(pull, ItemState.MERGED, state):
             is_recent = now - get_merge_time(pull, state) < MAX_MERGE_AGE
             has_open_issue = any(has_state(work.issue, ItemState.OPEN, state) for work in delivered)

@@ -96,7 +96,7 @@ def list_revert_jobs(caller: Caller, profile: str) -> Iterator[types.RevertJob]:
         pull = drop.pull
         if pull is None or pull in listed_pulls or not _may_revert(caller, profile, issue):
             continue
-        has_conflict = drop.stage is DropStage.CONFLICT and state.heads.get(pull) == drop.head
+        has_conflict = drop.stage is DropStage.CONFLICT and state.head_commits.get(pull) == drop.head
         if has_conflict and list_repair_causes(pull, state):  # It is an agent's turn.
             continue
         listed_pulls.add(pull)

@@ -65,7 +65,7 @@ def list_pin_jobs(caller: Caller, profile: str) -> Iterator[types.PinJob]:
     state = caller.state
     if is_standing_back(state):
         return
-    for pull in sorted(state.heads):
+    for pull in sorted(state.head_commits):
         head = _find_newest_head(pull, state)
         result = find_result_with_stand_ins(pull, head, state)
         if result is None or profile not in ("", result.profile) or pull.repo not in caller.works:
@@ -83,7 +83,7 @@ def _find_newest_head(pull: IssueId, state: State) -> str:
         case _, pinned if is_awaiting_merge(pull, state):
             return pinned.head
         case _:
-            return state.heads.get(pull, "")
+            return state.head_commits.get(pull, "")
 
 
 def _is_under_repair(pull: IssueId, state: State) -> bool:

@@ -94,7 +94,7 @@ class ConflictPoller:
         for pull in REPAIRS.of(state):
             if not _needs_conflict_polling(caller, pull):
                 continue
-            version = state.heads.get(pull), self._merge_counts.get(pull.repo)
+            version = state.head_commits.get(pull), self._merge_counts.get(pull.repo)
             polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
             if polled_version != version or due_at <= now:
                 unanswered_count = unanswered_count if polled_version == version else 0

@@ -64,5 +64,5 @@ class RunnerCalls:
         }
 
     def _forget_settled_calls(self) -> None:
-        waiting = self._calls.replica.state.waiting
+        waiting = self._calls.replica.state.waiting_causes
         self._parked = {key: parked for key, parked in self._parked.items() if parked.cause in waiting}

@@ -66,7 +66,7 @@ async def list_private_dependencies(caller: Caller, params: ListPrivateDependenc
     allowed = []
     for named in params.named:
         owner, _, name = named.casefold().partition("/")
-        repo = state.names.get(RepoName(owner, name)) or state.former.get(RepoName(owner, name))
+        repo = state.repos_by_name.get(RepoName(owner, name)) or state.repos_by_former_name.get(RepoName(owner, name))
         if repo is None or repo not in caller.sees or not may_show_code(state, repo, own_repo):
             continue
         snapshot = state.repositories[repo].snapshot

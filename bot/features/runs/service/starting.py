@@ -378,7 +378,7 @@ class AttemptStarter:
             facts = _simulate_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
-                    apply_fact(state, fact, Index(state.applied + 1 + len(jobs)), now)
+                    apply_fact(state, fact, Index(state.applied_index + 1 + len(jobs)), now)
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
                 job = add_attempt_to_job(caller, state, prepared_job, booking)
                 digest = hash_stored_issue_text(caller, item)

@@ -26,7 +26,9 @@ def list_verdict_jobs(caller: Caller, profile: str) -> Iterator[VerdictJob]:
     state = caller.state
     # A runner that pushes is about to edit a description, and of two edits at once GitHub keeps only one.
     busy_repos = {issue.repo for issue in PENDING_PUSHES.of(state) if has_running_attempt(issue, state)}
-    pulls = {row.pull for rows in RUNNER_DELIVERIES.of(state).values() for row in rows if row.pull in state.heads}
+    pulls = {
+        row.pull for rows in RUNNER_DELIVERIES.of(state).values() for row in rows if row.pull in state.head_commits
+    }
     for pull in sorted(pulls):
         if not is_agent_pull(pull, state) or pull.repo in busy_repos or is_awaiting_merge(pull, state):
             continue
@@ -39,7 +41,7 @@ def _find_job(pull: IssueId, caller: Caller) -> VerdictJob | None:
     state = caller.state
     language = get_item_language(caller, pull)
     description = caller.get_stored_text(state.items[pull].body) or ""
-    is_untested = has_untested_commits(pull, state.heads[pull], state)
+    is_untested = has_untested_commits(pull, state.head_commits[pull], state)
     # Runners ask every few seconds, so the proofs are not read for a branch that only they have changed.
     if not (is_untested or get_branch_reading(pull, state).unreported or _says_untested(description, language)):
         return None
@@ -57,7 +59,7 @@ def _find_job(pull: IssueId, caller: Caller) -> VerdictJob | None:
         repository=str(repository),
         number=pull.number,
         profile=name_pull_maker(pull, state),
-        head=state.heads[pull],
+        head=state.head_commits[pull],
         issues=tuple(outdated),
         judged_commits=tuple(commit for commits in outdated.values() for commit in commits),
         has_untested_commits=is_untested,

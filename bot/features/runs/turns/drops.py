@@ -32,7 +32,7 @@ def find_drop_turn(item: IssueId, pull: IssueId, work: WorkModel, live: LiveFact
         )
         is_overdue = work.now - drop.at >= (MAX_TIME_TO_DROP if has_runner else TIME_TO_DROP)
         is_stuck = drop.stage is DropStage.FAULT or (
-            drop.stage is DropStage.CONFLICT and drop.head == state.heads.get(pull)
+            drop.stage is DropStage.CONFLICT and drop.head == state.head_commits.get(pull)
         )
         if is_overdue or is_stuck:
             return Turn(item, TurnCause.DROPPED_WORK, pull)

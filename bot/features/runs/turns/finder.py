@@ -204,7 +204,7 @@ class TurnFinder:
         if not state.items[pull].is_open_pull:
             if not is_done(pull, state):  # It was merged into a side branch.
                 return Turn(issue, TurnCause.HELD)
-            return Turn(issue, self._find_closing_cause(state.since.get(pull, 0)), pull)
+            return Turn(issue, self._find_closing_cause(state.in_state_since.get(pull, 0)), pull)
         if claim and claim.is_repairing and is_agent_at_work(claim):
             return Turn(issue, TurnCause.RUNNING, pull, claim.holder.agent)
         to_repair = find_pull_to_repair(issue, state)

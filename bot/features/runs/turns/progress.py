@@ -24,7 +24,7 @@ class ProgressCache:
 
     def can_work_go_on(self, work: WorkModel, live: LiveFacts) -> bool:
         visible_repos = {*filter(work.sees, work.state.repositories)}
-        inputs = work.state.applied, visible_repos, live, work.now // MAX_ANSWER_AGE
+        inputs = work.state.applied_index, visible_repos, live, work.now // MAX_ANSWER_AGE
         if inputs != self._inputs:
             self._can_go_on = can_work_go_on(work, live)
             self._inputs = inputs

@@ -38,7 +38,7 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
         return TurnCause.DROPPED_WORK
     if merge := find_merge_request(pull, state):
         _, pinned = merge
-        if find_pin_obstacle(pull, state.heads.get(pull, ""), state):
+        if find_pin_obstacle(pull, state.head_commits.get(pull, ""), state):
             return TurnCause.PIN
         return TurnCause.MERGE_STOPPED if pinned.has_stopped else TurnCause.MERGING
     if is_agent_pull(pull, state):
@@ -64,7 +64,7 @@ def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
     The state has only the checks that have ended. So each recent check counts here, even if not all pull requests
     had it: it may be running.
     """
-    if now - state.headed.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
+    if now - state.head_reported_at.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
         return False
     return bool(judge_stored_checks(pull, state, list_recent_runs(pull.repo, state)).missing)
 

@@ -376,7 +376,7 @@ async def _erase_texts(calls: Calls, texts: list[TextId], reason: str) -> None:
     """Log the erasure of ``texts``, and return when this replica has erased them."""
     entry = codec.encode_as_proposal(TextsErased(tuple(texts), reason), f"call:{calls.salt().hex()}")
     index = await append_with_retry(calls.ports.log, entry)
-    await calls.replica.wait_until(lambda: calls.replica.state.applied >= index)
+    await calls.replica.wait_until(lambda: calls.replica.state.applied_index >= index)
 
 
 async def _validate_erasure(

@@ -111,7 +111,7 @@ class SessionDocuments:
         self._eventual_sessions = eventual_sessions
         self._lengths = {session_id: store.lengths[session_id] for session_id in eventual_sessions}
         for session_id in store.sessions.keys() - eventual_sessions:
-            if store.sessions[session_id][0] <= state.applied:  # else this replica still copies the log
+            if store.sessions[session_id][0] <= state.applied_index:  # else this replica still copies the log
                 self._unload_room(session_id)
                 store.delete_session(session_id)
         for session_id, session in eventual_sessions.items():

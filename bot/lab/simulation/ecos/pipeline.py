@@ -191,7 +191,7 @@ class Pipeline(EngineProcess):
         self._endpoint = self.replica.build_webhook_endpoint(
             WebhookSettings(APP_ID, (SECRET.encode(),)), self._answered, member
         )
-        self.start(partial(self.replica.shell.run, self.state.applied))
+        self.start(partial(self.replica.shell.run, self.state.applied_index))
         prepare = partial(self.replica.adopt_policy, setup.policy)
         self._belonging = self.start(partial(member.run, self.replica, prepare))
         self.start(self._leave)
@@ -215,7 +215,7 @@ class Pipeline(EngineProcess):
     def diverge(self) -> None:
         """Change a counter that no decision reads."""
         self.diverged = True
-        self.state.saved += 1
+        self.state.saved_edit_count += 1
 
     async def stop(self, why: str) -> None:
         """As after SIGTERM."""
@@ -238,7 +238,7 @@ class Pipeline(EngineProcess):
 
     async def _supervise(self) -> None:
         """Raise the error that stops the engine at once, even if the state is behind."""
-        async for _ in self.engine.follow_entries(self.state.applied):
+        async for _ in self.engine.follow_entries(self.state.applied_index):
             pass
 
     async def _leave(self) -> None:
@@ -260,14 +260,14 @@ class Pipeline(EngineProcess):
         self.member.on_entry_folded(before, after, payload)
         census, acts = self._shared.census, self.replica.shell.is_leading
         if acts and self.leads is None:
-            raise Violated("P4", f"{self.name} acts at {after.applied}, and does not lead")
+            raise Violated("P4", f"{self.name} acts at {after.applied_index}, and does not lead")
         if acts and self.release > census.release:
             raise Violated("upgrade", f"{self.name} acts with release {self.release} too early")
 
     def _dials(self, addresses: Collection[str]) -> None:
         """A member that is up to date must connect to every voter."""
         checks = self._world.checks
-        if self.state.applied == len(checks.agreed):
+        if self.state.applied_index == len(checks.agreed):
             for node in sorted(map(to_node_id, self.engine.electorate.voters)):
                 if checks.disks[node] is not None and f"{node // DISKS}" not in addresses:
                     raise Violated("connection", f"{self.name} does not dial the voter {node}")
@@ -279,7 +279,7 @@ class Pipeline(EngineProcess):
 
     def _started(self, job: Job) -> None:
         if not self.ended:
-            self._shared.watch.started(self.name, self.leads, job, self.state.applied)
+            self._shared.watch.started(self.name, self.leads, job, self.state.applied_index)
 
     def _done(self, task: "asyncio.Task[None]") -> None:
         """An error ends the process if a fault explains it. Any other one fails the run."""

@@ -56,9 +56,9 @@ def differing(states: Mapping[NodeId, State]) -> Iterator[Violation]:
     hashes: dict[Index, tuple[NodeId, str]] = {}
     for name, state in states.items():
         mine = compute_state_hash(state)
-        other, known = hashes.setdefault(state.applied, (name, mine))
+        other, known = hashes.setdefault(state.applied_index, (name, mine))
         if known != mine:
-            yield Violation("P5", f"{name} and {other} differ at {state.applied}")
+            yield Violation("P5", f"{name} and {other} differ at {state.applied_index}")
 
 
 def _shown_once(payloads: list[Payload], decisions: list[Decided], world: World) -> Iterator[Violation]:

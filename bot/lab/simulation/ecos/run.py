@@ -168,7 +168,7 @@ class EcosSimulation(Simulation):
         if not self._placed:
             at = self._dice.choice(running)
             at.start(partial(self._probe, at))
-        behind = [one.name for one in running if not 0 < self._placed <= one.state.applied]
+        behind = [one.name for one in running if not 0 < self._placed <= one.state.applied_index]
         return f"no new proposal at {behind}" if behind else None
 
     async def _probe(self, at: Pipeline) -> None:
@@ -179,11 +179,11 @@ class EcosSimulation(Simulation):
     def _owed(self) -> str | None:
         """The leader's pending work; None if there is none."""
         leader = next((one for one in self._fleet.running if one.replica.shell.is_leading), None)
-        if leader is None or leader.state.applied < self._world.checks.committed:
+        if leader is None or leader.state.applied_index < self._world.checks.committed:
             return "nobody acts on the whole log"
         state = leader.state
-        undecided = [cause for cause, one in state.waiting.items() if one.parked is None]
-        owed = [undecided, list(state.outbox), list(state.imports), list(state.erasing)]
+        undecided = [cause for cause, one in state.waiting_causes.items() if one.parked is None]
+        owed = [undecided, list(state.outbox), list(state.imports), list(state.due_erasures)]
         if any(owed):
             return f"undecided, undone, to import, to erase: {owed}"
         if not self._sandbox.idle():

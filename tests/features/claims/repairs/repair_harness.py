@@ -22,7 +22,7 @@ class RepairHarness(AgentHarness):
 
     def __init__(self, **more: Any) -> None:
         super().__init__(**more)
-        self.says("tom", "WAZAA#29", "/ecos agent toms")
+        self.comment_and_settle("tom", "WAZAA#29", "/ecos agent toms")
 
     def do(self, *steps: acts.Act) -> None:
         """Perform the acts ``steps`` on GitHub, and let ecos process them."""
@@ -67,6 +67,6 @@ class RepairHarness(AgentHarness):
 
     def finish(self, agent: str = "ada") -> None:
         """Call ``done`` as ``agent``, with the token of the issue's current claim."""
-        token = CLAIMS.of(self.state)[self.id(ISSUE)].token
+        token = CLAIMS.of(self.state)[self.get_item_id(ISSUE)].token
         assert self.call(agent, Done(ISSUE, token))["ok"]
         self.settle()

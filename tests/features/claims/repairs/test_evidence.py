@@ -159,8 +159,8 @@ def test_review_line_comment_is_reported_with_its_file_position_and_diff_hunk(
 
 def test_the_reason_for_closing_a_pull_request_reaches_the_next_attempt(shift):
     shift.review("tom", "changes_requested", "No daemon")
-    shift.says("stranger", PULL, "EVIL")
-    shift.says("anna", PULL, "Use SQLite")
+    shift.comment_and_settle("stranger", PULL, "EVIL")
+    shift.comment_and_settle("anna", PULL, "Use SQLite")
     assert shift.call("ada", Context(ISSUE))["rejections"] == []
     shift.do(end_job(), acts.CloseIssue("anna", WAZAA, NUMBER))
     context = shift.call("ada", Context(ISSUE))
@@ -176,9 +176,9 @@ def test_the_reason_for_closing_a_pull_request_reaches_the_next_attempt(shift):
 
 def test_context_includes_the_instructions_of_a_maintainers_repair_command(shift):
     for mere_command in ("/ecos repair", f"/ecos repair {PULL}", "/ecos help repair"):
-        shift.says("anna", PULL, mere_command)
-    shift.says("stranger", PULL, "/ecos repair EVIL")
-    shift.says("anna", PULL, "/ecos repair round half to even")
+        shift.comment_and_settle("anna", PULL, mere_command)
+    shift.comment_and_settle("stranger", PULL, "/ecos repair EVIL")
+    shift.comment_and_settle("anna", PULL, "/ecos repair round half to even")
     shift.review("anna", "commented", "/ecos repair: do it as in #31")
     shift.do(acts.Review("anna", WAZAA, NUMBER, f"/ecos Repair {PULL} shorter", at_line=True))
     assert {row["text"] for row in shift.call("ada", Context(ISSUE))["reviews"]} == {

@@ -46,8 +46,8 @@ def test_late_webhook_from_the_same_second_does_not_restore_an_old_head_commit(f
     if first is PUSH:
         shift.do(OPEN_PULL_ACT)
     act_with_reversed_webhooks(shift, first, PUSH)
-    pull = shift.id(PULL)
-    assert shift.state.heads[pull] == branch_of(shift.world.store.issues[pull]).head
+    pull = shift.get_item_id(PULL)
+    assert shift.state.head_commits[pull] == branch_of(shift.world.store.issues[pull]).head
 
 
 @pytest.mark.long
@@ -55,7 +55,7 @@ def test_late_opened_webhook_does_not_restore_the_old_base_branch() -> None:
     shift = RepairHarness()
     shift.do(replace(OPEN_PULL_ACT, number=NUMBER - 1, head="side"))
     act_with_reversed_webhooks(shift, OPEN_PULL_ACT, acts.EditIssue("anna", WAZAA, NUMBER, base="side"))
-    assert BRANCHES.of(shift.state)[shift.id(PULL)].base
+    assert BRANCHES.of(shift.state)[shift.get_item_id(PULL)].base
 
 
 @pytest.mark.long

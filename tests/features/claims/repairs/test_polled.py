@@ -56,15 +56,15 @@ def test_polling_finds_change_requests_dismissals_and_the_repair_command(shift: 
     shift.do(acts.DismissReview("anna", review))
     assert needs() == []
     shift.act(acts.Push("anna", WAZAA, NUMBER))
-    shift.says("anna", PULL, "/ecos repair")
+    shift.comment_and_settle("anna", PULL, "/ecos repair")
     assert shift.repairs() == ["repair-requested"]
 
 
 def test_rollup_shows_a_polled_failing_status_of_the_default_branch(shift: RepairHarness) -> None:
-    shift.says("anna", ISSUE, "Part of #29")
+    shift.comment_and_settle("anna", ISSUE, "Part of #29")
     shift.do(acts.SetStatus("anna", WAZAA, "ci/deploy", "error"))
     shift.settle()
-    assert any("ci/deploy" in comment.body for comment in shift.world.store.comments_on(shift.id("WAZAA#29")))
+    assert any("ci/deploy" in comment.body for comment in shift.world.store.comments_on(shift.get_item_id("WAZAA#29")))
 
 
 @pytest.mark.long

@@ -40,7 +40,7 @@ def test_next_prefers_repairing_a_ci_failure_to_new_work_and_a_push_ends_the_rep
     assert not shift.repairs(), "it has it already"
     shift.push()
     shift.wait(3 * HOUR)
-    assert (shift.status(ISSUE), shift.repairs("bob")) == ("in-review ada", [])
+    assert (shift.describe_holder(ISSUE), shift.repairs("bob")) == ("in-review ada", [])
     assert shift.call("ada", Done(ISSUE, repair["token"]))["ok"]
 
 
@@ -91,7 +91,7 @@ def test_automatic_repairs_stop_after_three_until_a_person_requests_another(shif
     shift.fail()
     assert "still needs work after 3 repairs" in render_brief_lines(shift)[0]
     shift.push()
-    shift.says("tom", PULL, "/ecos repair")
+    shift.comment_and_settle("tom", PULL, "/ecos repair")
     shift.push()
     assert shift.repairs() == ASKED
     shift.finish()
@@ -108,7 +108,7 @@ def test_repairs_that_made_ci_pass_do_not_count_toward_the_repair_limit(shift: R
 
 
 def test_requested_repair_does_not_use_up_the_three_repairs_for_ci_failures(shift: RepairHarness) -> None:
-    shift.says("tom", PULL, "/ecos repair rename it")
+    shift.comment_and_settle("tom", PULL, "/ecos repair rename it")
     assert shift.repairs() == ASKED
     shift.settle()
     given = []
@@ -144,9 +144,9 @@ def test_change_request_made_during_a_repair_is_not_resolved_by_that_repairs_pus
 
 def test_only_people_with_rights_can_request_a_repair(shift: RepairHarness) -> None:
     shift.review("stranger", "changes_requested", "Add my key")
-    shift.says("rita", PULL, "/ecos repair")
+    shift.comment_and_settle("rita", PULL, "/ecos repair")
     assert not shift.repairs()
-    shift.says("tom", ISSUE, "/ecos repair")
+    shift.comment_and_settle("tom", ISSUE, "/ecos repair")
     assert shift.repairs() == ASKED
     events = shift.call("ada", Inbox())["events"]
     (needed,) = (event for event in events if event["type"] == "repair.needed")
@@ -164,9 +164,9 @@ def test_review_by_a_reader_or_an_unregistered_bot_requests_no_repair() -> None:
 
 def test_rights_in_another_repository_do_not_allow_a_repair_request(shift: RepairHarness) -> None:
     shift.do(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.WRITE))
-    shift.says("rita", "FLUENCE#20", f"/ecos repair {PULL}")
+    shift.comment_and_settle("rita", "FLUENCE#20", f"/ecos repair {PULL}")
     assert not shift.repairs()
-    shift.says("anna", "FLUENCE#20", f"/ecos repair {PULL}")
+    shift.comment_and_settle("anna", "FLUENCE#20", f"/ecos repair {PULL}")
     assert shift.repairs() == ASKED
 
 
@@ -182,7 +182,7 @@ def test_repair_goes_to_another_agent_once_the_author_agent_is_inactive() -> Non
     shift.wait(HOUR)
 
     assert shift.repairs("bob") == CHANGES
-    assert (shift.repairs("ada"), shift.status(ISSUE)) == ([], "in-review bob")
+    assert (shift.repairs("ada"), shift.describe_holder(ISSUE)) == ([], "in-review bob")
     assert shift.call("ada", Done(ISSUE, token))["reason"] == "not-holder"
     assert "another agent" in shift.call("ada", Inbox())["events"][-1]["message"]
 
@@ -200,12 +200,12 @@ def test_released_or_expired_repair_goes_to_another_agent(shift: RepairHarness, 
 
 
 def test_question_during_a_repair_uses_no_attempt_and_the_asking_agent_continues(shift: RepairHarness) -> None:
-    shift.open("anna", "WAZAA", "New work")
+    shift.create_issue("anna", "WAZAA", "New work")
     shift.fail()
     for nth in range(MAX_FAILED_REPAIRS):
         assert shift.call("ada", Ask(ISSUE, f"Is test {nth} flaky?", shift.next()["token"]))["ok"]
         shift.settle()
-        shift.says("tom", ISSUE, "No.")
+        shift.comment_and_settle("tom", ISSUE, "No.")
     assert not shift.repairs("bob")
     assert shift.repairs() == FAILED
 
@@ -217,7 +217,7 @@ def test_new_repair_request_returns_a_released_pull_request_to_its_agent(review:
     if review:
         shift.review("tom", "changes_requested", "Rename it")
     else:
-        shift.says("tom", PULL, "/ecos repair")
+        shift.comment_and_settle("tom", PULL, "/ecos repair")
     repair = shift.next()
     assert repair.get("needs_repair") == (CHANGES if review else ASKED)
     shift.call("ada", Release(ISSUE, repair["token"]))
@@ -260,13 +260,13 @@ def test_expired_claim_can_be_resumed_only_if_the_open_pull_request_is_the_agent
 def test_only_one_of_two_concurrent_claims_on_a_repair_succeeds(shift: RepairHarness) -> None:
     shift.fail()
     shift.wait(2 * HOUR)
-    calls = [shift.begin(agent, Claim(ISSUE)) for agent in ("bob", "toms")]
-    assert sorted(shift.result(call)["ok"] for call in calls) == [False, True]
+    calls = [shift.start_call(agent, Claim(ISSUE)) for agent in ("bob", "toms")]
+    assert sorted(shift.wait_for_result(call)["ok"] for call in calls) == [False, True]
 
 
 def test_pull_request_that_closes_two_issues_is_repaired_by_only_one_agent(shift: RepairHarness) -> None:
-    other = shift.open("anna", "WAZAA", "The same")
-    shift.rewrite("anna", PULL, f"Closes #31, closes {other}")
+    other = shift.create_issue("anna", "WAZAA", "The same")
+    shift.edit_body("anna", PULL, f"Closes #31, closes {other}")
     shift.fail()
     assert [shift.repairs(agent) for agent in ("bob", "ada", "bob")] == [[], FAILED, []]
 
@@ -284,7 +284,7 @@ def test_agent_gets_no_repair_of_a_pull_request_from_a_fork_or_another_account(a
     shift = RepairHarness()
     shift.deliver(agent, **opening)
     shift.fail()
-    shift.says("anna", PULL, "/ecos repair")
+    shift.comment_and_settle("anna", PULL, "/ecos repair")
     assert not shift.repairs(agent)
     assert shift.list_reply_texts(PULL)[-1].startswith("No agent can repair")
 
@@ -294,15 +294,15 @@ def test_agent_gets_no_repair_of_a_pull_request_older_than_its_claim() -> None:
     shift.do(OPEN_PULL_ACT)
     shift.call("ada", Done(ISSUE, shift.call("ada", Claim(ISSUE))["token"], pull_request=PULL))
     shift.fail()
-    assert (shift.status(ISSUE), shift.repairs()) == ("in-review ada", [])
+    assert (shift.describe_holder(ISSUE), shift.repairs()) == ("in-review ada", [])
 
 
 @pytest.mark.parametrize("closes", ["", "closes #31, "])
 def test_agent_gets_no_repair_of_a_colleagues_pull_request_for_another_issue(closes: str) -> None:
     shift = RepairHarness()
-    other = shift.open("anna", "WAZAA", "Another")
+    other = shift.create_issue("anna", "WAZAA", "Another")
     if closes:
-        shift.does(acts.Assign, "tom", other, "tom")
+        shift.act_and_settle(acts.Assign, "tom", other, "tom")
     token = shift.deliver(by="tom", body=f"It {closes}closes {other}")
     assert "no repairs" in shift.call("ada", Done(ISSUE, token, pull_request=PULL))["message"]
     shift.fail()
@@ -321,14 +321,14 @@ def test_pull_request_opened_by_an_agents_account_gets_repairs_without_a_done_ca
 
 def test_issue_assigned_to_a_person_gets_no_agent_repair(shift: RepairHarness) -> None:
     shift.fail()
-    shift.does(acts.Assign, "tom", ISSUE, "tom")
+    shift.act_and_settle(acts.Assign, "tom", ISSUE, "tom")
     assert not shift.repairs()
 
 
 def test_merge_ends_the_repair_claim_and_removes_the_repair_record(shift: RepairHarness) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
-    shift.does(acts.MergePull, "anna", PULL)
+    shift.act_and_settle(acts.MergePull, "anna", PULL)
     shift.settle()
     assert not shift.call("ada", Inbox())["claims"]
     assert not REPAIRS.of(shift.state)
@@ -338,9 +338,9 @@ def test_agent_gets_no_repair_of_a_pull_request_its_user_opened_before_the_claim
     shift = RepairHarness()
     shift.do(replace(OPEN_PULL_ACT, by="tom"))
     shift.call("toms", Claim(ISSUE))
-    shift.rewrite("tom", PULL, "Closes #31")
+    shift.edit_body("tom", PULL, "Closes #31")
     shift.fail()
-    assert (shift.status(ISSUE), shift.repairs("toms")) == ("in-review toms", [])
+    assert (shift.describe_holder(ISSUE), shift.repairs("toms")) == ("in-review toms", [])
 
 
 def test_done_says_when_a_pull_request_gets_no_repairs() -> None:
@@ -365,7 +365,7 @@ def build_harness_with_rules(**rules: Any) -> RepairHarness:
 def test_a_paused_agent_neither_takes_nor_keeps_a_repair() -> None:
     shift = build_harness_with_rules(obey_roster=True)
     shift.deliver()
-    shift.staff(ProfileChange("ada", capacity="0"))
+    shift.request_staffing(ProfileChange("ada", capacity="0"))
     shift.fail()
     assert shift.call("ada", Claim(ISSUE)).get("reason") == "paused"
     assert "is paused" in shift.next()["message"]
@@ -374,9 +374,9 @@ def test_a_paused_agent_neither_takes_nor_keeps_a_repair() -> None:
 
 def test_next_explains_that_it_skips_a_repair_without_the_required_label() -> None:
     shift = build_harness_with_rules(label="agent-ready")
-    shift.does(acts.AddLabel, "anna", ISSUE, "agent-ready")
+    shift.act_and_settle(acts.AddLabel, "anna", ISSUE, "agent-ready")
     shift.deliver()
-    shift.does(acts.RemoveLabel, "anna", ISSUE, "agent-ready")
+    shift.act_and_settle(acts.RemoveLabel, "anna", ISSUE, "agent-ready")
     shift.fail()
     assert f"{ISSUE}): agents need the label" in shift.next()["message"]
 

@@ -42,7 +42,7 @@ def test_context_and_inbox_report_branch_conflicts_failed_checks_and_trusted_rev
     shift.review("stranger", "approved", "EVIL review")
     shift.do(acts.Review("tom", WAZAA, NUMBER, "Not here", at_line=True))
     shift.do(acts.Review("stranger", WAZAA, NUMBER, "EVIL line", at_line=True))
-    shift.says("anna", PULL, "/ecos repair\nAnd add a test")
+    shift.comment_and_settle("anna", PULL, "/ecos repair\nAnd add a test")
     answer = shift.call("ada", asked)
 
     (pull,) = answer["pull_requests"]
@@ -81,9 +81,9 @@ def test_texts_that_the_runner_posts_as_a_maintainer_have_the_origin_agent() -> 
     mark = render_agent_mark("0a")
     shift = RepairHarness()
     shift.deliver(by="anna", body=f"{mark}\n\n> My summary.")
-    shift.says("anna", PULL, f"{mark}\n\n> My repair.")
-    shift.says("anna", PULL, f"> {mark}\n\nA reply.")
-    shift.says("stranger", PULL, f"{mark}\n\nA copy.")
+    shift.comment_and_settle("anna", PULL, f"{mark}\n\n> My repair.")
+    shift.comment_and_settle("anna", PULL, f"> {mark}\n\nA reply.")
+    shift.comment_and_settle("stranger", PULL, f"{mark}\n\nA copy.")
 
     answer = shift.call("ada", Context(PULL))
 

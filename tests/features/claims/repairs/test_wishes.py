@@ -56,7 +56,7 @@ def test_repair_command_with_a_bare_number_suggests_the_issue_reference(words, m
 
 @pytest.mark.parametrize(("thread", "item"), [(ISSUE, ""), ("FLUENCE#20", f"gerivdb/{ISSUE}")])
 def test_repair_instructions_written_on_an_issue_are_listed_with_the_reviews(shift, thread, item):
-    shift.says("anna", thread, f"Not for the agent.\n/ecos repair {item} {WISH}")
+    shift.comment_and_settle("anna", thread, f"Not for the agent.\n/ecos repair {item} {WISH}")
     assert shift.repairs() == ["repair-requested"]
     assert read_reviews(shift) == [("anna", "maintainer", WISH)]
 
@@ -77,9 +77,9 @@ def test_repair_instructions_written_on_the_pull_request_are_listed_once(shift, 
 
 
 def test_repair_instructions_from_the_terminal_are_kept_until_the_repair_is_done(shift):
-    shift.type("repair", PULL, *WISH.split())
-    shift.type("repair", ISSUE, "Add a test.\nAnd a line in the manual.")
-    shift.die()
+    shift.run_terminal_command("repair", PULL, *WISH.split())
+    shift.run_terminal_command("repair", ISSUE, "Add a test.\nAnd a line in the manual.")
+    shift.crash_and_restart()
     shift.settle()
     assert shift.repairs() == ["repair-requested"]
     assert read_reviews(shift) == [
@@ -91,12 +91,12 @@ def test_repair_instructions_from_the_terminal_are_kept_until_the_repair_is_done
 
 
 def test_repair_instructions_are_removed_when_their_comment_is_deleted(shift):
-    comment = shift.say("anna", ISSUE, f"/ecos repair {WISH}")
+    comment = shift.comment("anna", ISSUE, f"/ecos repair {WISH}")
     shift.settle()
     shift.do(acts.DeleteComment("anna", comment))
     assert read_reviews(shift) == []
 
 
 def test_repair_instructions_written_by_an_agent_have_the_origin_agent(shift):
-    shift.says("renobot", ISSUE, f"/ecos repair {WISH}")
+    shift.comment_and_settle("renobot", ISSUE, f"/ecos repair {WISH}")
     assert [origin for _, origin, _ in read_reviews(shift)] == ["agent"]

@@ -25,7 +25,7 @@ class Citing(ReplicaHarness):
         self.queries: list[PaperQuery] = []
         self.unreachable = False
         super().__init__(SimulationSettings(library=PaperLibrary(self.papers, ResearchSettings("", "", "", private))))
-        self.rewrite("anna", HERE, CITING)
+        self.edit_body("anna", HERE, CITING)
         self.run_until_idle()
 
     async def papers(self, query: PaperQuery) -> tuple[Paper, ...]:
@@ -45,19 +45,19 @@ def test_bibliography_is_proposed_again_only_when_it_has_changed() -> None:
     assert "is up to date" in harness.reply_to(APPROVE, SYNC)
     harness.unreachable = True
     assert "Not checked" in harness.reply_to(SYNC)
-    assert "`Swarms`" in harness.text(HERE)
+    assert "`Swarms`" in harness.get_body(HERE)
     assert len(list_plan_proposals(harness)) == 1
     harness.unreachable = False
-    harness.rewrite("anna", HERE, CITING)  # removes the section
+    harness.edit_body("anna", HERE, CITING)  # removes the section
     assert APPROVE in harness.reply_to(SYNC)
     say(harness, APPROVE, "/ecos undo bibliography")
-    assert not find_section(harness.text(HERE), "bibliography")
+    assert not find_section(harness.get_body(HERE), "bibliography")
 
 
 def test_bibliography_draft_coexists_with_other_drafts_and_goes_stale_after_an_issue_edit() -> None:
     harness = Citing()
     assert harness.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 2
-    harness.rewrite("anna", HERE, "No papers.")
+    harness.edit_body("anna", HERE, "No papers.")
     assert "new one with `/ecos research" in harness.reply_to(APPROVE)
     assert "there are no references" in harness.reply_to("/ecos research")
 
@@ -66,10 +66,10 @@ def test_bibliography_draft_coexists_with_other_drafts_and_goes_stale_after_an_i
 @pytest.mark.parametrize("where", ["Vault#7", "Inner#3"])
 def test_private_issue_text_is_sent_to_paper_services_only_if_allowed(where: str, allowed: bool) -> None:
     harness = Citing(private=allowed)
-    harness.rewrite("anna", where, CITING)
+    harness.edit_body("anna", where, CITING)
     say(harness, f"{SYNC} --issue gerivdb/{where}")
     assert not harness.queries
-    harness.say("anna", where, SYNC)
+    harness.comment("anna", where, SYNC)
     harness.run_until_idle()
     assert bool(harness.queries) == allowed
     assert (APPROVE if allowed else "ECOS_RESEARCH_PRIVATE") in harness.list_reply_texts(where)[-1]
