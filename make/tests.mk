@@ -58,11 +58,11 @@ test-agents: setup $(AGENTS)/.installed ## seven real coding agents with a scrip
 	ECOS_LONG=1 unshare --map-root-user --net sh -c \
 	  'ip link set lo up && exec $(PYTEST) tests/runner/real_agents -k "$(ONLY)"'
 
-# The git URL gives the last commit, and the wheel what is on disk. pip chooses the dependencies, as it does for a user.
-VERSION = $(shell sed -n 's/^__version__ = "\(.*\)"/\1/p' bot/__init__.py)
-
+# The git URL gives the last commit, and the wheel what is on disk. As for a user, no lock chooses the dependencies.
 test-install: $(VENV)/.installed ## ecos demo, scan and up from a wheel and a git URL; INSTALL_PYTHON=python3.13 for another Python
 	ECOS_LONG=1 $(BIN)/pytest -q tests/test_packaging.py tests/end_to_end/up/test_installed.py
+
+VERSION = $(shell sed -n 's/^__version__ = "\(.*\)"/\1/p' bot/__init__.py)
 
 check-tag: ## check that TAG=v1.2.3 names the version, and that the changelog has it
 	@[ "$$TAG" = "v$(VERSION)" ] || { echo "TAG is '$$TAG', but bot/__init__.py asks for v$(VERSION)" >&2; exit 1; }

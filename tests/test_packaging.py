@@ -1,4 +1,4 @@
-"""The wheel is complete. ``end_to_end/up/test_installed.py`` runs what pip installs from it."""
+"""The wheel is complete. ``end_to_end/up/test_installed.py`` runs what is installed from it."""
 
 from pathlib import Path
 from zipfile import ZipFile

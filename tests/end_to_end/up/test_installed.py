@@ -1,12 +1,20 @@
-"""What pip installs from the wheel or from a git URL works in an empty folder, without the repository."""
+"""What is installed from the wheel or from a git URL works in an empty folder, without the repository or CrewAI.
 
+``make test-install`` runs this. ``INSTALL_PYTHON`` names the Python of the installation.
+"""
+
+import os
+import re
+import shutil
+import signal
 import subprocess
-import venv
+import sys
 from pathlib import Path
 
 import httpx
 import pytest
 
+from bot import __version__
 from bot.lab.sandbox import acts
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.up.harness import PLAN
@@ -16,15 +24,27 @@ from tests.packaging_harness import wheel as wheel
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
+UV = ROOT / ".venv/uv/bin/uv"
+
 
 @pytest.fixture(params=["wheel", "git"])
-def installed_command(request, wheel, tmp_path):
-    """The command ``ecos`` of a new virtual environment, with the dependencies that pip chooses."""
-    if request.param == "git" and not (ROOT / ".git").exists():
-        pytest.skip("this is no clone")
-    venv.create(tmp_path / "new", with_pip=True)
-    source = str(wheel) if request.param == "wheel" else f"git+file://{ROOT}"
-    subprocess.run([tmp_path / "new/bin/pip", "install", "--quiet", source], check=True)
+def installed_command(request, tmp_path):
+    """The command ``ecos`` of a new installation, with the dependencies that its installer chooses.
+
+    uv installs the wheel as a tool, and pip the last commit.
+    """
+    python = os.environ.get("INSTALL_PYTHON") or sys.executable
+    assert shutil.which(python), f"INSTALL_PYTHON is {python}, which is no program"
+    if request.param == "wheel":
+        folders = {"UV_TOOL_DIR": str(tmp_path / "tools"), "UV_TOOL_BIN_DIR": str(tmp_path / "new/bin")}
+        install = ["tool", "install", "--quiet", "--system-certs", "--python", shutil.which(python)]
+        subprocess.run([UV, *install, request.getfixturevalue("wheel")], env=os.environ | folders, check=True)
+    else:
+        if not (ROOT / ".git").exists():
+            pytest.skip("this is no clone")
+        subprocess.run([python, "-m", "venv", tmp_path / "new"], check=True)
+        install = ["install", "--quiet", "--no-compile", f"git+{ROOT.as_uri()}"]
+        subprocess.run([tmp_path / "new/bin/pip", *install], check=True)
     return (str(tmp_path / "new/bin/ecos"),)
 
 
@@ -36,12 +56,29 @@ async def run_to_success(laptop, *arguments):
     return run.out
 
 
-async def test_demo_scan_and_up_work_after_pip_install(installed_command, laptop):
+async def read_first_page_of_demo(laptop):
+    """Start ``ecos demo``, return the page at the first address that it prints, and end it with Ctrl-C."""
+    environment = laptop.environment | {"PATH": os.environ["PATH"]}  # Some commands of git are shell scripts.
+    demo = EcosProcess(await spawn_ecos(environment, "demo", "--port", "0", command=laptop.command), "")
+    try:
+        invitation = (await demo.process.stderr.readuntil(b"Ready.")).decode()
+        address = re.search(r"http://[^\s,]+", invitation)[0]
+        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
+            return (await browser.get(address)).raise_for_status().text
+    finally:
+        if demo.process.returncode is None:
+            demo.process.send_signal(signal.SIGINT)
+        assert await demo.wait_for_exit_code() == 0, demo.err
+
+
+async def test_demo_scan_and_up_work_in_a_new_installation(installed_command, laptop):
     laptop.command = installed_command
     laptop.act(acts.OpenIssue, "core", "Harvest diary", f"{PLAN}\n- [ ] #2")
     laptop.act(acts.AddLabel, "core", 1, "epic")
     laptop.open_labelled("core", "Weigh the pumpkins")
 
+    assert await run_to_success(laptop, "--version") == f"ecos {__version__}\n"
+    assert "gerivdb" in await read_first_page_of_demo(laptop)
     assert "All checks passed" in await run_to_success(laptop, "demo", "--once", "--story", "first")
     assert list(Path.cwd().iterdir()) == []
 
@@ -50,5 +87,5 @@ async def test_demo_scan_and_up_work_after_pip_install(installed_command, laptop
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
         address = await up.says("Dashboard: ")
         await up.says("opened noor/core#3")
-        async with httpx.AsyncClient(follow_redirects=True, trust_env=False) as browser:
+        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
             assert "Weigh the pumpkins" in (await browser.get(address)).text
