@@ -250,6 +250,31 @@ def test_requirements_lock_files_are_consistent_and_cover_dependencies() -> None
     assert locks["base"] <= locks["crew"]
 
 
+def test_examples_outside_the_lab_name_no_real_account() -> None:
+    """The lab has the demo. ``wazaa`` in lower case is a command."""
+    real_name = re.compile(r"(?i:gerivdb|\bfluence\b|\bkiva\b|wazaa#)|WAZAA|ECOYSTEM")
+    found = [
+        f"{path}: {match[0]}"
+        for file, text in iter_project_text_files()
+        if re.match(r"bot/(?!lab/)|deploy/|docs/.*\.json", path := get_project_relative_path(file))
+        if (match := real_name.search(text))
+    ]
+
+    assert found == [], "use acme/api"
+
+
+def test_no_text_advises_to_install_an_extra_of_ecos_by_name() -> None:
+    """The package index has an unrelated ``ecos``, so a command must name the source: ``ecos[crew] @ URL``."""
+    advice = re.compile(r"install\b.*\becos\[(?:crew|bus)[\w,]*\](?! @|``)")
+    found = [
+        path
+        for file, text in iter_project_text_files()
+        if not (path := get_project_relative_path(file)).startswith("tests/") and advice.search(text)
+    ]
+
+    assert found == []
+
+
 def test_ci_workflow_and_ci_script_both_run_make_test() -> None:
     workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text("utf-8"))
     steps = workflow["jobs"]["test"]["steps"]

@@ -43,7 +43,7 @@ COMMANDS = Registry[CommandSpec[Any]](
         build=lambda arguments: syntax.StatusCommand(arguments.target),
         words=lambda command: format_item_argument(command.target),
         usage="/ecos status [<item>]",
-        examples=("/ecos status", "/ecos status WAZAA#29"),
+        examples=("/ecos status", "/ecos status acme/api#29"),
     ),
     CommandSpec(
         value=syntax.Graph,
@@ -54,7 +54,7 @@ COMMANDS = Registry[CommandSpec[Any]](
         build=lambda arguments: syntax.Graph(arguments.target),
         words=lambda command: format_item_argument(command.target),
         usage="/ecos graph [<item>]",
-        examples=("/ecos graph", "/ecos graph WAZAA#29"),
+        examples=("/ecos graph", "/ecos graph acme/api#29"),
     ),
     CommandSpec(
         value=syntax.Why,
@@ -66,7 +66,7 @@ COMMANDS = Registry[CommandSpec[Any]](
         build=lambda arguments: syntax.Why(arguments.target or arguments.trace),
         words=_format_why_arguments,
         usage="/ecos why [<item>]",
-        examples=("/ecos why", "/ecos why FLUENCE#20"),
+        examples=("/ecos why", "/ecos why acme/web#20"),
     ),
     CommandSpec(
         value=syntax.Doctor,

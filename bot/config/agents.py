@@ -9,7 +9,7 @@ from bot.config.key_table import AGENT_KEYS, PROFILE_KEYS, Keys
 from bot.config.values import quote_for_error
 from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent, WorkerSkillProfile
 
-_AGENT_EXAMPLE = "{repositories: [gerivdb/WAZAA], as: anna}"
+_AGENT_EXAMPLE = "{repositories: [acme/api], as: anna}"
 _PERSON_EXAMPLE = "{skills: [python, docs], capacity: 2}"
 _BOT_SUFFIX = "[bot]"
 
@@ -57,22 +57,20 @@ def _parse_agent(name: str, entry: Entry, reader: ConfigFileReader, other_agents
             "and is neither terminal nor stop: choose another"
         )
     agent_fields = _parse_fields(entry, AGENT_KEYS, _AGENT_EXAMPLE)
-    repository_entries = (
-        agent_fields["repositories"].iter_list("[gerivdb/WAZAA]") if "repositories" in agent_fields else ()
-    )
+    repository_entries = agent_fields["repositories"].iter_list("[acme/api]") if "repositories" in agent_fields else ()
     repositories = tuple(
         reader.parse_repository(repository_entry.parse_name(), repository_entry)
         for repository_entry in repository_entries
     )
     # For an agent with `as`, an empty list would mean all repositories.
     if "repositories" in agent_fields and not repositories:
-        raise agent_fields["repositories"].build_key_mistake("is empty: list some, such as [gerivdb/WAZAA]")
+        raise agent_fields["repositories"].build_key_mistake("is empty: list some, such as [acme/api]")
     if "as" in agent_fields and "bot" in agent_fields:
         raise agent_fields["bot"].build_key_mistake("an agent has either `as` or `bot`: remove one")
     if "as" in agent_fields:
         return Agent(name, repositories, user=_parse_person_login(agent_fields["as"]))
     if not repositories:
-        raise entry.build_key_mistake("say where it may work, such as repositories: [gerivdb/WAZAA]")
+        raise entry.build_key_mistake("say where it may work, such as repositories: [acme/api]")
     return Agent(
         name, repositories, bot=_parse_bot_login(agent_fields["bot"], other_agents) if "bot" in agent_fields else None
     )

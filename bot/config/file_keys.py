@@ -29,8 +29,8 @@ _ALIAS_TAKEN_ADVICE = (
     "choose another short name"
 )
 _NAME_FORMATS = {
-    FileKind.SERVER: ("owner/name", "owner/name#number", "[gerivdb/WAZAA#29]"),
-    FileKind.OWNER: ("owner/name or name", "name#number", "[WAZAA#29]"),
+    FileKind.SERVER: ("owner/name", "owner/name#number", "[acme/api#29]"),
+    FileKind.OWNER: ("owner/name or name", "name#number", "[api#29]"),
     FileKind.REPOSITORY: ("owner/name or name", "#number", '["#29"]'),
 }
 """For each kind of file, the format of a repository's name, the format of an issue's name, and an example."""
@@ -52,7 +52,7 @@ class ConfigFileReader:
         self._own_repository = own_repository
         self.table = {key: Entry(None, document.source, key) for key in KEYS_BY_FILE_KIND[kind]}
         """The entry of each key that this kind of file may have. Its value is None if the file lacks the key."""
-        example = "owners: [gerivdb]" if kind is FileKind.SERVER else "language: en"
+        example = "owners: [acme]" if kind is FileKind.SERVER else "language: en"
         with self.collect_mistake():
             for key, value in document.iter_mapping(example):
                 with self.collect_mistake():
@@ -70,7 +70,7 @@ class ConfigFileReader:
         """Return the list of names under ``key``."""
         names = []
         with self.collect_mistake():
-            for entry in self.table[key].iter_list("[gerivdb]"):
+            for entry in self.table[key].iter_list("[acme]"):
                 with self.collect_mistake():
                     names.append(entry.parse_name())
         return tuple(names)
@@ -85,7 +85,7 @@ class ConfigFileReader:
         repo_by_alias: dict[str, RepoName] = {}
         earlier_repo_by_alias = {earlier.alias.casefold(): earlier.repo for earlier in reversed(earlier_aliases)}
         with self.collect_mistake():
-            for repo_text, entry in self.table["repositories"].iter_mapping("gerivdb/WAZAA: [wz]"):
+            for repo_text, entry in self.table["repositories"].iter_mapping("acme/api: [backend]"):
                 with self.collect_mistake():
                     repo = self.parse_repository(repo_text, entry)
                     alias_entries = () if str(entry.value).casefold() in _NO_ALIASES_WORDS else entry.iter_list("[wz]")
@@ -176,7 +176,7 @@ class ConfigFileReader:
                 return Levels(entry.parse_choice(CheckLevel))
             if self._kind is FileKind.REPOSITORY:
                 raise entry.build_key_mistake("write one level, for this repository, such as checks: gate")
-            for name, level in entry.iter_mapping("{default: advise, gerivdb/WAZAA: gate}"):
+            for name, level in entry.iter_mapping("{default: advise, acme/api: gate}"):
                 with self.collect_mistake():
                     if name.casefold() == DEFAULT_LEVEL_KEY:
                         default = level.parse_choice(CheckLevel)

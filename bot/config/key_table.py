@@ -135,7 +135,7 @@ SERVER_ONLY_KEYS: Keys = {
     "owners": {
         "description": "Only in the server's file: the accounts whose repositories ecos serves.",
         **_NAMES,
-        "examples": [["gerivdb"]],
+        "examples": [["acme"]],
     },
     "select": {
         "description": "Only in the server's file: which repositories of the owners ecos serves.",
@@ -146,7 +146,7 @@ SERVER_ONLY_KEYS: Keys = {
         "description": "Only in the server's file: groups of repositories that may name each other's items. "
         "A pattern such as acme/* matches only private ones.",
         **_REPOSITORY_GROUPS,
-        "examples": [[["gerivdb/Vault", "gerivdb/Atelier"]]],
+        "examples": [[["acme/billing", "acme/web"]]],
     },
     "trust_same_readers": {
         "description": "Only in the server's file: whether an item of a personal account's private repository "
@@ -166,7 +166,7 @@ SERVER_ONLY_KEYS: Keys = {
     "adopted": {
         "description": "Only in the server's file: owners for whom ecos writes from the start, without /ecos adopt.",
         **_NAMES,
-        "examples": [["gerivdb"]],
+        "examples": [["acme"]],
     },
     "agents": {
         "description": "Only in the server's file: programs that may claim work, by name.",
@@ -179,8 +179,8 @@ SERVER_ONLY_KEYS: Keys = {
         },
         "examples": [
             {
-                "builder": {"repositories": ["gerivdb/WAZAA"], "as": "anna"},
-                "reno": {"repositories": ["gerivdb/WAZAA"], "bot": "renovate[bot]"},
+                "builder": {"repositories": ["acme/api"], "as": "anna"},
+                "reno": {"repositories": ["acme/api"], "bot": "renovate[bot]"},
             }
         ],
     },
@@ -204,9 +204,9 @@ SHARED_KEYS: Keys = {
         "description": "Short names of repositories, besides their own.",
         "type": ["object", "null"],
         "additionalProperties": _NAMES,
-        "examples": [{"gerivdb/DevTools": ["tools"]}],
+        "examples": [{"acme/dev-tools": ["tools"]}],
     },
-    "master_issues": {"description": "Issues that get a roll-up.", **_NAMES, "examples": [["gerivdb/WAZAA#29"]]},
+    "master_issues": {"description": "Issues that get a roll-up.", **_NAMES, "examples": [["acme/api#29"]]},
     "relation_words": {
         "description": "Words that state a relation in texts.",
         "type": ["object", "null"],
@@ -229,7 +229,7 @@ SHARED_KEYS: Keys = {
                 "description": "The level of each repository, and the default of the others.",
                 "type": "object",
                 "additionalProperties": _CHECK_LEVEL,
-                "examples": [{"default": "advise", "gerivdb/WAZAA": "gate"}],
+                "examples": [{"default": "advise", "acme/api": "gate"}],
             },
         ]
     },
@@ -251,7 +251,7 @@ SHARED_KEYS: Keys = {
     },
     "close_issues": {
         "description": "Whether ecos closes an issue that a merged pull request names in words which GitHub "
-        "does not know, such as `Closes FLUENCE#5`. The default is false.",
+        "does not know, such as `Closes web#5`. The default is false.",
         **_FLAG,
     },
 }

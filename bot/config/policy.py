@@ -19,7 +19,7 @@ from bot.record import codec
 from bot.record.policy import AgentRules, FileKind, Policy, RepositoryCandidate, RepositorySelection, is_selected
 from bot.vocabulary import Language, RepoName
 
-_GROUPS_EXAMPLE = "[[gerivdb/Vault, gerivdb/WAZAA]]"
+_GROUPS_EXAMPLE = "[[acme/billing, acme/api]]"
 _REPOSITORY_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)
 _TOPIC = re.compile(r"[a-z0-9][a-z0-9-]{0,49}")
 MAX_MASTERS_IN_WARNING = 5
@@ -215,7 +215,7 @@ def _parse_adopted_owners(reader: ConfigFileReader, owners: Sequence[str]) -> It
     """
     listed_owners = {owner.casefold() for owner in owners}
     with reader.collect_mistake():
-        for entry in reader.table["adopted"].iter_list("[gerivdb]"):
+        for entry in reader.table["adopted"].iter_list("[acme]"):
             with reader.collect_mistake():
                 if listed_owners and entry.parse_name().casefold() not in listed_owners:
                     raise entry.build_mistake(f"{entry.parse_name()!r} is not among the owners: list it there, too")

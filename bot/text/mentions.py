@@ -65,7 +65,7 @@ ITEM_KIND_PATTERN = (
     r"(?i:(?:(?:master|parent|tracking|meta|main|umbrella)[ -])?(?:issue|epic|ticket|pr|mr|pull request|pull|bug)"
     r"(?: (?:ma[iî]tre(?:sse)?|parente?|principale?))?)"
 )
-"""Matches the kind of item between a repository's name and the number, such as "Master Issue" in ``WAZAA
+"""Matches the kind of item between a repository's name and the number, such as "Master Issue" in ``api
 Master Issue #29``.
 """
 
@@ -142,7 +142,7 @@ def parse_single_item_reference(words: str, start: int, grammar: GrammarSettings
 def _has_same_item_number(link: MentionInLine, text_mention: MentionInLine) -> bool:
     """Return whether a link's label has the number of the link's target, and so mentions the same item.
 
-    An example is ``[WAZAA #29](https://…/issues/29)``.
+    An example is ``[api #29](https://…/issues/29)``.
     """
     return link.mention.number == text_mention.mention.number
 
@@ -181,8 +181,8 @@ def _find_mentions_in_visible_text(line: VisibleLine, source: str, grammar: Gram
 def _infer_repository_from_preceding_words(
     line: VisibleLine, source: str, grammar: GrammarSettings, raw_mention: _MentionWithoutSourceSpan
 ) -> _MentionWithoutSourceSpan:
-    """Give a bare number the repository that is named before the kind of item: ``WAZAA Master Issue #29`` is
-    in WAZAA.
+    """Give a bare number the repository that is named before the kind of item: ``api Master Issue #29`` is
+    in ``api``.
     """
     text = line.text
     begin = raw_mention.begin

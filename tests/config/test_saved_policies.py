@@ -102,7 +102,7 @@ def test_repository_names_in_the_policy_are_case_insensitive(file: Path) -> None
     ("text", "told"),
     [
         ("trust: [a/b, a/c]", "line 1: trust: 'a/b' is not a group: trust is a list of groups"),
-        ("owners: gerivdb", "line 1: owners: must be a list, such as [gerivdb]"),
+        ("owners: gerivdb", "line 1: owners: must be a list, such as [acme]"),
         ("owners:\n- a\n-", "line 3: owners: an empty row is not a name: remove it"),
         ("owners: [a]\n\tlanguage: fr", "line 2: there is a tab where YAML needs spaces"),
         ("owners:\u00a0[a]\nlanguage: fr", "line 1: there is a no-break space"),
@@ -110,7 +110,7 @@ def test_repository_names_in_the_policy_are_case_insensitive(file: Path) -> None
         ("owners: [a]\nlanguage: 'fr\n", "while scanning a quoted scalar from line 2"),
         ("owners: [a\a]", "line 1: the character U+0007 may not be in YAML: remove it"),
         ("owners: [a]\n---\nowners: [b]", "line 2: but found another document"),
-        ("just words", "line 1: must be a mapping of names, such as owners: [gerivdb]"),
+        ("just words", "line 1: must be a mapping of names, such as owners: [acme]"),
     ],
 )
 def test_malformed_policy_error_gives_line_and_reason(file: Path, text: str, told: str) -> None:

@@ -251,7 +251,7 @@ def _add_or_remove_member(environment: Mapping[str, str], name: str, *, adds: bo
 def _parse_agent_names(text: str | None) -> list[str]:
     parts = [] if text is None else text.split(",")
     if not all(map(str.strip, parts)):
-        raise Misconfigured("--agents has an empty name: write them like wazaa,fluence,kiva")
+        raise Misconfigured("--agents has an empty name: write them like api,web,docs")
     names = [*map(parse_member_name, parts)]
     for name in names:
         if names.count(name) > 1:

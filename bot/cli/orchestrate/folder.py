@@ -63,7 +63,7 @@ def get_max_members(*, etcd: bool) -> int:
 def check_new_group(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) -> None:
     """Check that a new group can be made with these members, and that its etcd answers if it uses one."""
     if not names:
-        raise Misconfigured("a new group needs names, such as --agents wazaa,fluence,kiva")
+        raise Misconfigured("a new group needs names, such as --agents api,web,docs")
     if sync == "etcd" and etcd is None:
         raise Misconfigured("--state-sync etcd needs a running etcd: name it with --etcd URL,...")
     _check_member_count(names, etcd)

@@ -68,7 +68,7 @@ _REPOSITORY_IN_REFERENCE = re.compile(
     r"(?:([A-Za-z0-9-]{1,39})/)?([\w.-]{1,100})(?:[ \u00a0\u202f]?#|/(?:issues|pull)/)[1-9]"
 )
 _REFERENCE_WITHOUT_HASH = re.compile(r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MULTILINE)
-"""Matches a line such as ``Depends-On: WAZAA 31``, which lacks the ``#`` and so names no item.
+"""Matches a line such as ``Depends-On: api 31``, which lacks the ``#`` and so names no item.
 
 The check points that out if there is such a repository.
 """

@@ -48,7 +48,7 @@ PLAN_COMMAND_SPEC = CommandSpec(
     build=lambda filled: Plan(filled.target),
     words=lambda command: format_item_argument(command.target),
     usage="/ecos plan [<item>]",
-    examples=("/ecos plan", "/ecos plan WAZAA#29"),
+    examples=("/ecos plan", "/ecos plan acme/api#29"),
 )
 
 

@@ -82,7 +82,7 @@ RESEARCH_SPEC = CommandSpec(
     usage="/ecos research --papers-sync [--domain <a-few-words>] [--issue <item>]",
     examples=(
         "/ecos research --papers-sync --domain multi-agent-systems",
-        "/ecos research --papers-sync --issue WAZAA#29",
+        "/ecos research --papers-sync --issue acme/api#29",
     ),
 )
 
@@ -165,7 +165,7 @@ SPLIT_SPEC = CommandSpec(
     read=_parse_split,
     words=_format_split_arguments,
     usage="/ecos split [[--issue] <item>] [<wish>]",
-    examples=("/ecos split", "/ecos split --issue WAZAA#29", "/ecos split merge N2 and N3"),
+    examples=("/ecos split", "/ecos split --issue acme/api#29", "/ecos split merge N2 and N3"),
 )
 
 
@@ -252,7 +252,7 @@ COMMAND_SPECS = (
         has_more=True,
         examples=(
             "/ecos docs --link-theory",
-            "/ecos docs --link-theory --issue WAZAA#29 --auto-update",
+            "/ecos docs --link-theory --issue acme/api#29 --auto-update",
             "/ecos docs --link-theory --stop",
             "/ecos docs --lines",
             "/ecos docs --tick",

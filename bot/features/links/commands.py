@@ -92,12 +92,12 @@ COMMAND_SPECS = (
         words=_format_arguments,
         usage="/ecos link <item> [as <relation>] [from <item>]",
         examples=(
-            "/ecos link FLUENCE#20 as depends-on",
+            "/ecos link acme/web#20 as depends-on",
             "/ecos link https://github.com/octo/docs/issues/3 as part-of",
             "/ecos link #12 as needed-by from octo/docs#3",
         ),
         nameless=True,
-        natural=("/ecos blocked by #12", "/ecos part of WAZAA#29", "/ecos link #12 depends-on FLUENCE#20"),
+        natural=("/ecos blocked by #12", "/ecos part of acme/api#29", "/ecos link #12 depends-on acme/web#20"),
     ),
     CommandSpec(
         value=Unlink,
@@ -112,7 +112,7 @@ COMMAND_SPECS = (
         usage="/ecos unlink <item> [as <relation>] [from <item>]",
         has_more=True,
         examples=(
-            "/ecos unlink FLUENCE#20",
+            "/ecos unlink acme/web#20",
             "/ecos unlink #12 as depends-on",
             "/ecos unlink #12 as needed-by from octo/docs#3",
         ),
@@ -128,6 +128,6 @@ COMMAND_SPECS = (
         build=lambda arguments: _build_existing_link_command(Confirm, arguments),
         words=_format_arguments,
         usage="/ecos confirm <item> [as <relation>] [from <item>]",
-        examples=("/ecos confirm #31", "/ecos confirm FLUENCE#20 as depends-on from WAZAA#29"),
+        examples=("/ecos confirm #31", "/ecos confirm acme/web#20 as depends-on from acme/api#29"),
     ),
 )

@@ -143,7 +143,7 @@ COMMAND_SPEC = CommandSpec(
     examples=(
         "/ecos merge",
         "/ecos merge --despite-checks",
-        "/ecos merge --despite-checks-of FLUENCE#21",
+        "/ecos merge --despite-checks-of acme/web#21",
         "/ecos merge --cancel",
     ),
     places=IN_THREADS,

@@ -81,7 +81,7 @@ def _build_command_spec(command_type: Any) -> CommandSpec[Any]:
         build=lambda filled: command_type(filled.target),
         words=lambda command: item_words(command.target),
         usage=f"{command_text} [<item>]",
-        examples=(command_text, f"{command_text} WAZAA#29"),
+        examples=(command_text, f"{command_text} acme/api#29"),
         common=command_type is Track,
     )
 

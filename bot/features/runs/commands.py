@@ -60,7 +60,7 @@ COMMAND_SPEC = CommandSpec(
     build=lambda filled: Stop(filled.target),
     words=lambda command: item_words(command.target),
     usage="/ecos stop [<item>]",
-    examples=("/ecos stop", "/ecos stop WAZAA#31"),
+    examples=("/ecos stop", "/ecos stop acme/api#31"),
 )
 
 

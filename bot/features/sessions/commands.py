@@ -140,7 +140,7 @@ COMMAND_SPEC = CommandSpec(
     words=_format_command_arguments,
     usage="/ecos session [--issue <item>] [<id>] [--create-distributed|--join|--note <text>|--show|--list|--close]",
     examples=(
-        "/ecos session --create-distributed --replicas 3 --issue WAZAA#29",
+        "/ecos session --create-distributed --replicas 3 --issue acme/api#29",
         "/ecos session --create-distributed --sync-strategy strong",
         "/ecos session --finding The cache is never cleared.",
         "/ecos session todo Clear the cache",

@@ -118,7 +118,7 @@ COMMAND_SPECS = (
         usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|lines|split|sub-issue"
         "|dependency|adopt] [<item>] [from <item>]",
         has_more=True,
-        examples=("/ecos undo", "/ecos undo label", "/ecos undo link FLUENCE#20"),
+        examples=("/ecos undo", "/ecos undo label", "/ecos undo link acme/web#20"),
     ),
 )
 

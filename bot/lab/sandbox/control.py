@@ -138,7 +138,7 @@ def issue_ref(text: object) -> IssueRef:
 
 
 def act_from(data: Mapping[str, Any]) -> acts.Act:
-    """``{"act": "Comment", "by": "anna", "repo": "gerivdb/WAZAA", "number": 29, "body": "…"}``.
+    """``{"act": "Comment", "by": "anna", "repo": "acme/api", "number": 29, "body": "…"}``.
 
     The names are those in ``acts.py``. Raises UserMistake that names the unknown part.
     """

@@ -21,7 +21,7 @@ MAX_LIST_CHARS = 20_000
 
 
 def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
-    """Render ``link`` as seen from ``item``: a verb and the name of the other end, such as ``depends on WAZAA#29``."""
+    """Render ``link`` as seen from ``item``: a verb and the name of the other end, such as ``depends on api#29``."""
     inward = link.source != item
     texts = TEXTS[audience.language]
     verb = texts.verb(relation=link.relation.value, inward=inward)
@@ -33,7 +33,7 @@ def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdow
 
 
 def render_link_sentence(link: Link, audience: Audience) -> Markdown:
-    """Render ``link`` with both of its ends, such as ``KIVA#54 depends on WAZAA#29``."""
+    """Render ``link`` with both of its ends, such as ``web#54 depends on api#29``."""
     return Markdown("{} {}").format(
         audience.render_item_link(link.source), render_link_phrase(link.source, link, audience)
     )

@@ -6,7 +6,7 @@ repositories are not listed. A survey is also made when a repository leaves or r
 said so may be late, and when the deadline of a repository that is out of reach has passed.
 
 What a survey finds enters the log as inbounds of its own. A cause whose installation is unknown waits for
-them, because they decide what a name like ``WAZAA#29`` means.
+them, because they decide what a name like ``api#29`` means.
 """
 
 from collections.abc import Callable, Iterator

@@ -75,7 +75,7 @@ _NAME_AND_NUMBER = compile_lazily(
     rf"(?<![\w./#-])(?P<name>{_NAME})(?:/| (?:{ITEM_KIND_PATTERN} )?(?:n[°o]\.? ?)?)"
     r"(?P<number>[1-9][0-9]{0,9})(?![\w%]|[.,-][0-9])"
 )
-"""Matches a name and a number without ``#``, such as ``WAZAA 31``, ``WAZAA/31``, ``WAZAA PR 31`` or ``PR 31``."""
+"""Matches a name and a number without ``#``, such as ``api 31``, ``api/31``, ``api PR 31`` or ``PR 31``."""
 _NUMBER_HINT = compile_lazily(r"[ /°o.][1-9]")
 """A quick test whether a search with ``_NAME_AND_NUMBER`` is worthwhile."""
 _RAW_REFERENCE_HINT = compile_lazily(r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href")

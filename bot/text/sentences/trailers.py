@@ -1,5 +1,5 @@
 """Parses trailers: labels with a colon that say that the text's own item waits, as in ``Depends-On:
-WAZAA#31``, and their values.
+api#31``, and their values.
 
 Such a value is never ignored, since a silently dropped dependency would let a pull request merge too early.
 """

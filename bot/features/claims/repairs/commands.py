@@ -132,7 +132,7 @@ COMMAND_SPEC = CommandSpec(
     read=_parse_repair_arguments,
     words=lambda command: (*item_words(command.target), *format_remark_argument(command.wish)),
     usage="/ecos repair [<item>] [<words>]",
-    examples=("/ecos repair", "/ecos repair WAZAA#30", "/ecos repair WAZAA#30 round half to even"),
+    examples=("/ecos repair", "/ecos repair acme/api#30", "/ecos repair acme/api#30 round half to even"),
 )
 
 

@@ -116,7 +116,7 @@ COMMAND_SPEC = CommandSpec(
     read=_parse_drop_arguments,
     words=_format_arguments,
     usage="/ecos drop [<item>] [--yes]",
-    examples=("/ecos drop", "/ecos drop WAZAA#31 --yes"),
+    examples=("/ecos drop", "/ecos drop acme/api#31 --yes"),
     places=IN_THREADS,
 )
 COMMAND_HANDLER = CommandHandler(

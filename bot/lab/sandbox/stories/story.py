@@ -213,7 +213,7 @@ def _acts(one: Table) -> Iterator[StoryAct]:
     ``queue`` may have a list: they are repetitions too.
     """
     if "queue" in one and isinstance(one["queue"].value, list):
-        pulls = list(one["queue"].iter_list('["WAZAA#12"]'))
+        pulls = list(one["queue"].iter_list('["api#12"]'))
         for pull in pulls:
             made = _act(replace(one, rows={**one.rows, "queue": pull}))
             yield replace(made, rests=pull is pulls[-1])
@@ -254,7 +254,7 @@ def _field(one: Table, name: str) -> Any:
         case "number" | "count" | "at-most":
             return one.whole(name)
         case "repositories":
-            return [row.parse_name() for row in one[name].iter_list("[WAZAA]")]
+            return [row.parse_name() for row in one[name].iter_list("[api]")]
         case "files":
             return {path: _contents(row) for path, row in one[name].iter_mapping("{README.md: a text}")}
         case "notes":
