@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test-long:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:

@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 import pytest
 
+from bot import __version__
 from bot.cli import main as terminal
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.plans.comment_commands import catalogue_command
@@ -177,7 +178,7 @@ def test_running_bot_package_as_main_executes_the_cli(
         runpy.run_module("bot", run_name="__main__")
 
     assert ended.value.code == 0
-    assert capfd.readouterr().out.startswith("ecos 0.3.0, fold ")
+    assert capfd.readouterr().out.startswith(f"ecos {__version__}, fold ")
 
 
 @pytest.mark.parametrize("damage", ["open", "no setting"])
