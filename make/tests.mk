@@ -66,7 +66,7 @@ VERSION = $(shell sed -n 's/^__version__ = "\(.*\)"/\1/p' bot/__init__.py)
 
 check-tag: ## check that TAG=v1.2.3 names the version, and that the changelog has it
 	@[ "$$TAG" = "v$(VERSION)" ] || { echo "TAG is '$$TAG', but bot/__init__.py asks for v$(VERSION)" >&2; exit 1; }
-	@grep -Eq '^## $(VERSION)( |$$)' CHANGELOG.md || { echo 'Add a section "## $(VERSION)" to CHANGELOG.md' >&2; exit 1; }
+	@grep -Eq '^## $(VERSION)([ ,]|$$)' CHANGELOG.md || { echo 'Add a section "## $(VERSION)" to CHANGELOG.md' >&2; exit 1; }
 
 links: setup ## how many links of labelled texts are found: TEXTS=FILE for another file or story
 	@$(BIN)/python -m tests.text.judge $(TEXTS)
