@@ -53,9 +53,8 @@ class TaskSupervisor:
     async def stop_parts(self, *names: str) -> None:
         """Cancel the parts with these ``names``, and return when they have ended."""
         tasks = [self._parts.pop(name)[1] for name in names if name in self._parts]
-        await cancel_and_wait(
-            *tasks, repeat_seconds=RESTART_DELAY_SECONDS
-        )  # a worker needs time to report that its job has stopped
+        # A worker needs time to report that its job has stopped.
+        await cancel_and_wait(*tasks, repeat_seconds=RESTART_DELAY_SECONDS)
 
     @property
     def ended_tasks(self) -> list[str]:

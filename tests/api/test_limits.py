@@ -131,9 +131,8 @@ def test_largest_unfinished_request_body_is_evicted_at_memory_limit() -> None:
         assert b"retry-after: 10\r\n" in told
 
         assert b" 202 " in read_until_closed(second, small[1][100_000:])
-        assert b" 202 " in read_until_closed(
-            connect_and_send(url, b"".join(build_raw_webhook(250_000)))
-        )  # nothing is held
+        # Nothing is held.
+        assert b" 202 " in read_until_closed(connect_and_send(url, b"".join(build_raw_webhook(250_000))))
     assert house.read_webhook_counter("issue_comment", "no-memory") == 1
 
 

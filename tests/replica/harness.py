@@ -21,7 +21,7 @@ from bot.lab.sandbox.stories.story import LAST, parse_story
 from bot.lab.sandbox.wire import Observer, Webhook
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
-from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, RepoName
+from bot.vocabulary import CommentId, IssueId, IssueRef, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
 from tests.replica.virtual import SimulationSettings, VirtualReplica
 from tests.webhooks.deliveries import sign
@@ -250,8 +250,3 @@ class ReplicaHarness(VirtualReplica):
         for entry in self.world.journal:
             if isinstance(entry, Requested) and entry.effect is not None:
                 yield entry.effect
-
-
-def compute_time_after_start(hours: float) -> Instant:
-    """Return the instant that is ``hours`` hours after the start of the simulation."""
-    return Instant(int(START + hours * 3_600_000))

@@ -16,9 +16,8 @@ def derive_worktree_name() -> str:
         for git_path in (folder / ".git" for folder in (current_folder, *current_folder.parents)):
             if git_path.is_dir():
                 break
-            if git_path.is_file() and (
-                name := _read_linked_worktree_name(git_path)
-            ):  # a submodule has such a file, too
+            # A submodule has such a file, too.
+            if git_path.is_file() and (name := _read_linked_worktree_name(git_path)):
                 return name
     except (OSError, ValueError):
         pass

@@ -56,9 +56,8 @@ def _iter_ranked_candidates(filters: ItemFilters, titles: TitleCache, viewer: Vi
     state = viewer.audience.state
     named = set[IssueId]()
     matches = filters.find_candidates(viewer.audience.work)
-    for term in sorted(
-        filters.build_search_terms(state), key=lambda search_term: not search_term.names
-    ):  # numbers find few
+    # Terms that name items come first, since they match few.
+    for term in sorted(filters.build_search_terms(state), key=lambda search_term: not search_term.names):
         named |= term.names
         matches = titles.find_matching_items(term, matches)
     items = [*matches]

@@ -254,9 +254,8 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
     if command.cancel:
         return _handle_cancellation(item, situation)
     if speaker.late is not None and speaker.late.earlier is not EarlierCommandOutcome.NONE:
-        return CommandAnswer(
-            LateCommandSkipped(LateCommandSkipReason.OVERRULED, COMMAND_SPEC.name)
-        )  # It was answered before a restore.
+        # It was answered before a restore.
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, COMMAND_SPEC.name))
     if is_standing_back(state):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, COMMAND_SPEC.name))
     if not state.policy.merge:

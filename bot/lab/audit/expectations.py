@@ -249,11 +249,12 @@ def _same(hung_on: tuple[Place, int | None], target: Place | int) -> bool:
 def replies_to(target: Place | int, evidence: Evidence) -> Iterator[Comment]:
     """The App's replies to the text at ``target`` that still exist."""
     book = evidence.book
+    # audit_decisions reports a missing cause.
     ours = {
         deed.id
         for deed in book.deeds.values()
         if deed.cause in book.received and _about(book.received[deed.cause], target)
-    }  # audit_decisions reports a missing cause
+    }
     for comment in evidence.shown():
         kind, name = marker(comment.texts[0])
         if kind == "reply" and name in ours:

@@ -123,9 +123,8 @@ class OutlineReader:
         entries_with_items = [
             entry for entry in self.entries if entry.stands and entry.counts is not WhereCountsAsWork.NOWHERE
         ]
-        if (
-            not entries_with_items
-        ):  # In a list of steps without items, a continuation line's dependency is the issue's own.
+        # In a list of steps without items, a continuation line's dependency is the issue's own.
+        if not entries_with_items:
             self.outline.aside = [
                 mention for mention in self.outline.aside if mention not in self.continuation_dependencies
             ]

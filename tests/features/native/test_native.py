@@ -400,7 +400,6 @@ def test_rollup_shows_the_title_of_an_issue_first_seen_through_a_github_relation
 
 
 TALK = f"Depends on {FLUENCE}\n\nPart of {ECO}"
-SHOWN = {(CHORE, WAITS, FLUENCE), (CHORE, PART, ECO)}
 
 
 def talked(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
