@@ -10,6 +10,8 @@ from tests.tidy_harness import ROOT, get_project_relative_path, iter_project_tex
 
 DOCS = ROOT / "docs"
 NAMED = re.compile(r"(?:(?<![\w/])|/main/)(docs/[\w/.-]+\.(?:md|json)(?:#[\w-]+)?)")
+ARCHITECTURE = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
+SHORT_PATH = re.compile(r"`(?!bot/)(\w[\w/]*(?:/|\.py))`")
 EXAMPLES = {"docs/index.md"}
 """Paths in other people's repositories."""
 
@@ -71,3 +73,26 @@ def test_docs_index_links_to_every_page(folder: Path, patterns: tuple[str, ...])
     pages = {page for pattern in patterns for page in folder.glob(pattern)}
 
     assert pages - {folder / target for target in links(index)} == {index}
+
+
+def test_whole_paths_in_architecture_exist() -> None:
+    paths = re.findall(r"`((?:bot|tests)/[^`]*)`", ARCHITECTURE)
+
+    assert paths
+    assert [path for path in paths if not (ROOT / path).exists()] == []
+
+
+@pytest.mark.parametrize(("heading", "folder"), [("Packages", ROOT / "bot"), ("Features", ROOT / "bot/features")])
+def test_short_paths_in_architecture_exist_in_the_package_of_their_row(heading: str, folder: Path) -> None:
+    section = ARCHITECTURE.partition(f"## {heading}\n")[2].partition("\n## ")[0]
+    rows = re.findall(r"(?m)^\| (`.*?) \| (.*) \|$", section)
+    missing = []
+    for names, description in rows:
+        packages = [folder / name for name in SHORT_PATH.findall(names)]
+        missing += [package.name for package in packages if not package.exists()]
+        for path in SHORT_PATH.findall(description):
+            if not any((package / path).exists() for package in packages):
+                missing.append(f"{names}: {path}")
+
+    assert rows
+    assert missing == []
