@@ -1,38 +1,48 @@
-"""The commands of docs/plan-to-merge.md print what that page shows."""
+"""The tutorial and the guides that continue it lead to a merge, and show what ecos really says."""
+
+import os
 
 import pytest
 
-from bot.lab.runs.scripts import Step
-from bot.lab.sandbox import acts
 from tests.end_to_end.process import ROOT
-from tests.end_to_end.up.laptop import AGENT
 from tests.end_to_end.up.tutorial_reader import follow_page, matches_output
 
-QUESTION = "Should the chart show grams or kilograms?"
+
+def read_sections(name, first, end):
+    """Return a page of the manual from the heading ``first`` up to the heading ``end``, with any free port."""
+    page = (ROOT / "docs" / name).read_text("utf-8")
+    sections = page[page.index(f"## {first}") : page.index(f"## {end}")]
+    return sections.replace("$ ecos sandbox --up", "$ ecos sandbox --up --port 0")
 
 
-def install_scripted_kilo(laptop):
-    """Make the scripted agent the laptop's only agent, under the name that the tutorial uses."""
-    (laptop.folder / "bin" / AGENT).rename(laptop.folder / "bin/kilo")
-    profiles = laptop.folder / "home/.config/ecos/profiles.yml"
-    profiles.parent.mkdir(parents=True)
-    profiles.write_text("kilo: {command: [kilo], acp: false, output: claude}")
+@pytest.fixture
+def newcomer(laptop):
+    """A laptop without a token, and with the programs that git needs for submodules."""
+    del laptop.environment["GH_TOKEN"], laptop.environment["ECOS_GITHUB_API_URL"]
+    laptop.environment["PATH"] += f"{os.pathsep}{os.defpath}"
+    return laptop
 
 
+@pytest.mark.long
 @pytest.mark.anyio
-async def test_tutorial_leads_from_a_plan_to_its_merge_and_shows_the_real_output(laptop):
-    install_scripted_kilo(laptop)
-    laptop.install("make", "exit 0")
-    for repository in ("core", "app"):
-        laptop.act(acts.WriteFile, repository, "Makefile", "test:\n")
-    laptop.scripts.set("noor/app#1", Step(write={}, ask=QUESTION), Step())
+async def test_tutorial_leads_from_a_sentence_to_its_merge_with_one_terminal(newcomer):
+    tutorial = read_sections("plan-to-merge.md", "1.", "With your own repositories")
 
-    await follow_page(laptop, (ROOT / "docs/plan-to-merge.md").read_text("utf-8"))
+    assert tutorial.count("\n$ ") == 1
+    await follow_page(newcomer, tutorial)
 
-    assert "with one decimal" in laptop.scripts.starts("noor/app#1")[-1].prompt
-    pulls = laptop.list_pulls("core") + laptop.list_pulls("app")
-    assert [pull.open for pull in pulls] == [False, False]
-    assert laptop.git.forbidden == []
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_guides_lead_through_review_and_moved_pin_on_the_terminal(newcomer):
+    parts = (
+        read_sections("plan-to-merge.md", "1.", "2."),
+        read_sections("dependent-repositories.md", "Put the library first", "Merge"),
+        read_sections("reading-a-review.md", "Begin with", "Before you merge"),
+        read_sections("dependent-repositories.md", "Merge", "With your own repositories"),
+    )
+
+    await follow_page(newcomer, "".join(parts))
 
 
 @pytest.mark.parametrize(

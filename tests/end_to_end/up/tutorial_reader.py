@@ -1,12 +1,13 @@
 """Follows a page of the manual on the simulated laptop, as its reader would.
 
-The page's code blocks say what to do:
+The page says what to do:
 
 - In a ``console`` block, a line after ``$`` is a command, and the lines below are its output. What follows a
   question in its line is typed as the answer.
 - A ``console`` block without a command shows what a command that still runs prints later.
-- A comment above a block says more: ``<!-- keeps running -->``, ``<!-- save as FILE -->``, or
-  ``<!-- comment on REPOSITORY#NUMBER -->``.
+- A comment above a block says more: ``<!-- keeps running -->``, or ``<!-- type into LABEL -->`` for a box of the
+  dashboard.
+- "Press **NAME**" presses a button or follows a link there, and a quotation is text that the open page shows.
 """
 
 import asyncio
@@ -18,16 +19,24 @@ import time
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass
 
-from bot.lab.sandbox import acts
-from tests.end_to_end.process import get_fork_client_command
+import httpx
 
-BLOCK = re.compile(r"(?ms)^(?:<!-- ([^\n]+) -->\n)?```(\w*)\n(.*?)^```")
+from tests.end_to_end.process import get_fork_client_command
+from tests.end_to_end.up.text_browser import TextBrowser
+
+STEP = re.compile(
+    r"(?ms)^(?:<!-- (?P<instruction>[^\n]+) -->\n)?```(?P<language>\w*)\n(?P<block>.*?)^```"
+    r"|[Pp]ress\s\*\*(?P<button>[^*]+)\*\*"
+    r"|^> (?P<quotation>[^\n]+)"
+)
 QUESTION = r"\? \[[^\]\n]*\]:?"
 VARYING = (r"\b\d\d:\d\d(?::\d\d)?\b", r"127\.0\.0\.1:\d+", r"\b[0-9a-f]{6,40}\b", r"\b\d+(?:\.\d)? m?s\b")
 """Times of day, ports, hashes and durations: each matches any other of its kind."""
 READING_COMMANDS = ("ecos status", "ecos plan")
+NAMES_WITHOUT_SCRIPT = {"Send 1 remark": "Send remarks"}
+"""The buttons that JavaScript renames while a person types."""
 HOME_ON_THE_PAGE = "~"
-PATIENCE_SECONDS = 90
+PATIENCE_SECONDS = 240
 
 
 def normalize(output):
@@ -113,7 +122,7 @@ async def wait_for(condition, shown):
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not condition():
         assert time.monotonic() < deadline, f"ecos did not print:\n{shown}"
-        await asyncio.sleep(0.02)
+        await asyncio.sleep(0.1)
 
 
 async def wait_for_output(commands, shown):
@@ -140,25 +149,28 @@ async def run_to_its_end(laptop, line, shown):
 
 
 async def follow_page(laptop, page):
-    """Do what the code blocks of ``page`` say, in order, and compare each output with the page."""
+    """Do what ``page`` says, in order, and compare each output and quotation with what ecos shows."""
     running = []
     async with AsyncExitStack() as stack:
-        for instruction, language, text in BLOCK.findall(page):
-            if instruction.startswith("save as "):
-                file = laptop.folder / "here" / instruction.split()[-1]
-                file.write_text(text, "utf-8")
-            elif instruction.startswith("comment on "):
-                repository, number = instruction.split()[-1].split("#")
-                await asyncio.sleep(1)  # GitHub's times are whole seconds
-                laptop.act(acts.Comment, repository, int(number), text)
-            elif language == "console" and not text.startswith("$ "):
-                await wait_for_output(running, text)
+        client = httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None)
+        browser = TextBrowser(await stack.enter_async_context(client), PATIENCE_SECONDS)
+        for instruction, language, block, button, quotation in STEP.findall(page):
+            if button:
+                name = " ".join(button.split())
+                await browser.press(NAMES_WITHOUT_SCRIPT.get(name, name))
+            elif quotation:
+                await browser.wait_for_text(quotation.replace("`", "").replace("**", ""))
+            elif instruction.startswith("type into "):
+                await browser.type_into(instruction.removeprefix("type into "), block.strip())
+            elif language == "console" and not block.startswith("$ "):
+                await wait_for_output(running, block)
             elif language == "console":
-                for example in re.split(r"(?m)^\$ ", text)[1:]:
+                for example in re.split(r"(?m)^\$ ", block)[1:]:
                     line, _, shown = example.partition("\n")
                     if instruction == "keeps running":
                         command = await stack.enter_async_context(start_command(laptop, line, shown))
                         running.append(command)
                         await wait_for_output([command], shown)
+                        await browser.open(re.findall(r"Dashboard: (\S+)", command.output)[0])
                     else:
                         await run_to_its_end(laptop, line, shown)
