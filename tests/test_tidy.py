@@ -105,10 +105,10 @@ DASHED = {"sub_issues": "sub-issues", "issue_dependencies": "issue-dependencies"
 
 
 @cache
-def parsed() -> dict[Path, ast.Module]:
+def list_nodes_by_file() -> dict[Path, list[ast.AST]]:
     # CPython 3.11 fails if a finalizer of an earlier test formats a traceback meanwhile (gh-106905).
     with pause_garbage_collector():
-        return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
+        return {file: list(ast.walk(ast.parse(file.read_text("utf-8")))) for file in CODE}
 
 
 def test_every_module_with_dynamic_imports_is_in_the_allowlist() -> None:
@@ -140,8 +140,8 @@ def test_source_code_never_uses_builtin_hash() -> None:
     """``hash()`` differs from process to process, so two replicas would differ; digests come from hashlib."""
     calls = [
         f"{get_project_relative_path(file)}:{node.lineno}"
-        for file, tree in parsed().items()
-        for node in ast.walk(tree)
+        for file, nodes in list_nodes_by_file().items()
+        for node in nodes
         if isinstance(node, ast.Name) and node.id == "hash" and isinstance(node.ctx, ast.Load)
     ]
 
@@ -152,8 +152,8 @@ def test_os_specific_apis_are_confined_to_the_system_package() -> None:
     """Most of these are missing on Windows; the others mean something else there."""
     uses = [
         f"{get_project_relative_path(file)}:{getattr(node, 'lineno', 0)}: {name}"
-        for file, tree in parsed().items()
-        for node in ast.walk(tree)
+        for file, nodes in list_nodes_by_file().items()
+        for node in nodes
         if file.parent.name != "system"
         for name in _names(node)
         if OF_ONE_SYSTEM.fullmatch(name) and name not in POSIX_ONLY.get(get_project_relative_path(file), ())
@@ -181,8 +181,8 @@ def test_text_io_always_specifies_an_encoding() -> None:
     position = {"read_text": 0, "write_text": 1}
     calls = [
         f"{get_project_relative_path(file)}:{node.lineno}"
-        for file, tree in parsed().items()
-        for node in ast.walk(tree)
+        for file, nodes in list_nodes_by_file().items()
+        for node in nodes
         if isinstance(node, ast.Call) and "encoding" not in {word.arg for word in node.keywords}
         for name in [getattr(node.func, "attr", "")]
         if len(node.args) <= position.get(name, -1)

@@ -3,15 +3,18 @@
 It exists because importing takes longer than running most commands.
 """
 
+import atexit
 import json
 import os
 import select
 import signal
 import socket
 import sys
+import threading
 from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
+from typing import NoReturn
 
 import bot
 from bot.cli.index import COMMANDS_BY_NAME
@@ -95,5 +98,18 @@ def run_client_command(
     return main(arguments)
 
 
+def exit_without_freeing_modules(exit_code: int) -> NoReturn:
+    """Wait for threads, run the exit handlers, flush the output, and exit.
+
+    Python would also free each module. A fork must copy their memory for that, which takes longer than most commands.
+    """
+    threading._shutdown()
+    atexit._run_exitfuncs()
+    for stream in (sys.stdout, sys.stderr):
+        if not stream.closed:
+            stream.flush()
+    os._exit(exit_code)
+
+
 if __name__ == "__main__":
-    sys.exit(serve_forks(sys.argv[1]))
+    exit_without_freeing_modules(serve_forks(sys.argv[1]))

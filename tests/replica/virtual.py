@@ -9,7 +9,7 @@ import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from heapq import heappop, heappush
 from itertools import count
 from typing import Self
@@ -437,8 +437,8 @@ class SimulatedProcess:
         Calls of the same kind take the same time, so that an additional call of another kind does not reorder
         them.
         """
-        kind = re.sub("[0-9]+", "N", f"{call.method} {call.path}")
-        return within(self._virtual_replica.course.round_trip, self._virtual_replica.course.seed, direction, kind)
+        course = self._virtual_replica.course
+        return _draw_latency_ms(course.round_trip, course.seed, direction, f"{call.method} {call.path}")
 
     def _read_replica_clock(self) -> Instant:
         """Return the time on the replica's clock, which may be ahead of GitHub's."""
@@ -447,6 +447,11 @@ class SimulatedProcess:
     def _start(self, work: Coroutine[None, None, object]) -> None:
         """Run ``work`` as a task whose exception is raised in the event loop."""
         self._events.create_task(work).add_done_callback(lambda task: task.result())
+
+
+@lru_cache(maxsize=4096)
+def _draw_latency_ms(most: int, seed: int, direction: str, request: str) -> int:
+    return within(most, seed, direction, re.sub("[0-9]+", "N", request))
 
 
 def _resolve_unless_cancelled(response: "asyncio.Future[Outcome]", outcome: Outcome) -> None:

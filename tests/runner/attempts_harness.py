@@ -2,12 +2,12 @@
 
 import asyncio
 import json
-import sys
 from asyncio.subprocess import PIPE, STDOUT
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 
 from bot.lab.runs.lab import PROFILE, Lab, Runner, run_lab
+from tests.end_to_end.process import get_fork_client_command
 
 
 def run_test_in_lab(test: Callable[[Lab], Awaitable[None]]) -> Callable[[Path], None]:
@@ -26,7 +26,7 @@ def run_test_in_lab(test: Callable[[Lab], Awaitable[None]]) -> Callable[[Path], 
 
 async def run_runner_cli(lab: Lab, *arguments: str) -> tuple[int | None, str]:
     """Run ``ecos run`` with ``arguments`` as a process, and return its exit code and output."""
-    command = (sys.executable, "-m", "bot", "run", *arguments)
+    command = (*await asyncio.to_thread(get_fork_client_command), "run", *arguments)
     process = await asyncio.create_subprocess_exec(*command, env=lab.environment(), stdout=PIPE, stderr=STDOUT)
     output, _ = await process.communicate()
     return process.returncode, output.decode()

@@ -2,6 +2,7 @@
 
 from base64 import b64decode
 from collections.abc import Mapping
+from functools import lru_cache
 from typing import Any
 
 import jwt
@@ -96,12 +97,18 @@ def _password(credential: str) -> str:
 
 def _check_jwt(app: App, text: str, now: Instant) -> None:
     """GitHub's page "Generating a JSON Web Token (JWT) for a GitHub App" has the rules."""
-    # The library reads the clock for its own date checks, so they are switched off and made here.
+    _check_claims(app, _decode_jwt(text, app.public_key), now // 1000)
+
+
+@lru_cache(maxsize=4096)
+def _decode_jwt(text: str, public_key: str) -> Mapping[str, Any]:
+    """Verify the signature of a JWT, and return its claims. That is slow, and an App sends the same JWT many times."""
+    # The library reads the clock for its own date checks, so they are switched off and made in _check_claims.
     options = {"verify_exp": False, "verify_iat": False, "verify_nbf": False, "verify_aud": False}
     try:
         claims: dict[str, Any] = jwt.decode(
             text,
-            app.public_key,
+            public_key,
             algorithms=["RS256"],
             options=options | {"require": ["iat", "exp", "iss"]},  # type: ignore[arg-type]
         )
@@ -109,7 +116,7 @@ def _check_jwt(app: App, text: str, now: Instant) -> None:
         raise Refusal(401, f"Missing '{missing.claim}' claim in assertion") from missing
     except jwt.InvalidTokenError as broken:
         raise Refusal(401, "A JSON web token could not be decoded") from broken
-    _check_claims(app, claims, now // 1000)
+    return claims
 
 
 def _check_claims(app: App, claims: Mapping[str, Any], now_s: int) -> None:

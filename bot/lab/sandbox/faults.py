@@ -161,6 +161,8 @@ def strike(plan: FaultPlan, request: Request, number: int, now: Instant) -> tupl
             return _with(plan, place, replace(rule, skip=rule.skip - 1)), None
         left = replace(rule, times=rule.times - 1) if rule.times > 1 else None
         return _with(plan, place, left), rule.fault
+    if plan.rates == NO_FAULTS.rates:
+        return plan, None
     return plan, _by_rate(plan, request, number)
 
 

@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Literal
 
 from bot.lab.sandbox import acts
@@ -276,7 +277,16 @@ _COMPILED = tuple((route, _pattern(route.path)) for route in ROUTES)
 
 def route_of(method: str, path: str) -> tuple[Route, dict[str, str]] | None:
     """The route and the arguments in the path."""
+    matched = _match_route(method, path)
+    if matched is None:
+        return None
+    route, found = matched
+    return route, found.groupdict()
+
+
+@lru_cache(maxsize=4096)
+def _match_route(method: str, path: str) -> tuple[Route, re.Match[str]] | None:
     for route, pattern in _COMPILED:
         if route.method == method and (found := pattern.fullmatch(path)):
-            return route, found.groupdict()
+            return route, found
     return None

@@ -18,6 +18,7 @@ import pytest
 from bot.config.settings_file import read_settings_file
 from tests.end_to_end.admin.setup_harness import create_app_on_github, read_line_containing
 from tests.end_to_end.process import EcosProcess, ecos, run_ecos_serve, spawn_ecos
+from tests.pauses import HASTE
 
 pytestmark = pytest.mark.anyio
 STORY = """
@@ -98,14 +99,17 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path / "here")
 
 
-async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(tmp_path: Path) -> None:
+@pytest.mark.parametrize("pace", [{HASTE: "yes"}, pytest.param({}, marks=pytest.mark.long)], ids=["hasty", "real"])
+async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
+    tmp_path: Path, pace: dict[str, str]
+) -> None:
     async with github(tmp_path) as (anna, variables):
         code, out, err = await ecos(variables, "init", "--yes")
         assert (code, err) == (0, "")
         assert "Left out: 1 forked" in out
         assert (await anna.get(COMMENTS)).json() == []
 
-        async with run_ecos_serve(variables | {"ECOS_PORT": "0"}, None, "--poll") as bot:
+        async with run_ecos_serve(variables | pace | {"ECOS_PORT": "0"}, None, "--poll") as bot:
             (roll_up,) = await poll_until_contains(anna, COMMENTS, "0 of 3 done", bot)
             assert roll_up["user"]["login"] == "anna"
             assert (await anna.get("/repos/anna/api/issues/1/sub_issues")).json() == []

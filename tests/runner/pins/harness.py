@@ -17,6 +17,7 @@ from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.runner.slots import AgentRunner
 from bot.vocabulary import RepoName
+from tests.end_to_end.process import ecos
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, RunnerMachine, open_machine
 from tests.toolchains.kits.kit import Kit, write_files
@@ -173,8 +174,8 @@ class PinnedPlan:
         return [start.prompt for start in self.lab.scripts.starts(issue)]
 
     async def run_command(self, *arguments):
-        async with self.lab.command(*arguments) as command:
-            return (await command)[1]
+        _, output, errors = await ecos(self.lab.environment(), *arguments)
+        return output + errors
 
 
 @asynccontextmanager
