@@ -51,6 +51,7 @@ def test_without_a_model_the_template_matches_and_no_crew_runs(homes: CrewHarnes
     assert home.steps == []
 
 
+@pytest.mark.long
 def test_pair_rejected_by_the_reviewer_triggers_a_second_matching_round(home: CrewHarness) -> None:
     """The stored matching, as if from another model, wrongly pairs the issue about the logo."""
     finished = home.run(make_crew_job(Step("matching", make_matching_answer(T2=["W2"], T3=["W3"]))))

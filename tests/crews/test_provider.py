@@ -61,15 +61,20 @@ FAULTS = {
 @pytest.mark.parametrize(
     ("behaviour", "told", "calls"),
     [
-        (lambda _: Reply(500, b"{}"), "matching: InternalServerError", 2),
+        pytest.param(lambda _: Reply(500, b"{}"), "matching: InternalServerError", 2, marks=pytest.mark.long),
         (lambda _: Reply(429, b"{}"), "matching: RateLimitError", 2),
-        (lambda _: Reply(429, RATE_LIMIT_BODY), "matching: RateLimitError", 2),
+        pytest.param(lambda _: Reply(429, RATE_LIMIT_BODY), "matching: RateLimitError", 2, marks=pytest.mark.long),
         (lambda _: Reply(401, b"{}"), "matching: AuthenticationError", 1),
-        (reply_with_login_page, "matching: AttributeError", 1),
-        (lambda _: Reply(body=b"{not JSON"), "matching: ", 1),
-        (lambda _: make_completion_reply("I think that all is done."), "expected JSON and nothing else", 3),
+        pytest.param(reply_with_login_page, "matching: AttributeError", 1, marks=pytest.mark.long),
+        pytest.param(lambda _: Reply(body=b"{not JSON"), "matching: ", 1, marks=pytest.mark.long),
+        pytest.param(
+            lambda _: make_completion_reply("I think that all is done."),
+            "expected JSON and nothing else",
+            3,
+            marks=pytest.mark.long,
+        ),
         (lambda _: make_completion_reply('{"pairs":[{"theory":"T9","work":["W1"]}]}'), "found 'T9'", 3),
-        (lambda _: make_completion_reply('{"sentences":[]}'), 'the key "pairs"', 3),
+        pytest.param(lambda _: make_completion_reply('{"sentences":[]}'), 'the key "pairs"', 3, marks=pytest.mark.long),
     ],
     ids=["500", "429", "429 in words", "401", "HTML", "no JSON", "prose", "an invented fact", "another shape"],
 )

@@ -31,6 +31,7 @@ def extract_old_ledger(folder: Path) -> None:
     (folder.parent / "ledger").rename(folder)
 
 
+@pytest.mark.long
 async def test_rebuild_check_of_an_empty_ledger_fails_until_a_snapshot_exists(
     tmp_path: Path, observer: Observer | None
 ) -> None:

@@ -47,7 +47,14 @@ async def ask_for_a_draft(life: LiveSandbox, replica: Running) -> str:
     return str(job["id"])
 
 
-@pytest.mark.parametrize(("local", "timeout"), [("none", None), ("imports", None), ("crews", 0.01)])
+@pytest.mark.parametrize(
+    ("local", "timeout"),
+    [
+        ("none", None),
+        pytest.param("imports", None, marks=pytest.mark.long),
+        pytest.param("crews", 0.01, marks=pytest.mark.long),
+    ],
+)
 async def test_large_import_completes_on_a_worker_with_a_read_only_token_or_in_the_bot(
     tmp_path: Path, local: str, timeout: float | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:

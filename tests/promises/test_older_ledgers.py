@@ -36,8 +36,8 @@ POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766"))]
 
 
 def marked(names: Iterable[str]) -> list[object]:
-    """Each takes a second or more, so only those of the first release are quick tests."""
-    return [pytest.param(name, marks=[pytest.mark.long] * ("8268549" not in name)) for name in names]
+    """Each takes a second or more, so only one ledger of the first release is a quick test."""
+    return [pytest.param(name, marks=[pytest.mark.long] * (name != "8268549-ecosystem")) for name in names]
 
 
 @pytest.fixture(params=marked(LEFT))

@@ -114,6 +114,7 @@ LATE_RESTORE = [("add", 10), ("empty", 5), ("approve", 0), ("comment", 10), ("ad
 """ecos overwrites two edits, and hears of the first one only after the second."""
 
 
+@pytest.mark.long
 @settings(max_examples=settings().max_examples // 2)
 @given(
     st.sampled_from(sorted(RIGHT | WRONG)),

@@ -234,7 +234,7 @@ MEDDLED = [
 ]
 
 
-@pytest.mark.each_choice(2)
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize(("case", "meddles", "trouble"), MEDDLED)
 def test_no_request_modifies_user_content_despite_concurrent_user_actions(
     case: str, meddles: Callable[[Watched], None], trouble: str

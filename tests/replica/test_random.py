@@ -19,6 +19,7 @@ from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
 from bot.text.section import strip_sections
 from bot.vocabulary import CommentId, Duration, Visibility
+from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.random_harness import PEOPLE, PLACES, TEXTS
@@ -86,7 +87,7 @@ def live(harness: ReplicaHarness, seed: int) -> None:
     harness.run_until_idle()
 
 
-@pytest.mark.parametrize("seed", SEEDS, ids=lambda seed: f"seed-{seed}")
+@pytest.mark.parametrize("seed", mark_long_except(SEEDS, 0, DRAFTING), ids=lambda seed: f"seed-{seed}")
 def test_random_faults_lose_no_event_duplicate_no_comment_and_replay_identically(seed: int) -> None:
     harness = troubled(seed)
     live(harness, seed)

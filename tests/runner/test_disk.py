@@ -138,7 +138,7 @@ async def test_little_room_removes_the_packages_of_unpublished_work(machine, fre
 @pytest.mark.parametrize(
     ("agent", "test", "ending", "agent_starts"),
     [
-        ("echo 50 > {free}; sleep 20", "true", "clone-failed", 2),
+        pytest.param("echo 50 > {free}; sleep 20", "true", "clone-failed", 2, marks=pytest.mark.long),
         ("true", "echo 0 > {free}; ! ls issue-1.txt", "push-failed", 1),
         pytest.param("echo 0 > {free}; exit 1", "true", "clone-failed", 2, marks=long),
         pytest.param("true", "echo 300 > {free}; echo ENOSPC; ! ls issue-1.txt", "push-failed", 1, marks=long),

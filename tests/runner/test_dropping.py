@@ -282,6 +282,7 @@ async def test_terminal_drops_only_with_yes(machine):
     assert (code, json.loads(printed)["stage"]) == (0, "out")
 
 
+@pytest.mark.long
 async def test_drop_of_the_first_issue_reverts_its_own_repair_and_keeps_that_of_the_whole(machine):
     lab = machine.lab
     table, index = await plan_two_issues(machine)

@@ -116,8 +116,8 @@ async def test_planning_counts_against_the_limits_and_obeys_them(planner):
 @pytest.mark.parametrize(
     ("command", "reason", "starts"),
     [
-        ("echo Done. > ecos-answer.json", "was no JSON", 2),
-        ("yes | head -c 9000000 > ecos-answer.json", "was too large", 2),
+        pytest.param("echo Done. > ecos-answer.json", "was no JSON", 2, marks=pytest.mark.long),
+        pytest.param("yes | head -c 9000000 > ecos-answer.json", "was too large", 2, marks=pytest.mark.long),
         ("ln -sf $0/answer0 ecos-answer.json", "wrote no answer file", 2),
         pytest.param("rm ecos-answer.json; exit 1", "the agent failed", 1, marks=pytest.mark.long),
     ],

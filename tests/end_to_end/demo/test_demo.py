@@ -152,6 +152,7 @@ expect: []
 """
 
 
+@pytest.mark.long
 def test_demo_reports_a_story_step_made_impossible_by_an_injected_bug(tmp_path: Path) -> None:
     """The link is turned towards #4, and mirrored at the news of the repository: then #4 can be no child of #7."""
     story = tmp_path / "circle.yml"
@@ -259,6 +260,7 @@ def test_demo_bot_replies_to_a_command_posted_on_the_sandbox_page() -> None:
             assert visitor.get(page).text.count("ecos[bot]") > before
 
 
+@pytest.mark.long
 def test_closing_the_issue_suggested_by_the_demo_turns_a_check_green(tmp_path: Path) -> None:
     story = tmp_path / "gated.yml"
     pull = '- {at: 2026-03-02T08:00:00Z, by: anna, open-pull: docs, title: Page, body: "Depends-On: #4"}'

@@ -20,6 +20,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.vocabulary import DAY, HOUR, Language
+from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.runs.joint_harness import API, WEB, JointHarness
@@ -161,7 +162,10 @@ def test_work_can_go_on_until_the_checks_of_a_new_commit_pass_or_are_overdue(has
     assert not harness.listing().can_go_on
 
 
-@pytest.mark.parametrize("fault", [AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.SIGN_IN])
+@pytest.mark.parametrize(
+    "fault",
+    mark_long_except([AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.SIGN_IN], AgentAttemptEnding.SETUP_FAILED),
+)
 def test_work_can_go_on_after_a_fault_until_it_has_lasted_for_a_night(fault):
     harness = RunHarness()
     answers = []

@@ -9,6 +9,7 @@ from bot.features.runs.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
+from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
@@ -179,7 +180,7 @@ def test_issue_delayed_by_a_pending_merge_starts_after_the_merge():
     assert harness.job().joint
 
 
-@pytest.mark.parametrize("by_hand", [False, True])
+@pytest.mark.parametrize("by_hand", mark_long_except([False, True], False))
 def test_ci_runs_again_only_when_the_default_branch_of_the_library_has_passed(by_hand):
     harness, first, _ = deliver_two(polls=True)
     library = parse_issue_name(first)

@@ -11,11 +11,12 @@ from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
+from tests.choice import mark_long_except
 from tests.features.merging.desk import PULLS, GroupMergeHarness, MergeHarness, build_store
 from tests.replica.harness import parse_issue_name
 
-QUICK = (1, 4, 6, 27)
-"""A change of leader, and stories that notice a merge without ``sha``, out of order, or into another base."""
+QUICK_SEED = 1
+"""It has a change of leader. The other guards have quick tests of their own."""
 ALL = 100
 STEPS = 14
 LOST_ANSWERS = (TimeoutAfter(), TimeoutBefore(), LateWrite(9_000))
@@ -180,7 +181,7 @@ class Story:
 
 @pytest.mark.parametrize(
     "seed",
-    [pytest.param(seed, marks=() if seed in QUICK else pytest.mark.long) for seed in range(ALL)],
+    mark_long_except(range(ALL), QUICK_SEED),
     ids="seed-{}".format,
 )
 def test_random_scenarios_merge_only_approved_commits_in_dependency_order(seed):

@@ -28,7 +28,10 @@ def test_passing_refusal_is_tried_again(call, refusal):
     assert desk.list_merged() == [FIRST]
 
 
-@pytest.mark.parametrize(("call", "refusal"), PASSING_REFUSALS)
+@pytest.mark.parametrize(
+    ("call", "refusal"),
+    [PASSING_REFUSALS[0], *(pytest.param(*case, marks=pytest.mark.long) for case in PASSING_REFUSALS[1:])],
+)
 def test_refusal_that_does_not_pass_ends_the_merge_with_its_words(call, refusal):
     _, row = merge_against(call, refusal, times=100)
     assert row.stage == "refused"

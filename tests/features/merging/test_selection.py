@@ -38,8 +38,8 @@ def add_pull_of_outsider(desk):
     ("change", "count"),
     [
         (drop_second_issue, 1),
-        (depend_on_pull_outside_the_plan, 2),
-        (retarget_second_pull, 2),
+        pytest.param(depend_on_pull_outside_the_plan, 2, marks=pytest.mark.long),
+        pytest.param(retarget_second_pull, 2, marks=pytest.mark.long),
         (add_pull_of_outsider, 3),
     ],
 )

@@ -11,6 +11,7 @@ from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
+from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.joint_runs_harness import request_merge
@@ -48,7 +49,11 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
 
 
 @pytest.mark.parametrize(
-    ("language", "words"), [(Language.ENGLISH, "belongs to the plan"), (Language.FRENCH, "fait partie du plan")]
+    ("language", "words"),
+    [
+        pytest.param(Language.ENGLISH, "belongs to the plan", marks=pytest.mark.long),
+        (Language.FRENCH, "fait partie du plan"),
+    ],
 )
 def test_merge_page_and_reply_warn_of_a_plan_issue_without_a_pull_request(language, words):
     desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, language=language))
@@ -62,7 +67,7 @@ def test_merge_page_and_reply_warn_of_a_plan_issue_without_a_pull_request(langua
     assert f"/issues/{parse_issue_name(missing).number}) {words}" in desk.read_thread()
 
 
-@pytest.mark.parametrize("squashes", [False, True])
+@pytest.mark.parametrize("squashes", mark_long_except([False, True], True))
 def test_merging_a_joint_pull_request_also_closes_issues_missing_from_its_description(squashes):
     harness = JointHarness(polls=True)
     issues = [harness.issue, harness.add(API)]
@@ -98,6 +103,7 @@ def test_cancelling_a_plans_merge_also_cancels_a_merge_requested_on_its_pull_req
     assert desk.list_stages(FIRST) == ["cancelled"]
 
 
+@pytest.mark.long
 def test_merge_cancellation_gets_one_reply_listing_the_already_merged_pull_requests():
     desk = MergeHarness()
     desk.start_checks(SECOND, THIRD)
@@ -123,6 +129,7 @@ def test_merge_refusal_names_the_unmerged_dependency_or_the_changed_pull_request
         desk.ask(RequestMerge(desk.plan, shown))
 
 
+@pytest.mark.long
 def test_page_reply_and_cli_report_when_everything_is_already_merged(monkeypatch, capfd):
     desk = MergeHarness()
     assert not desk.ask(ListMerge(desk.plan)).is_merged

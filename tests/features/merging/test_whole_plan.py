@@ -138,6 +138,7 @@ def test_failed_check_of_a_dependent_holds_its_library_although_the_token_may_no
     assert "may not read all checks" in list_notes(desk)[THIRD]
 
 
+@pytest.mark.long
 def test_pull_request_that_github_fails_to_show_holds_no_unrelated_one():
     desk = MergeHarness()
     unrelated = add_pull_to_plan(desk)

@@ -34,7 +34,7 @@ def merge_workflow_change(token, *, has_right):
     [
         ("ghp_anna", "a Personal Access Token", "`workflow` scope"),
         pytest.param("gho_anna", "an OAuth App", "`workflow` scope", marks=pytest.mark.long),
-        (None, "a GitHub App", "`workflows` permission"),
+        pytest.param(None, "a GitHub App", "`workflows` permission", marks=pytest.mark.long),
     ],
 )
 def test_merge_of_a_workflow_without_the_right_stops_and_names_it(token, token_kind, right):

@@ -8,6 +8,7 @@ from bot.record.action import BLOCKED_LABEL, React, Reaction, RefreshItemAspect
 from bot.record.fact import Fact, ReplyWithheld
 from bot.record.payload import Decided
 from bot.vocabulary import HOUR
+from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness
 
 
@@ -36,12 +37,13 @@ def is_found(kind: type[Fact], decided: Decided) -> bool:
     return any(isinstance(fact, kind) for fact in decided.facts)
 
 
-def test_rollup_and_label_updates_wait_until_the_thread_is_unmuted(harness: ReplicaHarness) -> None:
+@pytest.mark.parametrize("hours", mark_long_except([2, 100], 2))
+def test_rollup_and_label_updates_wait_until_the_thread_is_unmuted(harness: ReplicaHarness, hours: int) -> None:
     harness.comment("anna", "WAZAA#29", "/ecos mute")
     harness.run_until_idle()
     harness.comment("tom", "WAZAA#29", "Depends on #31")
     harness.comment("tom", "WAZAA#31", "/ecos link #29 as part-of")
-    harness.wait(100 * HOUR)
+    harness.wait(hours * HOUR)
 
     assert deeds(harness) == []
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.list_links()

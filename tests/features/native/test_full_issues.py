@@ -80,6 +80,7 @@ def test_preexisting_sub_issues_count_towards_githubs_limit() -> None:
     assert related(harness, status=422) < 2 * AT_ONCE
 
 
+@pytest.mark.long
 def test_at_most_fifty_dependencies_on_an_issue_are_mirrored_to_github() -> None:
     harness = lived(stated(60, "Depends on #31"))
 

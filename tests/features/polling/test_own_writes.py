@@ -239,7 +239,9 @@ def test_commands_are_ignored_in_repositories_where_the_token_owner_cannot_push(
     assert harness.heard_from("tom") == []
 
 
-@pytest.mark.parametrize(("language", "note"), [("en", "Written by ecos"), ("fr", "Écrit par ecos")])
+@pytest.mark.parametrize(
+    ("language", "note"), [pytest.param("en", "Written by ecos", marks=pytest.mark.long), ("fr", "Écrit par ecos")]
+)
 def test_a_reply_says_that_a_tool_wrote_it_and_mentions_no_account(language: str, note: str) -> None:
     harness = PollingHarness("anna", policy=build_test_policy(language=language))
     harness.comment("anna", CHORE, "/ecos help\n/ecos doctor\n/ecos help link\n/ecos status")
@@ -273,7 +275,7 @@ def test_ecos_recognizes_its_own_comments_after_an_issue_transfer(new_ids: bool)
     assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
 
 
-@pytest.mark.parametrize("journal", ["kept", "as old", "lost"])
+@pytest.mark.parametrize("journal", mark_long_except(["kept", "as old", "lost"], "lost"))
 def test_after_a_backup_is_restored_nothing_is_written_twice(journal: str) -> None:
     harness = PollingHarness("anna")
     upto, kept = harness.state.applied_index, harness.own_writes

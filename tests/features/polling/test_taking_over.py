@@ -12,6 +12,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.imports import is_synthetic_installation
 from bot.vocabulary import HOUR, Permission
+from tests.choice import mark_long_except
 from tests.features.polling.harness import PollingHarness
 from tests.features.polling.own_writes_harness import (
     CHORE,
@@ -27,7 +28,9 @@ from tests.features.polling.own_writes_harness import (
 from tests.replica.harness import build_test_policy
 
 
-@pytest.mark.parametrize("polling", [PollingSettings(), SLOW_POLLING], ids=["polling", "webhooks"])
+@pytest.mark.parametrize(
+    "polling", mark_long_except([PollingSettings(), SLOW_POLLING], SLOW_POLLING), ids=["polling", "webhooks"]
+)
 def test_switch_from_token_to_app_keeps_the_state_and_the_rollup_comment(polling: PollingSettings) -> None:
     harness = PollingAgentHarness()
     harness.comment("tom", CHORE, WORK)

@@ -36,8 +36,12 @@ def list_github_warnings(desk):
     ("settings", "words"),
     [
         ({"required_approvals": 1}, "requires an approving review"),
-        ({"updaters": ()}, "has the rule `update`"),
-        ({"merge_methods": ("merge",), "rule_merge_methods": ("squash",)}, "each merge method"),
+        pytest.param({"updaters": ()}, "has the rule `update`", marks=pytest.mark.long),
+        pytest.param(
+            {"merge_methods": ("merge",), "rule_merge_methods": ("squash",)},
+            "each merge method",
+            marks=pytest.mark.long,
+        ),
     ],
 )
 def test_rule_that_forbids_the_merge_is_found_without_a_write(settings, words):

@@ -21,13 +21,14 @@ from bot.work.merge_dependencies import (
     find_merge_dependencies,
 )
 from bot.work.status import build_work_for_readers
+from tests.choice import mark_long_except
 from tests.features.awareness.needs_harness import find_turn
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
-both_ways = pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
+both_ways = pytest.mark.parametrize("polls", mark_long_except([False, True], True), ids=["webhooks", "polling"])
 
 
 def start_chain(*, polls=False):

@@ -66,11 +66,11 @@ def test_split_links_existing_issues_in_plan_order_where_the_approver_may_write_
     ("row", "reply"),
     [
         (f"{COPY} waits for {DELETE}", "D3: Its dependencies form a cycle"),
-        (f"{COPY} waits for {COPY}", "D3: Its dependencies form a cycle"),
-        (f"{COPY} waits for {HERE}", "D3: Both must be open issues of this plan"),
+        pytest.param(f"{COPY} waits for {COPY}", "D3: Its dependencies form a cycle", marks=pytest.mark.long),
+        pytest.param(f"{COPY} waits for {HERE}", "D3: Both must be open issues of this plan", marks=pytest.mark.long),
         (f"{COPY} waits for Vault#7", "D3: Both must be open issues of this plan"),
         (f"{COPY} waits for Vault#999", "D3: Both must be open issues of this plan"),
-        (f"{COPY} waits", "D3: Its line must name two issues"),
+        pytest.param(f"{COPY} waits", "D3: Its line must name two issues", marks=pytest.mark.long),
     ],
 )
 def test_invalid_dependency_line_in_a_proposal_creates_no_links(row, reply):

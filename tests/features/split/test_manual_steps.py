@@ -97,8 +97,8 @@ def test_manual_step_parts_the_steps_of_a_task_that_would_be_one_issue():
     [
         (("N2 `Release (manual)`", "N2 `Ship it`"), [0, 1, 0]),
         (("manual: yes", "manual: no"), [0, 0, 0]),
-        (("lines: 2\n", "lines: 2\nManuel : oui\n"), [1, 1, 0]),
-        (("N3 `Show it`", "N3 `Show it (manual)`"), [0, 1, 1]),
+        pytest.param(("lines: 2\n", "lines: 2\nManuel : oui\n"), [1, 1, 0], marks=pytest.mark.long),
+        pytest.param(("N3 `Show it`", "N3 `Show it (manual)`"), [0, 1, 1], marks=pytest.mark.long),
     ],
 )
 def test_edit_of_the_proposal_keeps_sets_or_removes_the_mark(edit, labels):

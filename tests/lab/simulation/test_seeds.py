@@ -33,7 +33,7 @@ def verdicts(first: int, last: int) -> Iterator[RunResult]:
 
 
 def test_the_log_and_its_reads_hold_for_the_first_seeds(record_property: Record) -> None:
-    assert tally("registers", verdicts(1, 8), record_property)["acknowledged"]
+    assert tally("registers", verdicts(1, 8 if LONG else 2), record_property)["acknowledged"]
 
 
 @pytest.mark.long

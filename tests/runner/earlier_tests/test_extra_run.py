@@ -144,6 +144,7 @@ async def test_remembered_passes_keep_their_counts_after_a_failed_push(machine, 
     assert runs.read_text() == "run\n" * 2
 
 
+@pytest.mark.long
 async def test_work_that_passes_only_in_the_workspace_gets_the_earlier_tests_there(machine):
     files = WEAKENED | {".gitignore": "helper\n", "helper": ""}
 

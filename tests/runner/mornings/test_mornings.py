@@ -3,14 +3,14 @@
 import pytest
 
 from bot.runner import slots
-from tests.choice import mark_long_except
 from tests.runner.mornings.morning import Morning
 from tests.runner.sweep.network import shorten_pauses
 
 pytestmark = pytest.mark.anyio
 
 
-@pytest.mark.parametrize("seed", mark_long_except(range(100), 7, 11), ids="seed-{}".format)
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(100), ids="seed-{}".format)
 async def test_fresh_clone_passes_after_each_merge_and_has_only_wanted_work(tmp_path, monkeypatch, seed):
     shorten_pauses(monkeypatch)
     monkeypatch.setattr(slots, "CHORE_POLL_SECONDS", 0.7)

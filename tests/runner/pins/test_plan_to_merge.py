@@ -7,6 +7,7 @@ import pytest
 
 from bot.lab.runs.lab import PROFILE
 from bot.vocabulary import PinKind
+from tests.choice import mark_long_except
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL, PLAN, open_pinned_plan
 from tests.toolchains.kits.cargo import CargoGitKit, CargoKit
 from tests.toolchains.kits.go import GoKit
@@ -18,11 +19,23 @@ from tests.toolchains.kits.uv import UvGitKit, UvKit
 
 pytestmark = pytest.mark.anyio
 
-QUICK_KITS = [UvKit, NpmKit]
-LONG_KITS = [UvGitKit, NpmGitKit, PipKit, PipGitKit, PnpmKit, PnpmGitKit, GoKit, CargoKit, CargoGitKit, SubmoduleKit]
+KITS = [
+    UvKit,
+    UvGitKit,
+    NpmKit,
+    NpmGitKit,
+    PipKit,
+    PipGitKit,
+    PnpmKit,
+    PnpmGitKit,
+    GoKit,
+    CargoKit,
+    CargoGitKit,
+    SubmoduleKit,
+]
 
 
-@pytest.mark.parametrize("kit_class", [*QUICK_KITS, *(pytest.param(kit, marks=pytest.mark.long) for kit in LONG_KITS)])
+@pytest.mark.parametrize("kit_class", mark_long_except(KITS, UvKit))
 async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_library(tmp_path, kit_class):
     async with open_pinned_plan(tmp_path, kit_class, merge_methods=("squash",)) as plan:
         lab = plan.lab

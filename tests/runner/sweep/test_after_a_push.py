@@ -16,6 +16,7 @@ from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
+from tests.choice import mark_long_except
 from tests.runner.machine import open_machine
 from tests.runner.sweep.network import GIT_PUSH, Network, Way, shorten_pauses
 from tests.runner.sweep.outcome import SUMMARY, build_agent_script, count_agent_starts, describe_work
@@ -136,7 +137,7 @@ def list_moments(*quick):
     ]
 
 
-@pytest.mark.parametrize("way", Way)
+@pytest.mark.parametrize("way", mark_long_except(Way, Way.LOST))
 async def test_attempts_succeed_although_each_request_after_their_push_fails_once(scene, way):
     first, second = await scene.file_issues(2, together=True)
     kinds_since_push = set()
@@ -159,9 +160,7 @@ async def test_attempts_succeed_although_each_request_after_their_push_fails_onc
     assert describe_work(scene.lab, second)["has joined"]
 
 
-@pytest.mark.parametrize(
-    ("work", "last_kind"), list_moments(("second", EDIT_PULL), ("joint repair", GIT_PUSH), ("lone repair", COMMENT))
-)
+@pytest.mark.parametrize(("work", "last_kind"), list_moments(("joint repair", GIT_PUSH)))
 async def test_work_is_completed_after_an_outage_that_outlasts_its_attempt(scene, work, last_kind):
     issue, expected = await scene.prepare(work)
     scene.cut_off_runner_after(last_kind)
