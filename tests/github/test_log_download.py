@@ -51,6 +51,7 @@ def test_job_log_download_is_sent_without_the_authorization_header(same_host):
     assert "authorization" not in asked.headers
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("ranges", [False, True])
 @pytest.mark.parametrize("place", [0, 1, 2])
 def test_of_a_long_log_only_the_error_and_the_end_are_kept(place, ranges):

@@ -30,6 +30,7 @@ def turn(harness: ReplicaHarness, act: type[acts.CloseIssue | acts.ReopenIssue],
         settle_and_pause(harness)
 
 
+@pytest.mark.each_choice(1)
 @EITHER
 @pytest.mark.parametrize("reopened", [CHORE, ECO])
 def test_link_between_closed_issues_is_mirrored_to_github_only_after_either_is_reopened(

@@ -11,6 +11,7 @@ from bot.orchestrator.runtime.limits import SLOW_POLLING
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
+from tests.choice import mark_long_except
 from tests.features.polling.changes_harness import COMMAND, FLUENCE, USES, WAZAA
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
@@ -88,6 +89,15 @@ STORIES: dict[str, list[Step]] = {
         lambda h: h.edit_comment("anna", h.list_own_comments("WAZAA#29")[-1].id, "mine"),
     ],
 }
+QUICK_STORIES = (
+    "a comment that is edited, then deleted",
+    "a maintainer edits an outsider's issue",
+    "a bot edits a maintainer's comment",
+    "a blocker is closed and reopened",
+    "a pull request is reviewed, pushed to and merged",
+    "a repository is renamed, then hidden",
+    "a configuration file",
+)
 
 
 def _outcome(harness: ReplicaHarness) -> dict[str, object]:
@@ -107,7 +117,7 @@ def _outcome(harness: ReplicaHarness) -> dict[str, object]:
 
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("user", [None, "anna"])
-@pytest.mark.parametrize("story", STORIES)
+@pytest.mark.parametrize("story", mark_long_except(STORIES, *QUICK_STORIES))
 def test_polling_reaches_the_same_state_as_webhooks_after_each_step(story: str, user: str | None) -> None:
     polled, hooked = PollingHarness(user), ReplicaHarness().run_until_idle()
     for step in STORIES[story]:
@@ -131,7 +141,7 @@ def test_polled_command_runs_only_once_across_restarts() -> None:
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-@pytest.mark.parametrize("stopped", [False, True])
+@pytest.mark.parametrize("stopped", mark_long_except([False, True], True))
 def test_commands_older_than_two_weeks_are_skipped_but_text_links_still_count(stopped: bool) -> None:
     harness = PollingHarness()
     harness.sleep(HOUR)

@@ -8,6 +8,7 @@ from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.vocabulary import DAY, HOUR, Instant
+from tests.choice import mark_long_except
 from tests.features.polling.away_harness import fail_github_calls
 from tests.features.polling.changes_harness import COMMAND, FLUENCE, USES, WAZAA
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
@@ -16,7 +17,7 @@ PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LIST = "/installation/repositories"
 
 
-@pytest.mark.parametrize("stopped", [False, True])
+@pytest.mark.parametrize("stopped", mark_long_except([False, True], True))
 def test_command_written_while_github_answered_403_runs_once_access_returns(stopped: bool) -> None:
     """As when an organization takes requests only from its own network."""
     harness, send = PollingHarness(), Port.send

@@ -13,6 +13,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.vocabulary import HOUR, RepoName, Visibility
+from tests.choice import mark_long_except
 from tests.features.polling.harness import PollingHarness
 from tests.features.readers.account import (
     COLLABORATOR_REFRESH_MS,
@@ -135,7 +136,7 @@ def test_rollup_hides_the_other_repository_after_a_publication_or_transfer(act: 
     assert not shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
 
-@pytest.mark.parametrize("piece", ["app#1", "app #1", "noor/app#1"])
+@pytest.mark.parametrize("piece", mark_long_except(["app#1", "app #1", "noor/app#1"], "app#1"))
 def test_collaborators_are_polled_and_trusted_only_while_trust_same_readers_is_set(piece: str) -> None:
     policy = build_policy(trust_same_readers=None)
     harness = ReplicaHarness(policy=policy, store=build_store(piece=piece)).run_until_idle()

@@ -9,6 +9,7 @@ from bot.consensus.pbft import committee
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.members import TWIN
 from bot.lab.simulation.verdict import RunResult
+from tests.choice import mark_long_except
 from tests.lab.simulation.twins import Round, TwinsRun, with_twins
 
 TICKS = 30
@@ -86,7 +87,7 @@ def test_one_more_twin_breaks_safety(replicas: int, twins: list[int], side: list
     assert checks(split(replicas, twins, side)) == ["same batches"]
 
 
-@pytest.mark.parametrize("replicas", [5, 6])
+@pytest.mark.parametrize("replicas", mark_long_except([5, 6], 5))
 def test_a_quorum_of_2f_plus_1_is_too_small(replicas: int, monkeypatch: pytest.MonkeyPatch) -> None:
     must_hold(split(replicas, [1], [1, 2, 3]))
 

@@ -4,6 +4,7 @@ import pytest
 
 from bot.record.fact import LinkEvidenceStated
 from bot.record.payload import Decided, Parked
+from tests.choice import mark_long_except
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
 FIRST = 1_000
@@ -40,7 +41,7 @@ CODE = "x\n" * 17_000
 FENCED = f"```\n{CODE}```\n"
 
 
-@pytest.mark.parametrize("log", [LOG, SIGNS, FENCED], ids=["lines", "signs", "fenced"])
+@pytest.mark.parametrize("log", mark_long_except([LOG, SIGNS, FENCED], LOG), ids=["lines", "signs", "fenced"])
 def test_command_beyond_text_length_limit_gets_a_notice_and_is_not_run(log: str) -> None:
     harness = ReplicaHarness()
     said = harness.comment("tom", "WAZAA#29", f"{log}\n\n/ecos link FLUENCE#20")

@@ -68,6 +68,7 @@ def twice(at_line: bool, order: Order) -> ReplicaHarness:
     return harness
 
 
+@pytest.mark.each_choice(1)
 @in_order
 @at_line
 def test_review_edited_within_a_second_is_refetched_and_last_text_wins(at_line: bool, order: Order) -> None:
