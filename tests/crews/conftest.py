@@ -99,9 +99,14 @@ def _provider() -> Iterator[Provider]:
 
 
 @pytest.fixture(scope="session")
-def _asking_home(homes: CrewHarnessFactory, python: Path, _provider: Provider) -> CrewHarness:
+def _asking_home(
+    homes: CrewHarnessFactory, python: Path, _provider: Provider, tmp_path_factory: pytest.TempPathFactory
+) -> CrewHarness:
     model = ModelSettings("openai/fake", _provider.url, key="k-e-y", timeout=DAY, attempts=2)
-    return homes.build(CrewSettings(python, model, environment=(("PATH", "/usr/bin:/bin"),)))
+    # The provider has no TLS, and loading the system's authorities would take most of the time of each call.
+    no_authorities = str(tmp_path_factory.mktemp("authorities"))
+    environment = (("PATH", "/usr/bin:/bin"), ("SSL_CERT_DIR", no_authorities))
+    return homes.build(CrewSettings(python, model, environment=environment))
 
 
 @pytest.fixture

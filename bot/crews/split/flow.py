@@ -98,6 +98,9 @@ def run_split_steps(
     split = _SplitRun(brief, [*done], client, on_step, ask_bot)
 
     class SplitFlow(Flow):  # type: ignore[misc]
+        # A split uses no memory. CrewAI would open a vector database for it, whose import takes seconds in each run.
+        _skip_auto_memory: bool = True
+
         @start()  # type: ignore[untyped-decorator]
         def begin(self) -> None:
             """A run may go on from any step."""
