@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -203,6 +204,17 @@ def test_status_command_finds_running_demo_until_demo_is_stopped(user: User) -> 
 
     assert "WAZAA#29" in user.run("status")
     assert demo.stop() == 0
+    assert "has no data" in user.run("status", code=2)
+
+
+@pytest.mark.long
+@pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
+def test_sandbox_with_up_splits_a_sentence_and_leaves_no_installation(user: User) -> None:
+    practice = user.start("sandbox", "--up", "--port", "0")
+    practice.wait_for_word_after("Dashboard:")
+
+    assert "Store harvests" in user.run("split", "Keep a harvest diary in core and app", "--yes")
+    assert practice.stop() == 0
     assert "has no data" in user.run("status", code=2)
 
 

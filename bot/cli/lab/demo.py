@@ -46,7 +46,8 @@ from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.runs import night, showcase, together
+from bot.lab.examples import showcase
+from bot.lab.runs import night, together
 from bot.lab.runs.lab import TOKEN, Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story

@@ -34,6 +34,7 @@ from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
+from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS, has_terminal
 from bot.vocabulary import RepoName, Visibility
 
@@ -52,11 +53,12 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         temporary = TemporaryDirectory(prefix="ecos-practice-", ignore_cleanup_errors=WINDOWS)
         folder = Path(stack.enter_context(temporary)).resolve()
         # GitHub gets a thread, since `ecos up` needs the main one for its questions and for Ctrl-C.
-        portal = stack.enter_context(start_blocking_portal())
+        portal = stack.enter_context(start_blocking_portal(backend_options={"loop_factory": new_event_loop}))
         server = _serve_code(world, folder / "github", port, clones_by_name, example)
         github = stack.enter_context(portal.wrap_async_context_manager(server))
         names = ", ".join(f"{OWNER}/{name}" for name in clones_by_name or example["files"])
         print_safe_text(f"GitHub is simulated at {github.url}, with {names}. Ctrl-C deletes all of it.")
+        # With ECOS_LLM set, `ecos up` leaves out its question about a model.
         variables = {"ECOS_GITHUB_API_URL": github.api_url, "GH_TOKEN": token, "ECOS_LLM": EXTRACTIVE}
         variables |= _bypass_proxy(terminal.environment)
         if agent == PROFILE or not (agent or clones):

@@ -120,6 +120,7 @@ def list_documented_commands(*pages: str) -> list[str]:
     return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
 
 
+@pytest.mark.long
 def test_commands_in_the_readme_and_the_try_page_run_successfully(beside: Beside, tmp_path: Path) -> None:
     """The demo and ``make test`` are running already, so make only says what it would do.
 

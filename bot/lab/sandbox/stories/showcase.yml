@@ -1,5 +1,5 @@
 # What `ecos demo` shows: ECOSYSTEM-1, five months of work in 22 repositories, and the first four days with ecos.
-# All issues are invented. bot/lab/runs/showcase.py names the pages to visit.
+# All issues are invented. bot/lab/examples/showcase.py names the pages to visit.
 name: showcase
 
 ecosystem:

@@ -8,8 +8,8 @@ from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import page_of
 from bot.lab.demo.run import DemoRun
+from bot.lab.examples.guided_plan import VISITOR, GuidedPlan
 from bot.lab.git_hosting.repositories import OLDEST_GIT
-from bot.lab.runs.guided_plan import VISITOR, GuidedPlan
 from bot.lab.runs.lab import build_lab
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
