@@ -10,11 +10,12 @@ from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from functools import partial
 from time import monotonic, thread_time
+from typing import TypeVar, cast
 
 import structlog
 
 from bot.bounded_cache import BoundedCache
-from bot.dashboard.page import BotParts, PageData, Viewer
+from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.dashboard.titles import TitleCache
 from bot.features.awareness.open_work import UsualClosingDays, compute_usual_closing_days
@@ -38,14 +39,15 @@ MAX_YIELD_SECONDS = 1.5
 MAX_RESULTS_PER_KIND = 256
 """The most results of one kind that the cache holds."""
 
-ComputePageData = Callable[[Viewer], PageData]
+Computed = TypeVar("Computed")
+ComputePageData = Callable[[Viewer], object]
 
 
 @dataclass(frozen=True, slots=True)
 class _CachedResult:
     """The computed data of a page, with all that is needed to tell whether it is still valid."""
 
-    data: PageData
+    data: object
     applied: Index
     """The last log entry that the data reflects."""
     at: Instant
@@ -88,12 +90,13 @@ class PageCache:
         """
 
     async def get_or_compute(
-        self, name: Hashable, viewer: Viewer, compute: ComputePageData, kind: str = ""
-    ) -> PageData:
+        self, name: Hashable, viewer: Viewer, compute: Callable[[Viewer], Computed], kind: str = ""
+    ) -> Computed:
         """Return the cached page data for ``name`` and the viewer's repositories, or compute it in a thread.
 
         ``compute`` may depend only on ``name`` and on the viewer's audience and live facts. Callers must not change
-        what is returned. A result evicts only other results of its ``kind``.
+        what is returned. A result evicts only other results of its ``kind``. Within a kind, a name always stands for
+        the same computation, and so for one type.
         """
         state = viewer.audience.state
         slots = self._slots[kind]
@@ -105,12 +108,12 @@ class PageCache:
             slot.due = None
             result = await self._jobs.run(slot, partial(self._compute_and_store, slot, viewer, compute))
             if result.applied >= state.applied_index and not self._has_erased_text(result):
-                return result.data
+                return cast("Computed", result.data)
         if result.applied < state.applied_index or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
             slot.due = viewer, compute
             if slot.renewing is None or slot.renewing.done():
                 slot.renewing = asyncio.create_task(self._refresh_in_background(slot, result))
-        return result.data
+        return cast("Computed", result.data)
 
     def require_current_state(self) -> None:
         """Make sure that every later page reflects all that is in the log now.
@@ -207,7 +210,7 @@ class PageCache:
             self.refresh_count += 1
 
 
-def _compute_with_cpu_time(compute: ComputePageData, viewer: Viewer) -> tuple[PageData, float]:
+def _compute_with_cpu_time(compute: ComputePageData, viewer: Viewer) -> tuple[object, float]:
     """Run ``compute``, and return its data with the milliseconds of CPU time that it took."""
     start = thread_time()
     return compute(viewer), 1000 * (thread_time() - start)

@@ -3,8 +3,8 @@
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, dataclass, fields, replace
+from typing import TypedDict
 
-from bot.dashboard.page import PageData
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
@@ -25,6 +25,19 @@ MAX_SEARCH_WORDS = 20
 STATUS_CHOICES = tuple(status.value for status in reversed(WorkStatus))
 _ITEM_NUMBER_PATTERN = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
 _ITEM_URL_PATTERN = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?")
+
+
+class FilterForm(TypedDict):
+    """The chosen filters, and what their form offers."""
+
+    q: str
+    repository: str
+    label: str
+    status: str
+    worker: str
+    query: dict[str, str]
+    repositories: list[str]
+    statuses: list[str]
 
 
 def normalize_for_search(text: str) -> str:
@@ -82,15 +95,18 @@ class ItemFilters:
         """The filters that are set, as query parameters for links that keep them."""
         return {name: value for name, value in asdict(self).items() if value}
 
-    def build_form_data(self, audience: Audience, offered_repos: Iterable[RepoId]) -> PageData:
+    def build_form_data(self, audience: Audience, offered_repos: Iterable[RepoId]) -> FilterForm:
         """Return the data for the filter form, which the template macro ``bar`` renders."""
         repositories = audience.state.repositories
         names = sorted({str(repositories[repo].snapshot.name) for repo in offered_repos}, key=str.casefold)
         chosen = self.find_repositories(audience.state) if self.repository else ()
         full_name = str(repositories[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
         return {
-            **asdict(self),
+            "q": self.q,
             "repository": full_name,
+            "label": self.label,
+            "status": self.status,
+            "worker": self.worker,
             "query": self.query,
             "repositories": names,
             "statuses": [*STATUS_CHOICES],

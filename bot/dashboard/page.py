@@ -4,11 +4,13 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.review_data import NamedItem
 from bot.features.preflight.tools.service import PreflightService
 from bot.features.runs.service.reports import ReportStore
 from bot.features.runs.turns.live_facts import LiveFacts
@@ -27,7 +29,8 @@ if TYPE_CHECKING:
     from bot.cluster.untrusted.service import PbftService
 
 PageData = dict[str, Any]
-"""The data of a page or of a part of it. It contains only what JSON can hold."""
+"""The data of any page in the types of JSON, as templates get it. Pages themselves build typed records."""
+Record = TypeVar("Record")
 Kept = TypeVar("Kept")
 
 
@@ -131,9 +134,9 @@ class Viewer:
                     return item
         raise NotFound
 
-    def describe_item(self, item: IssueId) -> PageData:
+    def describe_item(self, item: IssueId) -> NamedItem:
         """Return the data for the template macro ``item``. The viewer must be allowed to read ``item``."""
-        return self.audience.describe_as_json(item)
+        return name_item(item, self.audience)
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,7 +158,8 @@ class FormPage:
 
     template: str
     title: str
-    data: PageData
+    data: object
+    """The record whose fields the template gets."""
     status: int = 200
     confirmation: str = ""
 
@@ -178,15 +182,15 @@ class NotFoundWithPage(NotFound):
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class Page(Generic[Record]):
     """The definition of one dashboard page: its route, its template, and the functions that serve it."""
 
     path: str
     """The route, written as in Starlette."""
     title: str
     template: str
-    """The name of the template, which gets the keys that ``data`` returns."""
-    data: Callable[[Viewer, Request], Awaitable[PageData]]
+    """The name of the template, which gets the fields of the record that ``data`` returns."""
+    data: Callable[[Viewer, Request], Awaitable[Record]]
     """Computes the page's data, which is also its JSON version.
 
     Open pages are refreshed when their data changes, so the data should not contain the current time.
@@ -201,7 +205,7 @@ class Page:
     """Handles a POST of the macro ``form`` by a user who is signed in. Then the page is shown again."""
     live: bool = True
     """Whether an open page is refreshed. If not, it does not change while somebody reads it."""
-    live_while: Callable[[PageData], bool] = lambda _: True
+    live_while: Callable[[Record], bool] = lambda _: True
     """Tells from its data whether a live page is still refreshed. Once it is not, the browser loads it a last time."""
     news: Callable[[Viewer, Request], Awaitable[str]] | None = None
     """Computes the events for a page that is not live, whose own script says that there is something new."""

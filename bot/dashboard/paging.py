@@ -1,15 +1,33 @@
 """Splits a long list into pages. The URL has the page number in a query parameter that is named after the list."""
 
 from collections.abc import Callable, Sequence
-from typing import TypeVar
+from typing import Generic, TypedDict, TypeVar
 from urllib.parse import urlencode
 
-from bot.dashboard.page import PageData, Request
+from bot.dashboard.page import Request
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 
 ROWS_PER_PAGE = 50
 Row = TypeVar("Row")
+Source = TypeVar("Source")
+
+
+class FirstRows(TypedDict, Generic[Row]):
+    """The first rows of a list, and the number of the others."""
+
+    rows: list[Row]
+    more: int
+
+
+class PagedRows(TypedDict, Generic[Row]):
+    """One page of a list, with the links to its neighbours."""
+
+    name: str
+    total: int
+    rows: list[Row]
+    previous: str | None
+    next: str | None
 
 
 def parse_page_number(request: Request, name: str, default: int) -> int:
@@ -22,7 +40,9 @@ def parse_page_number(request: Request, name: str, default: int) -> int:
     return int(text)
 
 
-def paginate(request: Request, name: str, rows: Sequence[Row], describe_row: Callable[[Row], PageData]) -> PageData:
+def paginate(
+    request: Request, name: str, rows: Sequence[Source], describe_row: Callable[[Source], Row]
+) -> PagedRows[Row]:
     """Return the requested page of ``rows``, as data for the macro ``paged`` in ``paging.html``.
 
     A number after the last page means the last page.
@@ -40,3 +60,8 @@ def paginate(request: Request, name: str, rows: Sequence[Row], describe_row: Cal
         "previous": build_page_link(page - 1),
         "next": build_page_link(page + 1),
     }
+
+
+def replace_rows(page: PagedRows[Source], rows: list[Row]) -> PagedRows[Row]:
+    """Return ``page`` with other rows. It is for rows that have to be awaited, which ``paginate`` cannot do."""
+    return PagedRows(name=page["name"], total=page["total"], rows=rows, previous=page["previous"], next=page["next"])

@@ -1,12 +1,14 @@
 """Describes the work of one master issue as data for pages. It counts the work as the roll-up does."""
 
 from collections.abc import Container, Sequence
-from dataclasses import asdict, replace
+from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 
 from bot.dashboard.forecast import Forecast, count_weekly_progress, forecast_completion
-from bot.dashboard.page import PageData, Viewer, format_iso_time
+from bot.dashboard.page import Viewer, format_iso_time
+from bot.dashboard.paging import FirstRows
+from bot.dashboard.plan_rows import CheckRow, FirstItems, ForecastRow, SilenceRow, SummaryRow, WorkRow
 from bot.features.awareness.ranking import list_plan_silences
 from bot.features.checks.rendering import render_check_run
 from bot.features.rollup.data import PlanSummary
@@ -21,7 +23,7 @@ from bot.work.merge_dependencies import (
 )
 from bot.work.plan import find_contained_work, is_finished_plan
 from bot.work.reasons import ReasonKind, WorkStatus
-from bot.work.texts import serialize_status
+from bot.work.texts import list_reason_texts
 
 MAX_PLAN_ROWS = 25
 """The most rows of one list on the page of a master issue."""
@@ -74,18 +76,24 @@ class PlanPresenter:
             return [item for item in self.rollup.open if item not in self.contained_items]
         return [item for item, item_status in self.item_statuses.items() if item_status == status]
 
-    def build_summary(self, prediction: Forecast | None = None) -> PageData:
+    def build_summary(self, prediction: Forecast | None = None) -> SummaryRow:
         """Return the plan's counts, longest wait, weekly trend and forecast. ``prediction`` replaces the
         default forecast.
         """
         rollup = self.rollup
         prediction = prediction or self.forecast
         weeks = count_weekly_progress(self.master, self.audience)
-        dates = {
-            "p50": format_iso_time(prediction.p50),
-            "p85": format_iso_time(prediction.p85),
-            "details": [*prediction.details],
-        }
+        forecast = ForecastRow(
+            summary=prediction.summary,
+            p50=format_iso_time(prediction.p50),
+            p85=format_iso_time(prediction.p85),
+            record=prediction.record,
+            details=[*prediction.details],
+            past=prediction.past,
+            held=prediction.held,
+            so_far=prediction.so_far,
+            obstacle=prediction.obstacle,
+        )
         return {
             "item": self.viewer.describe_item(self.master),
             "path": self.path,
@@ -93,10 +101,10 @@ class PlanPresenter:
             "can_be_closed": is_finished_plan(self.master, self.audience.work),
             "longest_wait": self.build_row(rollup.waits[0].item) if rollup.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
-            "forecast": asdict(prediction) | dates,
+            "forecast": forecast,
         }
 
-    def build_row(self, item: IssueId, drawn: Container[IssueId] = ()) -> PageData:
+    def build_row(self, item: IssueId, drawn: Container[IssueId] = ()) -> WorkRow:
         """Describe ``item`` as a row of a list or a node of a graph.
 
         The row names the item's first blockers, and all of its blockers that are in ``drawn``.
@@ -106,15 +114,12 @@ class PlanPresenter:
         taken_by = find_taken_reason(item, state) if self.audience.is_open(item) else None
         end = self.audience.work.get_final_status(item) if item in self.contained_items else None
         status = self._open_item_statuses.get(item) or (end.value if end else INDIRECT_LIST)
+        explained = self.audience.work.explain_status(item)
         return {
             "item": self.viewer.describe_item(item),
             "status": "not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else status,
-            **serialize_status(
-                self.audience.work.explain_status(item),
-                self.audience.render_short_name,
-                "work_status",
-                self.audience.words,
-            ),
+            "work_status": explained.status.value,
+            "reasons": list_reason_texts(explained, self.audience.render_short_name, self.audience.words),
             "indirect": self.audience.is_open(item) and item not in self.contained_items,
             "stage": taken_by.stage.value.replace("-", " ") if taken_by else None,
             "by": taken_by.by if taken_by else None,
@@ -125,23 +130,23 @@ class PlanPresenter:
             "awaited_by": self.rollup.awaited[item],
         }
 
-    def build_rows(self, items: Sequence[IssueId]) -> PageData:
+    def build_rows(self, items: Sequence[IssueId]) -> FirstRows[WorkRow]:
         """Return the rows of the first ``items``, and the number of those that are left out."""
         return {"rows": [*map(self.build_row, items[:MAX_PLAN_ROWS])], "more": len(items[MAX_PLAN_ROWS:])}
 
-    def build_ready_rows(self) -> PageData:
+    def build_ready_rows(self) -> FirstRows[WorkRow]:
         return self.build_rows(self.rollup.ready)
 
-    def build_taken_rows(self) -> PageData:
+    def build_taken_rows(self) -> FirstRows[WorkRow]:
         """Return the rows of the items that somebody has taken, among the plan's work and all that it waits for."""
         return self.build_rows(
             sorted(item for item in self.rollup.open if find_taken_reason(item, self.audience.state))
         )
 
-    def build_silence_rows(self) -> PageData:
+    def build_silence_rows(self) -> FirstRows[SilenceRow]:
         """Return the rows that say which awareness rules are silenced for items of the plan, by whom and until when."""
         silenced = list_plan_silences(self.master, self.audience)
-        rows = [
+        rows: list[SilenceRow] = [
             {
                 "item": self.viewer.describe_item(item),
                 "rule": silence.rule.value,
@@ -152,7 +157,7 @@ class PlanPresenter:
         ]
         return {"rows": rows, "more": len(silenced[MAX_PLAN_ROWS:])}
 
-    def build_check_rows(self) -> PageData:
+    def build_check_rows(self) -> FirstRows[CheckRow]:
         """Return the check results of the open pull requests that are work of the plan, or close some of it.
 
         Failing pull requests come first, then those that wait for a dependency.
@@ -169,7 +174,7 @@ class PlanPresenter:
         pulls.sort(key=lambda pull: (not list_latest_failed_runs(state, pull), not is_waiting(pull), pull))
         return {"rows": [*map(self._build_check_row, pulls[:MAX_PLAN_ROWS])], "more": len(pulls[MAX_PLAN_ROWS:])}
 
-    def _build_check_row(self, pull: IssueId) -> PageData:
+    def _build_check_row(self, pull: IssueId) -> CheckRow:
         state = self.audience.state
         repository = state.repositories[pull.repo].snapshot
         level = get_check_level(state, pull.repo)
@@ -196,7 +201,7 @@ class PlanPresenter:
 
 def describe_first_items(
     items: Sequence[IssueId], viewer: Viewer, always_named: Container[IssueId] = (), limit: int = MAX_NAMED_ITEMS
-) -> PageData:
+) -> FirstItems:
     """Describe the first ``limit`` items and those in ``always_named``, and count how many more there are."""
     named = [viewer.describe_item(item) for index, item in enumerate(items) if index < limit or item in always_named]
     return {"named": named, "more": len(items) - len(named)}

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.page import BotParts, PageData, Viewer
+from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import may_see_cost
 from bot.features.awareness.stage.description import StageDescription, describe_plan_stage
@@ -21,16 +21,17 @@ class StageCard:
 
 
 async def build_stage_card(viewer: Viewer, parts: BotParts, plan: IssueId) -> StageCard:
-    def compute(reader: Viewer) -> PageData:
+    def compute(reader: Viewer) -> tuple[StageDescription, PlanUsage] | None:
         audience = reader.audience
         finder = StageFinder(audience, reader.live)
         stage = describe_plan_stage(plan, finder, audience.state.policy.language)
-        return {"stage": stage, "usage": stage and sum_plan_usage(plan, audience.work)}
+        return (stage, sum_plan_usage(plan, audience.work)) if stage else None
 
     cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "stage")
-    if cached["stage"] is None:
+    if cached is None:
         return StageCard()
-    return StageCard(cached["stage"], await _describe_usage(viewer, cached["usage"]))
+    stage, usage = cached
+    return StageCard(stage, await _describe_usage(viewer, usage))
 
 
 async def _describe_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:

@@ -1,13 +1,32 @@
 """Describes an agent's open question for the pages that offer to answer it."""
 
-from bot.dashboard.page import PageData, Viewer, format_iso_time
+from typing import TypedDict
+
+from bot.dashboard.page import Viewer, format_iso_time
 from bot.dashboard.submitting import format_item_path
+from bot.features.checks.review_data import NamedItem
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.state.feature_tables.holds import find_open_question
-from bot.vocabulary import IssueId, Permission
+from bot.vocabulary import IssueId, Permission, TextId
 
 
-async def describe_open_question(viewer: Viewer, item: IssueId) -> PageData | None:
+class QuestionRow(TypedDict):
+    """An agent's open question, with what the form of its answer needs."""
+
+    item: NamedItem
+    target: str
+    by: str
+    text: str
+    at: str | None
+    not_planned: bool
+    needs_no_change: bool
+    version: TextId | None
+    """Identifies the question. It is None if the viewer may not answer."""
+    longest: int
+    """The most characters of an answer."""
+
+
+async def describe_open_question(viewer: Viewer, item: IssueId) -> QuestionRow | None:
     """Return the data about the open question of ``item`` for the template macro ``answer``, or None if it has none."""
     if (pending := find_open_question(item, viewer.audience.state)) is None:
         return None

@@ -7,7 +7,9 @@ from datetime import datetime
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
+from typing import Any
 
+import msgspec
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
@@ -32,7 +34,7 @@ class PageFrame:
     path: str
     twin: str
     """The URL of the page's JSON version."""
-    menu: Sequence[Page]
+    menu: Sequence[Page[Any]]
     login: str
     csrf: str
     sign_in: str
@@ -104,6 +106,19 @@ def get_template_environment(language: Language) -> Environment:
     environment.filters["translated"] = translations.gettext
     environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))
     return environment
+
+
+def convert_to_page_data(record: object) -> PageData:
+    """Convert the typed record of a page, which is a dataclass or a TypedDict, to the types of JSON."""
+    data: PageData = msgspec.to_builtins(record, enc_hook=_convert_text)
+    return data
+
+
+def _convert_text(value: object) -> str:
+    """Convert a subclass of ``str``, such as Markdown, to plain text, which templates escape."""
+    if not isinstance(value, str):
+        raise TypeError(f"a page cannot hold a {type(value).__name__}")
+    return str(value)
 
 
 def render_html_response(template: str, data: PageData, frame: PageFrame, status: int = 200) -> Response:

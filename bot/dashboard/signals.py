@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from bot.dashboard.page import PageData, Viewer, format_iso_time
+from bot.dashboard.page import Viewer, format_iso_time
 from bot.features.awareness.needs import Entry, describe_entry, find_proposals
 from bot.features.awareness.ranking import format_silence_command, render_signal
 from bot.features.awareness.signal import AwarenessSignal
@@ -11,7 +11,6 @@ from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import can_be_approved
-from bot.record.plain import to_plain
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
 
@@ -96,9 +95,9 @@ def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:
     return Evidence(named, more=len(items) - len(named))
 
 
-def build_draft_rows(master: IssueId, viewer: Viewer) -> list[PageData]:
+def build_draft_rows(master: IssueId, viewer: Viewer) -> list[DraftRow]:
     """Build the rows of the drafts that are proposed in the comments of ``master``."""
-    return [to_plain(build_draft_row(name, viewer)) for name, _ in find_proposals(viewer.audience, {master})]
+    return [build_draft_row(name, viewer) for name, _ in find_proposals(viewer.audience, {master})]
 
 
 def build_draft_row(name: DraftId, viewer: Viewer) -> DraftRow:

@@ -4,7 +4,7 @@ import asyncio
 import re
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import parse_qsl, quote, urlencode, urlsplit
 
 import structlog
@@ -52,6 +52,7 @@ from bot.dashboard.proposals.typed_input import format_for_copying
 from bot.dashboard.render import (
     PageFrame,
     compute_data_version,
+    convert_to_page_data,
     render_html_response,
     render_json_response,
     serve_static_file,
@@ -93,7 +94,7 @@ _NEEDS_KEY_TEXT = message("Open the address with the key that ecos printed when 
 _OPERATORS_ONLY_TEXT = message("This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS.")
 
 
-def list_all_pages() -> tuple[Page, ...]:
+def list_all_pages() -> tuple[Page[Any], ...]:
     return (
         *activity.PAGES,
         *agents.PAGES,
@@ -114,6 +115,13 @@ def list_all_pages() -> tuple[Page, ...]:
         *search.PAGES,
         *run_pages.PAGES,
     )
+
+
+class _ComputedPage(NamedTuple):
+    data: PageData
+    incomplete: bool
+    """Whether the viewer's view may be incomplete."""
+    is_still_live: bool
 
 
 class _SignInRequired(UserMistake):
@@ -196,12 +204,12 @@ class Dashboard:
                 else Response(status_code=204)
             )
         read_at = self.parts.now()
-        data, incomplete = await self._compute_page_data(http)
+        data, incomplete, is_still_live = await self._compute_page_data(http)
         if path.endswith(".json"):
             return render_json_response(data | {"incomplete": True} if incomplete else data)
         frame = self._build_frame(http, page.title)
         version = compute_data_version(data, incomplete)
-        is_live = is_live and page.live_while(data)
+        is_live = is_live and is_still_live
         if "hx-request" in http.headers and not is_live:
             return Response(headers={"hx-refresh": "true"})
         frame = replace(frame, version=version, read_at=read_at, incomplete=incomplete, live=is_live)
@@ -225,7 +233,7 @@ class Dashboard:
     def _build_sign_in_error(self) -> _SignInRequired:
         return _SignInRequired(_NEEDS_KEY_TEXT if self.settings.key else _NEEDS_SIGN_IN_TEXT)
 
-    def _authorize_request(self, http: Http) -> tuple[Page, Request]:
+    def _authorize_request(self, http: Http) -> tuple[Page[Any], Request]:
         """Find the requested page and check that the visitor may open it. Return the page with its parsed request."""
         session = self.cookies.read_session(http)
         if session is None and self.settings.open is AnonymousAccess.NO:
@@ -236,7 +244,7 @@ class Dashboard:
         wants_json = http.scope["path"].endswith(".json")
         return page, Request(self.parts, values, dict(http.query_params), twin=wants_json)
 
-    def _find_page(self, path: str) -> tuple[Page, dict[str, Any]]:
+    def _find_page(self, path: str) -> tuple[Page[Any], dict[str, Any]]:
         """Return the page for ``path`` and the parameters in that path. Raises NotFound."""
         path = "/" if path == "/index.json" else path.removesuffix(".json")
         if len(path) > MAX_PATH_LENGTH:
@@ -247,22 +255,22 @@ class Dashboard:
                 return page, {name: convertor.convert(match[name]) for name, convertor in convertors.items()}
         raise NotFound
 
-    def _may_open_page(self, page: Page, session: SignInSession | None) -> bool:
+    def _may_open_page(self, page: Page[Any], session: SignInSession | None) -> bool:
         if page.operators:
             return self.viewers.is_operator(session.user if session else None)
         return session is not None or self.settings.open is not AnonymousAccess.NO
 
-    async def _compute_page_data(self, http: Http) -> tuple[PageData, bool]:
-        """Return the data of the requested page, and whether the viewer's view may be incomplete."""
+    async def _compute_page_data(self, http: Http) -> _ComputedPage:
         session = self.cookies.read_session(http)
         (page, request) = self._authorize_request(http)
         viewer, incomplete = await self.viewers.build_viewer(session.user if session else None)
         await self._yield_to_event_loop()
-        data = await page.data(viewer, request)
+        record = await page.data(viewer, request)
+        data = convert_to_page_data(record)
         if self.parts.is_stale(viewer.sees):
             data = data | {"stale": True}
         await self._yield_to_event_loop()
-        return data, incomplete
+        return _ComputedPage(data, incomplete, page.live_while(record))
 
     async def _yield_to_event_loop(self) -> None:
         """Let only one request continue in each round of the event loop, so that a burst does not hold up the bot."""
@@ -272,7 +280,8 @@ class Dashboard:
     async def _compute_page_version(self, http: Http) -> str:
         page, request = self._authorize_request(http)
         if page.news is None:
-            return compute_data_version(*await self._compute_page_data(http))
+            computed = await self._compute_page_data(http)
+            return compute_data_version(computed.data, computed.incomplete)
         session = self.cookies.read_session(http)
         viewer, _ = await self.viewers.build_viewer(session.user if session else None)
         return await page.news(viewer, request)
@@ -315,7 +324,7 @@ class Dashboard:
 
     def _render_form_page(self, http: Http, page: FormPage) -> Response:
         frame = replace(self._build_frame(http, page.title), confirmation=page.confirmation)
-        return render_html_response(page.template, page.data, frame, page.status)
+        return render_html_response(page.template, convert_to_page_data(page.data), frame, page.status)
 
     def _build_frame(self, http: Http, title: str) -> PageFrame:
         session = self.cookies.read_session(http)

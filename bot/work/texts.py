@@ -77,9 +77,6 @@ def render_reasons(
     )
 
 
-def serialize_status(
-    explained: ExplainedStatus, name: ItemNamer, key: str = "status", words: TextLookup | None = None
-) -> dict[str, object]:
-    """Return a status and its rendered reasons as JSON fields."""
-    reasons = [str(render_reason(reason, name, words=words)) for reason in explained.reasons]
-    return {key: explained.status.value, "reasons": reasons}
+def list_reason_texts(explained: ExplainedStatus, name: ItemNamer, words: TextLookup) -> list[str]:
+    """Return the reasons for a status in English, as JSON has them."""
+    return [str(render_reason(reason, name, words=words)) for reason in explained.reasons]

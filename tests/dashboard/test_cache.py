@@ -88,7 +88,7 @@ def test_text_erased_during_page_computation_is_not_served(harness: AgentHarness
     viewer, _ = harness.run(dashboard.viewers.build_viewer(None))
 
     def read(viewer: Viewer) -> PageData:
-        data = viewer.describe_item(item)
+        data = {"title": viewer.describe_item(item).title}
         harness.history._texts.pop(harness.state.items[item].title, None)
         return data
 

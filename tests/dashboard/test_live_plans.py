@@ -2,7 +2,8 @@
 
 import pytest
 
-from bot.cli.scan.report import Data, PlanReport
+from bot.cli.scan.report import PlanReport
+from bot.cli.scan.rows import ScannedPlan
 from bot.cli.scan.screen import show_plans
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -35,7 +36,7 @@ def harness() -> AgentHarness:
     return harness
 
 
-def report_plans(harness: AgentHarness) -> list[Data]:
+def report_plans(harness: AgentHarness) -> list[ScannedPlan]:
     audience = Audience(harness.state, harness.history.get_text, "")
     return PlanReport(audience, harness.state.repositories).list_plans()
 

@@ -34,7 +34,7 @@ async def list_visible_items(viewer: Viewer, request: Request) -> PageData:
     if "fail" in request.query:
         raise ERRORS[request.query["fail"]]
     items = map(viewer.describe_item, viewer.audience.state.items)
-    return {"error": sorted(f"{item['name']} {item['state']}" for item in items)}
+    return {"error": sorted(f"{item.name} {item.state}" for item in items)}
 
 
 class Site:

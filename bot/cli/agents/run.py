@@ -5,13 +5,13 @@ Its subcommands are in ``run_control.py``.
 
 import asyncio
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from textwrap import indent
-from typing import Any, cast
+from typing import Any, NotRequired, TypedDict, cast
 
 import click
 
@@ -153,7 +153,19 @@ async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfil
     await _run_agents(environment, Options(**run_command.make_context("run", []).params), profile)
 
 
-def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str) -> dict[str, Any]:
+class _WorkRequestFields(TypedDict):
+    """The fields of a request for work, before their values are checked."""
+
+    profile: str
+    runner: str
+    skills: list[str]
+    limits: dict[str, float]
+    together: NotRequired[bool | None]
+    plan: NotRequired[str]
+    issue: NotRequired[str]
+
+
+def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str) -> _WorkRequestFields:
     """Return the fields of a request for work that come from the profile."""
     slots = options.slots or profile.limits.get("slots", 1)
     return {
@@ -287,7 +299,21 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
     return EXIT_OK
 
 
-async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context: ContextReport) -> dict[str, Any]:
+class PlannedJob(TypedDict):
+    """What a dry run says of one job."""
+
+    item: str
+    title: str
+    attempt: int
+    workspace: Path
+    branch: str
+    setup: list[Sequence[str]]
+    command: Sequence[str]
+    test: list[Sequence[str]]
+    prompt: str
+
+
+async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context: ContextReport) -> PlannedJob:
     """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
     workspace = await parts.get_workspace(job)
     siblings = await preview_siblings(parts, job, workspace)
@@ -307,7 +333,7 @@ async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context
     }
 
 
-def _render_planned_job(job: Mapping[str, Any]) -> Iterator[str]:
+def _render_planned_job(job: PlannedJob) -> Iterator[str]:
     yield f"Would start {job['item']}, attempt {job['attempt']}: {collapse_whitespace(job['title'])}"
     yield f"  folder   {job['workspace']}"
     yield f"  branch   {job['branch']}"

@@ -5,7 +5,8 @@ from collections.abc import Collection, Iterable, Iterator
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import align_columns, collapse_whitespace, format_count
-from bot.cli.scan.report import Data, PlanReport
+from bot.cli.scan.report import PlanReport
+from bot.cli.scan.rows import ScannedPlan
 from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
 from bot.vocabulary import IssueRef, ItemKind, RepoId
@@ -29,7 +30,7 @@ class PlanMenu:
         self.listed = [plan for plan in plans if plan["state"] == "open"]
         """The open plans: first the proposed ones, then the newest."""
         self.listed.sort(key=lambda plan: not _is_worth_proposing(plan))
-        self.proposed: list[Data] = [*filter(_is_worth_proposing, self.listed)][:MAX_PROPOSED_PLANS]
+        self.proposed: list[ScannedPlan] = [*filter(_is_worth_proposing, self.listed)][:MAX_PROPOSED_PLANS]
         """The plans that ecos suggests as master issues."""
 
     def render_lines(self, named: Iterable[IssueRef]) -> Iterator[str]:
@@ -67,7 +68,7 @@ class PlanMenu:
         items = (item for word in words for item in groups.get(word.casefold(), [word]))
         return tuple(dict.fromkeys(map(self._resolve_issue, items)))
 
-    def _describe_unlisted_plans(self, issues: Iterable[IssueRef]) -> list[Data]:
+    def _describe_unlisted_plans(self, issues: Iterable[IssueRef]) -> list[ScannedPlan]:
         """Describe as plans those of ``issues`` that are open and not in the list."""
         listed_items = {plan["item"] for plan in self.listed}
         items = (self._ledger.resolve_item(str(issue)) for issue in issues)
@@ -96,11 +97,11 @@ class PlanMenu:
         return ref
 
 
-def _is_worth_proposing(plan: Data) -> bool:
+def _is_worth_proposing(plan: ScannedPlan) -> bool:
     """Return whether the plan has open work and is not known to be written by an outsider."""
     return bool(plan["trusted"] and plan["done"] < plan["total"])
 
 
-def _shorten_title(plan: Data) -> str:
+def _shorten_title(plan: ScannedPlan) -> str:
     title = collapse_whitespace(plan["title"] or "")
     return title if len(title) <= MAX_TITLE_LENGTH else f"{title[: MAX_TITLE_LENGTH - 1]}…"

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
+from typing import TypedDict
 
 import click
 
@@ -14,11 +15,12 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.features.awareness.needs import Entry, collect_needs, describe_entry, list_advice, select_brief_entries
 from bot.features.awareness.ranking import format_silence_command, list_signals, list_silences
 from bot.features.awareness.signal import FIGURE_NAMES
+from bot.features.runs.turn import TurnCause
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Instant
+from bot.vocabulary import DAY, Instant, IssueRef
 
 
 @click.command("brief")
@@ -84,7 +86,23 @@ def _format_piped_line(rule: str, since: str, text: str) -> str:
     return f"{rule:13}  {since_text:16}  {text}"
 
 
-def _build_json_entry(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
+class ReminderJson(TypedDict):
+    """A line of the brief as ``--json`` prints it."""
+
+    rule: str
+    item: IssueRef | None
+    since: Instant | None
+    evidence: list[IssueRef | None]
+    cause: TurnCause | None
+    figures: dict[str, int]
+    text: str
+    more: int
+    """The number of similar reminders that have no line."""
+    silence: str | None
+    """The command that hides it."""
+
+
+def _build_json_entry(entry: Entry, more: int, audience: Audience) -> ReminderJson:
     state = audience.state
     signal = entry.signal
     evidence = signal.evidence if signal else entry.pulls or [turn.item for turn in entry.turns[1:]]

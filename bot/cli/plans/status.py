@@ -1,7 +1,7 @@
 """``ecos status``: shows what ecos knows, now or at an earlier time. It changes nothing."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 import click
 
@@ -58,7 +58,7 @@ from bot.state.views import (
 from bot.system.terminal import get_program_name
 from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import compute_progress
-from bot.work.texts import serialize_status
+from bot.work.texts import list_reason_texts
 
 OverviewLine = tuple[str, bool]
 """A line of the overview, and whether a terminal shows it without ``--all``."""
@@ -114,7 +114,7 @@ def _build_plan_report(ledger: LedgerView) -> PlanReport:
     return PlanReport(ledger.build_audience(), ledger.state.repositories)
 
 
-def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -> Any:
+def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -> dict[str, object]:
     extra_fields = {
         "served": list_served_accounts(ledger.state),
         "unserved": explain_why_nobody_is_served(ledger.state, report or {}),
@@ -124,7 +124,9 @@ def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -
         "privacy": list_privacy_warnings(ledger.state, ledger.history.get_text),
         "mistakes": dict(list_invalid_config_files(ledger.state)),
     }
-    return _add_referenced_texts(to_json_value(build_overview(ledger.state)) | to_json_value(extra_fields), ledger)
+    return dict(
+        _add_referenced_texts(to_json_value(build_overview(ledger.state)) | to_json_value(extra_fields), ledger)
+    )
 
 
 def _render_overview(
@@ -219,21 +221,35 @@ def _build_item_status(ledger: LedgerView, item: IssueId) -> ItemStatus:
     return build_item_status(ledger.state, item, lanes_by_cause)
 
 
-def _build_item_json(ledger: LedgerView, item: IssueId) -> Any:
+class ProgressCounts(TypedDict):
+    done: int
+    total: int
+    dropped: int
+
+
+class ItemWork(TypedDict):
+    """What ``--json`` adds to the stored facts of an item."""
+
+    status: str | None
+    reasons: list[str]
+    progress: ProgressCounts
+    uncounted: int
+    uncounted_ticked: int
+
+
+def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
     row = _build_item_status(ledger, item)
     audience = ledger.build_audience()
     plan_progress = compute_progress(item, audience.work)
-    work = (
-        serialize_status(audience.work.explain_status(item), audience.render_short_name, words=audience.words)
-        if row.seen
-        else {}
-    )
-    counts = {
+    explained = audience.work.explain_status(item) if row.seen else None
+    work: ItemWork = {
+        "status": explained.status.value if explained else None,
+        "reasons": list_reason_texts(explained, audience.render_short_name, audience.words) if explained else [],
         "progress": {"done": plan_progress.done, "total": plan_progress.total, "dropped": plan_progress.dropped},
         "uncounted": len(plan_progress.uncounted_tasks),
         "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
     }
-    return _add_referenced_texts(to_json_value(row), ledger) | {"status": None, "reasons": []} | work | counts
+    return {**_add_referenced_texts(to_json_value(row), ledger), **work}
 
 
 def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None, show_all: bool) -> None:

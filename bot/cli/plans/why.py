@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from typing import TypedDict
 
 import click
 
@@ -144,7 +144,18 @@ def _explain_feature_subject(subject: str, ledger: LedgerView) -> bool:
     return False
 
 
-def _build_event_json(event: CauseEvent) -> dict[str, Any]:
+class EntryJson(TypedDict):
+    """A log entry as ``--json`` prints it."""
+
+    index: int
+    term: int
+    recorded_at: int
+    kind: str
+    repeated: bool
+    payload: object
+
+
+def _build_event_json(event: CauseEvent) -> EntryJson:
     entry = event.entry
     payload = json.loads(entry.payload) if entry.payload else None
     return {

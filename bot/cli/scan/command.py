@@ -13,8 +13,9 @@ from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.client.targets import find_checkout_repository, parse_target
 from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
 from bot.cli.scan.github import RateLimited
-from bot.cli.scan.report import Data, PlanReport
+from bot.cli.scan.report import PlanReport
 from bot.cli.scan.repositories import Found
+from bot.cli.scan.rows import ScanSummary
 from bot.cli.scan.running import ScanClient, describe_scan_problem, read_scan_environment
 from bot.cli.scan.screen import (
     NEXT_STEPS_NOTE,
@@ -34,6 +35,7 @@ from bot.config.settings import read_settings
 from bot.config.values import parse_whole_number
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.plan_finder.report import FileListGap
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, is_selected
 from bot.state.repo_settings import find_master_issues
@@ -180,7 +182,7 @@ def _show_scan_results(
         show_note(substitute_program_name(NEXT_STEPS_NOTE if is_saved else NOT_SAVED_NOTE).format(folder), err=False)
 
 
-def _list_caveats(data: Data, session: ScanSession) -> list[str]:
+def _list_caveats(data: ScanSummary, session: ScanSession) -> list[str]:
     """Return the notes that say in which ways the scan's results may be incomplete or unreliable."""
     notes = [UNKNOWN_RIGHTS_NOTE] if data["rights_unknown"] else []
     if not session.github.token_source and session.failure is None:
@@ -192,7 +194,7 @@ def _list_caveats(data: Data, session: ScanSession) -> list[str]:
     return notes + session.describe_blocked() + _describe_gaps(data["plan_file_gaps"])
 
 
-def _describe_gaps(gaps: list[Data]) -> list[str]:
+def _describe_gaps(gaps: list[FileListGap]) -> list[str]:
     """Say which repositories may have more plan files than are listed."""
     notes = []
     for reason, note in PLAN_FILE_GAP_NOTES.items():

@@ -1,8 +1,21 @@
 """Builds the JSON data about plans and their work from which ``ecos scan`` and ``ecos status`` make their screens."""
 
 from collections.abc import Collection, Iterable, Sequence
-from typing import Any
 
+from bot.cli.scan.rows import (
+    GeneralReminder,
+    ItemReminder,
+    ItemsAndLinks,
+    PlanRollUp,
+    ReadyIssue,
+    ScannedItem,
+    ScannedLink,
+    ScannedPlan,
+    ScanSummary,
+    WorkGroup,
+    WorkItem,
+    WorkTask,
+)
 from bot.features.awareness.needs import (
     Entry,
     collect_needs,
@@ -15,7 +28,12 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import list_signals
 from bot.features.awareness.signal import AwarenessSignal
 from bot.features.claims.texts import render_rank_reasons
-from bot.features.plan_finder.report import describe_plan_file, list_incomplete_repositories, list_plan_files
+from bot.features.plan_finder.report import (
+    PlanFileLink,
+    describe_plan_file,
+    list_incomplete_repositories,
+    list_plan_files,
+)
 from bot.features.rollup.data import PlanSummary
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.say.audience import Audience
@@ -32,9 +50,8 @@ from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_
 from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import WorkStatus
-from bot.work.texts import serialize_status
+from bot.work.texts import list_reason_texts
 
-Data = dict[str, Any]
 MAX_LISTED_ISSUES = 10
 """The most ready issues, and the most blocked issues, that the summary lists."""
 
@@ -55,7 +72,7 @@ class PlanReport:
         self._state = audience.state
         self._repos = {*repos}
 
-    def build_summary(self, bot_view: Audience | None = None, live: LiveFacts = NO_LIVE_FACTS) -> Data:
+    def build_summary(self, bot_view: Audience | None = None, live: LiveFacts = NO_LIVE_FACTS) -> ScanSummary:
         """Return the plans, what needs a person, and the blocked and ready work.
 
         ``bot_view`` and ``live`` come from the user's bot, if they have one.
@@ -88,40 +105,40 @@ class PlanReport:
             "ready": [*map(self._describe_ready_issue, ready[:MAX_LISTED_ISSUES])],
         }
 
-    def list_plans(self) -> list[Data]:
+    def list_plans(self) -> list[ScannedPlan]:
         """Return all plans, the live ones first, by recent progress."""
         state = self._state
         plans = (master for master in find_master_issues(state) if master.repo in self._repos and master in state.items)
         activities = {plan: assess_plan_activity(plan, self._audience.work) for plan in plans}
         return [self._describe_plan(plan, activities[plan]) for plan in sort_plans_by_activity(activities)]
 
-    def list_items_and_links(self) -> Data:
+    def list_items_and_links(self) -> ItemsAndLinks:
         """Return every item and every link of the repositories, including closed items."""
         items = sorted(item for item in self._state.items if item.repo in self._repos)
         return {"items": [*map(self._describe_item, items)], "links": [*map(self._describe_link, self._list_links())]}
 
-    def build_roll_up(self, item: IssueId) -> Data:
+    def build_roll_up(self, item: IssueId) -> PlanRollUp:
         """Return the plan ``item`` with its work, grouped by status. An entry of a checklist has only a title."""
         summary = PlanSummary(item, self._audience)
         ticked, unticked = summary.list_task_texts(self._audience)
         ticked_uncounted = self._audience.get_entry_texts(item, summary.progress.ticked_uncounted_tasks)
-        work = {
+        work: dict[WorkGroup, Sequence[WorkItem | WorkTask]] = {
             "waiting": [self._describe_blocked_item(wait.item) for wait in summary.waits],
             "in_progress": [*map(self._describe_item_in_progress, summary.in_progress)],
-            "on_hold": [*map(self._describe_item, summary.on_hold)],
-            "ready": [*map(self._describe_item, summary.ready)],
-            "tasks": [{"title": title} for title in unticked],
+            "on_hold": [WorkItem(**self._describe_item(part)) for part in summary.on_hold],
+            "ready": [WorkItem(**self._describe_item(part)) for part in summary.ready],
+            "tasks": [WorkTask(title=title) for title in unticked],
             "done": [
                 *self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DONE)),
-                *({"title": title} for title in ticked),
+                *(WorkTask(title=title) for title in ticked),
             ],
-            "uncounted_ticked": [{"title": title} for title in ticked_uncounted],
+            "uncounted_ticked": [WorkTask(title=title) for title in ticked_uncounted],
             "dropped": self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DROPPED)),
         }
         activity = assess_plan_activity(item, self._audience.work)
-        return self._describe_plan(item, activity) | {"work": work, "indirect": summary.indirect}
+        return {**self._describe_plan(item, activity), "work": work, "indirect": summary.indirect}
 
-    def _list_plan_files(self) -> list[Data]:
+    def _list_plan_files(self) -> list[PlanFileLink]:
         repositories = self._state.repositories
         pages = self._audience.pages
         return [
@@ -129,7 +146,7 @@ class PlanReport:
             for repo, path in list_plan_files(self._state, self._repos, self._audience.words)
         ]
 
-    def _list_brief_entries(self, bot_view: Audience | None, live: LiveFacts) -> list[Data]:
+    def _list_brief_entries(self, bot_view: Audience | None, live: LiveFacts) -> list[ItemReminder | GeneralReminder]:
         """List the lines of ``ecos brief`` that concern these repositories.
 
         A line about a paused profile is included, since that profile holds up all of them.
@@ -139,10 +156,14 @@ class PlanReport:
         sources = needs | dict.fromkeys(list_advice(all_signals), self._audience)
         relevant = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
-            (self._describe_item(entry.item) if entry.item else {"item": None, "url": None})
-            | {"rule": entry.rule, "text": describe_entry(entry, sources[entry], more)}
+            self._describe_reminder(entry, describe_entry(entry, sources[entry], more))
             for entry, more in select_brief_entries(relevant)
         ]
+
+    def _describe_reminder(self, entry: Entry, text: str) -> ItemReminder | GeneralReminder:
+        if entry.item:
+            return ItemReminder(**self._describe_item(entry.item), rule=entry.rule, text=text)
+        return GeneralReminder(item=None, url=None, rule=entry.rule, text=text)
 
     def _find_needs(
         self, all_signals: Sequence[AwarenessSignal], bot_view: Audience | None, live: LiveFacts
@@ -173,10 +194,11 @@ class PlanReport:
             if record.is_in_effect and (link.source.repo in self._repos or link.target.repo in self._repos)
         )
 
-    def _describe_item(self, item: IssueId) -> Data:
+    def _describe_item(self, item: IssueId) -> ScannedItem:
         snapshot = self._state.items[item]
         name = self._state.repositories[item.repo].snapshot.name
         path = "issues" if snapshot.kind is ItemKind.ISSUE else "pull"
+        explained = self._audience.work.explain_status(item)
         return {
             "item": self._format_reference(item),
             "kind": snapshot.kind,
@@ -184,11 +206,11 @@ class PlanReport:
             "title": self._audience.words(snapshot.title),
             "trusted": is_trusted_author(snapshot.author, item.repo, self._state),
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
-        } | serialize_status(
-            self._audience.work.explain_status(item), self._audience.render_short_name, words=self._audience.words
-        )
+            "status": explained.status.value,
+            "reasons": list_reason_texts(explained, self._audience.render_short_name, self._audience.words),
+        }
 
-    def _describe_link(self, link: Link) -> Data:
+    def _describe_link(self, link: Link) -> ScannedLink:
         return {
             "source": self._format_reference(link.source),
             "relation": link.relation,
@@ -196,7 +218,7 @@ class PlanReport:
             "confirmed": self._state.links[link].is_confirmed,
         }
 
-    def _describe_plan(self, item: IssueId, activity: PlanActivity) -> Data:
+    def _describe_plan(self, item: IssueId, activity: PlanActivity) -> ScannedPlan:
         return {
             **self._describe_item(item),
             **PlanSummary(item, self._audience).count_by_status(),
@@ -205,27 +227,32 @@ class PlanReport:
             "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
         }
 
-    def _describe_ready_issue(self, ranked: RankedItem) -> Data:
+    def _describe_ready_issue(self, ranked: RankedItem) -> ReadyIssue:
         last_active = format_day(self._state.items[ranked.item].updated_at)
-        return self._describe_item(ranked.item) | {
+        return {
+            **self._describe_item(ranked.item),
             "why": str(render_rank_reasons(ranked, self._audience.render_short_name)),
             "active": last_active,
         }
 
-    def _describe_blocked_item(self, item: IssueId) -> Data:
+    def _describe_blocked_item(self, item: IssueId) -> WorkItem:
         blockers = self._audience.work.find_blockers(item)
-        return self._describe_item(item) | {"waits_for": [self._format_reference(blocker.item) for blocker in blockers]}
+        return {
+            **self._describe_item(item),
+            "waits_for": [self._format_reference(blocker.item) for blocker in blockers],
+        }
 
-    def _describe_item_in_progress(self, item: IssueId) -> Data:
+    def _describe_item_in_progress(self, item: IssueId) -> WorkItem:
         holder = find_taken_reason(item, self._state)
-        return self._describe_item(item) | {
+        return {
+            **self._describe_item(item),
             "by": holder.by if holder else "",
             "can_be_closed": is_finished_plan(item, self._audience.work),
         }
 
-    def _describe_ended_pieces(self, pieces: Iterable[Sequence[IssueId]]) -> list[Data]:
+    def _describe_ended_pieces(self, pieces: Iterable[Sequence[IssueId]]) -> list[WorkItem]:
         """Describe each done or dropped piece of a plan by its first item."""
-        return [self._describe_item(items[0]) for items in pieces]
+        return [WorkItem(**self._describe_item(items[0])) for items in pieces]
 
     def _rank_by_recency(self, item: IssueId) -> tuple[bool, int, IssueId]:
         """Return a sort key that puts open items first, and among them the most recently updated."""

@@ -11,8 +11,9 @@ from rich.text import Text
 from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text, replace_hidden_characters
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console, print_table
-from bot.cli.scan.report import Data
+from bot.cli.scan.rows import PlanRollUp, ScannedItem, ScannedPlan, ScanSummary, WorkGroup, WorkItem, WorkTask
 from bot.features.plan_finder.facts import ListGapReason
+from bot.features.plan_finder.report import PlanFileLink
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import PlanLiveness
 from bot.work.reasons import WorkStatus
@@ -25,12 +26,30 @@ MAX_PLAN_FILES_SHOWN = 12
 BAR_WIDTH = 10
 MAX_FOLDED_NAMES = 3
 """How many dormant plans, and how many empty ones, are named in the line that stands for them all."""
-_GROUP_LABELS = (
-    *(("waiting", "blocked"), ("in_progress", "in progress"), ("on_hold", "on hold")),
-    *(("ready", "ready"), ("tasks", "without an issue"), ("dropped", "dropped")),
+_GROUP_LABELS: dict[WorkGroup, str] = {
+    "waiting": "blocked",
+    "in_progress": "in progress",
+    "on_hold": "on hold",
+    "ready": "ready",
+    "tasks": "without an issue",
+    "dropped": "dropped",
+}
+_ALL_GROUP_LABELS: dict[WorkGroup, str] = {
+    **_GROUP_LABELS,
+    "done": "done",
+    "uncounted_ticked": "ticked, outside the total",
+}
+_OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS.items() if key in ("waiting", "in_progress", "ready")}
+_TABLE_GROUP_ORDER: tuple[WorkGroup, ...] = (
+    "in_progress",
+    "waiting",
+    "ready",
+    "on_hold",
+    "tasks",
+    "done",
+    "uncounted_ticked",
+    "dropped",
 )
-_OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS if key in ("waiting", "in_progress", "ready")}
-_TABLE_GROUP_ORDER = ("in_progress", "waiting", "ready", "on_hold", "tasks", "done", "uncounted_ticked", "dropped")
 _TASK_STATUS_BY_GROUP = {"tasks": "no issue", "done": "done", "uncounted_ticked": "ticked"}
 _FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
@@ -63,11 +82,11 @@ def show_progress_bar() -> Iterator[tuple[Progress, TaskID]]:
         yield bar, bar.add_task("Asking GitHub", total=None)
 
 
-def show_scan_summary(data: Data) -> None:
+def show_scan_summary(data: ScanSummary) -> None:
     _print_lines(partial(_render_scan_summary, data))
 
 
-def show_plans(plans: list[Data], *, unfold: bool) -> None:
+def show_plans(plans: list[ScannedPlan], *, unfold: bool) -> None:
     """Print the open plans. Dormant and empty ones share one line, unless ``unfold``."""
     listed = _select_plans(plans, unfold=unfold)
     if not (is_stdout_terminal() and listed):
@@ -76,7 +95,7 @@ def show_plans(plans: list[Data], *, unfold: bool) -> None:
     rows = [
         (
             _build_item_link(plan),
-            plan["title"],
+            plan["title"] or "",
             _render_table_progress(plan),
             *(str(plan[key] or "") for key in _OPEN_GROUP_LABELS),
         )
@@ -88,7 +107,7 @@ def show_plans(plans: list[Data], *, unfold: bool) -> None:
         show_note(folded, err=False)
 
 
-def _render_table_progress(plan: Data) -> Text:
+def _render_table_progress(plan: ScannedPlan) -> Text:
     """Return a plan's progress bar for the table of all plans, with a remark if it is finished or dormant."""
     if plan["can_be_closed"]:
         return _render_bar(plan) + " can be closed"
@@ -97,14 +116,14 @@ def _render_table_progress(plan: Data) -> Text:
     return _render_bar(plan)
 
 
-def _select_plans(plans: list[Data], *, unfold: bool) -> list[Data]:
+def _select_plans(plans: list[ScannedPlan], *, unfold: bool) -> list[ScannedPlan]:
     """Return the plans that get a row of their own."""
     if unfold:
         return [plan for plan in plans if plan["state"] == "open"]
     return [plan for plan in plans if plan["activity"] == PlanLiveness.LIVE]
 
 
-def _summarize_idle_plans(plans: list[Data]) -> str:
+def _summarize_idle_plans(plans: list[ScannedPlan]) -> str:
     """Return the line that stands for all dormant and empty plans, if there are any."""
     groups = []
     for kind in (PlanLiveness.DORMANT, PlanLiveness.EMPTY):
@@ -114,7 +133,7 @@ def _summarize_idle_plans(plans: list[Data]) -> str:
     return f"{', '.join(groups)}: see `{get_program_name()} status --all`" if groups else ""
 
 
-def show_roll_up(plan: Data, *, whole: bool = True, headline: str = "") -> None:
+def show_roll_up(plan: PlanRollUp, *, whole: bool = True, headline: str = "") -> None:
     """Print a plan with its progress and its work.
 
     Without ``whole``, a terminal shows only as much of the open work as fits on it, or of the finished work if
@@ -149,7 +168,7 @@ def show_roll_up(plan: Data, *, whole: bool = True, headline: str = "") -> None:
         )
 
 
-def _describe_own_status(plan: Data) -> str:
+def _describe_own_status(plan: ScannedPlan) -> str:
     """Return a sentence about the plan's own issue if it can be closed, is blocked or is on hold."""
     if plan["can_be_closed"]:
         return _FINISHED_PLAN_NOTE
@@ -158,7 +177,7 @@ def _describe_own_status(plan: Data) -> str:
     return ""
 
 
-def _join_reasons(entry: Data) -> str:
+def _join_reasons(entry: WorkItem | ScannedPlan) -> str:
     """Return why an item has its status, or that it can be closed if it is a finished plan."""
     return _FINISHED_PLAN_NOTE if entry.get("can_be_closed") else "; ".join(entry["reasons"])
 
@@ -174,14 +193,14 @@ def _select_rows_that_fit(groups: list[list[Row]], max_rows: int) -> list[Row]:
     ]
 
 
-def _build_work_row(entry: Data, group: str) -> Row:
+def _build_work_row(entry: WorkItem | WorkTask, group: WorkGroup) -> Row:
     if "item" not in entry:
         return (_TASK_STATUS_BY_GROUP[group], "", entry["title"], "")
     reasons = _join_reasons(entry).replace("`", "")
-    return (entry["status"].replace("_", " "), _build_item_link(entry), entry["title"], reasons)
+    return (entry["status"].replace("_", " "), _build_item_link(entry), entry["title"] or "", reasons)
 
 
-def _build_item_link(item: Data) -> Text:
+def _build_item_link(item: ScannedItem) -> Text:
     return build_cell(_strip_owner(item["item"]), item["url"])
 
 
@@ -200,20 +219,20 @@ def _print_lines(render_lines: Callable[[int | None], Iterator[Text]]) -> None:
         output.print(line, soft_wrap=True)
 
 
-def _render_roll_up(plan: Data, headline: str, width: int | None) -> Iterator[Text]:
+def _render_roll_up(plan: PlanRollUp, headline: str, width: int | None) -> Iterator[Text]:
     yield from _render_plan(plan, width, headline)
     if own_status := _describe_own_status(plan):
         yield Text(f"    {own_status}")
-    for key, label in (*_GROUP_LABELS, ("done", "done"), ("uncounted_ticked", "ticked, outside the total")):
+    for key, label in _ALL_GROUP_LABELS.items():
         if rows := plan["work"][key]:
             yield _render_heading(label.capitalize(), str(len(rows)))
         for entry in rows:
             yield _render_title_line(entry, width)
             if "url" in entry and key != "done":
-                yield _render_url_line(entry, _join_reasons(entry))
+                yield _render_url_line(entry["url"], _join_reasons(entry))
 
 
-def _render_scan_summary(data: Data, width: int | None) -> Iterator[Text]:
+def _render_scan_summary(data: ScanSummary, width: int | None) -> Iterator[Text]:
     counts = data["counts"]
     repos = data["repositories"]
     scope = ", ".join(repos) if len(repos) <= 3 else f"{len(repos)} repositories"
@@ -227,22 +246,24 @@ def _render_scan_summary(data: Data, width: int | None) -> Iterator[Text]:
     if data["plan_files"]:
         yield from _render_plan_files(data["plan_files"])
     yield _render_heading("Needs a person", "" if data["attention"] else "nothing")
-    for entry in data["attention"]:
-        yield Text(f"  {_sanitize_line(entry['text'])}")
-        if entry["url"] and entry["url"] not in entry["text"]:
-            yield _render_url_line(entry, "")
+    for reminder in data["attention"]:
+        yield Text(f"  {_sanitize_line(reminder['text'])}")
+        if reminder["url"] and reminder["url"] not in reminder["text"]:
+            yield _render_url_line(reminder["url"], "")
     if blocked := data["blocked"][:MAX_BLOCKED_SHOWN]:
         yield _render_heading("Blocked issues", f"{len(blocked)} of {counts['blocked']:,}")
     for entry in blocked:
         yield _render_title_line(entry, width)
-        yield _render_url_line(entry, "; ".join(entry["reasons"]))
+        yield _render_url_line(entry["url"], "; ".join(entry["reasons"]))
     yield _render_heading("Ready to start", f"{min(MAX_READY_SHOWN, counts['ready'])} of {counts['ready']:,}")
-    for entry in data["ready"][:MAX_READY_SHOWN]:
-        yield _render_title_line(entry, width)
-        yield _render_url_line(entry, f"{entry['why']}, last active {entry['active']}")
+    for issue in data["ready"][:MAX_READY_SHOWN]:
+        yield _render_title_line(issue, width)
+        yield _render_url_line(issue["url"], f"{issue['why']}, last active {issue['active']}")
 
 
-def _render_plan_list(plans: list[Data], max_plans: int, width: int | None, *, unfold: bool = False) -> Iterator[Text]:
+def _render_plan_list(
+    plans: list[ScannedPlan], max_plans: int, width: int | None, *, unfold: bool = False
+) -> Iterator[Text]:
     open_plans = [plan for plan in plans if plan["state"] == "open"]
     no_plans_hint = (
         "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic. "
@@ -262,7 +283,7 @@ def _render_plan_list(plans: list[Data], max_plans: int, width: int | None, *, u
         yield Text(f"  {folded}", "dim")
 
 
-def _render_plan_files(files: list[Data]) -> Iterator[Text]:
+def _render_plan_files(files: list[PlanFileLink]) -> Iterator[Text]:
     """Yield a heading, and for each plan file the command that splits it.
 
     A command is never cut, so that it can be copied.
@@ -276,7 +297,7 @@ def _render_plan_files(files: list[Data]) -> Iterator[Text]:
         yield Text(f"  … and {more} more: --web and --json have all", "dim")
 
 
-def _select_files(files: list[Data]) -> list[Data]:
+def _select_files(files: list[PlanFileLink]) -> list[PlanFileLink]:
     """Return the first files of each repository, so that one with many does not hide the others."""
     counts = Counter[str]()
     ranks = []
@@ -287,19 +308,19 @@ def _select_files(files: list[Data]) -> list[Data]:
     return [files[index] for index in sorted(indexes)]
 
 
-def _render_plan(plan: Data, width: int | None, headline: str = "") -> Iterator[Text]:
+def _render_plan(plan: ScannedPlan, width: int | None, headline: str = "") -> Iterator[Text]:
     yield _render_title_line(plan, width)
     if headline:
         yield Text(f"    {headline}")
     yield Text.assemble("    ", _render_progress(plan), "  ", (plan["url"], "dim"))
 
 
-def _render_progress(plan: Data) -> Text:
+def _render_progress(plan: ScannedPlan) -> Text:
     """Return a plan's progress bar, followed by the counts of its work by status."""
     done = plan["done"]
     total = plan["total"]
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
-    parts += [f"{plan[key]} {label}" for key, label in _GROUP_LABELS if plan[key]]
+    parts += [f"{plan[key]} {label}" for key, label in _GROUP_LABELS.items() if plan[key]]
     if plan["uncounted"]:
         parts.append(f"checkboxes outside the total: {plan['uncounted_ticked']} of {plan['uncounted']} ticked")
     if plan["criteria"]:
@@ -311,7 +332,7 @@ def _render_progress(plan: Data) -> Text:
     return _render_bar(plan, " · ".join(parts))
 
 
-def _render_bar(plan: Data, label: str = "") -> Text:
+def _render_bar(plan: ScannedPlan, label: str = "") -> Text:
     done = plan["done"]
     total = plan["total"]
     filled = done * BAR_WIDTH // max(1, total)
@@ -323,7 +344,7 @@ def _render_heading(title: str, detail: str) -> Text:
     return Text.assemble("\n", (title, "bold"), (f"  {detail}" if detail else "", "dim"))
 
 
-def _render_title_line(entry: Data, width: int | None) -> Text:
+def _render_title_line(entry: ScannedItem | WorkTask, width: int | None) -> Text:
     name = f"{_strip_owner(entry['item'])}  " if "item" in entry else "- "
     line = Text.assemble("  ", (name, "cyan"), _sanitize_line(entry["title"]))
     if width is not None:
@@ -335,8 +356,8 @@ def _strip_owner(item: str) -> str:
     return item.partition("/")[2]
 
 
-def _render_url_line(entry: Data, detail: str) -> Text:
-    return Text.assemble("    ", f"{_sanitize_line(detail)}  " if detail else "", (entry["url"], "dim"))
+def _render_url_line(url: str, detail: str) -> Text:
+    return Text.assemble("    ", f"{_sanitize_line(detail)}  " if detail else "", (url, "dim"))
 
 
 def _sanitize_line(words: str | None) -> str:

@@ -3,11 +3,11 @@
 import re
 from collections.abc import Callable, Mapping
 from itertools import accumulate
-from typing import TypeVar
+from typing import Generic, Literal, NotRequired, TypedDict, TypeVar
 from unicodedata import east_asian_width
 
 from bot.dashboard.graphs.layout import NodeSize, lay_out_graph
-from bot.dashboard.page import PageData
+from bot.features.checks.review_data import NamedItem
 from bot.vocabulary import IssueId, RepoId
 
 MAX_NODES = 60
@@ -24,10 +24,46 @@ MAX_REPOSITORY_NAME_WIDTH = 17
 _INVALID_XML_CHARACTERS = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 Node = TypeVar("Node", bound=IssueId | RepoId)
-Edges = dict[tuple[Node, Node], PageData]
-"""Maps each edge to its fields. The field ``kind`` is "waits", "met" once it is done, or "part" from a part
-to its whole.
-"""
+NodeRow = TypeVar("NodeRow")
+
+
+class EdgeStyle(TypedDict):
+    kind: Literal["waits", "met", "part"]
+    """A dependency that is open or done, or the way from a part to its whole."""
+    critical: NotRequired[bool]
+    count: NotRequired[int]
+
+
+Edges = dict[tuple[Node, Node], EdgeStyle]
+_EdgeEnds = TypedDict("_EdgeEnds", {"from": int, "to": int})
+
+
+class DrawnEdge(_EdgeEnds):
+    """An edge between two nodes, which it names by their indexes."""
+
+    path: str
+    critical: bool
+    count: int
+    kind: str
+
+
+class NodeTexts(TypedDict):
+    label: str
+    lines: list[str]
+
+
+class PlacedNode(NodeTexts):
+    at: list[int]
+    """Its coordinates, x and y."""
+
+
+class Drawing(TypedDict, Generic[NodeRow]):
+    """A graph that is laid out. Each size is a width and a height."""
+
+    size: list[int]
+    node_size: list[int]
+    nodes: list[NodeRow]
+    edges: list[DrawnEdge]
 
 
 def limit_edges(edges: Edges[Node], max_nodes: int = MAX_NODES) -> Edges[Node]:
@@ -51,35 +87,40 @@ def collect_nodes(edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]
 
 
 def draw_graph(
-    edges: Edges[Node], describe_node: Callable[[Node], PageData], size: NodeSize = ITEM_NODE_SIZE
-) -> PageData:
+    edges: Edges[Node], describe_node: Callable[[Node, list[int]], NodeRow], size: NodeSize = ITEM_NODE_SIZE
+) -> Drawing[NodeRow]:
     """Lay out ``edges``, and return the graph as data for a template. Its nodes are listed from left to right.
 
-    ``describe_node`` returns a node's ``url``, ``label`` and ``lines``.
+    ``describe_node`` gets a node with its coordinates.
     """
     node_numbers = {node: index for index, node in enumerate(collect_nodes(edges))}
     layout = lay_out_graph([(node_numbers[source], node_numbers[target]) for source, target in edges], size)
     places = {node: layout.places[index] for node, index in node_numbers.items()}
     order = {node: index for index, node in enumerate(sorted(node_numbers, key=places.__getitem__))}
-    lines = [
-        {"from": order[source], "to": order[target], "path": layout.paths[node_numbers[source], node_numbers[target]]}
-        | {"critical": False, "count": 1}
-        | fields
+    lines: list[DrawnEdge] = [
+        {
+            "from": order[source],
+            "to": order[target],
+            "path": layout.paths[node_numbers[source], node_numbers[target]],
+            "critical": False,
+            "count": 1,
+            **fields,
+        }
         for (source, target), fields in edges.items()
     ]
     return {
         "size": [layout.width, layout.height],
         "node_size": [size.width, size.height],
-        "nodes": [describe_node(node) | {"at": [*places[node]]} for node in order],
+        "nodes": [describe_node(node, [*places[node]]) for node in order],
         "edges": lines[::-1],  # the most important are drawn on top
     }
 
 
-def build_item_node_texts(item: PageData) -> PageData:
+def build_item_node_texts(item: NamedItem) -> NodeTexts:
     """Return the ``label`` and the ``lines`` of an item's node. The item's number is never cut."""
-    name = item["name"]
-    title = item["title"]
-    number = f"#{item['number']}"
+    name = item.name
+    title = item.title
+    number = f"#{item.number}"
     short = _truncate_to_width(name.removesuffix(number), MAX_ITEM_NAME_WIDTH - len(number)) + number
     return {
         "label": _INVALID_XML_CHARACTERS.sub(" ", f"{name} {title}"),
@@ -87,8 +128,8 @@ def build_item_node_texts(item: PageData) -> PageData:
     }
 
 
-def build_repository_node_texts(repository: PageData) -> PageData:
-    return {"label": repository["name"], "lines": [_truncate_to_width(repository["short"], MAX_REPOSITORY_NAME_WIDTH)]}
+def build_repository_node_texts(name: str, short_name: str) -> NodeTexts:
+    return {"label": name, "lines": [_truncate_to_width(short_name, MAX_REPOSITORY_NAME_WIDTH)]}
 
 
 def _truncate_to_width(text: str, max_width: int) -> str:

@@ -14,7 +14,21 @@ from bot.dashboard.graphs.drawing import (
     draw_graph,
     limit_edges,
 )
-from bot.dashboard.page import PageData, Viewer
+from bot.dashboard.graphs.map_rows import (
+    CrossingDependencies,
+    DependencyEnd,
+    DependencyRow,
+    GraphOfPlans,
+    GraphOfRepositories,
+    MapPage,
+    MapPlan,
+    MapPlanNode,
+    MapRepository,
+    MapRepositoryNode,
+    MapRepositoryRow,
+)
+from bot.dashboard.page import Viewer
+from bot.dashboard.paging import FirstRows
 from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
@@ -43,7 +57,7 @@ class DependencyMap:
             if blocker.of == item  # what its parts inherit would be counted again
         ]
 
-    def build_whole_map(self) -> PageData:
+    def build_whole_map(self) -> MapPage:
         served = [
             repo
             for repo, repository in self._state.repositories.items()
@@ -57,7 +71,7 @@ class DependencyMap:
             "dependencies": None,
         }
 
-    def build_repository_map(self, repo: RepoId) -> PageData:
+    def build_repository_map(self, repo: RepoId) -> MapPage:
         """Build the map of the plans that have open work in ``repo``, and of the repositories that it blocks
         or waits for.
         """
@@ -73,7 +87,7 @@ class DependencyMap:
             "dependencies": self._list_crossing_dependencies(lambda item: item.repo == repo),
         }
 
-    def build_plan_map(self, plan: IssueId) -> PageData:
+    def build_plan_map(self, plan: IssueId) -> MapPage:
         """Build the map of the plans that ``plan`` blocks or waits for, and of the repositories of its open work."""
         own_items = self._collect_open_work(plan)
         waits = [wait for wait in self._blocking_pairs if not own_items.isdisjoint(wait)]
@@ -118,7 +132,7 @@ class DependencyMap:
                 edges.setdefault((part, whole), {"kind": "part"})
         return edges
 
-    def _draw_plan_graph(self, plans: Collection[IssueId], chosen: IssueId | None = None) -> PageData:
+    def _draw_plan_graph(self, plans: Collection[IssueId], chosen: IssueId | None = None) -> GraphOfPlans:
         """Draw the graph of ``plans`` and their neighbours, and list the plans that are not drawn."""
         selected = {*plans}
         all_edges = self._build_edges_between_plans().items()
@@ -127,15 +141,20 @@ class DependencyMap:
         drawn = collect_nodes(edges)
         others = [plan for plan in plans if plan not in drawn and plan != chosen]
 
-        def describe_node(item: IssueId) -> PageData:
+        def describe_node(item: IssueId, at: list[int]) -> MapPlanNode:
             row = self._describe_plan(item)
             is_faint = chosen is None and item not in selected
-            link_override = {"url": row["path"]} if item == chosen else {}
-            return (
-                row | build_item_node_texts(row["item"]) | link_override | {"chosen": item == chosen, "faint": is_faint}
-            )
+            return {
+                **row,
+                **build_item_node_texts(row["item"]),
+                "url": row["path"] if item == chosen else row["url"],
+                "chosen": item == chosen,
+                "faint": is_faint,
+                "at": at,
+            }
 
-        return draw_graph(edges, describe_node) | {
+        return {
+            **draw_graph(edges, describe_node),
             "left_out": len(relevant_edges) - len(edges),
             "others": {
                 "rows": [*map(self._describe_plan, others[:MAX_LISTED_ROWS])],
@@ -145,7 +164,7 @@ class DependencyMap:
 
     def _draw_repository_graph(
         self, waits: Iterable[BlockingPair], repos: Iterable[RepoId], chosen: RepoId | None = None
-    ) -> PageData:
+    ) -> GraphOfRepositories:
         """Draw the graph of the repositories between which ``waits`` lead.
 
         The repositories of ``waits`` and ``repos`` that are not drawn are listed, each with its number of
@@ -156,28 +175,30 @@ class DependencyMap:
         counts = Counter(repo for pair in pairs for repo in pair)
         edges = limit_edges(all_edges, MAX_MAP_NODES)
 
-        def build_row(repo: RepoId) -> PageData:
-            return self._describe_repository(repo) | {"dependencies": counts[repo], "chosen": repo == chosen}
+        def build_row(repo: RepoId) -> MapRepositoryRow:
+            return {**self._describe_repository(repo), "dependencies": counts[repo], "chosen": repo == chosen}
 
-        def describe_node(repo: RepoId) -> PageData:
-            return build_row(repo) | build_repository_node_texts(build_row(repo))
+        def describe_node(repo: RepoId, at: list[int]) -> MapRepositoryNode:
+            row = build_row(repo)
+            return {**row, **build_repository_node_texts(row["name"], row["short"]), "at": at}
 
         others = map(build_row, {*repos, *counts} - collect_nodes(edges).keys())
-        return draw_graph(edges, describe_node, REPOSITORY_NODE_SIZE) | {
+        return {
+            **draw_graph(edges, describe_node, REPOSITORY_NODE_SIZE),
             "left_out": len(all_edges) - len(edges),
             "others": sorted(others, key=lambda other: (-other["dependencies"], other["name"].casefold())),
         }
 
-    def _list_crossing_dependencies(self, is_inside: Callable[[IssueId], bool]) -> PageData:
+    def _list_crossing_dependencies(self, is_inside: Callable[[IssueId], bool]) -> CrossingDependencies:
         """List the dependencies of which exactly one end ``is_inside``: first what that part waits for, then
         what it blocks.
         """
 
-        def describe_end(item: IssueId) -> PageData:
+        def describe_end(item: IssueId) -> DependencyEnd:
             return {"item": self._viewer.describe_item(item), "status": self._work.get_status(item).value}
 
-        def build_rows(waits: list[BlockingPair]) -> PageData:
-            rows = [
+        def build_rows(waits: list[BlockingPair]) -> FirstRows[DependencyRow]:
+            rows: list[DependencyRow] = [
                 {"first": describe_end(blocker), "then": describe_end(blocked)}
                 for blocker, blocked in waits[:MAX_LISTED_ROWS]
             ]
@@ -200,10 +221,10 @@ class DependencyMap:
             ),
         }
 
-    def _describe_plan(self, plan: IssueId) -> PageData:
+    def _describe_plan(self, plan: IssueId) -> MapPlan:
         item = self._viewer.describe_item(plan)
         plan_progress = compute_progress(plan, self._work)
-        name = f"{item['repository']}/{plan.number}"
+        name = f"{item.repository}/{plan.number}"
         return {
             "item": item,
             "done": plan_progress.done,
@@ -212,7 +233,7 @@ class DependencyMap:
             "path": f"/masters/{name}",
         }
 
-    def _describe_repository(self, repo: RepoId) -> PageData:
+    def _describe_repository(self, repo: RepoId) -> MapRepository:
         name = self._state.repositories[repo].snapshot.name
         short = str(self._viewer.audience.render_repo_name(repo))
         return {"name": str(name), "short": short, "url": _build_map_url(repository=str(name))}

@@ -3,20 +3,26 @@
 from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import chain, pairwise
+from typing import NotRequired
 from urllib.parse import urlencode
 
 from bot.dashboard.graphs.drawing import (
     ITEM_NODE_SIZE,
     MAX_NODES,
+    Drawing,
+    DrawnEdge,
     Edges,
+    NodeTexts,
+    PlacedNode,
     build_item_node_texts,
     collect_nodes,
     draw_graph,
     limit_edges,
 )
 from bot.dashboard.graphs.layout import GRAPH_MARGIN
-from bot.dashboard.page import PageData
+from bot.dashboard.paging import FirstRows
 from bot.dashboard.plan import PlanPresenter
+from bot.dashboard.plan_rows import WorkRow
 from bot.dashboard.plan_views.contents import PlanContents
 from bot.features.awareness.ranking import find_critical_path
 from bot.vocabulary import IssueId
@@ -28,7 +34,38 @@ MAX_LISTED_ROWS = 25
 _STATUS_ORDER = {status: index for index, status in enumerate(reversed(WorkStatus))}
 
 
-def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PageData:
+class _PlanGraphNode(PlacedNode):
+    critical: bool
+    count: int
+    """The number of items that it stands for."""
+    url: str
+
+
+class ItemNode(WorkRow, _PlanGraphNode):
+    faint: bool
+    """Whether it fails the filters."""
+
+
+class OverflowNode(_PlanGraphNode):
+    """Stands for the items with one status for which the JSON version has no room."""
+
+    item: None
+    status: str
+
+
+class PlanGraph(Drawing[ItemNode | OverflowNode]):
+    critical_path: int
+    """The number of items on that path."""
+    left_out: int
+    """The number of open dependencies that are not drawn."""
+    others: FirstRows[WorkRow]
+    file: str
+    board: str
+    met: NotRequired[list[DrawnEdge]]
+    """Only the JSON version has these edges apart."""
+
+
+def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph:
     """Build the dependency graph of a plan. Its links keep the parameters in ``query``.
 
     An item that fails the filters is drawn only beside one that passes them.
@@ -50,11 +87,12 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PageData:
     others = [item for item in items if item not in drawn and item not in waiting and passes(item)]
     others.sort(key=lambda item: _STATUS_ORDER[work.get_status(item)])
 
-    def describe_node(item: IssueId) -> PageData:
-        return _build_item_node(plan.build_row(item, drawn)) | {"critical": item in path, "faint": not passes(item)}
+    def describe_node(item: IssueId, at: list[int]) -> ItemNode | OverflowNode:
+        return _build_item_node(plan.build_row(item, drawn), at, critical=item in path, faint=not passes(item))
 
     link_query = {name: value for name, value in query.items() if value and name != "view"}
-    return draw_graph(edges, describe_node) | {
+    return {
+        **draw_graph(edges, describe_node),
         "critical_path": len(path),
         "left_out": len(waits.keys() - edges.keys()),
         "others": {"rows": [*map(plan.build_row, others[:MAX_LISTED_ROWS])], "more": len(others[MAX_LISTED_ROWS:])},
@@ -64,15 +102,15 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PageData:
 
 
 def extend_graph_for_json(
-    drawn: PageData, plan: PlanPresenter, query: dict[str, str], passes: Callable[[IssueId], bool]
-) -> PageData:
+    drawn: PlanGraph, plan: PlanPresenter, query: dict[str, str], passes: Callable[[IssueId], bool]
+) -> PlanGraph:
     """Convert a drawn graph to its released JSON form, where ``edges`` are open dependencies and ``nodes``
     cover every item.
 
     The items that the page does not draw are placed below the graph. What exceeds ``MAX_NODES`` is counted in
     one node for each status.
     """
-    shown = {(node["item"]["repository"], node["item"]["number"]) for node in drawn["nodes"]}
+    shown = {(node["item"].repository, node["item"].number) for node in drawn["nodes"] if node["item"]}
     repositories = plan.audience.state.repositories
     undrawn = [
         item
@@ -81,31 +119,33 @@ def extend_graph_for_json(
     ]
     room = max(0, MAX_NODES - len(shown))
     time_query = {"at": query["at"]} if "at" in query else {}
-    nodes = [_build_item_node(plan.build_row(item)) for item in undrawn[:room]] + [
-        _build_overflow_node(status, count, f"{plan.path}/work?{urlencode({'status': status, **time_query})}")
-        for status, count in Counter(map(plan.item_statuses.__getitem__, undrawn[room:])).items()
-    ]
     (width, height) = drawn["size"]
     step = ITEM_NODE_SIZE.height + GRAPH_MARGIN
-    return drawn | {
+    nodes: list[ItemNode | OverflowNode] = []
+    for item in undrawn[:room]:
+        nodes.append(_build_item_node(plan.build_row(item), [GRAPH_MARGIN, height + step * len(nodes)]))
+    for status, count in Counter(map(plan.item_statuses.__getitem__, undrawn[room:])).items():
+        url = f"{plan.path}/work?{urlencode({'status': status, **time_query})}"
+        nodes.append(_build_overflow_node(status, count, url, [GRAPH_MARGIN, height + step * len(nodes)]))
+    return {
+        **drawn,
         "size": [max(width, ITEM_NODE_SIZE.width + 2 * GRAPH_MARGIN), height + step * len(nodes)],
-        "nodes": drawn["nodes"]
-        + [node | {"at": [GRAPH_MARGIN, height + step * index]} for index, node in enumerate(nodes)],
+        "nodes": drawn["nodes"] + nodes,
         "edges": [edge for edge in drawn["edges"] if edge["kind"] != "met"],
         "met": [edge for edge in drawn["edges"] if edge["kind"] == "met"],
     }
 
 
-def _build_item_node(row: PageData) -> PageData:
+def _build_item_node(row: WorkRow, at: list[int], *, critical: bool = False, faint: bool = False) -> ItemNode:
     texts = build_item_node_texts(row["item"])
     texts["lines"].append(row["work_status"])
-    return row | texts | {"critical": False, "faint": False, "count": 1, "url": row["item"]["url"]}
+    return {**row, **texts, "critical": critical, "faint": faint, "count": 1, "url": row["item"].url, "at": at}
 
 
-def _build_overflow_node(status: str, count: int, url: str) -> PageData:
+def _build_overflow_node(status: str, count: int, url: str, at: list[int]) -> OverflowNode:
     """Build the node that stands for ``count`` further items with this ``status``."""
-    texts = {"label": f"{count:,} more ({status})", "lines": [f"{count:,} more", "", status]}
-    return texts | {"item": None, "status": status, "critical": False, "count": count, "url": url}
+    texts: NodeTexts = {"label": f"{count:,} more ({status})", "lines": [f"{count:,} more", "", status]}
+    return {**texts, "item": None, "status": status, "critical": False, "count": count, "url": url, "at": at}
 
 
 def _collect_dependency_edges(plan: PlanPresenter, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:
@@ -118,7 +158,8 @@ def _collect_dependency_edges(plan: PlanPresenter, path: Sequence[IssueId]) -> t
     met: Edges[IssueId] = {}
     for item in dict.fromkeys(chain(path, plan.item_statuses)):
         for dependency in work.find_blockers(item):
-            waits[dependency.item, item] = waits.get((dependency.item, item), {}) | {"kind": "waits"}
+            edge = dependency.item, item
+            waits[edge] = {**waits[edge], "kind": "waits"} if edge in waits else {"kind": "waits"}
         for dependency in work.find_direct_dependencies(item):
             if work.is_dependency_met(item, dependency):
                 met[dependency.item, item] = {"kind": "met"}

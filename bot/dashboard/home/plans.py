@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.home.needs import find_open_pulls, list_pulls_to_review
 from bot.dashboard.home.rows import PlanRisk, PlanRow, PlanToReview
-from bot.dashboard.page import PageData, Viewer
+from bot.dashboard.page import Viewer
 from bot.dashboard.plan import PlanPresenter
+from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.signals import build_draft_rows
 from bot.features.awareness.needs import Entry
 from bot.features.awareness.reviews import count_doubtful_issues
@@ -31,7 +32,7 @@ class SummarizedPlan:
 
     plan: PlanPresenter
     activity: PlanActivity
-    summary: PageData
+    summary: SummaryRow
 
 
 def summarize_plans(viewer: Viewer, *, as_json: bool) -> Iterator[SummarizedPlan]:
@@ -51,6 +52,7 @@ def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSi
     drafts = OPEN_DRAFTS.of(plan.audience.state).values()
     has_draft = any(draft.item == plan.master for draft in drafts)
     return PlanRow(
+        **summarized.summary,
         activity=summarized.activity.liveness.value,
         last_progress=format_day(progressed_at) if progressed_at else None,
         risk=_assess_plan_risk(plan, summarized.summary, all_signals),
@@ -83,7 +85,7 @@ def _find_pulls_being_merged(plan: PlanPresenter) -> set[IssueId]:
 
 
 def _assess_plan_risk(
-    plan: PlanPresenter, summary: PageData, all_signals: Sequence[AwarenessSignal]
+    plan: PlanPresenter, summary: SummaryRow, all_signals: Sequence[AwarenessSignal]
 ) -> PlanRisk | None:
     if not plan.audience.is_open(plan.master):
         return None

@@ -2,9 +2,11 @@
 
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Generic, TypeVar
+from typing import Generic, TypedDict, TypeVar
 
-from bot.dashboard.page import PageData
+from bot.dashboard.agent_rows import ClaimRow
+from bot.dashboard.plan_rows import SummaryRow
+from bot.dashboard.questions import QuestionRow
 from bot.dashboard.runs.rows import ProfileRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.first_steps import FirstSteps, PlanFileOffers
@@ -92,11 +94,10 @@ class FoundNeeds:
     reviews: Reviews
 
 
-@dataclass(frozen=True)
-class Needs:
+class Needs(TypedDict):
     """What needs one viewer, for ``home/needs.html``."""
 
-    questions: Group[PageData]
+    questions: Group[QuestionRow]
     obstacles: Group[SignalRow]
     profiles: Group[ProfileRow]
     stopped: Group[RunRow]
@@ -117,8 +118,7 @@ class PlanRisk(StrEnum):
     """Nothing was finished for some weeks."""
 
 
-@dataclass(frozen=True)
-class PlanRow:
+class PlanRow(SummaryRow):
     """What the home page adds to the summary that a plan's own page has too."""
 
     activity: str
@@ -128,22 +128,13 @@ class PlanRow:
     stage: StageDescription | None
 
 
-@dataclass(frozen=True)
-class ClaimRow:
+class ExternalClaimRow(ClaimRow):
     """The claim of an agent that works without ``ecos run``."""
 
-    item: NamedItem
-    holder: str
-    status: str
-    work_status: str
-    pull_request: NamedItem | None
-    last_seen: str | None
-    until: str | None
     silent_hours: int
 
 
-@dataclass(frozen=True)
-class Overview:
+class Overview(TypedDict):
     """The lists and notices that are the same for all who see the same repositories."""
 
     attention: list[SignalRow]
@@ -151,8 +142,9 @@ class Overview:
     out_of_reach: str | None
     advice: list[SignalRow]
     signals: list[SignalRow]
-    claims: Group[ClaimRow]
+    claims: Group[ExternalClaimRow]
     plans_to_review: list[PlanToReview]
+    masters: list[PlanRow]
 
 
 @dataclass(frozen=True)
@@ -163,8 +155,7 @@ class Failures:
     writes: int = 0
 
 
-@dataclass(frozen=True)
-class HomeActions:
+class HomeActions(TypedDict):
     """What one viewer can start, stop or mend now. It is not cached."""
 
     first_steps: FirstSteps
@@ -176,3 +167,7 @@ class HomeActions:
     today: str
     failures: Failures
     plan_to_adopt: NamedItem | None
+
+
+class HomePage(Overview, Needs, HomeActions):
+    """All data of the home page."""

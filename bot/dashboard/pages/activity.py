@@ -3,11 +3,13 @@
 import asyncio
 from collections.abc import Collection
 from sys import maxsize
+from typing import TypedDict
 from urllib.parse import urlencode
 
-from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.page import Page, Request, Viewer, format_iso_time
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
+from bot.features.checks.review_data import NamedItem
 from bot.messaging.events.event import FeedEvent, list_event_types, parse_event_types
 from bot.messaging.events.record import EventPosition
 from bot.messaging.events.store import EventStore
@@ -18,7 +20,30 @@ from bot.vocabulary import Index, IssueId, RepoId
 EVENTS_PER_PAGE = 50
 
 
-async def _show_activity(viewer: Viewer, request: Request) -> PageData:
+class EventRow(TypedDict):
+    id: str
+    type: str
+    at: str | None
+    item: NamedItem | None
+    verb: str | None
+    """The relation between ``item`` and ``other``, in words."""
+    other: NamedItem | None
+    data: dict[str, object]
+    """The further fields, which differ by the type of the event."""
+    session: str | None
+
+
+class ActivityPage(TypedDict):
+    chosen: dict[str, str]
+    """The filters, by their names in the query."""
+    repositories: list[str]
+    types: list[str]
+    events: list[EventRow]
+    newest: str | None
+    older: str | None
+
+
+async def _show_activity(viewer: Viewer, request: Request) -> ActivityPage:
     repositories = viewer.audience.state.repositories
     names = {repo: str(repository.snapshot.name) for repo, repository in repositories.items()}
     chosen = {key: request.query.get(key, "").strip() for key in ("repository", "type")}
@@ -74,7 +99,7 @@ async def _read_older_events(
     return events
 
 
-def _build_event_row(viewer: Viewer, event: FeedEvent) -> PageData:
+def _build_event_row(viewer: Viewer, event: FeedEvent) -> EventRow:
     item, other = (
         reference and viewer.describe_item(IssueId(reference.repository_id, reference.number))
         for reference in (event.item, event.other)

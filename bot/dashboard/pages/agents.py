@@ -2,8 +2,9 @@
 
 from collections import Counter
 
-from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer, format_iso_time
-from bot.dashboard.paging import paginate
+from bot.dashboard.agent_rows import AgentsPage, ClaimRow, NoteRow, OfferRow, SessionPage, SessionRow
+from bot.dashboard.page import NotFound, Page, Request, Viewer, format_iso_time
+from bot.dashboard.paging import PagedRows, paginate
 from bot.dashboard.translation import message
 from bot.features.claims.teams.offers import OFFERS, Offer
 from bot.features.sessions.tools.view import format_note
@@ -17,7 +18,7 @@ MAX_PAD_CHARACTERS = 20_000
 """The most characters of a session's pad that its page shows."""
 
 
-async def _show_agents(viewer: Viewer, request: Request) -> PageData:
+async def _show_agents(viewer: Viewer, request: Request) -> AgentsPage:
     """Return the data of the page that lists workers, claims, offers and sessions.
 
     Only operators see idle agents, since such an agent may have been registered for a hidden repository.
@@ -43,7 +44,7 @@ async def _show_agents(viewer: Viewer, request: Request) -> PageData:
     }
 
 
-def build_claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> PageData:
+def build_claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> ClaimRow:
     pull = claim.pull if claim.pull and viewer.audience.can_see_item(claim.pull) else None
     return {
         "item": viewer.describe_item(item),
@@ -56,11 +57,11 @@ def build_claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> PageData:
     }
 
 
-def _build_offer_row(viewer: Viewer, item: IssueId, offer: Offer) -> PageData:
+def _build_offer_row(viewer: Viewer, item: IssueId, offer: Offer) -> OfferRow:
     return {"item": viewer.describe_item(item), "worker": offer.worker, "until": format_iso_time(offer.until)}
 
 
-def _build_session_row(viewer: Viewer, name: SessionId, session: SessionRecord) -> PageData:
+def _build_session_row(viewer: Viewer, name: SessionId, session: SessionRecord) -> SessionRow:
     return {
         "session": name,
         "item": viewer.describe_item(session.item),
@@ -72,21 +73,25 @@ def _build_session_row(viewer: Viewer, name: SessionId, session: SessionRecord) 
     }
 
 
-async def _show_session(viewer: Viewer, request: Request) -> PageData:
+async def _show_session(viewer: Viewer, request: Request) -> SessionPage:
     name = SessionId(request.path["session"])
     sessions = request.parts.sessions
     session = SESSIONS.of(viewer.audience.state).get(name)
     if session is None:
         raise NotFound
     contents = await sessions.read_contents(name)
-    lists = {
-        f"{kind}s": [note for note in reversed(contents.notes) if note.kind is kind]
-        for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
-    }
-    lists["tasks"] = sorted(build_task_board(contents.notes), key=lambda note: note.kind is NoteKind.DONE)
+
+    def list_notes(kind: NoteKind) -> PagedRows[NoteRow]:
+        notes = [note for note in reversed(contents.notes) if note.kind is kind]
+        return paginate(request, f"{kind}s", notes, _build_note_row)
+
+    tasks = sorted(build_task_board(contents.notes), key=lambda note: note.kind is NoteKind.DONE)
     return {
         **_build_session_row(viewer, name, session),
-        **{key: paginate(request, key, notes, _build_note_row) for key, notes in lists.items()},
+        "decisions": list_notes(NoteKind.DECISION),
+        "findings": list_notes(NoteKind.FINDING),
+        "notes": list_notes(NoteKind.NOTE),
+        "tasks": paginate(request, "tasks", tasks, _build_note_row),
         "present": sorted(sessions.list_present_participants(name)),
         "complete": not contents.unheard and not sessions.is_document_missing(name),
         "pad": contents.pad[:MAX_PAD_CHARACTERS],
@@ -94,8 +99,8 @@ async def _show_session(viewer: Viewer, request: Request) -> PageData:
     }
 
 
-def _build_note_row(note: Note) -> PageData:
-    return format_note(note) | {"kind": note.kind.value}
+def _build_note_row(note: Note) -> NoteRow:
+    return {**format_note(note), "kind": note.kind.value}
 
 
 PAGES = (

@@ -7,20 +7,19 @@ an operator who cannot read every repository gets only kinds and times.
 from collections.abc import Container, Iterator
 from dataclasses import fields, is_dataclass
 from itertools import islice
-from typing import Any
+from typing import Any, TypedDict
 from urllib.parse import quote
 
 from bot.dashboard.page import (
     BotParts,
     NotFound,
     Page,
-    PageData,
     Request,
     Viewer,
     can_read_all_repositories,
     format_iso_time,
 )
-from bot.dashboard.paging import ROWS_PER_PAGE, paginate, parse_page_number
+from bot.dashboard.paging import ROWS_PER_PAGE, PagedRows, paginate, parse_page_number
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.orchestrator.say.audience import Audience
@@ -37,6 +36,40 @@ MAX_SCANNED_ENTRIES = 1_000
 """The most log entries that are searched for one page of the list."""
 MAX_LINES_PER_ENTRY = 100
 """The most lines that are shown of one log entry."""
+
+
+class ReceivedRow(TypedDict):
+    cause: str
+    url: str
+    at: str | None
+    what: str
+    status: str
+
+
+class DeliveriesPage(TypedDict):
+    detailed: bool
+    guid: str
+    deliveries: list[ReceivedRow]
+    older: str | None
+
+
+class DeliveryStep(TypedDict):
+    """One log entry that a delivery led to."""
+
+    entry: Index
+    after_ms: int
+    kind: str
+    summary: str
+    lines: list[str]
+    cut: bool
+
+
+class DeliveryPage(TypedDict):
+    cause: str
+    at: str | None
+    detailed: bool
+    outlook: list[str]
+    steps: PagedRows[DeliveryStep]
 
 
 def may_open_cause(cause: str, viewer: Viewer, parts: BotParts) -> bool:
@@ -66,7 +99,7 @@ def _create_log_describer(parts: BotParts) -> LogDescriber:
     return LogDescriber(Audience(parts.state, parts.ledger.get_text, ""))
 
 
-def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
+def _build_delivery_list(viewer: Viewer, request: Request) -> DeliveriesPage:
     parts = request.parts
     describer = _create_log_describer(request.parts)
     state = describer.audience.state
@@ -84,7 +117,7 @@ def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
             deliveries.append(committed)
     causes_being_written = {action.cause for action in state.outbox.values() if action.settle_at is None}
 
-    def build_row(entry: Entry) -> PageData:
+    def build_row(entry: Entry) -> ReceivedRow:
         description = entry.kind
         status = "writing" if entry.key in causes_being_written else "handled"
         if isinstance(payload := codec.decode(entry), Received):
@@ -123,7 +156,7 @@ def _resolve_cause(cause_or_guid: str, parts: BotParts) -> str:
     )
 
 
-def _build_delivery_trace(viewer: Viewer, request: Request) -> PageData:
+def _build_delivery_trace(viewer: Viewer, request: Request) -> DeliveryPage:
     """Return the data of one delivery's page: a step for each of its log entries. Raises NotFound."""
     parts = request.parts
     cause = _resolve_cause(request.path["cause"], parts)
@@ -133,7 +166,7 @@ def _build_delivery_trace(viewer: Viewer, request: Request) -> PageData:
     story = CauseNarrator(_create_log_describer(parts), parts.ledger, replay=False)
     detailed = can_read_all_repositories(viewer, parts) and _refers_only_to(entries, viewer.sees)
 
-    def describe_step(entry: Entry, lines: Iterator[str]) -> PageData:
+    def describe_step(entry: Entry, lines: Iterator[str]) -> DeliveryStep:
         trace = [*islice(lines, MAX_LINES_PER_ENTRY + 1)] if detailed else [entry.kind]
         return {
             "entry": entry.index,
@@ -153,11 +186,11 @@ def _build_delivery_trace(viewer: Viewer, request: Request) -> PageData:
     }
 
 
-async def _show_deliveries(viewer: Viewer, request: Request) -> PageData:
+async def _show_deliveries(viewer: Viewer, request: Request) -> DeliveriesPage:
     return await run_in_thread(_build_delivery_list, viewer, request)
 
 
-async def _show_delivery(viewer: Viewer, request: Request) -> PageData:
+async def _show_delivery(viewer: Viewer, request: Request) -> DeliveryPage:
     return await run_in_thread(_build_delivery_trace, viewer, request)
 
 

@@ -5,13 +5,14 @@ import re
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters, parse_item_reference
 from bot.dashboard.graphs.ecosystem import DependencyMap
-from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer
+from bot.dashboard.graphs.map_rows import MapPage
+from bot.dashboard.page import NotFound, Page, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.state.repo_settings import find_master_issues
 
 
-async def show_map(viewer: Viewer, request: Request) -> PageData:
+async def show_map(viewer: Viewer, request: Request) -> MapPage:
     cache = request.parts.get_shared(PageCache)
     state = viewer.audience.state
     repository_name, plan_reference = (request.query.get(parameter, "").strip() for parameter in ("repository", "plan"))

@@ -2,18 +2,19 @@
 
 from collections.abc import Sequence
 from functools import partial
+from typing import TypedDict
 
 from bot.dashboard.cache import PageCache
 from bot.dashboard.home.failures import count_failures
 from bot.dashboard.home.needs import MAX_ROWS_PER_GROUP, NEED_GROUPS, add_viewer_actions, group_needs
 from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, summarize_plans
-from bot.dashboard.home.rows import ClaimRow, Group, HomeActions, Overview
-from bot.dashboard.page import Page, PageData, Request, Viewer
+from bot.dashboard.home.rows import ExternalClaimRow, FoundNeeds, Group, HomeActions, HomePage, Overview
+from bot.dashboard.page import Page, Request, Viewer
 from bot.dashboard.pages.agents import build_claim_row
 from bot.dashboard.runs.pages import list_paused_profiles, list_running_agents
 from bot.dashboard.signals import build_entry_row, build_signal_row
 from bot.dashboard.starting.adoption import find_plan_to_adopt
-from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
+from bot.dashboard.starting.first_steps import Candidates, add_buttons, find_first_steps, offer_plan_files
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.translation import message
@@ -29,14 +30,19 @@ from bot.features.awareness.ranking import list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS
 from bot.features.awareness.stage.finder import StageFinder
 from bot.orchestrator.say.wording import format_day
-from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.model import State
 from bot.vocabulary import HOUR, IssueId
 
 
-async def show_home(viewer: Viewer, request: Request) -> PageData:
+class _CachedHome(TypedDict):
+    overview: Overview
+    needs: FoundNeeds
+    candidates: Candidates
+
+
+async def show_home(viewer: Viewer, request: Request) -> HomePage:
     parts = request.parts
     compute = partial(_build_home_data, as_json=request.twin)
     cached = await parts.get_shared(PageCache).get_or_compute(("overview", request.twin), viewer, compute)
@@ -52,10 +58,10 @@ async def show_home(viewer: Viewer, request: Request) -> PageData:
         failures=count_failures(viewer, parts),
         plan_to_adopt=find_plan_to_adopt(viewer, parts),
     )
-    return {**cached["overview"], **to_plain(needs), **to_plain(actions)}
+    return {**cached["overview"], **needs, **actions}
 
 
-def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
+def _build_home_data(viewer: Viewer, *, as_json: bool) -> _CachedHome:
     """Compute the part of the home page's data that can be cached.
 
     The plans are computed before the signals: a background refresh can pause between two plans, but not
@@ -68,6 +74,7 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
     others = select_brief_lines([signal for signal in all_signals if signal.rule not in NEED_GROUPS])
     entries = collect_needs(all_signals, audience, viewer.live)
     lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(all_signals))
+    stages = StageFinder(audience, viewer.live)
     overview = Overview(
         attention=[build_entry_row(entry, viewer, more) for entry, more in lines],
         stands_back=_describe_wait(NeedKind.STANDS_BACK, entries, viewer),
@@ -76,11 +83,10 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
         signals=[build_signal_row(line.signal, viewer, line.more) for line in others],
         claims=_list_external_agent_claims(viewer),
         plans_to_review=list_plans_to_review((summarized.plan for summarized in plans), entries),
+        masters=[build_plan_row(plan, all_signals, stages) for plan in plans],
     )
-    stages = StageFinder(audience, viewer.live)
-    masters = [plan.summary | to_plain(build_plan_row(plan, all_signals, stages)) for plan in plans]
     return {
-        "overview": to_plain(overview) | {"masters": masters},
+        "overview": overview,
         "needs": group_needs(viewer, entries),
         "candidates": find_first_steps(viewer),
     }
@@ -95,7 +101,7 @@ def _describe_wait(wait: NeedKind, entries: Sequence[Entry], viewer: Viewer) -> 
     return None
 
 
-def _list_external_agent_claims(viewer: Viewer) -> Group[ClaimRow]:
+def _list_external_agent_claims(viewer: Viewer) -> Group[ExternalClaimRow]:
     """List the claims of the agents that work without ``ecos run``, the oldest first."""
     state = viewer.audience.state
     claims = sorted(
@@ -105,10 +111,10 @@ def _list_external_agent_claims(viewer: Viewer) -> Group[ClaimRow]:
     )
     now = viewer.audience.now or state.recorded_at
     rows = [
-        build_claim_row(viewer, item, claim) | {"silent_hours": max(0, now - claim.seen) // HOUR}
+        ExternalClaimRow(**build_claim_row(viewer, item, claim), silent_hours=max(0, now - claim.seen) // HOUR)
         for _, item, claim in claims[:MAX_ROWS_PER_GROUP]
     ]
-    return Group(from_plain(list[ClaimRow], rows), len(claims))
+    return Group(rows, len(claims))
 
 
 def _has_running_agent(item: IssueId, state: State) -> bool:

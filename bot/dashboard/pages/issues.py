@@ -1,12 +1,22 @@
 """The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
 
-from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
-from bot.dashboard.questions import describe_open_question
+from typing import TypedDict
+
+from bot.dashboard.page import BotParts, Page, Request, Viewer
+from bot.dashboard.questions import QuestionRow, describe_open_question
 from bot.dashboard.runs.pages import describe_run
-from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents, offer_buttons
+from bot.dashboard.runs.rows import AttemptRow, RunRow
+from bot.dashboard.starting.offers import (
+    StartButtons,
+    act_as_operator,
+    list_issues_to_request,
+    may_start_agents,
+    offer_buttons,
+)
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.errors import Outage
+from bot.features.checks.review_data import NamedItem
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
@@ -16,7 +26,6 @@ from bot.features.runs.turns.texts import TurnDescription, describe_turn
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
-from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
@@ -31,7 +40,45 @@ from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
 
 
-async def _show_issue(viewer: Viewer, request: Request) -> PageData:
+class ShownText(TypedDict):
+    item: NamedItem
+    author: str | None
+    text: str
+    version: str
+
+
+class ApprovalPage(ShownText):
+    may_approve: bool
+
+
+class ClosingPullRow(TypedDict):
+    """The pull request of an issue, with what the form to ask for changes needs."""
+
+    item: NamedItem
+    changes_asked: bool
+    wishes: list[str]
+    may_ask: bool
+    longest: int
+
+
+class IssuePage(ShownText):
+    status: str
+    reasons: list[str]
+    turn: TurnDescription | None
+    is_plan: bool
+    can_be_closed: bool
+    buttons: StartButtons
+    base_fails: bool
+    requested: bool
+    has_profiles: bool
+    may_stop: bool
+    question: QuestionRow | None
+    pull_request: ClosingPullRow | None
+    run: RunRow | None
+    attempts: list[AttemptRow]
+
+
+async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
     parts = request.parts
     item = viewer.find_item(**request.path)
     audience = viewer.audience
@@ -49,7 +96,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
     is_waiting = standing.status in (WorkStatus.READY, WorkStatus.BLOCKED)
     is_requested = is_waiting and item in RUN_REQUESTS.of(audience.state)
     may_triage = await viewer.has_permission(Permission.TRIAGE, item.repo)
-    has_run = item in AGENT_RUNS.of(audience.state)
+    details = await describe_run(viewer, parts, item) if item in AGENT_RUNS.of(audience.state) else None
     # An edit after the request withdraws the approval, and Run then asks for it again.
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
     return {
@@ -66,9 +113,8 @@ async def _show_issue(viewer: Viewer, request: Request) -> PageData:
         "may_stop": is_requested and may_triage,
         "question": await describe_open_question(viewer, item),
         "pull_request": _describe_pull(viewer, item, may_triage=may_triage),
-        "run": None,
-        "attempts": [],
-        **(to_plain(await describe_run(viewer, parts, item)) if has_run else {}),
+        "run": details.run if details else None,
+        "attempts": details.attempts if details else [],
     }
 
 
@@ -78,17 +124,17 @@ def _describe_turn(viewer: Viewer, item: IssueId) -> TurnDescription | None:
     return describe_turn(item, finder, audience, audience.state.policy.language)
 
 
-async def _show_text_to_approve(viewer: Viewer, request: Request) -> PageData:
+async def _show_text_to_approve(viewer: Viewer, request: Request) -> ApprovalPage:
     """Return the data of the page on which a person approves an issue's text for agents.
 
     This page is not live, so that its form names the text that was read.
     """
     item = viewer.find_item(**request.path)
     text_data = _describe_text(viewer, item, with_note=True)
-    return text_data | {"may_approve": await _needs_approval(viewer, item, request.parts)}
+    return {**text_data, "may_approve": await _needs_approval(viewer, item, request.parts)}
 
 
-def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> PageData:
+def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> ShownText:
     """Return the author, the text and the version of ``item``.
 
     With ``with_note``, the text is as an agent gets it, including the note that ecos wrote it. Anybody can
@@ -126,7 +172,7 @@ async def _needs_approval(viewer: Viewer, item: IssueId, parts: BotParts) -> boo
         return False
 
 
-def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> PageData | None:
+def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> ClosingPullRow | None:
     state = viewer.audience.state
     pull = find_closing_pull(item, state)
     if pull is None or not viewer.audience.can_see_item(pull.id):

@@ -5,13 +5,15 @@ from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from functools import partial
+from typing import TypeVar
 
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
 from bot.dashboard.home.needs import NEED_GROUPS, add_viewer_actions, find_open_pulls, group_plan_needs
-from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
-from bot.dashboard.paging import parse_page_number
+from bot.dashboard.home.rows import FoundNeeds
+from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format_iso_time
+from bot.dashboard.paging import FirstRows, parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
 from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
 from bot.dashboard.plan_stage import StageCard, build_stage_card
@@ -19,8 +21,18 @@ from bot.dashboard.plan_views.board import build_board
 from bot.dashboard.plan_views.burn_up import build_burn_up_chart
 from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
+from bot.dashboard.plan_views.page_data import (
+    ChosenView,
+    JsonOnlyLists,
+    PlanBody,
+    PlanHead,
+    PlanPage,
+    PresentDetails,
+    WorkList,
+    WorkListPage,
+)
 from bot.dashboard.plan_views.tree import build_tree
-from bot.dashboard.signals import build_draft_rows, build_signal_row
+from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
 from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.translation import message
@@ -31,10 +43,11 @@ from bot.features.awareness.stage.position import PlanCondition
 from bot.features.claims.barriers import find_policy_barrier
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
-from bot.record.plain import to_plain
 from bot.state.repo_settings import find_master_issues
 from bot.system.local_time import to_local_time
 from bot.vocabulary import Index, Instant, IssueId
+
+Body = TypeVar("Body")
 
 PLAN_VIEWS = ("tree", "board", "graph")
 WORK_ROWS_PER_PAGE = 100
@@ -59,27 +72,22 @@ class _ViewOptions:
     """Whether the page is read as JSON."""
 
 
-async def show_plan(viewer: Viewer, request: Request) -> PageData:
+async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
     item, as_of = _parse_master_and_time(viewer, request)
     options = _parse_view_options(viewer, request)
-    data = await _compute_cached_plan_page(options, viewer, request, partial(_build_plan_data, options))
-    if "needs" in data:
-        needs = await add_viewer_actions(data["needs"], viewer, request.parts)
-        data = data | {"needs": to_plain(needs)}
+    head, (body, needs) = await _compute_cached_plan_page(options, viewer, request, partial(_build_plan_data, options))
     card = StageCard() if as_of else await build_stage_card(viewer, request.parts, item)
-    if "has_work_to_run" in data:
-        has_work = data["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
-        buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
-        data = data | {"buttons": buttons}
-    base_tests = list_base_test_notices(viewer, request.parts) if card.stage else []
-    data = {**data, **to_plain(card), "base_tests": to_plain(base_tests)}
     start = max(viewer.audience.state.items[item].created_at, request.parts.get_shared(_read_log_start_time)) // 1000
     now = request.parts.now() // 1000
     step = next((seconds for seconds in SLIDER_STEP_SECONDS if now - start > 7 * seconds), SLIDER_STEP_SECONDS[-1])
     low, high = ((seconds // step + 1) * step for seconds in (min(start, now), now))
     value = high if as_of is None else as_of // 1000
-    slider = {"min": low, "max": high, "step": step, "value": value, "from": format_iso_time(low * 1000)}
-    return data | {
+    page: PlanPage = {
+        **head,
+        **body,
+        "stage": card.stage,
+        "usage": card.usage,
+        "base_tests": list_base_test_notices(viewer, request.parts) if card.stage else [],
         "history_from": format_iso_time(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
         "earlier": [
             {"days": days, "at": format_iso_time(1000 * past_time)}
@@ -88,11 +96,17 @@ async def show_plan(viewer: Viewer, request: Request) -> PageData:
         ],
         "future": as_of is None and bool(request.query.get("at")),
         "today": format_day(request.parts.now()),
-        **({"slider": slider} if options.twin else {}),
     }
+    if needs is not None:
+        page["needs"] = await add_viewer_actions(needs, viewer, request.parts)
+        has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
+        page["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
+    if options.twin:
+        page["slider"] = {"min": low, "max": high, "step": step, "value": value, "from": format_iso_time(low * 1000)}
+    return page
 
 
-async def show_plan_graph(viewer: Viewer, request: Request) -> PageData:
+async def show_plan_graph(viewer: Viewer, request: Request) -> PlanPage:
     return await show_plan(viewer, replace(request, query={**request.query, "view": "graph"}))
 
 
@@ -113,14 +127,16 @@ def _read_log_start_time(parts: BotParts) -> Instant:
     return get_entry_time(parts.ledger, Index(1))
 
 
-def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | None) -> PageData:
+def _build_plan_data(
+    options: _ViewOptions, plan: PlanPresenter, as_of: str | None
+) -> tuple[PlanBody, FoundNeeds | None]:
     """Compute the part of a plan's page that can be cached. ``as_of`` is set for a view of the past.
 
     A view of the past has no texts except today's titles, since their authors may have taken them back.
     """
     contents = PlanContents(plan, options.filters, with_texts=not as_of)
     repos = {item.repo for item in (plan.master, *contents.parent, *contents.outside_items)}
-    data = {
+    data: PlanBody = {
         "view": options.view,
         "page": options.page,
         "filters": options.filters.build_form_data(plan.audience, repos),
@@ -128,13 +144,12 @@ def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | No
         "counts": count_plan_contents(contents),
         "burn_up": build_burn_up_chart(plan),
         **_build_view_data(options, contents, as_of),
-        **(_build_json_only_lists(plan, as_of) if options.twin else {}),
+        **(_build_json_only_lists(plan, as_of) if options.twin else JsonOnlyLists()),
     }
     if as_of:
-        return data
+        return data, None
     plan_signals = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
-    return data | {
-        "needs": group_plan_needs(plan),
+    details: PresentDetails = {
         "advice": _list_signals([signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS], plan),
         "others": _list_signals([signal for signal in plan_signals if signal.rule not in NEED_GROUPS], plan),
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
@@ -143,20 +158,21 @@ def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | No
         "silences": plan.build_silence_rows(),
         "drafts": build_draft_rows(plan.master, plan.viewer),
         "signals": {
-            "rows": [to_plain(build_signal_row(signal, plan.viewer)) for signal in plan_signals[:MAX_PLAN_ROWS]],
+            "rows": [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]],
             "more": dict(Counter(signal.rule.value for signal in plan_signals[MAX_PLAN_ROWS:])),
         },
     }
+    return {**data, **details}, group_plan_needs(plan)
 
 
-def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> PageData:
-    rows = [to_plain(build_signal_row(signal, plan.viewer)) for signal in plan_signals[:MAX_PLAN_ROWS]]
+def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> FirstRows[SignalRow]:
+    rows = [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]]
     return {"rows": rows, "more": len(plan_signals) - len(rows)}
 
 
-def _build_view_data(options: _ViewOptions, contents: PlanContents, as_of: str | None) -> PageData:
+def _build_view_data(options: _ViewOptions, contents: PlanContents, as_of: str | None) -> ChosenView:
     """Build the data of the chosen view: the graph, the tree or the board. The JSON version always has the graph."""
-    data = PageData()
+    data = ChosenView()
     filters = options.filters
     plan = contents.plan
     if options.view == "graph" or options.twin:
@@ -170,7 +186,7 @@ def _build_view_data(options: _ViewOptions, contents: PlanContents, as_of: str |
     return data
 
 
-def _build_json_only_lists(plan: PlanPresenter, as_of: str | None) -> PageData:
+def _build_json_only_lists(plan: PlanPresenter, as_of: str | None) -> JsonOnlyLists:
     """Build the lists of ready items, tasks and taken items, which only the JSON version has."""
     rollup = plan.rollup
     tasks = [] if as_of else rollup.list_task_texts(plan.audience)[1][:MAX_PLAN_ROWS]
@@ -181,13 +197,13 @@ def _build_json_only_lists(plan: PlanPresenter, as_of: str | None) -> PageData:
     }
 
 
-async def show_work_list(viewer: Viewer, request: Request) -> PageData:
+async def show_work_list(viewer: Viewer, request: Request) -> WorkListPage:
     status = request.query.get("status", LIST_STATUSES[0])
     page = parse_page_number(request, "page", 1)
     if status not in WORK_LISTS:
         raise UserMistake(message("The list must be waiting, in progress, on hold, ready, done, dropped or indirect."))
 
-    def build_list_data(plan: PlanPresenter, _: str | None) -> PageData:
+    def build_list_data(plan: PlanPresenter, _: str | None) -> WorkList:
         items = plan.list_items_with_status(status)[(page - 1) * WORK_ROWS_PER_PAGE :]
         contents = PlanContents(plan, ItemFilters())
         return {
@@ -195,37 +211,38 @@ async def show_work_list(viewer: Viewer, request: Request) -> PageData:
             "page": page,
             "counts": {list_name: len(plan.list_items_with_status(list_name)) for list_name in WORK_LISTS},
             "rows": [
-                plan.build_row(item) | {"line": contents.describe_part(item)} for item in items[:WORK_ROWS_PER_PAGE]
+                {**plan.build_row(item), "line": contents.describe_part(item)} for item in items[:WORK_ROWS_PER_PAGE]
             ],
             "more": len(items[WORK_ROWS_PER_PAGE:]),
         }
 
-    return await _compute_cached_plan_page((status, page), viewer, request, build_list_data)
+    head, work_list = await _compute_cached_plan_page((status, page), viewer, request, build_list_data)
+    return {**head, **work_list}
 
 
 async def _compute_cached_plan_page(
-    cache_key: Hashable, viewer: Viewer, request: Request, build_data: Callable[[PlanPresenter, str | None], PageData]
-) -> PageData:
+    cache_key: Hashable, viewer: Viewer, request: Request, build_data: Callable[[PlanPresenter, str | None], Body]
+) -> tuple[PlanHead, Body]:
     """Return what ``build_data`` makes of the requested master issue, now or at the requested time, through
     the page cache.
     """
     item, as_of = _parse_master_and_time(viewer, request)
     past_state = None if as_of is None else await request.parts.get_shared(PastStates).load_state_at(item, as_of)
 
-    def compute(current_viewer: Viewer) -> PageData:
+    def compute(current_viewer: Viewer) -> tuple[PlanHead, Body]:
         effective_viewer = (
             build_past_viewer(current_viewer, past_state, as_of) if past_state and as_of else current_viewer
         )
         plan = PlanPresenter(item, effective_viewer, current_viewer.audience.state.policy.language)
         is_known = item in plan.audience.state.items
-        head = {
+        head: PlanHead = {
             "item": current_viewer.describe_item(item),
             "path": plan.path,
             "as_of": format_iso_time(as_of),
             "known": is_known,
+            "erased": False,
         }
-        # The released field "erased" stays for programs. It is always false, since counts need no texts.
-        return head | build_data(plan, format_iso_time(as_of)) | {"erased": False}
+        return head, build_data(plan, format_iso_time(as_of))
 
     is_default_view = isinstance(cache_key, _ViewOptions) and not (
         cache_key.filters or cache_key.under or cache_key.page > 1 or as_of

@@ -2,19 +2,21 @@
 
 import asyncio
 import json
-from collections.abc import Mapping
-from dataclasses import asdict
+from collections.abc import Mapping, Sequence
+from typing import TypedDict
 
-from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
-from bot.dashboard.review.remarks.showing import count_unsent_remarks
+from bot.dashboard.review.remarks.showing import UnsentCount, count_unsent_remarks
+from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
-from bot.features.merging.arguments import MergeStepState, RequestMerge, ShownPull
+from bot.features.awareness.stage.description import StageDescription
+from bot.features.checks.review_data import NamedItem
+from bot.features.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
 from bot.features.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.merging.tools.service import ListOutdated, cancel_merge, describe_merge, request_merge
-from bot.record.plain import to_plain
 from bot.vocabulary import IssueId, Permission
 
 POLICY_POLL_ATTEMPTS = 50
@@ -22,6 +24,30 @@ POLICY_POLL_ATTEMPTS = 50
 POLICY_POLL_SECONDS = 0.2
 """The pause between two checks of whether the bot has read the changed policy."""
 _NO_RIGHT_TEXT = message("To merge, you need write rights in the repository of each pull request.")
+
+
+class MergePage(TypedDict):
+    stage: StageDescription | None
+    usage: UsageRow | None
+    summary: MergeSummary | None
+    may_close: bool
+    is_live: bool
+    item: NamedItem
+    is_plan: bool
+    pulls: Sequence[MergeListRow]
+    unreviewed: Sequence[MergeListRow]
+    """The pull requests whose head differs from that on the review page from which the viewer comes."""
+    unsent_remarks: list[UnsentCount]
+    left_out: Sequence[MergeListRow]
+    warnings: Sequence[MergeListRow]
+    is_merged: bool
+    progress: Sequence[MergeListRow]
+    shown: str
+    """What the form sends back."""
+    is_on: bool
+    is_running: bool
+    may_write: bool
+    may_turn_on: bool
 
 
 def _find_item(viewer: Viewer, request: Request) -> IssueId:
@@ -33,12 +59,8 @@ def _may_enable_merging(viewer: Viewer, request: Request) -> bool:
     return viewer.operates and bool(app and app.as_user and request.parts.policy_file)
 
 
-async def _show_merge(viewer: Viewer, request: Request) -> PageData:
-    """Return the data of the merge page. GitHub is asked only for a viewer who may merge.
-
-    The key ``shown`` is what the form sends back. ``unreviewed`` has the pull requests whose head differs
-    from that on the review page from which the viewer comes.
-    """
+async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
+    """Return the data of the merge page. GitHub is asked only for a viewer who may merge."""
     item = _find_item(viewer, request)
     audience = viewer.audience
     language = audience.state.policy.language
@@ -56,20 +78,22 @@ async def _show_merge(viewer: Viewer, request: Request) -> PageData:
     summary = described.summary
     can_close = summary is not None and summary.can_close
     has_running_step = any(step.state is MergeStepState.RUNNING for row in described.request for step in row.steps)
+    card = await build_stage_card(viewer, request.parts, item)
     return {
-        **to_plain(await build_stage_card(viewer, request.parts, item)),
-        "summary": to_plain(summary),
+        "stage": card.stage,
+        "usage": card.usage,
+        "summary": summary,
         "may_close": can_close and await viewer.has_permission(Permission.TRIAGE, item.repo),
         "is_live": described.is_running or (has_running_step and not described.pulls),
         "item": viewer.describe_item(item),
         "is_plan": item in audience.work.masters,
-        "pulls": [asdict(row) for row in described.pulls],
-        "unreviewed": [asdict(row) for row in unreviewed],
-        "unsent_remarks": [asdict(row) for row in unsent],
-        "left_out": [asdict(row) for row in described.left_out],
-        "warnings": [asdict(row) for row in described.warnings],
+        "pulls": described.pulls,
+        "unreviewed": unreviewed,
+        "unsent_remarks": unsent,
+        "left_out": described.left_out,
+        "warnings": described.warnings,
         "is_merged": described.is_merged,
-        "progress": [asdict(row) for row in described.request],
+        "progress": described.request,
         "shown": json.dumps([[row.item, row.head, row.base, row.tester] for row in described.pulls]),
         "is_on": described.is_on,
         "is_running": described.is_running,
@@ -91,7 +115,7 @@ async def _handle_merge_form(viewer: Viewer, request: Request) -> None:
     elif form.get("do") == "turn-on":
         await _enable_merging(viewer, request)
     else:
-        merge_request = _parse_merge_form(viewer.describe_item(item)["name"], form)
+        merge_request = _parse_merge_form(viewer.describe_item(item).name, form)
         try:
             await request_merge(calls, viewer.user, item, viewer.audience, merge_request)
         except ListOutdated as outdated:

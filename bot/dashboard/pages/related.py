@@ -4,12 +4,14 @@ import heapq
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
+from typing import TypedDict
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
 from bot.dashboard.submitting import submit_for_decision
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
+from bot.features.checks.review_data import NamedItem
 from bot.features.suggestions.search import SuggestionSearch
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.orchestrator.say.audience import get_other_end
@@ -24,7 +26,7 @@ _RELATION_BY_VERDICT = {"related": Relation.RELATES, "duplicate": Relation.DUPLI
 _NO_RIGHT_TEXT = message(
     "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
 )
-_LEGACY_RECORD_FIELDS: PageData = {
+_LEGACY_RECORD_FIELDS: dict[str, int | None] = {
     **dict.fromkeys(("threshold", "precision", "lower_bound")),
     **dict.fromkeys(("tuned", "tested", "answered", "right", "answers_needed", "bound_needed"), 0),
     **dict.fromkeys(("searched", "days")),
@@ -32,7 +34,40 @@ _LEGACY_RECORD_FIELDS: PageData = {
 """Empty values for the released fields about a test of the search, which is not made any more."""
 
 
-async def _show_related(viewer: Viewer, request: Request) -> PageData:
+class SimilarRow(TypedDict):
+    other: NamedItem
+    score: float
+    linked: bool
+    pair: str | None
+    """Names both items for the form. It is None if they are linked already, or cannot be linked."""
+
+
+class NewIssueRow(TypedDict):
+    item: NamedItem
+    master: NamedItem | None
+    reason: str | None
+    similar: list[SimilarRow]
+
+
+class RelatedPage(TypedDict):
+    issues: list[NewIssueRow]
+
+
+class LinkablePair(SimilarRow):
+    item: NamedItem
+
+
+class LegacySuggestion(LinkablePair):
+    words: list[str]
+
+
+class LegacySuggestionsPage(RelatedPage):
+    status: str
+    record: dict[str, int | None]
+    suggestions: list[LegacySuggestion]
+
+
+async def _show_related(viewer: Viewer, request: Request) -> RelatedPage:
     """Return the data of the page of related issues.
 
     The number of verdicts is part of the cache key, so a verdict shows at once, even where pages may lag.
@@ -43,7 +78,7 @@ async def _show_related(viewer: Viewer, request: Request) -> PageData:
     )
 
 
-def _describe_newest_issues(parts: BotParts, viewer: Viewer) -> PageData:
+def _describe_newest_issues(parts: BotParts, viewer: Viewer) -> RelatedPage:
     state = viewer.audience.state
     issues = (
         snapshot
@@ -57,7 +92,7 @@ def _describe_newest_issues(parts: BotParts, viewer: Viewer) -> PageData:
     return {"issues": [_build_issue_row(snapshot.id, search, viewer) for snapshot in newest]}
 
 
-def _build_issue_row(item: IssueId, search: SuggestionSearch, viewer: Viewer) -> PageData:
+def _build_issue_row(item: IssueId, search: SuggestionSearch, viewer: Viewer) -> NewIssueRow:
     result = search.find_suggestions(item)
     return {
         "item": viewer.describe_item(item),
@@ -67,25 +102,22 @@ def _build_issue_row(item: IssueId, search: SuggestionSearch, viewer: Viewer) ->
     }
 
 
-def _build_similar_row(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> PageData:
-    """Describe ``other`` as an item that is similar to ``item``.
-
-    The key ``pair`` names both for the form. It is None if they are linked already, or cannot be linked.
-    """
+def _build_similar_row(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> SimilarRow:
+    """Describe ``other`` as an item that is similar to ``item``."""
     state = viewer.audience.state
     ends = (viewer.describe_item(item), viewer.describe_item(other))
     is_linked = any(get_other_end(link, item) == other for link in viewer.audience.list_visible_links(item))
     can_link = not is_linked and (may_link_items(state, item, other) or may_link_items(state, other, item))
-    pair = " ".join(f"{end['repository']}/{end['number']}" for end in ends) if can_link else None
+    pair = " ".join(f"{end.repository}/{end.number}" for end in ends) if can_link else None
     return {"other": ends[1], "score": round(score, 3), "linked": is_linked, "pair": pair}
 
 
-def _list_linkable_pairs(data: PageData) -> Iterator[PageData]:
+def _list_linkable_pairs(data: RelatedPage) -> Iterator[LinkablePair]:
     for issue in data["issues"]:
-        yield from ({"item": issue["item"], **similar} for similar in issue["similar"] if similar["pair"])
+        yield from (LinkablePair(item=issue["item"], **similar) for similar in issue["similar"] if similar["pair"])
 
 
-async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> PageData:
+async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> LegacySuggestionsPage:
     """Return the data of the page of related issues, with the further fields that were released for
     ``/suggestions``.
     """
@@ -100,10 +132,10 @@ async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> PageData
     }
 
 
-def _list_shared_title_words(pair: PageData) -> list[str]:
+def _list_shared_title_words(pair: LinkablePair) -> list[str]:
     """Return the words of the first item's title that the other item's title has too."""
-    other_keys = {*extract_keywords(pair["other"]["title"])}
-    return [word for word in pair["item"]["title"].split() if other_keys.intersection(extract_keywords(word))]
+    other_keys = {*extract_keywords(pair["other"].title)}
+    return [word for word in pair["item"].title.split() if other_keys.intersection(extract_keywords(word))]
 
 
 async def _handle_verdict_form(viewer: Viewer, request: Request) -> None:

@@ -9,27 +9,47 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 from itertools import islice
+from typing import TypedDict
 from urllib.parse import urlencode
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.filters import ItemFilters
-from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.filters import FilterForm, ItemFilters
+from bot.dashboard.page import Page, Request, Viewer, format_iso_time
 from bot.dashboard.paging import ROWS_PER_PAGE, parse_page_number
 from bot.dashboard.titles import TitleCache
 from bot.dashboard.translation import message
+from bot.features.checks.review_data import NamedItem
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.plan import is_finished_plan
 
 
-async def show_search(viewer: Viewer, request: Request) -> PageData:
+class ResultRow(TypedDict):
+    item: NamedItem
+    status: str
+    can_be_closed: bool
+    pull: bool
+    plan: str | None
+    """The path of its page, if it is a plan."""
+    by: str | None
+    updated: str | None
+
+
+class SearchPage(TypedDict):
+    filters: FilterForm
+    rows: list[ResultRow]
+    previous: str | None
+    next: str | None
+
+
+async def show_search(viewer: Viewer, request: Request) -> SearchPage:
     filters = ItemFilters.from_query(request.query)
     page = parse_page_number(request, "page", 1)
     compute = partial(_build_search_results, filters, page, request.parts.get_shared(TitleCache))
     return await request.parts.get_shared(PageCache).get_or_compute((filters, page), viewer, compute, "search")
 
 
-def _build_search_results(filters: ItemFilters, page: int, titles: TitleCache, viewer: Viewer) -> PageData:
+def _build_search_results(filters: ItemFilters, page: int, titles: TitleCache, viewer: Viewer) -> SearchPage:
     """Build one page of search results. There is no total, since that could need the status of every item."""
     audience = viewer.audience
     matches = filter(replace(filters, q="").build_predicate(audience), _iter_ranked_candidates(filters, titles, viewer))
@@ -74,7 +94,7 @@ def _iter_ranked_candidates(filters: ItemFilters, titles: TitleCache, viewer: Vi
             yield from (item_id for item_id in ordered if group is named_items or item_id not in named)
 
 
-def _build_result_row(item: IssueId, viewer: Viewer) -> PageData:
+def _build_result_row(item: IssueId, viewer: Viewer) -> ResultRow:
     audience = viewer.audience
     described = viewer.describe_item(item)
     snapshot = audience.state.items[item]
@@ -85,7 +105,7 @@ def _build_result_row(item: IssueId, viewer: Viewer) -> PageData:
         "status": audience.work.get_status(item).value,
         "can_be_closed": is_finished_plan(item, audience.work),
         "pull": snapshot.kind is ItemKind.PULL_REQUEST,
-        "plan": f"/masters/{described['repository']}/{item.number}" if is_plan else None,
+        "plan": f"/masters/{described.repository}/{item.number}" if is_plan else None,
         "by": taken_by.by if taken_by and taken_by.by else None,
         "updated": format_iso_time(snapshot.updated_at),
     }

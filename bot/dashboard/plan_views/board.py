@@ -1,9 +1,10 @@
 """Shows a plan as a board, with a column for each status and one for the tasks that have no issue."""
 
 from itertools import starmap
+from typing import TypedDict
 
-from bot.dashboard.page import PageData
-from bot.dashboard.plan_views.contents import PlanContents, PlanPart, PlanTask
+from bot.dashboard.paging import FirstRows
+from bot.dashboard.plan_views.contents import PlanContents, PlanLine, PlanPart, PlanTask
 from bot.work.reasons import WorkStatus
 
 MAX_CARDS_PER_COLUMN = 20
@@ -18,7 +19,17 @@ COLUMN_STATUSES = (
 )
 
 
-def build_board(contents: PlanContents, page: int) -> PageData:
+class BoardColumn(FirstRows[PlanLine]):
+    status: str | None
+    """None for the tasks that have no issue."""
+    count: int
+
+
+class Board(TypedDict):
+    columns: list[BoardColumn]
+
+
+def build_board(contents: PlanContents, page: int) -> Board:
     """Build the columns of a plan's board.
 
     Ready items are in the order of ``ecos ready``. Of the waiting items the longest wait comes first, and of
@@ -28,11 +39,12 @@ def build_board(contents: PlanContents, page: int) -> PageData:
     for part in filter(contents.matches_filters, contents.listed_parts):
         columns[contents.get_status(part)].append(part)
 
-    def build_card(part: PlanPart) -> PageData:
-        is_outside = not isinstance(part, PlanTask) and part not in contents.parent
-        return contents.describe_part(part) | {"outside": is_outside}
+    def build_card(part: PlanPart) -> PlanLine:
+        card = contents.describe_part(part)
+        card["outside"] = not isinstance(part, PlanTask) and part not in contents.parent
+        return card
 
-    def build_column(status: WorkStatus | None, column_parts: list[PlanPart]) -> PageData:
+    def build_column(status: WorkStatus | None, column_parts: list[PlanPart]) -> BoardColumn:
         start = 0
         size = MAX_CARDS_PER_ENDED_COLUMN if status in (WorkStatus.DONE, WorkStatus.DROPPED) else MAX_CARDS_PER_COLUMN
         if contents.filters.status:

@@ -1,7 +1,9 @@
 """Builds the burn-up chart of a plan, which shows finished work and all work over time, and the forecast as a band."""
 
+from typing import TypedDict
+
 from bot.dashboard.forecast import count_progress_on_days
-from bot.dashboard.page import PageData, format_iso_time
+from bot.dashboard.page import format_iso_time
 from bot.dashboard.plan import PlanPresenter
 from bot.vocabulary import DAY, Instant
 
@@ -10,7 +12,22 @@ MIN_CHART_DAYS = 7
 CHART_SAMPLE_COUNT = 120
 
 
-def build_burn_up_chart(plan: PlanPresenter) -> PageData | None:
+_TimeSpan = TypedDict("_TimeSpan", {"from": str | None, "to": str | None})
+
+
+class BurnUpChart(_TimeSpan):
+    """A chart whose ``done``, ``total`` and ``band`` are lists of points for SVG."""
+
+    now: float
+    top: int
+    done: str
+    total: str
+    band: str | None
+    undated: bool
+    """Whether it counts ticked tasks, which have no date."""
+
+
+def build_burn_up_chart(plan: PlanPresenter) -> BurnUpChart | None:
     """Build the data of a plan's burn-up chart, or return None for a plan without issues, which has no history.
 
     Coordinates are in percent of the chart, from its top left corner.
@@ -39,7 +56,7 @@ def build_burn_up_chart(plan: PlanPresenter) -> PageData | None:
     def format_point(instant: Instant, count: int) -> str:
         return f"{scale_time(instant):g},{100 - 100 * count / top:.4g}"
 
-    chart = {
+    chart: BurnUpChart = {
         "from": format_iso_time(start),
         "to": format_iso_time(end),
         "now": scale_time(latest.end),

@@ -5,11 +5,12 @@ the result.
 import re
 from dataclasses import replace
 from functools import cache
-from typing import NamedTuple
+from typing import NamedTuple, TypedDict
 
 from bot.dashboard.filters import ItemFilters, normalize_for_search
-from bot.dashboard.page import PageData
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
+from bot.dashboard.plan_rows import DoneOfTotal, FirstItems
+from bot.features.checks.review_data import NamedItem
 from bot.record.fact import PlanEntry
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage
@@ -32,6 +33,47 @@ class PlanTask(NamedTuple):
 
 
 PlanPart = IssueId | PlanTask
+
+
+class _LinePlacement(TypedDict, total=False):
+    """What a view adds to a line: the board adds ``outside``, and the tree the rest."""
+
+    outside: bool
+    """Whether the plan only waits for it."""
+    parts: "list[PlanLine]"
+    more: int
+    """The number of its parts that were left out."""
+    matches: bool
+    """Whether it passes the filters itself."""
+    finished: bool
+    """Whether it has ended, with all that it contains."""
+
+
+class TaskLine(_LinePlacement):
+    """The line of an entry that has no issue."""
+
+    item: None
+    task: str
+    status: str | None
+    uncounted: bool
+
+
+class ItemLine(_LinePlacement):
+    """The line of an issue or a pull request."""
+
+    item: NamedItem
+    status: str
+    can_be_closed: bool
+    by: str
+    pull: NamedItem | None
+    failing: bool
+    waits_for: FirstItems
+    blocks: int
+    note: str
+    progress: DoneOfTotal | None
+
+
+PlanLine = TaskLine | ItemLine
 
 
 class PlanContents:
@@ -98,7 +140,7 @@ class PlanContents:
             self._task_texts.update(zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True))
         return _ITEM_URL_PATTERN.sub(r"\1#\2", self._task_texts.get(task, ""))
 
-    def describe_part(self, part: PlanPart) -> PageData:
+    def describe_part(self, part: PlanPart) -> PlanLine:
         """Describe an item or a task as one line, for the macros of ``plan/lines.html``."""
         viewer = self.plan.viewer
         status = self.get_status(part)

@@ -3,15 +3,30 @@ first level.
 """
 
 from collections import Counter
+from typing import TypedDict
 
-from bot.dashboard.page import PageData
 from bot.dashboard.plan_views.contents import PlanContents
 from bot.work.reasons import WorkStatus
 
 OPEN_STATUSES = (WorkStatus.READY, WorkStatus.IN_PROGRESS, WorkStatus.IN_REVIEW, WorkStatus.BLOCKED, WorkStatus.ON_HOLD)
 
 
-def count_plan_contents(contents: PlanContents) -> PageData:
+class CountBreakdown(TypedDict):
+    count: int
+    own: int
+    shared: int
+    repeated: int
+    below: int
+    outside: int
+
+
+class ContentCounts(TypedDict):
+    statuses: dict[str, int]
+    open: CountBreakdown
+    done: CountBreakdown
+
+
+def count_plan_contents(contents: PlanContents) -> ContentCounts:
     """Count the plan's open and done work, regardless of the filters. The key ``open`` includes the tasks
     that have no issue.
     """
@@ -30,7 +45,7 @@ def count_plan_contents(contents: PlanContents) -> PageData:
     }
 
 
-def _break_down_count(count: int, first_level_count: int, progress_count: int, outside: int = 0) -> PageData:
+def _break_down_count(count: int, first_level_count: int, progress_count: int, outside: int = 0) -> CountBreakdown:
     """Break ``count`` down into the keys of the sum ``own`` + ``shared`` - ``repeated`` + ``below`` + ``outside``.
 
     ``first_level_count`` differs from ``progress_count`` if an entry names several items, or several entries

@@ -1,7 +1,8 @@
 """Shows a plan as a tree. Open work comes first, in the order of the plan's text."""
 
-from bot.dashboard.page import PageData
-from bot.dashboard.plan_views.contents import PlanContents, PlanPart, PlanTask
+from bot.dashboard.paging import FirstRows
+from bot.dashboard.plan_views.contents import PlanContents, PlanLine, PlanPart, PlanTask
+from bot.features.checks.review_data import NamedItem
 from bot.vocabulary import IssueId
 from bot.work.reasons import WorkStatus
 
@@ -16,12 +17,14 @@ MAX_DEPTH = 5
 _RANK_OF_ENDED_STATUS: dict[WorkStatus | None, int] = {WorkStatus.DONE: 1, WorkStatus.DROPPED: 2}
 
 
-def build_tree(contents: PlanContents, under: IssueId | None, page: int) -> PageData:
-    """Build the tree of the parts of the plan, or of its item ``under``.
+class PlanTree(FirstRows[PlanLine]):
+    under: NamedItem | None
+    outside: FirstRows[PlanLine]
+    """What the plan only waits for."""
 
-    The key ``more`` counts the parts that were left out. A row is ``finished`` if it has ended, with all that
-    it contains.
-    """
+
+def build_tree(contents: PlanContents, under: IssueId | None, page: int) -> PlanTree:
+    """Build the tree of the parts of the plan, or of its item ``under``."""
     master = contents.plan.master
     filtered_tree = _FilteredTree(contents)
     root = under or master

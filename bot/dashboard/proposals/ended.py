@@ -1,7 +1,7 @@
 """Builds the page of a draft that is not open: why it failed, where to go on, and what the person had typed."""
 
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 
 from bot.crews import strict_json
 from bot.dashboard.page import BotParts, FormPage, Viewer
@@ -63,7 +63,7 @@ async def build_ended_page(
             ended = replace(ended, error=message("No proposal was written."), fault=fault)
         if report.body is None:
             ended = replace(ended, wish=_read_wish(name, parts))
-    return FormPage("proposal/ended.html", message("Draft"), asdict(ended), 404)
+    return FormPage("proposal/ended.html", message("Draft"), ended, 404)
 
 
 def _read_wish(name: DraftId, parts: BotParts) -> str:

@@ -2,7 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 import structlog
@@ -128,7 +128,7 @@ async def _show_form_again(
     if page is None or page.text is None:
         error = problems[0].text if problems else _OUTAGE_MESSAGE
         return await build_ended_page(name, viewer, request.parts, typed, error)
-    return FormPage(DRAFT_PAGE.template, DRAFT_PAGE.title, asdict(page), 200)
+    return FormPage(DRAFT_PAGE.template, DRAFT_PAGE.title, page, 200)
 
 
 async def _save_draft(form: _Submission) -> str | FormPage:

@@ -5,20 +5,21 @@ The page is live only while a split is being written. So its text is the version
 
 import re
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 from bot.dashboard.markdown import render_markdown
-from bot.dashboard.page import BotParts, NotFoundWithPage, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.page import BotParts, NotFoundWithPage, Page, Request, Viewer, format_iso_time
 from bot.dashboard.proposals.editor import Editor, Problem, build_editor, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.starting.adoption import should_offer_adoption
 from bot.dashboard.starting.offers import get_together_choice
-from bot.dashboard.starting.preflight import describe_preflight
+from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
+from bot.features.checks.review_data import NamedItem
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
@@ -50,7 +51,7 @@ class DraftPage:
     """The data of a draft's page."""
 
     draft: DraftId
-    item: PageData
+    item: NamedItem
     target: str
     purpose: str
     asked: str | None
@@ -61,7 +62,7 @@ class DraftPage:
     version: TextId | None
     problems: Sequence[Problem]
     together: bool | None = None
-    preflight: PageData | None = None
+    preflight: PreflightCard | None = None
     offers_adoption: bool = False
     html: str = ""
     """The whole text, or of a split the introduction."""
@@ -78,12 +79,12 @@ class DraftPage:
     """The draft that is being written to replace this one."""
 
 
-async def _show_draft(viewer: Viewer, request: Request) -> PageData:
+async def _show_draft(viewer: Viewer, request: Request) -> DraftPage:
     name = DraftId(request.path["draft"])
     page = await describe_draft(name, viewer, request.parts, TypedInput())
     if page is None:
         raise NotFoundWithPage(NOT_OPEN_MESSAGE, await build_ended_page(name, viewer, request.parts, TypedInput()))
-    return asdict(page)
+    return page
 
 
 async def read_draft_text(draft: Draft, viewer: Viewer) -> str | None:
@@ -119,7 +120,7 @@ async def describe_draft(
         target=format_item_path(viewer, draft.item),
         purpose=draft.purpose.value,
         asked=format_iso_time(draft.at),
-        url=f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
+        url=f"{item.url}#issuecomment-{draft.comment}" if draft.comment else item.url,
         text=text,
         can_approve=can_be_approved(draft.purpose, text or ""),
         version=draft.body if text else None,
@@ -192,6 +193,6 @@ def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
 
 
 DRAFT_PAGE = Page(
-    "/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live_while=lambda data: data["writing"] is not None
+    "/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live_while=lambda page: page.writing is not None
 )
 PAGES = (DRAFT_PAGE,)

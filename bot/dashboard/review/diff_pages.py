@@ -3,7 +3,7 @@
 from contextlib import suppress
 from dataclasses import dataclass
 
-from bot.dashboard.page import Forbidden, NotFound, Page, PageData, Request, Viewer
+from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, fill_commit_row
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
@@ -17,7 +17,6 @@ from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review_data import NamedItem, PullReview, Review
-from bot.record.plain import from_plain, to_plain
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
 
@@ -45,7 +44,7 @@ class _DiffPage:
     """The pull requests that the viewer saw in the review, and that have left it."""
 
 
-async def _show_diff(viewer: Viewer, request: Request) -> PageData:
+async def _show_diff(viewer: Viewer, request: Request) -> _DiffPage:
     query = request.query
     plan = viewer.find_item(**request.path)
     review = await load_review(plan, viewer, request.parts)
@@ -83,10 +82,7 @@ async def _show_diff(viewer: Viewer, request: Request) -> PageData:
     diff = await builder.add_lines(link, branch, changes, is_one_file=is_one_file)
     remarking = await describe_remarks(viewer, request, plan, [pull])
     shown = _PullDiff(item=row.item, diff=diff)
-    data: PageData = to_plain(
-        _DiffPage(item=review.item, pull_requests=[shown], remarking=remarking, is_one_file=is_one_file)
-    )
-    return data
+    return _DiffPage(item=review.item, pull_requests=[shown], remarking=remarking, is_one_file=is_one_file)
 
 
 async def _fetch_branch_at(fetcher: DiffFetcher, pull: IssueId, head: str | None) -> BranchChanges:
@@ -99,7 +95,7 @@ async def _fetch_branch_at(fetcher: DiffFetcher, pull: IssueId, head: str | None
     return await fetcher.compare(pull.repo, branch.base, head)
 
 
-async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
+async def _show_new_changes(viewer: Viewer, request: Request) -> _DiffPage:
     plan = viewer.find_item(**request.path)
     review = await load_review(plan, viewer, request.parts)
     builder = DiffBuilder(viewer, request, plan)
@@ -133,14 +129,9 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> PageData:
         await wait_for(add_diffs(), DIFF_TIMEOUT_SECONDS)
     remarking = await describe_remarks(viewer, request, plan, [*shown])
     gone = tuple(
-        from_plain(NamedItem, viewer.describe_item(pull))
-        for pull in seen_heads
-        if pull not in rows and pull in viewer.audience.state.items
+        viewer.describe_item(pull) for pull in seen_heads if pull not in rows and pull in viewer.audience.state.items
     )
-    data: PageData = to_plain(
-        _DiffPage(item=review.item, pull_requests=[*shown.values()], remarking=remarking, gone=gone)
-    )
-    return data
+    return _DiffPage(item=review.item, pull_requests=[*shown.values()], remarking=remarking, gone=gone)
 
 
 def _list_commits_after(since: str, branch: BranchChanges) -> tuple[CommitRow, ...]:

@@ -1,16 +1,15 @@
 """The page that says what dropping an issue does, and the form that confirms it."""
 
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from hashlib import sha256
 
-from bot.dashboard.page import Forbidden, FormNotice, Page, PageData, Request, Viewer
+from bot.dashboard.page import Forbidden, FormNotice, Page, Request, Viewer
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
 from bot.features.checks.review_data import NamedItem
 from bot.features.runs.drops.effects import fetch_drop_effects
 from bot.features.runs.drops.facts import DropCalled, DropEffects
 from bot.features.runs.drops.texts import describe_effects
-from bot.record.plain import from_plain
 from bot.state.feature_tables.drops import DROPS
 from bot.vocabulary import IssueId, Permission
 
@@ -48,7 +47,7 @@ def _compute_version(sentences: list[str]) -> str:
     return sha256(ascii(sentences).encode()).hexdigest()[:16]
 
 
-async def _show_drop(viewer: Viewer, request: Request) -> PageData:
+async def _show_drop(viewer: Viewer, request: Request) -> DropQuestion:
     issue = viewer.find_item(**request.path)
     path = request.query.get("review")
     review = find_item_by_path(viewer, path) if path else issue
@@ -58,13 +57,12 @@ async def _show_drop(viewer: Viewer, request: Request) -> PageData:
         effects = await _fetch_effects(issue, request)
         sentences = _describe_effects(effects, viewer)
         version = None if effects.refusal else _compute_version(sentences)
-    question = DropQuestion(
-        item=from_plain(NamedItem, viewer.describe_item(issue)),
+    return DropQuestion(
+        item=viewer.describe_item(issue),
         review=format_item_path(viewer, review),
         sentences=sentences,
         version=version,
     )
-    return asdict(question)
 
 
 async def handle_drop(viewer: Viewer, request: Request) -> FormNotice:

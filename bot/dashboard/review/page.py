@@ -1,16 +1,18 @@
 """Adds GitHub's diffs and checks, and the viewer's buttons to the review of a plan."""
 
 import asyncio
+from dataclasses import dataclass
 
 from bot.dashboard.cache import PageCache
 from bot.dashboard.hidden_characters import reveal_hidden_characters
-from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
+from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.outlook import try_fetch_listing
-from bot.dashboard.review.overview import build_overview
+from bot.dashboard.review.overview import Overview, build_overview
 from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
+from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
 from bot.dashboard.review.story import StoryTeller
@@ -24,16 +26,25 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.vocabulary import IssueId, Permission, RepoId
 
 
+@dataclass(kw_only=True)
+class ReviewPage(Review):
+    overview: Overview
+    remarking: Remarking
+    known_heads: list[str]
+    is_plan: bool
+    longest: int
+    """The most characters of a request for changes."""
+
+
 async def load_review(plan: IssueId, viewer: Viewer, parts: BotParts) -> Review:
     """Return what ecos itself knows of the review of ``plan``."""
 
-    def compute(reader: Viewer) -> PageData:
+    def compute(reader: Viewer) -> object:
         language = reader.audience.state.policy.language
-        review: PageData = to_plain(describe_review(plan, reader.audience, language, reader.live))
-        return review
+        return to_plain(describe_review(plan, reader.audience, language, reader.live))
 
     cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "review")
-    return from_plain(Review, cached)
+    return from_plain(Review, cached)  # A copy, which the caller may change.
 
 
 async def may_fetch_code(repo: RepoId, viewer: Viewer) -> bool:
@@ -47,7 +58,7 @@ def _is_served(repo: RepoId, viewer: Viewer) -> bool:
     return state.repositories[repo].installation is not None and not is_scan
 
 
-async def _show_review(viewer: Viewer, request: Request) -> PageData:
+async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     plan = viewer.find_item(**request.path)
     parts = request.parts
     review = await load_review(plan, viewer, parts)
@@ -78,14 +89,14 @@ async def _show_review(viewer: Viewer, request: Request) -> PageData:
     review.verdicts = list_verdicts(rows.values())
     is_plan = plan in viewer.audience.work.masters
     overview = await build_overview(plan, review, rows, listing, viewer)
-    return {
-        **to_plain(review),
-        "overview": to_plain(overview),
-        "remarking": to_plain(remarking),
-        "known_heads": sorted({*stored_heads, *_list_heads(review)}),
-        "is_plan": is_plan,
-        "longest": MAX_ANSWER_LENGTH,
-    }
+    return ReviewPage(
+        **vars(review),
+        overview=overview,
+        remarking=remarking,
+        known_heads=sorted({*stored_heads, *_list_heads(review)}),
+        is_plan=is_plan,
+        longest=MAX_ANSWER_LENGTH,
+    )
 
 
 async def _report_heads(viewer: Viewer, request: Request) -> str:

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from bot.dashboard.page import PageData, Viewer
+from bot.dashboard.page import Viewer
+from bot.dashboard.questions import QuestionRow
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.story_data import RequestRow, Story
 from bot.features.checks.review_data import DeliveryReview, IssueReview, NamedItem, PullReview, UnchangedIssue
@@ -61,7 +62,7 @@ class PullRow(PullReview):
 
 @dataclass
 class UnchangedRow(UnchangedIssue):
-    question: PageData | None
+    question: QuestionRow | None
 
 
 def build_pull_row(pull: PullReview) -> PullRow:

@@ -4,10 +4,11 @@ The cost is for those who may write in the issue's repository. ``runs/access.py`
 """
 
 from collections.abc import Iterable
+from typing import TypedDict
 
 from bot.dashboard.hidden_characters import reveal_hidden_characters
-from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
-from bot.dashboard.paging import paginate
+from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format_iso_time
+from bot.dashboard.paging import PagedRows, paginate, replace_rows
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories, may_read_transcript
 from bot.dashboard.runs.rows import AttemptRow, DailyUsageRow, ProfileRow, RunDetails, RunRow, RunState
@@ -20,7 +21,6 @@ from bot.features.checks.review_data import NamedItem
 from bot.features.claims.rules import identify_wait_for_person
 from bot.features.runs.comment.feature import TEXTS
 from bot.features.runs.limits import build_budget, list_running_bookings
-from bot.record.plain import to_plain
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
@@ -39,6 +39,21 @@ from bot.work.reasons import WorkStatus
 from bot.work.status import is_open_issue_in_served_repo
 
 MAX_RUNNING_ROWS = 100
+
+
+class RunsPage(TypedDict):
+    running: PagedRows[RunRow]
+    waiting: PagedRows[RunRow]
+    continuing: PagedRows[RunRow]
+    ended: PagedRows[RunRow]
+    profiles: list[ProfileRow]
+
+
+class RunPage(TypedDict):
+    run: RunRow
+    attempts: list[AttemptRow]
+    output: str | None
+    """None if the viewer may not read it."""
 
 
 async def list_running_agents(viewer: Viewer, parts: BotParts) -> list[RunRow]:
@@ -125,7 +140,7 @@ def _describe_run_pull(viewer: Viewer, run: Run) -> NamedItem | None:
     return name_item(run.pull, viewer.audience) if run.pull and viewer.audience.can_see_item(run.pull) else None
 
 
-async def _show_runs(viewer: Viewer, request: Request) -> PageData:
+async def _show_runs(viewer: Viewer, request: Request) -> RunsPage:
     state = viewer.audience.state
     parts = request.parts
     running_items = _list_running_items(viewer, parts)
@@ -143,18 +158,18 @@ async def _show_runs(viewer: Viewer, request: Request) -> PageData:
         and is_open_issue_in_served_repo(item, state)
     }
     continuing = {item for item in others if item not in waiting and _will_continue(viewer, item)}
-    lists = {
-        "running": running_items,
-        "waiting": [item for item in others if item in waiting],
-        "continuing": [item for item in others if item in continuing],
-        "ended": [item for item in others if item not in waiting and item not in continuing],
-    }
-    data = {}
-    for name, items in lists.items():
-        page = paginate(request, name, items, lambda item: {"id": item})
-        rows = await build_run_rows(viewer, parts, (row["id"] for row in page["rows"]))
-        data[name] = page | {"rows": to_plain(rows)}
-    return {**data, "profiles": to_plain(await _list_profile_rows(viewer, parts))}
+
+    async def build_list(name: str, items: list[IssueId]) -> PagedRows[RunRow]:
+        page = paginate(request, name, items, lambda item: item)
+        return replace_rows(page, await build_run_rows(viewer, parts, page["rows"]))
+
+    return RunsPage(
+        running=await build_list("running", running_items),
+        waiting=await build_list("waiting", [item for item in others if item in waiting]),
+        continuing=await build_list("continuing", [item for item in others if item in continuing]),
+        ended=await build_list("ended", [item for item in others if item not in waiting and item not in continuing]),
+        profiles=await _list_profile_rows(viewer, parts),
+    )
 
 
 async def _list_profile_rows(viewer: Viewer, parts: BotParts) -> list[ProfileRow]:
@@ -199,7 +214,7 @@ def _build_profile_row(viewer: Viewer, parts: BotParts, agent: Agent, *, is_owne
     )
 
 
-async def _show_run(viewer: Viewer, request: Request) -> PageData:
+async def _show_run(viewer: Viewer, request: Request) -> RunPage:
     parts = request.parts
     item = viewer.find_item(**request.path)
     if item not in AGENT_RUNS.of(viewer.audience.state):
@@ -207,7 +222,8 @@ async def _show_run(viewer: Viewer, request: Request) -> PageData:
     output: str | None = reveal_hidden_characters(parts.reports.read_output(item))
     if not await may_read_transcript(viewer, parts, item):
         output = None
-    return {**to_plain(await describe_run(viewer, parts, item)), "output": output}
+    details = await describe_run(viewer, parts, item)
+    return RunPage(run=details.run, attempts=details.attempts, output=output)
 
 
 async def describe_run(viewer: Viewer, parts: BotParts, item: IssueId) -> RunDetails:

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Literal
 
-from bot.dashboard.page import PageData
+from bot.dashboard.questions import QuestionRow
 from bot.features.checks.review_data import NamedItem
 
 RunState = Literal["running", "stopping", "stopped", "asking", "continuing", "ended"]
@@ -40,7 +40,7 @@ class RunRow:
     reviews: UsageRow | None
     """The part of the time and cost that went into reviews."""
     pull_request: NamedItem | None
-    question: PageData | None
+    question: QuestionRow | None
     may_stop: bool
     may_release: bool
 

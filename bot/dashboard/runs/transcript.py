@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import BinaryIO, Literal
 
 from bot.dashboard.hidden_characters import reveal_hidden_characters
-from bot.dashboard.page import Forbidden, NotFound, Page, PageData, Request, Viewer
+from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.paging import parse_page_number
 from bot.dashboard.runs.access import may_read_transcript
 from bot.dashboard.submitting import format_item_path
@@ -13,7 +13,6 @@ from bot.dashboard.translation import message
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.runs.service.transcript_store import AttemptTranscript, TranscriptStore
-from bot.record.plain import to_plain
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.text.secrets import SecretScanner
 
@@ -48,7 +47,7 @@ class TranscriptPage:
     """False in a group of replicas."""
 
 
-async def _show_transcript(viewer: Viewer, request: Request) -> PageData:
+async def _show_transcript(viewer: Viewer, request: Request) -> TranscriptPage:
     issue = viewer.find_item(**request.path)
     run = AGENT_RUNS.of(viewer.audience.state).get(issue)
     if run is None or not run.attempts:
@@ -61,18 +60,15 @@ async def _show_transcript(viewer: Viewer, request: Request) -> PageData:
     pages = max(1, -(-sum(row.size_bytes for row in transcripts) // PAGE_BYTES))
     page = min(parse_page_number(request, "page", 1), pages)
     ended_count = run.attempts[-1].number - run.is_running
-    data: PageData = to_plain(
-        TranscriptPage(
-            item=name_item(issue, viewer.audience),
-            run_url=f"/runs/{format_item_path(viewer, issue)}",
-            page=page,
-            pages=pages,
-            sections=_read_sections(store, transcripts, run, page) if store else [],
-            missing_attempts=sorted({*range(1, ended_count + 1)} - {row.attempt for row in transcripts}),
-            keeps_transcripts=store is not None,
-        )
+    return TranscriptPage(
+        item=name_item(issue, viewer.audience),
+        run_url=f"/runs/{format_item_path(viewer, issue)}",
+        page=page,
+        pages=pages,
+        sections=_read_sections(store, transcripts, run, page) if store else [],
+        missing_attempts=sorted({*range(1, ended_count + 1)} - {row.attempt for row in transcripts}),
+        keeps_transcripts=store is not None,
     )
-    return data
 
 
 def _read_sections(

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import islice
 
-from bot.dashboard.page import BotParts, PageData, Viewer
-from bot.dashboard.starting.offers import offer_buttons
-from bot.dashboard.starting.plan_files import build_file_rows, list_visible_files
+from bot.dashboard.page import BotParts, Viewer
+from bot.dashboard.starting.offers import StartButtons, offer_buttons
+from bot.dashboard.starting.plan_files import PlanFileRow, build_file_rows, list_visible_files
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
-from bot.features.plan_finder.report import list_incomplete_repositories
+from bot.features.plan_finder.report import FileListGap, list_incomplete_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -39,7 +39,7 @@ class CandidateRow:
 
     item: NamedItem
     open_entries: int
-    buttons: PageData
+    buttons: StartButtons
 
 
 @dataclass(frozen=True)
@@ -57,9 +57,9 @@ class FirstSteps:
 class PlanFileOffers:
     """The first few plan files, and the number of all."""
 
-    rows: list[PageData]
+    rows: list[PlanFileRow]
     total: int
-    gaps: list[dict[str, str]]
+    gaps: list[FileListGap]
     """The repositories whose files could not all be listed."""
 
 

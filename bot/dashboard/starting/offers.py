@@ -1,14 +1,14 @@
 """Decides which of the buttons Track, Split and Run an issue offers, and records the choice of a joint run."""
 
-from dataclasses import asdict
+from typing import TypedDict
 
 from bot.api.caller import Caller, build_caller
-from bot.dashboard.page import BotParts, Forbidden, PageData, Viewer
+from bot.dashboard.page import BotParts, Forbidden, Viewer
 from bot.dashboard.signals import build_draft_rows
 from bot.dashboard.submitting import DECISION_TIMEOUT_SECONDS
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
-from bot.features.drafts.table import OPEN_DRAFTS, compute_draft_progress, list_open_drafts
+from bot.features.drafts.table import OPEN_DRAFTS, DraftProgress, compute_draft_progress, list_open_drafts
 from bot.features.runs.service.requesting import (
     RunsWithOtherPlan,
     is_plan,
@@ -26,6 +26,21 @@ from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
+
+
+class StartButtons(TypedDict):
+    """The buttons that a viewer gets for an issue, and the state of its split."""
+
+    track: bool
+    split: bool
+    run: bool
+    together: bool | None
+    """See :func:`get_together_choice`."""
+    splitting: bool
+    """Whether a proposal is being written."""
+    progress: DraftProgress | None
+    proposal: str | None
+    """The URL of a proposal that waits."""
 
 
 def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
@@ -66,16 +81,12 @@ def _build_access(parts: BotParts) -> RepositoryAccess:
     return RepositoryAccess(lambda: parts.state, parts.calls.ports.github, parts.now)
 
 
-async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> PageData:
-    """Return which of the buttons Track, Split and Run the viewer gets for ``item``, and the state of its split.
-
-    The key ``splitting`` says that a proposal is being written, and ``progress`` how far that has come.
-    ``proposal`` is the URL of a proposal that waits. For ``together``, see :func:`get_together_choice`.
-    """
+async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> StartButtons:
+    """Return which of the buttons Track, Split and Run the viewer gets for ``item``, and the state of its split."""
     state = viewer.audience.state
     may_act = is_open_issue_in_served_repo(item, state) and await viewer.has_permission(Permission.TRIAGE, item.repo)
     splits = [*list_open_drafts(item, state, DraftPurpose.SPLIT)]
-    proposed = [row["draft"] for row in build_draft_rows(item, viewer) if row["draft"] in splits]
+    proposed = [row.draft for row in build_draft_rows(item, viewer) if row.draft in splits]
     unwritten = [OPEN_DRAFTS.of(state)[name] for name in splits if OPEN_DRAFTS.of(state)[name].body is None]
     is_splitting = bool(unwritten)
     is_finished = is_finished_plan(item, viewer.audience.work)
@@ -86,7 +97,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "run": has_work_to_run and await may_start_agents(viewer, item.repo),
         "together": await get_together_choice(viewer, item) if has_parts else None,
         "splitting": is_splitting,
-        "progress": asdict(compute_draft_progress(unwritten[0])) if unwritten else None,
+        "progress": compute_draft_progress(unwritten[0]) if unwritten else None,
         "proposal": f"/drafts/{proposed[0]}" if proposed else None,
     }
 

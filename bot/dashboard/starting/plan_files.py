@@ -4,12 +4,13 @@ from collections.abc import Mapping, Sequence
 from urllib.parse import urlencode
 
 from bot.dashboard.cache import PageCache
-from bot.dashboard.page import BotParts, NotFound, PageData, Viewer
+from bot.dashboard.page import BotParts, NotFound, Viewer
 from bot.dashboard.translation import message
+from bot.features.checks.review_data import NamedItem
 from bot.features.plan_files.master_issue import list_master_issues, make_file_key
 from bot.features.plan_files.refusal import FileRefusalReason
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION
-from bot.features.plan_finder.report import describe_plan_file, list_plan_files
+from bot.features.plan_finder.report import PlanFileLink, describe_plan_file, list_plan_files
 from bot.vocabulary import IssueId, RepoId
 
 PLAN_FILES_ROUTE = "/plan-files"
@@ -49,6 +50,12 @@ SPLIT_REFUSAL_TEXTS = {
 """What the Split button says if a file is refused."""
 
 
+class PlanFileRow(PlanFileLink):
+    master: NamedItem | None
+    split: str | None
+    """The URL of the confirmation page, if the viewer may split the file."""
+
+
 def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:
     return list_plan_files(viewer.audience.state, viewer.sees, viewer.audience.words)
 
@@ -63,7 +70,7 @@ def find_file(viewer: Viewer, fields: Mapping[str, str]) -> tuple[RepoId, str]:
     raise NotFound
 
 
-async def build_file_rows(viewer: Viewer, parts: BotParts, files: Sequence[tuple[RepoId, str]]) -> list[PageData]:
+async def build_file_rows(viewer: Viewer, parts: BotParts, files: Sequence[tuple[RepoId, str]]) -> list[PlanFileRow]:
     """Describe each file, with its master issue and the button that the viewer may press."""
     if not files:
         return []
@@ -71,9 +78,9 @@ async def build_file_rows(viewer: Viewer, parts: BotParts, files: Sequence[tuple
     return [await _build_row(viewer, repo, path, _find_master(repo, path, issues)) for repo, path in files]
 
 
-def _index_master_issues(viewer: Viewer) -> PageData:
+def _index_master_issues(viewer: Viewer) -> dict[str, IssueId]:
     """Return the master issues of files by their keys. If two have one key, the first counts."""
-    issues: PageData = {}
+    issues: dict[str, IssueId] = {}
     for issue in list_master_issues(viewer.audience.state, viewer.audience.words):
         issues.setdefault(issue.mark.key, issue.item)
     return issues
@@ -89,8 +96,8 @@ def _find_master(repo: RepoId, path: str, issues: Mapping[str, IssueId]) -> Issu
     return next((issues[key] for key in keys if key in issues), None)
 
 
-async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | None) -> PageData:
-    """Describe one plan file. The key ``split`` is the URL of the confirmation page, if the viewer may split the file.
+async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | None) -> PlanFileRow:
+    """Describe one plan file.
 
     The button writes only in the file's repository, so there is none if the master issue is elsewhere.
     """
@@ -99,7 +106,8 @@ async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | 
     is_here = master is None or master.repo == repo
     may_split = is_here and await viewer.has_permission(REQUIRED_PERMISSION, repo)
     confirmation = f"{PLAN_FILES_ROUTE}?{urlencode({'repository': str(name), 'path': path})}"
-    return describe_plan_file(name, path, audience.pages) | {
+    return {
+        **describe_plan_file(name, path, audience.pages),
         "master": viewer.describe_item(master) if master else None,
         "split": confirmation if may_split else None,
     }

@@ -2,20 +2,37 @@
 
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from typing import TypedDict
 
-from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
+from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.checks.review_data import NamedItem
 from bot.features.preflight.report import CommandOffer, Preflight, PreflightRequest, Problem
 from bot.features.preflight.texts import describe_base_test, describe_command_offer, describe_finding, describe_settings
 from bot.features.preflight.tools.time_limit import QUICK_CHECK_SECONDS
-from bot.record.plain import to_plain
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
 
 
-async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotParts) -> PageData | None:
+class PreflightCard(TypedDict):
+    """What a preflight has found, in sentences."""
+
+    settings: str
+    warnings: list[str]
+    bases: list[str]
+    """The tests of default branches that have no problem."""
+    is_testing: bool
+    test_offer: CommandOffer | None
+
+
+class PreflightPage(TypedDict):
+    item: NamedItem | None
+    preflight: PreflightCard | None
+
+
+async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotParts) -> PreflightCard | None:
     """Check ``plan`` or all work, and return the data for ``preflight/card.html``. Only an operator gets any."""
     if not viewer.operates or parts.preflight is None:
         return None
@@ -38,7 +55,7 @@ async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotPar
         ],
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),
-        "test_offer": to_plain(offer),
+        "test_offer": offer,
     }
 
 
@@ -88,7 +105,7 @@ def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNoti
     ]
 
 
-async def _show_preflight(viewer: Viewer, request: Request) -> PageData:
+async def _show_preflight(viewer: Viewer, request: Request) -> PreflightPage:
     plan = viewer.find_item(**request.path) if request.path else None
     if not viewer.operates:
         raise Forbidden(message("Only the operator may start agents."))

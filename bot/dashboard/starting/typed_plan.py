@@ -5,7 +5,7 @@ person has changed something. Each answer has the box again, with what was typed
 """
 
 import asyncio
-from dataclasses import asdict
+from typing import TypedDict
 
 import structlog
 
@@ -47,6 +47,18 @@ _REFUSAL_TEXTS = {
     FileRefusalReason.NO_WORK: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NO_WORK],
     FileRefusalReason.TOO_MANY_ISSUES: SPLIT_REFUSAL_TEXTS[FileRefusalReason.TOO_MANY_ISSUES],
 }
+
+
+class TypedPlanPage(TypedDict):
+    text: str
+    repositories: str
+    known: list[str]
+    """The repositories that can be chosen."""
+    preview: TypedPlanPreview | None
+    shown: str
+    """The hash of what the preview shows."""
+    error: str
+    subject: str
 
 
 async def may_type_plan(viewer: Viewer) -> bool:
@@ -111,11 +123,11 @@ def _show_box(
 ) -> FormPage:
     state = viewer.audience.state
     known = (repo for repo in viewer.sees if can_file_issues(repo, state))
-    data = {
+    data: TypedPlanPage = {
         "text": typed.text,
         "repositories": ", ".join(preview.repositories if preview else typed.repositories),
         "known": sorted(str(state.repositories[repo].snapshot.name) for repo in known),
-        "preview": asdict(preview) if preview else None,
+        "preview": preview,
         "shown": hash_text(preview.terms) if preview else "",
         "error": error,
         "subject": subject,

@@ -100,7 +100,17 @@ def describe_test_result(result: CommitResult | None, audience: Audience) -> Pas
 
 
 def name_item(item: IssueId, audience: Audience) -> NamedItem:
-    return NamedItem(**audience.describe_as_json(item))
+    """Return the name, title, state and URL of a visible ``item``."""
+    repository = audience.state.repositories[item.repo].snapshot.name
+    state = audience.get_item_state(item)
+    return NamedItem(
+        name=f"{repository.name}#{item.number}",
+        repository=str(repository),
+        number=item.number,
+        title=audience.get_title_text(item) or "",
+        state=state.value if state else None,
+        url=audience.format_item_url(item),
+    )
 
 
 def read_text(text: TextId | None, audience: Audience) -> str:

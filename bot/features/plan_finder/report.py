@@ -1,7 +1,7 @@
 """Presents the plan files that were found as data for ``ecos scan`` and the dashboard."""
 
 from collections.abc import Collection, Iterator
-from typing import Any
+from typing import TypedDict
 from urllib.parse import quote
 
 from bot.features.plan_finder.facts import FILE_LISTS, FileList
@@ -10,20 +10,35 @@ from bot.state.model import State
 from bot.vocabulary import RepoId, RepoName
 
 
+class PlanFileLink(TypedDict):
+    """A plan file with its address on GitHub."""
+
+    repository: str
+    path: str
+    url: str
+
+
+class FileListGap(TypedDict):
+    """A repository whose list of plan files may be incomplete."""
+
+    repository: str
+    reason: str
+
+
 def list_plan_files(state: State, repos: Collection[RepoId], words: TextLookup) -> list[tuple[RepoId, str]]:
     """Return the repository and the path of each plan file. The repository with the latest push comes first."""
     lists = _find_file_lists(state, repos)
     return [(repo, path) for repo, files in lists for path in files.read_paths(words)]
 
 
-def describe_plan_file(repo: RepoName, path: str, github_url: str) -> dict[str, Any]:
+def describe_plan_file(repo: RepoName, path: str, github_url: str) -> PlanFileLink:
     """Return the repository, the path and the web address of a plan file. ``github_url`` is the address of
     GitHub's site.
     """
     return {"repository": str(repo), "path": path, "url": f"{github_url}/{repo}/blob/HEAD/{quote(path)}"}
 
 
-def list_incomplete_repositories(state: State, repos: Collection[RepoId]) -> list[dict[str, str]]:
+def list_incomplete_repositories(state: State, repos: Collection[RepoId]) -> list[FileListGap]:
     """Return the repositories whose lists of plan files may be incomplete, each with the reason."""
     return [
         {"repository": str(state.repositories[repo].snapshot.name), "reason": files.gap.value}

@@ -6,6 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable
 from itertools import chain
+from typing import TypedDict
 
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, get_other_end
@@ -21,6 +22,24 @@ from bot.work.references import get_text_edit_time
 
 Pieces = tuple[tuple[IssueId, ...], ...]
 """Pieces of work, each as the items that it stands for."""
+
+
+class PlanCounts(TypedDict):
+    """The numbers in the heading of a roll-up."""
+
+    done: int
+    total: int
+    waiting: int
+    in_progress: int
+    ready: int
+    on_hold: int
+    tasks: int
+    """The unticked entries that stand for no item, including those of inner plans."""
+    uncounted: int
+    uncounted_ticked: int
+    dropped: int
+    criteria: int
+    criteria_met: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,11 +88,7 @@ class PlanSummary:
             return True
         return len(self.open) > sum(bool(piece.items) for piece in self.progress.list_pieces_with_status(None))
 
-    def count_by_status(self) -> dict[str, int]:
-        """Return the numbers for the heading of a roll-up, by name.
-
-        ``tasks`` counts the unticked entries that stand for no item, including those of inner plans.
-        """
+    def count_by_status(self) -> PlanCounts:
         return {
             "done": self.progress.done,
             "total": self.progress.total,

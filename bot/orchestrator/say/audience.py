@@ -189,18 +189,9 @@ class Audience:
         words = self.get_title_text(item)
         return Markdown(f" {quote_as_code(words)}" if words else "")
 
-    def describe_as_json(self, item: IssueId) -> dict[str, Any]:
-        """Return the name, title, state and URL of a visible ``item`` as a JSON object."""
-        name = self.state.repositories[item.repo].snapshot.name
-        state = self.get_item_state(item)
-        return {
-            "name": f"{name.name}#{item.number}",
-            "repository": str(name),
-            "number": item.number,
-            "title": self.get_title_text(item) or "",
-            "state": state.value if state else None,
-            "url": f"{self.pages}/{name}/issues/{item.number}",
-        }
+    def format_item_url(self, item: IssueId) -> str:
+        """Return the address of a visible ``item`` on GitHub."""
+        return f"{self.pages}/{self.state.repositories[item.repo].snapshot.name}/issues/{item.number}"
 
     def get_title_text(self, item: IssueId) -> str | None:
         """Return the plain title of ``item``, or None if it is unknown or erased, and note that the title was shown."""

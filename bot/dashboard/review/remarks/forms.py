@@ -9,7 +9,6 @@ from bot.dashboard.review.remarks.unsent import UnsentRemarks, save_typed_remark
 from bot.dashboard.sign_in import sanitize_redirect_path
 from bot.dashboard.submitting import find_item_by_path, format_item_path
 from bot.dashboard.translation import message
-from bot.record.plain import to_plain
 
 
 async def _handle_send(viewer: Viewer, request: Request) -> FormNotice:
@@ -25,7 +24,7 @@ async def _handle_save(viewer: Viewer, request: Request) -> str | FormPage:
     form = request.form
     unsent = await save_typed_remarks(viewer, request)
     if "in_background" in form:
-        return FormPage("review/unsent.html", "", {"remarking": to_plain(describe_unsent(unsent))})
+        return FormPage("review/unsent.html", "", {"remarking": describe_unsent(unsent)})
     if "go" in form:
         path, mark, query = form["go"].partition("?")  # That of a merge can be very long.
         return sanitize_redirect_path(path) + mark + query

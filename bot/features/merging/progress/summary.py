@@ -62,7 +62,7 @@ def _describe_merged_pull(pull: IssueId, audience: Audience) -> MergedPull:
     return MergedPull(
         item=str(get_issue_ref(audience.state, pull)),
         title=audience.get_title_text(pull) or "",
-        url=audience.describe_as_json(pull)["url"],
+        url=audience.format_item_url(pull),
         branch=landing.findings.branch if landing else "",
         commit=landing.findings.commit if landing else "",
     )
@@ -83,7 +83,7 @@ def _list_open_entries(plan: IssueId, merged: Collection[IssueId], audience: Aud
         yield OpenEntry(
             title=audience.get_title_text(item) or "",
             item=str(get_issue_ref(audience.state, item)),
-            url=audience.describe_as_json(item)["url"],
+            url=audience.format_item_url(item),
         )
     entries_by_plan = list_unticked_tasks_by_plan(plan, work)
     entries_by_plan[plan] += list_entries_keeping_plan_open(plan, work)

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable
 
 from bot.api.arguments import JsonObject
-from bot.api.attributed_text import AttributedText
+from bot.api.attributed_text import AttributedText, AttributedTextRow
 from bot.api.caller import Caller
 from bot.errors import Outage
 from bot.features.sessions.tools.arguments import SessionHead
@@ -26,6 +26,11 @@ MAX_CONTEXT_SESSIONS = 3
 """The most sessions that are shown in the context of an issue."""
 
 
+class FormattedNote(AttributedTextRow):
+    id: str
+    at: str
+
+
 def format_session_head(caller: Caller, session_id: SessionId, session: SessionRecord) -> SessionHead:
     """Return the fields that identify a session and give its status and lifetime."""
     return {
@@ -38,7 +43,7 @@ def format_session_head(caller: Caller, session_id: SessionId, session: SessionR
     }
 
 
-def format_note(note: Note) -> JsonObject:
+def format_note(note: Note) -> FormattedNote:
     """Return a note as a JSON object, with a maintainer or an agent as its origin.
 
     Only agents, and people with triage rights, can write in a session.

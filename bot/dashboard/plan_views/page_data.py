@@ -1,0 +1,115 @@
+"""Defines the data of a plan's pages. The names of the fields are the keys of their JSON."""
+
+from typing import Literal, NotRequired, TypedDict
+
+from bot.dashboard.filters import FilterForm
+from bot.dashboard.graphs.plan import PlanGraph
+from bot.dashboard.home.rows import Needs
+from bot.dashboard.paging import FirstRows
+from bot.dashboard.plan_rows import CheckRow, SilenceRow, SummaryRow, WorkRow
+from bot.dashboard.plan_views.board import Board
+from bot.dashboard.plan_views.burn_up import BurnUpChart
+from bot.dashboard.plan_views.contents import PlanLine
+from bot.dashboard.plan_views.counts import ContentCounts
+from bot.dashboard.plan_views.tree import PlanTree
+from bot.dashboard.runs.rows import UsageRow
+from bot.dashboard.signals import DraftRow, SignalRow
+from bot.dashboard.starting.offers import StartButtons
+from bot.dashboard.starting.preflight import BaseTestNotice
+from bot.features.awareness.stage.description import StageDescription
+from bot.features.checks.review_data import NamedItem
+
+
+class PlanHead(TypedDict):
+    """What each page of a plan has."""
+
+    item: NamedItem
+    path: str
+    as_of: str | None
+    """The time that a view of the past shows."""
+    known: bool
+    """Whether ecos knew the plan at that time."""
+    erased: Literal[False]
+    """A released field that stays for programs. Counts need no texts."""
+
+
+class SignalsByRule(TypedDict):
+    rows: list[SignalRow]
+    more: dict[str, int]
+    """The number of further signals of each rule."""
+
+
+class ChosenView(TypedDict, total=False):
+    """One of the three views. The JSON version always has the graph too."""
+
+    graph: PlanGraph
+    tree: PlanTree
+    board: Board
+
+
+class JsonOnlyLists(TypedDict, total=False):
+    """The lists that only the JSON version has."""
+
+    ready: FirstRows[WorkRow]
+    tasks: FirstRows[str]
+    working: FirstRows[WorkRow]
+
+
+class PresentDetails(TypedDict, total=False):
+    """What a view of the past lacks."""
+
+    advice: FirstRows[SignalRow]
+    others: FirstRows[SignalRow]
+    has_work_to_run: bool
+    open_pull_requests: int
+    checks: FirstRows[CheckRow]
+    silences: FirstRows[SilenceRow]
+    drafts: list[DraftRow]
+    signals: SignalsByRule
+
+
+class PlanBody(ChosenView, JsonOnlyLists, PresentDetails):
+    """The part of a plan's page that is the same for all who see the same repositories."""
+
+    view: str
+    page: int
+    filters: FilterForm
+    summary: SummaryRow
+    counts: ContentCounts
+    burn_up: BurnUpChart | None
+
+
+class HistoryLink(TypedDict):
+    days: int
+    at: str | None
+
+
+TimeSlider = TypedDict("TimeSlider", {"min": int, "max": int, "step": int, "value": int, "from": str | None})
+
+
+class PlanPage(PlanHead, PlanBody):
+    needs: NotRequired[Needs]
+    buttons: NotRequired[StartButtons]
+    stage: StageDescription | None
+    usage: UsageRow | None
+    base_tests: list[BaseTestNotice]
+    history_from: str | None
+    earlier: list[HistoryLink]
+    future: bool
+    """Whether the requested time has not come yet."""
+    today: str
+    slider: NotRequired[TimeSlider]
+
+
+class WorkListRow(WorkRow):
+    line: PlanLine
+
+
+class WorkList(FirstRows[WorkListRow]):
+    status: str
+    page: int
+    counts: dict[str, int]
+
+
+class WorkListPage(PlanHead, WorkList):
+    """One page of the work of a plan that has one status."""
