@@ -5,12 +5,12 @@
 
 import os
 import sys
-from collections.abc import Callable, Mapping
-from dataclasses import asdict, dataclass, field, replace
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from socket import socket
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import apsw
 from prometheus_client import CollectorRegistry
@@ -78,6 +78,7 @@ from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
+from bot.orchestrator.why.bot_report import BotReport, PollingReport
 from bot.record import codec
 from bot.record.payload import Payload
 from bot.record.plain import to_plain
@@ -468,26 +469,24 @@ class Bot:
             endpoint, Starlette(routes=build_operator_routes(health, operator) + extra_routes)
         ), end_requests
 
-    def build_polling_report(self) -> Mapping[str, Any]:
-        """Return the status of polling as JSON.
-
-        The key ``token`` says where the user's token comes from. The key ``writer`` is the login under which
-        ecos writes, once GitHub has reported it.
-        """
-        polling = {**self.replica.build_polling_report()}
+    def build_polling_report(self) -> PollingReport:
+        """Return the status of polling as JSON."""
         user = self.settings.user
-        app = polling.pop("app")
-        writer = self._user_client.login if self._user_client else app and f"{app}[bot]"
-        return {"token": user and user.source, "writer": writer, **polling}
+        writer = self._user_client.login if self._user_client else self.replica.get_app_login()
+        return {"token": user.source if user else None, "writer": writer, **self.replica.build_polling_report()}
 
-    def _build_status_report(self) -> Mapping[str, Any]:
-        sections = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.build_status_report()}
+    def _build_status_report(self) -> BotReport:
+        counts = self.meters.signatures
+        sections: BotReport = {
+            "signatures": {"valid": counts.valid, "wrong": counts.wrong, "last_valid": counts.last_valid},
+            "messaging": self.messaging.build_status_report(),
+        }
         sections["turns"] = to_plain(self.runs.collect_live_facts())
         sections["background"] = self.supervisor.build_report()
         if self.clock is not None:
             sections["clock"] = self.clock.build_report()
         if self.settings.poll:
-            sections["polling"] = {**self.build_polling_report()}
+            sections["polling"] = self.build_polling_report()
         return {"running": True, **sections, **self.replica.build_status_report()}
 
     def _check_leadership(self) -> Check:

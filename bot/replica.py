@@ -4,10 +4,9 @@ Production, the simulation and tests use the same code; they differ in the ports
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import partial
-from typing import Any
 
 from bot.config.policy import compute_policy_hash, describe_policy_deletions, refuse_emptied_policy
 from bot.errors import Misconfigured
@@ -25,6 +24,7 @@ from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.log_upgrade import is_log_older_than_rules
 from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.orchestrator.verify_decision import DecisionVerifier, SendCalls
+from bot.orchestrator.why.bot_report import AllowanceReport, PendingWorkReport, PollingProgress
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
@@ -165,7 +165,7 @@ class Replica:
             age = max(0, now - min((group.since for group in groups_of_kind), default=now))
             yield BacklogSize(kind, sum(len(group.works) for group in groups_of_kind), age / 1000)
 
-    def build_status_report(self) -> Mapping[str, Any]:
+    def build_status_report(self) -> PendingWorkReport:
         """Return as JSON what only this process knows about pending work, such as delays and rate limits."""
         context = self._context
         now = self._context.now
@@ -178,25 +178,40 @@ class Replica:
         return {
             "surveyed": context.has_surveyed,
             "stale": staleness.message if staleness else None,
-            "delays": {work: asdict(delay) for work, delay in context.delays.list_active(now).items()},
+            "delays": {
+                work: {"why": delay.why, "until": delay.until, "planned": delay.planned}
+                for work, delay in context.delays.list_active(now).items()
+            },
             "held": held_until,
             "missing": context.notices.missing,
             "ending": context.notices.sunset_notice,
-            "refused": [[*refusal_key, count] for refusal_key, count in sorted(context.notices.refusal_counts.items())],
-            "allowances": [asdict(allowance) for allowance in self._pacer.list_allowances(now)],
+            "refused": [(*refusal_key, count) for refusal_key, count in sorted(context.notices.refusal_counts.items())],
+            "allowances": [
+                AllowanceReport(
+                    installation=allowance.installation,
+                    limit=allowance.limit,
+                    left=allowance.left,
+                    most=allowance.most,
+                    reset=allowance.reset,
+                )
+                for allowance in self._pacer.list_allowances(now)
+            ],
         }
 
-    def build_polling_report(self) -> Mapping[str, Any]:
-        """Return the progress of polling as JSON. The key ``app`` is the App's name, once GitHub has reported it."""
+    def get_app_login(self) -> str | None:
+        """Return the login under which the App writes, once GitHub has reported it."""
+        app = self._gather_dependencies.app or self.state.app
+        return f"{app.slug}[bot]" if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID) else None
+
+    def build_polling_report(self) -> PollingProgress:
+        """Return the progress of polling as JSON."""
         contact = self.contact
         repositories = self.state.repositories
         polled = contact.get_poll_times()
-        app = self._gather_dependencies.app or self.state.app
         served = {repo for repo, repository in repositories.items() if repository.installation}
         failing = () if contact.is_offline else sorted(served & contact.poll_failures.keys())
         has_read_all = self._context.has_surveyed and contact.read_until
         return {
-            "app": app.slug if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID) else None,
             "repositories": len(polled),
             "read_until": contact.oldest_poll_time if has_read_all else None,
             "unreachable": contact.outage_reason,

@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import structlog
 from prometheus_client.core import GaugeMetricFamily, Metric
@@ -31,6 +30,7 @@ from bot.messaging.jobs.worker import JOBS_PER_QUEUE, JobPerformer, JobWorker
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.peers import GroupView
 from bot.messaging.tokens import OPERATOR_GRANT, TokenManager
+from bot.orchestrator.why.bot_report import MessagingReport
 from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.payload import Payload
 from bot.state.model import State
@@ -180,7 +180,7 @@ class MessagingService(Collector):
             structlog.get_logger().warning(f"events: {outage}")
         self.feed.store.close()
 
-    def build_status_report(self) -> dict[str, Any]:
+    def build_status_report(self) -> MessagingReport:
         """Return the kind of bus, the faults and the job counts as JSON, for ``ecos doctor``."""
         return {
             "bus": "Redis" if self._is_bus_shared else "SQLite",

@@ -8,7 +8,7 @@ Until then the replica goes on by its own count, so nothing waits and nothing en
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import Any
+from typing import TypedDict
 
 import structlog
 
@@ -26,6 +26,14 @@ ROUNDS_PER_REQUEST = 60
 """While the time stays in doubt, GitHub is asked for it again after each this many comparisons."""
 START_TIMEOUT_SECONDS = 5.0
 """How long a starting replica waits for GitHub's time."""
+
+
+class ClockReport(TypedDict):
+    now: Instant
+    ahead: int
+    """The milliseconds by which the machine's clock is ahead."""
+    refuted: bool
+    """Whether GitHub's last response differed from the machine's clock."""
 
 
 class CheckedClock:
@@ -117,11 +125,8 @@ class CheckedClock:
                 await self.request_github_time()
             self.fault = None
 
-    def build_report(self) -> dict[str, Any]:
-        """Return the clock's state as JSON, for ``ecos doctor``.
-
-        ``refuted`` is true if GitHub's last response differed from the machine's clock.
-        """
+    def build_report(self) -> ClockReport:
+        """Return the clock's state as JSON, for ``ecos doctor``."""
         return {"now": self(), "ahead": self.machine_ahead_ms, "refuted": self._does_github_disagree}
 
     def _adopt_log_time(self) -> None:

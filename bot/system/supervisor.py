@@ -5,8 +5,8 @@ A task is either essential, and its end stops the replica, or it is restarted af
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Coroutine
-from typing import Any, Protocol
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
+from typing import Any, Protocol, TypedDict
 
 import structlog
 
@@ -19,6 +19,12 @@ RESTART_DELAY_SECONDS = 1.0
 MAX_RESTART_DELAY_SECONDS = 300.0
 
 Task = asyncio.Task[None]
+
+
+class TasksReport(TypedDict):
+    tasks: Sequence[str]
+    ended: Sequence[str]
+    faults: Mapping[str, str]
 
 
 class RestartablePart(Protocol):
@@ -76,7 +82,7 @@ class TaskSupervisor:
         if self._first_failed_task is not None:
             self._first_failed_task.result()
 
-    def build_report(self) -> dict[str, Any]:
+    def build_report(self) -> TasksReport:
         """Return the names of all tasks, the ended tasks and the faults as JSON, for ``ecos doctor``."""
         tasks = [*self._essential_tasks, *self._parts]
         return {"tasks": tasks, "ended": self.ended_tasks, "faults": self.faults}

@@ -14,6 +14,7 @@ from bot.dashboard.plan_views import board, tree
 from bot.dashboard.plan_views.burn_up import build_burn_up_chart
 from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
+from bot.dashboard.render import convert_to_page_data
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, Relation
@@ -190,7 +191,7 @@ def test_deep_plan_tree_with_a_cycle_stops_at_the_depth_limit() -> None:
         (row,) = row["parts"]
     assert (row["parts"], row["more"]) == ([], 1)
     (again,) = tree.build_tree(contents, last, 1)["rows"]
-    assert (again["item"]["number"], again["parts"]) == (scene.left[0].number, [])
+    assert (convert_to_page_data(again)["item"]["number"], again["parts"]) == (scene.left[0].number, [])
 
 
 def test_closed_item_with_open_sub_issues_is_not_collapsed_in_the_tree() -> None:
@@ -214,7 +215,7 @@ def test_burn_up_forecast_band_runs_from_today_to_the_p50_and_p85_dates() -> Non
     chart = build_burn_up_chart(plan_of(scene))
 
     assert chart is not None
-    assert (chart["from"][:10], chart["to"][:10], chart["top"]) == ("2024-05-03", "2024-11-19", 50)
+    assert (str(chart["from"])[:10], str(chart["to"])[:10], chart["top"]) == ("2024-05-03", "2024-11-19", 50)
     assert chart["band"] == "77,20 95,0 100,0", "40 of 50 are done; 154, 190 and 200 days"
     assert chart["done"].split()[:: len(chart["done"].split()) - 1] == ["0,100", "77,20"]
     scene.state.items = scene.state.items.delete(master.id)
@@ -236,7 +237,7 @@ def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views(
     contents = PlanContents(plan, ItemFilters())
 
     assert contents.outside_items == plan.list_items_with_status(INDIRECT_LIST) == []
-    assert [*map(name, tree.build_tree(contents, None, 1)["rows"])] == [solved, waiting, pull]
+    assert [*map(name, convert_to_page_data(tree.build_tree(contents, None, 1))["rows"])] == [solved, waiting, pull]
     assert plan.rollup.progress.total == count_plan_contents(contents)["open"]["own"] == 2
 
 

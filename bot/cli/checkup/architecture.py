@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
 
 from bot.cli.agents.session import call_tool, require_ok
 from bot.cli.checkup.design.model import DesignFinding, GroupLayout, InspectedSetup, QueueOverview, report_unchecked
@@ -38,6 +37,7 @@ from bot.messaging.bus.sqlite import read_consumer_lag
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import TOKENS_LOG_KEY, GrantIndex, read_token_file
 from bot.operations import LIST_JOBS
+from bot.orchestrator.why.bot_report import BotReport
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
@@ -201,7 +201,7 @@ def _read_default_group_folder(data_folder: Path, roster: MemberRoster | None, *
     return {}
 
 
-def _describe_group(files: _MemberFiles, roster: MemberRoster | None, report: Mapping[str, Any]) -> GroupLayout | None:
+def _describe_group(files: _MemberFiles, roster: MemberRoster | None, report: BotReport) -> GroupLayout | None:
     """Describe the group's members, machines and consensus engine, or return None if there is no group.
 
     The members in the ledger take precedence over the files, since the files of a removed member stay.
@@ -228,7 +228,7 @@ def _describe_group(files: _MemberFiles, roster: MemberRoster | None, report: Ma
     return group if hosts or roster else None
 
 
-def _describe_pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> GroupLayout:
+def _describe_pbft_group(file: PbftFile | None, report: BotReport) -> GroupLayout:
     """Describe a PBFT group from the running member's report, or else from one member's file.
 
     Either source is enough, since each lists all members.

@@ -1,7 +1,6 @@
 """Checks that the webhooks that GitHub lists as sent have arrived in the log."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning
 from bot.cli.checkup.registration import AskViaBot, require_answer_body
@@ -14,6 +13,7 @@ from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.bot_report import BotReport
 from bot.record import codec
 from bot.record.payload import DeliveryMissed, make_webhook_cause
 from bot.state.deliveries import get_redelivery_window
@@ -27,7 +27,7 @@ MAX_DELIVERIES_SHOWN = 5
 _REMEDY = "check that GitHub can reach this server"
 
 
-def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def check_known_missing_deliveries(state: State, report: BotReport) -> Iterator[DoctorFinding]:
     """Warn of the deliveries that the bot itself has logged as missing, and of what keeps it from looking for more."""
     if state.missed_deliveries:
         listing = _format_missing_deliveries(

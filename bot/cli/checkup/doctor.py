@@ -49,6 +49,7 @@ from bot.github.notices import describe_missing_feature
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
+from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork, list_pending_work
 from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
@@ -246,9 +247,7 @@ def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[DoctorFind
     yield from machine.check_file_permissions(environment)
 
 
-def _check_served_accounts(
-    state: State, report: Mapping[str, Any], app: RegisteredApp | None
-) -> Iterator[DoctorFinding]:
+def _check_served_accounts(state: State, report: BotReport, app: RegisteredApp | None) -> Iterator[DoctorFinding]:
     """Check that ecos works for at least one account, and does not stand back for another installation.
 
     With an App, an account in the log counts as served only if GitHub lists its installation too.
@@ -272,7 +271,7 @@ def _check_served_accounts(
 
 
 def _check_bot_report(
-    state: State, history: HistoryReader, report: Mapping[str, Any], *, running: bool
+    state: State, history: HistoryReader, report: BotReport, *, running: bool
 ) -> Iterator[DoctorFinding]:
     """Check what the running bot says in its ``report``: deliveries, signatures, its group, messaging and
     waiting work.
@@ -303,7 +302,7 @@ def _check_waiting_work(wait: PendingWork, now: int) -> DoctorFinding:
     return report_ok("waits", str(wait))
 
 
-def _check_webhook_signatures(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def _check_webhook_signatures(report: BotReport) -> Iterator[DoctorFinding]:
     signatures = report.get("signatures")
     if signatures is None or "polling" in report:
         return

@@ -1,9 +1,8 @@
 """The checks of ``ecos doctor`` for the group that a member belongs to."""
 
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import apsw
 
@@ -15,10 +14,11 @@ from bot.config.pbft import PbftFile
 from bot.errors import Misconfigured
 from bot.log.history import CommittedHead
 from bot.log.reader import LedgerReader
+from bot.orchestrator.why.bot_report import BotReport
 from bot.record.plain import from_plain
 
 
-def check_group(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def check_group(report: BotReport) -> Iterator[DoctorFinding]:
     """Yield findings on the group's health, its members and any proven lies, from the running bot's ``report``."""
     if "group" not in report:
         return

@@ -5,7 +5,6 @@ token lacks.
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any
 
 import click
 
@@ -25,6 +24,7 @@ from bot.features.preflight.rights import find_missing_scopes
 from bot.github.port import TOKEN_REFUSED_PHRASE
 from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY_HEADER, USER_PATH
 from bot.orchestrator.runtime.recovery import recover_state
+from bot.orchestrator.why.bot_report import BotReport
 from bot.state.model import State
 
 FINE_GRAINED_PERMISSIONS = (
@@ -49,7 +49,7 @@ class RunMode:
         return (WEBHOOK_SECRET_VARIABLE,) * self.polls + ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE) * self.token
 
 
-def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -> RunMode:
+def detect_run_mode(environment: Mapping[str, str], report: BotReport) -> RunMode:
     """Return the mode of the running bot, or else the mode that the settings say, or else the mode of the last run.
 
     The settings alone are not enough, since this terminal does not know whether the bot is started with
@@ -70,7 +70,7 @@ def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -
     return RunMode()
 
 
-def check_polling_progress(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def check_polling_progress(report: BotReport) -> Iterator[DoctorFinding]:
     """Report how far the bot has polled and under which account it writes, and warn of failed reads and
     forbidden writes.
     """

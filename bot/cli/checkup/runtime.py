@@ -3,7 +3,6 @@
 import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from typing import Any
 
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.ledger import open_ledger_reader
@@ -18,6 +17,7 @@ from bot.log.history import HistoryReader
 from bot.messaging.bus.factory import open_bus
 from bot.messaging.tokens import read_token_file
 from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.bot_report import BotReport
 from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
@@ -44,7 +44,7 @@ def check_runtime(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
             yield from check_future_entries(history, report.get("clock", {}).get("now") or wall_clock())
 
 
-def check_background_tasks(report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def check_background_tasks(report: BotReport) -> Iterator[DoctorFinding]:
     """Report each background task that fails, except the tasks of messaging, which have findings of their own."""
     messaging_faults = report.get("messaging", {}).get("faults", {})
     for name, fault in report.get("background", {}).get("faults", {}).items():
@@ -52,7 +52,7 @@ def check_background_tasks(report: Mapping[str, Any]) -> Iterator[DoctorFinding]
             yield report_wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
 
 
-def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def check_clock_jump(full_report: BotReport) -> Iterator[DoctorFinding]:
     """Report if the machine's clock differs from the time that the running bot goes by."""
     clock_report = full_report.get("clock")
     if not clock_report or not clock_report["ahead"]:
@@ -81,7 +81,7 @@ def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Docto
     )
 
 
-def check_messaging(full_report: Mapping[str, Any]) -> Iterator[DoctorFinding]:
+def check_messaging(full_report: BotReport) -> Iterator[DoctorFinding]:
     """Check the publishing of events and the job queues, from the report of the running bot."""
     messaging_report = full_report.get("messaging")
     if messaging_report is None:

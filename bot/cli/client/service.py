@@ -1,13 +1,14 @@
 """Finds out which accounts ecos serves and what the running bot reports, for ``ecos status`` and ``ecos doctor``."""
 
 from collections.abc import Mapping
-from typing import Any
+from typing import cast
 
 from bot.cli.client.loopback import send_operator_request
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.bot_report import BotReport, PollingReport
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
 from bot.record.plain import from_plain
 from bot.state.imports import is_filled_by_scan, is_token_installation
@@ -19,27 +20,28 @@ report too.
 """
 
 
-def fetch_bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
+def fetch_bot_report(environment: Mapping[str, str]) -> BotReport:
     """Fetch what only the running bot knows: its delays, its limits, and what GitHub refused.
 
     The result is :data:`STOPPED_BOT_REPORT` if the bot does not run, and empty for an older bot that has no report.
     """
     try:
-        return send_operator_request(environment, {"report": True}, REPORT_TIMEOUT_SECONDS)
+        # The bot builds this type. It is not validated, so that another version's report stays readable.
+        return cast("BotReport", send_operator_request(environment, {"report": True}, REPORT_TIMEOUT_SECONDS))
     except UserMistake:  # an older one, which has no report
         return {}
     except (Outage, Misconfigured):
         return STOPPED_BOT_REPORT
 
 
-def read_live_facts(report: Mapping[str, Any] | None) -> LiveFacts:
+def read_live_facts(report: BotReport | None) -> LiveFacts:
     """Return what the bot's ``report`` says about runners. A stopped or older bot says nothing."""
     if not report or "turns" not in report:
         return NO_LIVE_FACTS
     return from_plain(LiveFacts, report["turns"])
 
 
-def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:
+def find_staleness(report: BotReport | None, state: State) -> str | None:
     """Return a sentence on why the log may be out of date, or None if there is no reason.
 
     A scan and a view of the past need no such sentence, since they show their time anyway.
@@ -51,7 +53,7 @@ def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None
     return report.get("stale")
 
 
-def describe_writer(polling: Mapping[str, Any]) -> str:
+def describe_writer(polling: PollingReport) -> str:
     """Return a phrase that says under which account the bot writes, such as "as the App".
 
     ``polling`` is the part of the running bot's report that is about polling.
@@ -63,10 +65,11 @@ def describe_writer(polling: Mapping[str, Any]) -> str:
     return f"{f'as @{writer}' if writer else 'in your name'}, with the token from {source}"
 
 
-def describe_polling_progress(polling: Mapping[str, Any]) -> str:
+def describe_polling_progress(polling: PollingReport) -> str:
     """Return a phrase that says how far the bot has polled, such as "is catching up"."""
     if polling["unreachable"]:
-        return f"waits since {format_timestamp(polling['unreachable_since'])}: {polling['unreachable']}"
+        since = f" since {format_timestamp(polling['unreachable_since'])}" if polling["unreachable_since"] else ""
+        return f"waits{since}: {polling['unreachable']}"
     if polling["read_until"] is None:
         return "is catching up"
     count = polling["repositories"]
@@ -76,7 +79,7 @@ def describe_polling_progress(polling: Mapping[str, Any]) -> str:
     )
 
 
-def runs_with_user_token(state: State, report: Mapping[str, Any]) -> bool:
+def runs_with_user_token(state: State, report: BotReport) -> bool:
     """Return whether ecos runs with a user's token or, if it is stopped, whether it last did."""
     if report.get("running"):
         return bool(report.get("polling", {}).get("token"))
@@ -90,7 +93,7 @@ def list_served_accounts(state: State) -> tuple[str, ...]:
     return tuple(sorted(account.login for account in accounts if account.login.casefold() in owners))
 
 
-def explain_why_nobody_is_served(state: State, report: Mapping[str, Any]) -> str | None:
+def explain_why_nobody_is_served(state: State, report: BotReport) -> str | None:
     """Return why ecos works for no account and how to change that, or None if it works for one."""
     if list_served_accounts(state):
         return None

@@ -1,8 +1,6 @@
 """Words where a plan is for ``ecos status``."""
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
@@ -10,6 +8,7 @@ from bot.features.awareness.stage.description import StageDescription, describe_
 from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.position import PlanCondition
 from bot.features.awareness.stage.usage import PlanUsage
+from bot.orchestrator.why.bot_report import BotReport
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueId
 
@@ -21,7 +20,7 @@ _CONDITIONS_NAMED_BY_HEADLINE = (
 )
 
 
-def find_stage(ledger: LedgerView, report: Mapping[str, Any] | None, plan: IssueId) -> StageDescription | None:
+def find_stage(ledger: LedgerView, report: BotReport | None, plan: IssueId) -> StageDescription | None:
     """Describe the stage of ``plan``. A view of the past has no ``report``, no turns, and so no stage."""
     if report is None or plan not in ledger.state.items:
         return None

@@ -41,6 +41,7 @@ from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, list_pending_work
 from bot.record.message import StatusShown
@@ -114,12 +115,12 @@ def _build_plan_report(ledger: LedgerView) -> PlanReport:
     return PlanReport(ledger.build_audience(), ledger.state.repositories)
 
 
-def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -> dict[str, object]:
+def _build_overview_json(ledger: LedgerView, report: BotReport | None) -> dict[str, object]:
     extra_fields = {
         "served": list_served_accounts(ledger.state),
         "unserved": explain_why_nobody_is_served(ledger.state, report or {}),
         "waits": (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_round(ledger, report)),
-        "polling": (report or {}).get("polling"),
+        "polling": report.get("polling") if report else None,
         "stale": find_staleness(report, ledger.state),
         "privacy": list_privacy_warnings(ledger.state, ledger.history.get_text),
         "mistakes": dict(list_invalid_config_files(ledger.state)),
@@ -129,9 +130,7 @@ def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -
     )
 
 
-def _render_overview(
-    totals: StateOverview, ledger: LedgerView, report: Mapping[str, Any] | None
-) -> Iterator[OverviewLine]:
+def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotReport | None) -> Iterator[OverviewLine]:
     """Yield the lines of the overview, each with whether a terminal shows it without ``--all``.
 
     ``report`` is the bot's own report, if there is one.
@@ -146,7 +145,7 @@ def _render_overview(
     unserved_reason = explain_why_nobody_is_served(ledger.state, report or {})
     serves = f"nobody: {unserved_reason}" if unserved_reason else ", ".join(list_served_accounts(ledger.state))
     yield f"  serves      {serves}", bool(unserved_reason)
-    if polling := (report or {}).get("polling"):
+    if polling := report.get("polling") if report else None:
         yield f"  writes      {describe_writer(polling)}", False
         yield f"  polling     {describe_polling_progress(polling)}", bool(polling["unreachable"])
         for name, reason in polling["failing"].items():
@@ -187,7 +186,7 @@ def _render_overview(
     yield (f"  as of       entry {totals.applied}, {format_timestamp(totals.recorded_at)}, term {totals.term}", stopped)
 
 
-def _describe_next_round(ledger: LedgerView, report: Mapping[str, Any] | None) -> Iterator[str]:
+def _describe_next_round(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
     """Yield a sentence for each issue that waits for the next round of a plan whose issues run together."""
     finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
     for issue in finder.joint_runs.startable_blocked_issues:

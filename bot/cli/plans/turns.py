@@ -1,8 +1,7 @@
 """Shows whose turn it is at an issue, or at the pieces of a plan, for ``ecos status`` and ``ecos why``."""
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, TypedDict
+from typing import TypedDict
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
@@ -10,6 +9,7 @@ from bot.cli.output.formatting import collapse_whitespace, print_safe_text, stri
 from bot.features.runs.turn import Mover, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.texts import render_turn_with_mover
+from bot.orchestrator.why.bot_report import BotReport
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueId
@@ -23,7 +23,7 @@ class TurnRow(TypedDict):
     text: str
 
 
-def list_turn_rows(ledger: LedgerView, report: Mapping[str, Any] | None, item: IssueId) -> list[TurnRow]:
+def list_turn_rows(ledger: LedgerView, report: BotReport | None, item: IssueId) -> list[TurnRow]:
     """Describe the turns at ``item`` and at all that it waits for.
 
     ``report`` is None for a view of the past, which has no turns: the log does not say which runners were there.

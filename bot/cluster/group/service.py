@@ -27,6 +27,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.history import History
 from bot.log.port import ConsensusEngine
 from bot.messaging.peers import MemberIdentity
+from bot.orchestrator.why.bot_report import PendingWorkReport
 from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
@@ -113,7 +114,7 @@ class GroupService:
             case _:
                 raise UserMistake("a group has status, add, remove and transfer")
 
-    async def fetch_leader_work_report(self) -> OperatorPayload:
+    async def fetch_leader_work_report(self) -> PendingWorkReport:
         """Ask the leader which work waits and why, which only the leader knows.
 
         The result is empty if this member is the leader, or if the leader does not answer.
@@ -121,7 +122,10 @@ class GroupService:
         if (leader := self.member.leader) is not None:
             with suppress(Outage, TimeoutError):
                 async with asyncio.timeout(CATCH_UP_TIMEOUT_SECONDS / 4):
-                    return dict(json.loads(await self.mesh.send_request(leader, _WORK_REPORT_TOPIC, b"")))
+                    report: PendingWorkReport = json.loads(
+                        await self.mesh.send_request(leader, _WORK_REPORT_TOPIC, b"")
+                    )
+                    return report
         return {}
 
 

@@ -36,6 +36,7 @@ from bot.github.port import GitHub
 from bot.log.errors import Refused
 from bot.log.history import History
 from bot.log.port import Fence, Log, Receipt
+from bot.orchestrator.why.bot_report import PendingWorkReport
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import Decided, Parked, Payload
@@ -179,7 +180,7 @@ class PbftService:
 
         return handle_request
 
-    async def fetch_leader_work_report(self) -> OperatorPayload:
+    async def fetch_leader_work_report(self) -> PendingWorkReport:
         """Return an empty report. The primary may lie, so it is not asked what it works on."""
         return {}
 

@@ -4,12 +4,20 @@ Reasons are free text that may name a repository, so only viewers who can read e
 """
 
 import asyncio
-from collections.abc import Mapping
-from dataclasses import asdict
-from typing import Any
+from dataclasses import asdict, replace
 
 from bot import __version__
-from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, can_read_all_repositories, format_iso_time
+from bot.dashboard.operator_rows import (
+    BacklogLists,
+    OwnReplicaRow,
+    ParkedEventRow,
+    PendingRow,
+    QueuesPage,
+    RateLimitRow,
+    RefusedWriteRow,
+    ReplicasPage,
+)
+from bot.dashboard.page import BotParts, Page, Request, Viewer, can_read_all_repositories, format_iso_time
 from bot.dashboard.pages.deliveries import build_delivery_url, may_open_cause
 from bot.dashboard.paging import ROWS_PER_PAGE, paginate
 from bot.dashboard.threads import run_in_thread
@@ -17,6 +25,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
+from bot.orchestrator.why.bot_report import AllowanceReport, BotReport, PendingWorkReport
 from bot.orchestrator.why.waits import PendingWork, list_pending_work
 from bot.state.pending import ActionRefusal
 from bot.state.views import WaitingRow, list_parked_causes
@@ -26,20 +35,21 @@ JOB_LIST_TIMEOUT_SECONDS = 2.0
 """How long the page waits for the list of jobs."""
 
 
-async def _show_queues(viewer: Viewer, request: Request) -> PageData:
+async def _show_queues(viewer: Viewer, request: Request) -> QueuesPage:
     parts = request.parts
-    report = {
+    report: BotReport = {
         **parts.calls.replica.build_status_report(),
-        **(await parts.group.fetch_leader_work_report() if parts.group else {}),
+        **(await parts.group.fetch_leader_work_report() if parts.group else PendingWorkReport()),
     }
     jobs = await _fetch_jobs(parts)
     detailed = can_read_all_repositories(viewer, parts)
     faults = parts.messaging.build_status_report()["faults"] if parts.messaging else {}
-    redacted_fields = {} if detailed else {"key": "", "reason": ""}
-    return await run_in_thread(_describe_backlog, viewer, request, report) | {
+    backlog = await run_in_thread(_describe_backlog, viewer, request, report)
+    return {
+        **backlog,
         "detailed": detailed,
         "jobs_known": jobs is not None,
-        "jobs": paginate(request, "jobs", jobs or [], lambda job: asdict(job) | redacted_fields),
+        "jobs": paginate(request, "jobs", jobs or [], lambda job: job if detailed else replace(job, key="", reason="")),
         "faults": [
             f"{component}: {fault}" if detailed else message("Something does not work: run ecos doctor.")
             for component, fault in sorted((faults | report["missing"]).items())[:ROWS_PER_PAGE]
@@ -60,21 +70,21 @@ async def _fetch_jobs(parts: BotParts) -> list[JobRow] | None:
         return None
 
 
-def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> PageData:
+def _describe_backlog(viewer: Viewer, request: Request, report: BotReport) -> BacklogLists:
     """Describe what waits, what is parked, and what GitHub refused. The cost grows with the backlog, so run
     it in a thread.
     """
     state = request.parts.state
     detailed = can_read_all_repositories(viewer, request.parts)
 
-    def build_wait_row(entry: PendingWork) -> PageData:
+    def build_wait_row(entry: PendingWork) -> PendingRow:
         reason = entry.why if detailed else ""
         return {"what": entry.what.value, "count": entry.number, "since": format_iso_time(entry.since), "why": reason}
 
-    def build_parked_row(row: WaitingRow) -> PageData:
+    def build_parked_row(row: WaitingRow) -> ParkedEventRow:
         return {"cause": row.cause, "url": build_delivery_url(row.cause), "why": row.parked if detailed else ""}
 
-    def build_refusal_row(item: IssueId, refused_write: ActionRefusal) -> PageData:
+    def build_refusal_row(item: IssueId, refused_write: ActionRefusal) -> RefusedWriteRow:
         description = refused_write.what if detailed else refused_write.what.partition(" ")[0]
         return {"item": viewer.describe_item(item), "what": description, "status": refused_write.refused.status}
 
@@ -92,24 +102,33 @@ def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any
     }
 
 
-def _build_rate_limit_row(viewer: Viewer, allowance: PageData) -> PageData:
+def _build_rate_limit_row(viewer: Viewer, allowance: AllowanceReport) -> RateLimitRow:
     installation = allowance["installation"]
     repositories = viewer.audience.state.repositories.values()
     owners = (repository.snapshot.name.owner for repository in repositories if repository.installation == installation)
     account = next(owners, f"installation {installation}")
-    return allowance | {"account": account, "reset": format_iso_time(allowance["reset"])}
+    return RateLimitRow(
+        installation=installation,
+        limit=allowance["limit"],
+        left=allowance["left"],
+        most=allowance["most"],
+        reset=format_iso_time(allowance["reset"]),
+        account=account,
+    )
 
 
-async def _show_replicas(_: Viewer, request: Request) -> PageData:
+async def _show_replicas(_: Viewer, request: Request) -> ReplicasPage:
     state = request.parts.state
     group = request.parts.group
-    own_status: PageData = {"release": __version__, "entry": state.applied_index, "term": state.term}
-    own_status |= {
+    own_status: OwnReplicaRow = {
+        "release": __version__,
+        "entry": state.applied_index,
+        "term": state.term,
         "recorded_at": format_iso_time(state.recorded_at),
         "events_behind": request.parts.feed.entries_behind,
     }
     if group is None:
-        return own_status | {"summary": message("ecos runs as a single replica."), "group": None}
+        return {**own_status, "summary": message("ecos runs as a single replica."), "group": None}
     # Only a member of a group loads the code of replication.
     from bot.cluster.group.status import render_group_summary  # noqa: PLC0415
     from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies  # noqa: PLC0415
@@ -119,12 +138,13 @@ async def _show_replicas(_: Viewer, request: Request) -> PageData:
         asdict(member) | {"repositories": len(member.repositories), "healthy": member.healthy}
         for member in status.members
     ]
-    details = {
+    return {
+        **own_status,
         "summary": render_group_summary(status),
         "advice": render_advice_on_lies(status),
         "how_to_verify": HOW_TO_VERIFY,
+        "group": asdict(status) | {"members": members},
     }
-    return own_status | details | {"group": asdict(status) | {"members": members}}
 
 
 PAGES = (

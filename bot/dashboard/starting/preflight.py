@@ -19,7 +19,7 @@ from bot.vocabulary import IssueId
 class PreflightCard(TypedDict):
     """What a preflight has found, in sentences."""
 
-    settings: str
+    settings: list[str]
     warnings: list[str]
     bases: list[str]
     """The tests of default branches that have no problem."""

@@ -1,13 +1,13 @@
 """Describes pending work: its kind, its age, and why it waits."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from functools import partial
-from typing import Any
 
 from bot.frozen import dataclass
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.bot_report import BotReport
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.payload import Failed
@@ -18,7 +18,7 @@ from bot.vocabulary import Instant
 SURVEY_WORK_NAME = "survey"
 IN_PROGRESS_REASON = "in progress"
 OFFLINE_REASON = "it goes on when GitHub answers again"
-STOPPED_BOT_REPORT: Mapping[str, Any] = {"running": False}
+STOPPED_BOT_REPORT: BotReport = {"running": False}
 """The report that stands for a bot that does not answer."""
 _SINGULAR_AND_PLURAL_BY_KIND = {
     BacklogKind.EVENTS: ("event to decide", "events to decide"),
@@ -45,7 +45,7 @@ class PendingWork:
         return f"{counted}, since {_format_to_minute(self.since)}: {self.why}"
 
 
-def list_pending_work(state: State, history: HistoryReader, report: Mapping[str, Any] | None) -> Iterator[PendingWork]:
+def list_pending_work(state: State, history: HistoryReader, report: BotReport | None) -> Iterator[PendingWork]:
     """Yield the pending work, grouped by kind and installation.
 
     ``report`` is the running bot's report, or None for a state in the past.
@@ -55,9 +55,7 @@ def list_pending_work(state: State, history: HistoryReader, report: Mapping[str,
         yield PendingWork(group.what, len(group.works), group.since, reason)
 
 
-def _explain_wait(
-    group: InstallationBacklog, state: State, history: HistoryReader, report: Mapping[str, Any] | None
-) -> str:
+def _explain_wait(group: InstallationBacklog, state: State, history: HistoryReader, report: BotReport | None) -> str:
     """Return the reason why a group of pending work is waiting."""
     if group.what is BacklogKind.PARKED:
         return "`ecos parked` lists them"
