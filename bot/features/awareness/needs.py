@@ -1,6 +1,6 @@
 """Builds the one list of what needs the user, for ``ecos brief``, ``ecos scan``, ``ecos up`` and the dashboard.
 
-A need is something at which work stops until a person acts. The other signals are only worth a look.
+A need is something at which work stops until a person acts. The other signals are only reminders.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -70,7 +70,7 @@ class NeedKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One entry of the brief: something that needs the user, or a signal that is only worth a look."""
+    """One entry of the brief: something that needs the user, or a signal that is only a reminder."""
 
     key: str
     """The identifier of the entry, which stays the same while its cause lasts."""
@@ -222,7 +222,7 @@ def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Ent
 
 
 def list_advice(ranked_signals: Sequence[AwarenessSignal]) -> list[Entry]:
-    """List as entries the signals that are only worth a look, since no work stops at them."""
+    """List as entries the signals that are only reminders, since no work stops at them."""
     return [
         Entry(_build_entry_key(signal.rule, signal.item), signal.rule, signal.item, signal.since, signal=signal)
         for signal in ranked_signals

@@ -50,7 +50,7 @@ BLOCKING_CONCERNS = frozenset(
 )
 """The rules that report work which stops until a person acts.
 
-The findings of the other rules are only worth a look.
+The findings of the other rules are only reminders.
 """
 
 FIGURE_NAMES = {

@@ -77,7 +77,7 @@ def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str
     if turn.cause is TurnCause.BASE:
         return any(reported.repo == item.repo for reported in work.runner_faults)
     if turn.cause is TurnCause.NOT_CLOSED and work.get_plan_items(item):
-        # A finished plan that holds up nothing is only worth a look, as `closable`.
+        # A finished plan that holds up nothing is only a reminder, as `closable`.
         model = work.model
         return not (model.list_items_blocked_by(item) or model.list_open_containing_items(item))
     return turn.cause in _CAUSES_WITH_OWN_ENTRY
