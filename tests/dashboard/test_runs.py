@@ -1,5 +1,6 @@
 """The pages of runs, and their forms. In WAZAA, anna is admin, tom may triage and rita may read."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -45,6 +46,18 @@ def test_agent_output_and_cost_are_visible_only_with_write_access() -> None:
     assert anna.json(page)["output"] == "last words"
     assert "the tests failed" in anna.html("/runs")
     assert "words" not in str([record.entry for record in harness.history.read()][-8:])
+
+
+def test_running_attempt_shows_no_time_until_its_agent_has_used_some() -> None:
+    harness = RunHarness()
+    job, anna = harness.job(), Visitor(harness, "anna")
+    pages = "/", f"/runs/gerivdb/WAZAA/{job.number}"
+    harness.ask(runs.Beat(PROFILE, job.token, 0.4, None, ""))
+    for page in pages:
+        assert not re.search(r"\b0 s<", anna.html(page))
+    harness.ask(runs.Beat(PROFILE, job.token, 7, None, ""))
+    for page in pages:
+        assert "agent: 7 s<" in anna.html(page)
 
 
 def test_user_with_triage_rights_can_stop_and_release_an_agent_run() -> None:
