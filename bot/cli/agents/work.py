@@ -9,11 +9,12 @@ import json
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from inspect import cleandoc
-from typing import Any
+from typing import Any, Final
 
 import click
 
-from bot.api.operation import Operation
+from bot.api.arguments import ItemRow, Outcome
+from bot.api.operation import Operation, Params, Result
 from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
 from bot.cli.descriptions import AGENT_SETTINGS_HINT, DESCRIPTIONS
@@ -31,11 +32,13 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Outage
 from bot.features.claims import operations as claims
-from bot.features.claims.tools.arguments import Ready
+from bot.features.claims.tools.arguments import ContextReport, Ready, ReadyList
 
 ToolResult = Mapping[str, Any]
+Renderer = Callable[[Any], Iterator[str]]
+"""Turns the result of one tool into lines."""
 
-CLAIM_TIME_FIELDS = ("last_seen", "until")
+CLAIM_TIME_FIELDS: Final = ("last_seen", "until")
 TITLES_WITHHELD_NOTE = (
     "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
 )
@@ -55,7 +58,12 @@ def build_tool_command(name: str) -> click.Command | None:
     def run_tool(environment: Mapping[str, str], /, **options: Any) -> int:
         if options.pop("follow", False):
             _follow_inbox(environment, options["after"])
-        request = partial(_call_tool, environment, tool, build_operation_arguments(tool.params, options))
+        arguments = build_operation_arguments(tool.params, options)
+        if isinstance(arguments, Ready):
+            return call_tool_and_show_result(
+                lambda: _fetch_ready(environment, arguments), partial(_print_ready, environment)
+            )
+        request = partial(_call_tool, environment, tool, arguments)
         return call_tool_and_show_result(request, partial(_print_result, environment, tool))
 
     params = [*build_click_parameters(tool.params), *([FOLLOW_OPTION] if tool is claims.INBOX else [])]
@@ -77,12 +85,18 @@ def _print_result(environment: Mapping[str, str], tool: Operation[Any, Any], res
     if remote.is_started_by_runner(environment):
         # The runner renews the claim, so its times would only hurry the agent.
         result = {name: value for name, value in result.items() if name not in CLAIM_TIME_FIELDS}
-    rows = result["ready"] if tool is claims.READY and _is_operator(environment) else []
-    if is_stdout_terminal() and tool is claims.READY:
+    render: Renderer = RENDERER_BY_TOOL.get(tool, _render_message_result)
+    print_safe_text("\n".join(render(result)))
+
+
+def _print_ready(environment: Mapping[str, str], result: ReadyList) -> None:
+    warn_if_stale(result.get("stale"))
+    rows = result["ready"] if _is_operator(environment) else []
+    if is_stdout_terminal():
         _fill_withheld_titles(environment, rows)
         _print_ready_tables(result)
         return
-    print_safe_text("\n".join(RENDERER_BY_TOOL.get(tool, _render_message_result)(result)))
+    print_safe_text("\n".join(_render_ready(result)))
     if any(row["title"] is None for row in rows):
         print_safe_text(TITLES_WITHHELD_NOTE, err=True)
 
@@ -92,18 +106,18 @@ def _is_operator(environment: Mapping[str, str]) -> bool:
     return not any(read_variables_with_defaults(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
 
 
-def _call_tool(environment: Mapping[str, str], tool: Operation[Any, ToolResult], params: object) -> ToolResult:
-    """Call ``tool`` on the bot, and return its result.
+def _call_tool(environment: Mapping[str, str], tool: Operation[Params, Result], params: Params) -> Result:
+    return remote.call_operation(environment, tool, remote.mask_secrets_in_agent_run(params, environment))
 
-    If no bot runs and a scan has filled the data folder, the operator's ``ready`` is answered from that
-    folder.
-    """
+
+def _fetch_ready(environment: Mapping[str, str], params: Ready) -> ReadyList:
+    """Ask the bot what is ready. If none runs, answer the operator from a data folder that a scan has filled."""
     try:
-        return remote.call_operation(environment, tool, remote.mask_secrets_in_agent_run(params, environment))
+        return _call_tool(environment, claims.READY, params)
     except Outage:
         from bot.cli.client.ledger import is_scanned, open_ledger_view  # noqa: PLC0415
 
-        if not (isinstance(params, Ready) and _is_operator(environment) and is_scanned(environment)):
+        if not (_is_operator(environment) and is_scanned(environment)):
             raise
     from bot.cli.scan.offline import list_ready_offline  # noqa: PLC0415
 
@@ -111,7 +125,7 @@ def _call_tool(environment: Mapping[str, str], tool: Operation[Any, ToolResult],
         return list_ready_offline(ledger_view, params)
 
 
-def _fill_withheld_titles(environment: Mapping[str, str], rows: list[dict[str, Any]]) -> None:
+def _fill_withheld_titles(environment: Mapping[str, str], rows: list[ItemRow]) -> None:
     """Fill in the missing titles of ``rows`` from the ledger.
 
     The titles of outsiders are withheld from agents, but a person may read them.
@@ -121,7 +135,7 @@ def _fill_withheld_titles(environment: Mapping[str, str], rows: list[dict[str, A
 
         with open_ledger_view(environment, quiet=True) as ledger_view:
             for row in untitled:
-                row["title"] = ledger_view.build_audience().get_title_text(ledger_view.resolve_item(row["item"]))
+                row["title"] = ledger_view.build_audience().get_title_text(ledger_view.resolve_item(str(row["item"])))
 
 
 def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
@@ -141,7 +155,7 @@ def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
     asyncio.run(follower.read_from_server(partial(remote.resolve_address, environment), query))
 
 
-def _render_message_result(result: ToolResult) -> Iterator[str]:
+def _render_message_result(result: Outcome) -> Iterator[str]:
     """Yield the lines for a tool that answers with a message, such as ``claim``, ``next`` or ``done``."""
     yield result["message"]
     if "why" in result:
@@ -149,21 +163,21 @@ def _render_message_result(result: ToolResult) -> Iterator[str]:
     if result["ok"] and "until" in result:
         yield f"Without a sign of life, the claim ends at {truncate_to_minute(result['until'])}."
     yield from _render_overlaps(result)
-    if result.get("next"):
-        yield f"Next best: {_format_ranked_item(result['next'])}"
+    if next_best := result.get("next"):
+        yield f"Next best: {_format_ranked_item(next_best)}"
 
 
-def _render_overlaps(claim: ToolResult) -> Iterator[str]:
+def _render_overlaps(claim: ItemRow) -> Iterator[str]:
     """Yield a line for each other claim whose holder changes the same paths as ``claim``."""
     for overlap in claim.get("overlaps", ()):
         paths = ", ".join(overlap["paths"])
         yield f"  {overlap['holder']} also changes {paths} for {overlap['item']}"
 
 
-def _print_ready_tables(result: ToolResult) -> None:
+def _print_ready_tables(result: ReadyList) -> None:
     print_safe_text(_format_counts(result))
-    ready = [(row["item"], _format_title(row), _format_rank_reason(row)) for row in result["ready"]]
-    taken = [(row["item"], _format_status({**row, "item": ""})) for row in result["taken"]]
+    ready = [(str(row["item"]), _format_title(row), _format_rank_reason(row)) for row in result["ready"]]
+    taken = [(str(row["item"]), _format_status({**row, "item": ""})) for row in result["taken"]]
     for name, header, rows in (("ready", ("title", "why"), ready), ("taken", ("in progress",), taken)):
         if rows:
             print_safe_text("")
@@ -177,19 +191,20 @@ def _name_status(key: str) -> str:
     return "in progress" if key == "taken" else key.replace("_", " ")
 
 
-def _format_counts(result: ToolResult) -> str:
+def _format_counts(result: ReadyList) -> str:
     counts = (f"{count} {_name_status(key)}" for key, count in result["counts"].items())
     return ", ".join(counts) + (f". {result['message']}" if "message" in result else "")
 
 
-def _render_ready(result: ToolResult) -> Iterator[str]:
+def _render_ready(result: ReadyList) -> Iterator[str]:
     """Yield the result of ``ecos ready`` as plain lines: the counts, the ready items and the taken items."""
     yield _format_counts(result)
-    for name, format_row in (("ready", _format_ranked_item), ("taken", _format_status)):
-        if result[name]:
+    lists = ("ready", result["ready"], _format_ranked_item), ("taken", result["taken"], _format_status)
+    for name, rows, format_row in lists:
+        if rows:
             yield f"\n{_name_status(name).capitalize()}"
-            yield from (f"  {format_row(row)}" for row in result[name])
-        if omitted := result["counts"][name] - len(result[name]):
+            yield from (f"  {format_row(row)}" for row in rows)
+        if omitted := result["counts"][name] - len(rows):
             yield f"  … and {omitted} more (--limit)"
 
 
@@ -210,7 +225,7 @@ def _render_inbox(result: ToolResult) -> Iterator[str]:
         yield "There is more: ask again."
 
 
-def _render_context(result: ToolResult) -> Iterator[str]:
+def _render_context(result: ContextReport) -> Iterator[str]:
     from textwrap import indent  # noqa: PLC0415
 
     yield from _render_entry(result)
@@ -253,12 +268,12 @@ def _render_entry(entry: ToolResult) -> Iterator[str]:
         yield quote_lines(entry["text"] + (" … (cut)" if entry.get("cut") else ""))
 
 
-def _format_ranked_item(row: ToolResult) -> str:
+def _format_ranked_item(row: ItemRow) -> str:
     """Return one line with a ready item's name, its title and the reason for its rank."""
     return f"{row['item']}  {_format_title(row)}  ({_format_rank_reason(row)})"
 
 
-def _format_rank_reason(row: ToolResult) -> str:
+def _format_rank_reason(row: ItemRow) -> str:
     offer = f"offered to {row['offered_to']}, " if "offered_to" in row else ""
     return f"{offer}{row['why']}"
 
@@ -269,9 +284,10 @@ def _format_title(row: ToolResult) -> str:
     return origin_prefix + collapse_whitespace(row["title"]) if row.get("title") else "[untrusted title]"
 
 
-def _format_status(row: ToolResult) -> str:
+def _format_status(row: ItemRow) -> str:
     """Return one line with an item's status and, if it is claimed, the holder, the token and the times of the claim."""
-    fields = [row[name] for name in ("item", "status", "holder", "instance", "pull_request") if row.get(name)]
+    names: Final = "item", "status", "holder", "instance", "pull_request"
+    fields = [str(row[name]) for name in names if row.get(name)]
     if not row.get("status") and row.get("reasons"):
         fields += [row["work_status"], "; ".join(row["reasons"])]
     fields += [f"token {row['token']}"] if "token" in row else []
@@ -289,7 +305,7 @@ def _format_event(event: ToolResult) -> str:
     ).rstrip()
 
 
-RENDERER_BY_TOOL: dict[Operation[Any, Any], Callable[[ToolResult], Iterator[str]]] = {
+RENDERER_BY_TOOL: dict[Operation[Any, Any], Renderer] = {
     claims.READY: _render_ready,
     claims.CONTEXT: _render_context,
     claims.INBOX: _render_inbox,
