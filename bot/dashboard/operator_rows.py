@@ -1,7 +1,7 @@
 """Defines the data of the pages of queues and replicas. The names of the fields are the keys of their JSON."""
 
 from collections.abc import Sequence
-from typing import NotRequired, TypedDict
+from typing import TypedDict
 
 from bot.dashboard.paging import PagedRows
 from bot.features.checks.review_data import NamedItem
@@ -70,7 +70,12 @@ class OwnReplicaRow(TypedDict):
 
 class ReplicasPage(OwnReplicaRow):
     summary: str
-    advice: NotRequired[Sequence[str]]
-    how_to_verify: NotRequired[str]
     group: dict[str, object] | None
     """The fields of ``GroupStatus``. The repositories of its members are only counted."""
+
+
+class GroupPage(ReplicasPage):
+    """The page of replicas on a member of a group."""
+
+    advice: Sequence[str]
+    how_to_verify: str

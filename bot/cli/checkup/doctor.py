@@ -284,8 +284,8 @@ def _check_bot_report(
     yield from _check_webhook_signatures(report)
     yield from check_group(report)
     yield from check_messaging(report)
-    if report.get("ending"):
-        yield report_warning("GitHub", report["ending"])
+    if sunset_notice := report.get("ending"):
+        yield report_warning("GitHub", sunset_notice)
     for missing_name, problem in report.get("missing", {}).items():
         yield report_warning("GitHub", describe_missing_feature(missing_name, problem))
     for wait in list_pending_work(state, history, report):

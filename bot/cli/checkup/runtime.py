@@ -57,7 +57,7 @@ def check_clock_jump(full_report: BotReport) -> Iterator[DoctorFinding]:
     clock_report = full_report.get("clock")
     if not clock_report or not clock_report["ahead"]:
         return
-    machine_time = format_timestamp(clock_report["now"] + clock_report["ahead"])
+    machine_time = format_timestamp(Instant(clock_report["now"] + clock_report["ahead"]))
     bot_time = format_timestamp(clock_report["now"])
     times = f"the machine's clock says {machine_time}, and ecos goes by {bot_time}"
     if clock_report["refuted"]:

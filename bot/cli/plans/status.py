@@ -148,8 +148,8 @@ def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotRepor
     if polling := report.get("polling") if report else None:
         yield f"  writes      {describe_writer(polling)}", False
         yield f"  polling     {describe_polling_progress(polling)}", bool(polling["unreachable"])
-        for name, reason in polling["failing"].items():
-            yield f"              {name} fails: {reason}", True
+        for repository, reason in polling["failing"].items():
+            yield f"              {repository} fails: {reason}", True
     if report and "group" in report:
         yield f"  group       {report['group_summary']}", True
     yield f"  links       {totals.links}, {totals.confirmed} of them confirmed", False

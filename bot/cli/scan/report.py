@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Sequence
 
 from bot.cli.scan.rows import (
     GeneralReminder,
+    ItemInProgress,
     ItemReminder,
     ItemsAndLinks,
     PlanRollUp,
@@ -12,8 +13,8 @@ from bot.cli.scan.rows import (
     ScannedLink,
     ScannedPlan,
     ScanSummary,
+    WaitingItem,
     WorkGroup,
-    WorkItem,
     WorkTask,
 )
 from bot.features.awareness.needs import (
@@ -122,11 +123,11 @@ class PlanReport:
         summary = PlanSummary(item, self._audience)
         ticked, unticked = summary.list_task_texts(self._audience)
         ticked_uncounted = self._audience.get_entry_texts(item, summary.progress.ticked_uncounted_tasks)
-        work: dict[WorkGroup, Sequence[WorkItem | WorkTask]] = {
+        work: dict[WorkGroup, Sequence[ScannedItem | WorkTask]] = {
             "waiting": [self._describe_blocked_item(wait.item) for wait in summary.waits],
             "in_progress": [*map(self._describe_item_in_progress, summary.in_progress)],
-            "on_hold": [WorkItem(**self._describe_item(part)) for part in summary.on_hold],
-            "ready": [WorkItem(**self._describe_item(part)) for part in summary.ready],
+            "on_hold": [*map(self._describe_item, summary.on_hold)],
+            "ready": [*map(self._describe_item, summary.ready)],
             "tasks": [WorkTask(title=title) for title in unticked],
             "done": [
                 *self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DONE)),
@@ -235,14 +236,14 @@ class PlanReport:
             "active": last_active,
         }
 
-    def _describe_blocked_item(self, item: IssueId) -> WorkItem:
+    def _describe_blocked_item(self, item: IssueId) -> WaitingItem:
         blockers = self._audience.work.find_blockers(item)
         return {
             **self._describe_item(item),
             "waits_for": [self._format_reference(blocker.item) for blocker in blockers],
         }
 
-    def _describe_item_in_progress(self, item: IssueId) -> WorkItem:
+    def _describe_item_in_progress(self, item: IssueId) -> ItemInProgress:
         holder = find_taken_reason(item, self._state)
         return {
             **self._describe_item(item),
@@ -250,9 +251,9 @@ class PlanReport:
             "can_be_closed": is_finished_plan(item, self._audience.work),
         }
 
-    def _describe_ended_pieces(self, pieces: Iterable[Sequence[IssueId]]) -> list[WorkItem]:
+    def _describe_ended_pieces(self, pieces: Iterable[Sequence[IssueId]]) -> list[ScannedItem]:
         """Describe each done or dropped piece of a plan by its first item."""
-        return [WorkItem(**self._describe_item(items[0])) for items in pieces]
+        return [self._describe_item(items[0]) for items in pieces]
 
     def _rank_by_recency(self, item: IssueId) -> tuple[bool, int, IssueId]:
         """Return a sort key that puts open items first, and among them the most recently updated."""

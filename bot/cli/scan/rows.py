@@ -28,10 +28,11 @@ class ReadyIssue(ScannedItem):
     """The day of its last change."""
 
 
-class WorkItem(ScannedItem, total=False):
-    """An item in a list of work. A blocked one has ``waits_for``, and one in progress the other two fields."""
-
+class WaitingItem(ScannedItem):
     waits_for: list[str]
+
+
+class ItemInProgress(ScannedItem):
     by: str
     can_be_closed: bool
 
@@ -53,7 +54,7 @@ WorkGroup = Literal["waiting", "in_progress", "on_hold", "ready", "tasks", "done
 
 
 class PlanRollUp(ScannedPlan):
-    work: dict[WorkGroup, Sequence[WorkItem | WorkTask]]
+    work: dict[WorkGroup, Sequence[ScannedItem | WorkTask]]
     indirect: int
 
 
@@ -103,5 +104,5 @@ class ScanSummary(TypedDict):
     plan_files: list[PlanFileLink]
     plan_file_gaps: list[FileListGap]
     attention: list[ItemReminder | GeneralReminder]
-    blocked: list[WorkItem]
+    blocked: list[WaitingItem]
     ready: list[ReadyIssue]

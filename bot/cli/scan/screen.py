@@ -11,7 +11,7 @@ from rich.text import Text
 from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text, replace_hidden_characters
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console, print_table
-from bot.cli.scan.rows import PlanRollUp, ScannedItem, ScannedPlan, ScanSummary, WorkGroup, WorkItem, WorkTask
+from bot.cli.scan.rows import PlanRollUp, ScannedItem, ScannedPlan, ScanSummary, WorkGroup, WorkTask
 from bot.features.plan_finder.facts import ListGapReason
 from bot.features.plan_finder.report import PlanFileLink
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
@@ -92,7 +92,7 @@ def show_plans(plans: list[ScannedPlan], *, unfold: bool) -> None:
     if not (is_stdout_terminal() and listed):
         _print_lines(partial(_render_plan_list, plans, len(plans), unfold=unfold))
         return
-    rows = [
+    rows: list[Row] = [
         (
             _build_item_link(plan),
             plan["title"] or "",
@@ -177,7 +177,7 @@ def _describe_own_status(plan: ScannedPlan) -> str:
     return ""
 
 
-def _join_reasons(entry: WorkItem | ScannedPlan) -> str:
+def _join_reasons(entry: ScannedItem) -> str:
     """Return why an item has its status, or that it can be closed if it is a finished plan."""
     return _FINISHED_PLAN_NOTE if entry.get("can_be_closed") else "; ".join(entry["reasons"])
 
@@ -193,7 +193,7 @@ def _select_rows_that_fit(groups: list[list[Row]], max_rows: int) -> list[Row]:
     ]
 
 
-def _build_work_row(entry: WorkItem | WorkTask, group: WorkGroup) -> Row:
+def _build_work_row(entry: ScannedItem | WorkTask, group: WorkGroup) -> Row:
     if "item" not in entry:
         return (_TASK_STATUS_BY_GROUP[group], "", entry["title"], "")
     reasons = _join_reasons(entry).replace("`", "")

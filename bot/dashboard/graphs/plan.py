@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import chain, pairwise
-from typing import NotRequired
 from urllib.parse import urlencode
 
 from bot.dashboard.graphs.drawing import (
@@ -61,8 +60,11 @@ class PlanGraph(Drawing[ItemNode | OverflowNode]):
     others: FirstRows[WorkRow]
     file: str
     board: str
-    met: NotRequired[list[DrawnEdge]]
-    """Only the JSON version has these edges apart."""
+
+
+class JsonPlanGraph(PlanGraph):
+    met: list[DrawnEdge]
+    """The dependencies that are done, which are not in ``edges`` here."""
 
 
 def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph:
@@ -103,7 +105,7 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph
 
 def extend_graph_for_json(
     drawn: PlanGraph, plan: PlanPresenter, query: dict[str, str], passes: Callable[[IssueId], bool]
-) -> PlanGraph:
+) -> JsonPlanGraph:
     """Convert a drawn graph to its released JSON form, where ``edges`` are open dependencies and ``nodes``
     cover every item.
 

@@ -101,7 +101,7 @@ async def _read_older_events(
 
 def _build_event_row(viewer: Viewer, event: FeedEvent) -> EventRow:
     item, other = (
-        reference and viewer.describe_item(IssueId(reference.repository_id, reference.number))
+        viewer.describe_item(IssueId(reference.repository_id, reference.number)) if reference else None
         for reference in (event.item, event.other)
     )
     session = event.data.get("session")
@@ -115,7 +115,7 @@ def _build_event_row(viewer: Viewer, event: FeedEvent) -> EventRow:
         "verb": str(texts.verb(relation=relation)) if relation else None,
         "other": other,
         "data": dict(event.data),
-        "session": session if session in SESSIONS.of(viewer.audience.state) else None,
+        "session": str(session) if session in SESSIONS.of(viewer.audience.state) else None,
     }
 
 

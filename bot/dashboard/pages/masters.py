@@ -25,6 +25,7 @@ from bot.dashboard.plan_views.page_data import (
     ChosenView,
     JsonOnlyLists,
     PlanBody,
+    PlanControls,
     PlanHead,
     PlanPage,
     PresentDetails,
@@ -82,9 +83,23 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
     step = next((seconds for seconds in SLIDER_STEP_SECONDS if now - start > 7 * seconds), SLIDER_STEP_SECONDS[-1])
     low, high = ((seconds // step + 1) * step for seconds in (min(start, now), now))
     value = high if as_of is None else as_of // 1000
-    page: PlanPage = {
+    controls = PlanControls()
+    if needs is not None:
+        controls["needs"] = await add_viewer_actions(needs, viewer, request.parts)
+        has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
+        controls["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
+    if options.twin:
+        controls["slider"] = {
+            "min": low,
+            "max": high,
+            "step": step,
+            "value": value,
+            "from": format_iso_time(low * 1000),
+        }
+    return {
         **head,
         **body,
+        **controls,
         "stage": card.stage,
         "usage": card.usage,
         "base_tests": list_base_test_notices(viewer, request.parts) if card.stage else [],
@@ -97,13 +112,6 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
         "future": as_of is None and bool(request.query.get("at")),
         "today": format_day(request.parts.now()),
     }
-    if needs is not None:
-        page["needs"] = await add_viewer_actions(needs, viewer, request.parts)
-        has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
-        page["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
-    if options.twin:
-        page["slider"] = {"min": low, "max": high, "step": step, "value": value, "from": format_iso_time(low * 1000)}
-    return page
 
 
 async def show_plan_graph(viewer: Viewer, request: Request) -> PlanPage:
@@ -145,11 +153,14 @@ def _build_plan_data(
         "burn_up": build_burn_up_chart(plan),
         **_build_view_data(options, contents, as_of),
         **(_build_json_only_lists(plan, as_of) if options.twin else JsonOnlyLists()),
+        **(PresentDetails() if as_of else _build_present_details(plan)),
     }
-    if as_of:
-        return data, None
+    return data, None if as_of else group_plan_needs(plan)
+
+
+def _build_present_details(plan: PlanPresenter) -> PresentDetails:
     plan_signals = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
-    details: PresentDetails = {
+    return {
         "advice": _list_signals([signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS], plan),
         "others": _list_signals([signal for signal in plan_signals if signal.rule not in NEED_GROUPS], plan),
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
@@ -162,7 +173,6 @@ def _build_plan_data(
             "more": dict(Counter(signal.rule.value for signal in plan_signals[MAX_PLAN_ROWS:])),
         },
     }
-    return {**data, **details}, group_plan_needs(plan)
 
 
 def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> FirstRows[SignalRow]:

@@ -9,6 +9,7 @@ from dataclasses import asdict, replace
 from bot import __version__
 from bot.dashboard.operator_rows import (
     BacklogLists,
+    GroupPage,
     OwnReplicaRow,
     ParkedEventRow,
     PendingRow,
@@ -25,7 +26,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
-from bot.orchestrator.why.bot_report import AllowanceReport, BotReport, PendingWorkReport
+from bot.orchestrator.why.bot_report import AllowanceReport, BotReport
 from bot.orchestrator.why.waits import PendingWork, list_pending_work
 from bot.state.pending import ActionRefusal
 from bot.state.views import WaitingRow, list_parked_causes
@@ -37,10 +38,10 @@ JOB_LIST_TIMEOUT_SECONDS = 2.0
 
 async def _show_queues(viewer: Viewer, request: Request) -> QueuesPage:
     parts = request.parts
-    report: BotReport = {
-        **parts.calls.replica.build_status_report(),
-        **(await parts.group.fetch_leader_work_report() if parts.group else PendingWorkReport()),
-    }
+    report = BotReport()
+    report.update(parts.calls.replica.build_status_report())
+    if parts.group:
+        report.update(await parts.group.fetch_leader_work_report())
     jobs = await _fetch_jobs(parts)
     detailed = can_read_all_repositories(viewer, parts)
     faults = parts.messaging.build_status_report()["faults"] if parts.messaging else {}
@@ -138,13 +139,14 @@ async def _show_replicas(_: Viewer, request: Request) -> ReplicasPage:
         asdict(member) | {"repositories": len(member.repositories), "healthy": member.healthy}
         for member in status.members
     ]
-    return {
+    page: GroupPage = {
         **own_status,
         "summary": render_group_summary(status),
         "advice": render_advice_on_lies(status),
         "how_to_verify": HOW_TO_VERIFY,
         "group": asdict(status) | {"members": members},
     }
+    return page
 
 
 PAGES = (

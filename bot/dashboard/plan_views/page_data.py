@@ -1,6 +1,6 @@
 """Defines the data of a plan's pages. The names of the fields are the keys of their JSON."""
 
-from typing import Literal, NotRequired, TypedDict
+from typing import Literal, TypedDict
 
 from bot.dashboard.filters import FilterForm
 from bot.dashboard.graphs.plan import PlanGraph
@@ -87,9 +87,15 @@ class HistoryLink(TypedDict):
 TimeSlider = TypedDict("TimeSlider", {"min": int, "max": int, "step": int, "value": int, "from": str | None})
 
 
-class PlanPage(PlanHead, PlanBody):
-    needs: NotRequired[Needs]
-    buttons: NotRequired[StartButtons]
+class PlanControls(TypedDict, total=False):
+    """A view of the past has no ``needs`` and ``buttons``, and only the JSON version has ``slider``."""
+
+    needs: Needs
+    buttons: StartButtons
+    slider: TimeSlider
+
+
+class PlanPage(PlanHead, PlanBody, PlanControls):
     stage: StageDescription | None
     usage: UsageRow | None
     base_tests: list[BaseTestNotice]
@@ -98,7 +104,6 @@ class PlanPage(PlanHead, PlanBody):
     future: bool
     """Whether the requested time has not come yet."""
     today: str
-    slider: NotRequired[TimeSlider]
 
 
 class WorkListRow(WorkRow):
