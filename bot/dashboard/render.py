@@ -9,7 +9,6 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-import msgspec
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
@@ -18,6 +17,7 @@ from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.review.remarks.lines import index_lines, place_remarks
 from bot.dashboard.translation import Translations
+from bot.record.plain import to_plain
 from bot.system.local_time import to_local_time
 from bot.vocabulary import Language
 from bot.work.texts import TEXTS
@@ -110,7 +110,7 @@ def get_template_environment(language: Language) -> Environment:
 
 def convert_to_page_data(record: object) -> PageData:
     """Convert the typed record of a page, which is a dataclass or a TypedDict, to the types of JSON."""
-    data: PageData = msgspec.to_builtins(record, enc_hook=_convert_text)
+    data: PageData = to_plain(record, convert_other=_convert_text)
     return data
 
 

@@ -1,5 +1,6 @@
 """Converts between typed values and the types of JSON, for what is sent to other programs."""
 
+from collections.abc import Callable
 from typing import Any, TypeVar
 
 import msgspec
@@ -7,9 +8,12 @@ import msgspec
 ValueT = TypeVar("ValueT")
 
 
-def to_plain(value: Any) -> Any:
-    """Convert a typed value to the built-in types of JSON: dicts, lists, strings and numbers."""
-    return msgspec.to_builtins(value)
+def to_plain(value: Any, *, convert_other: Callable[[object], object] | None = None) -> Any:
+    """Convert a typed value to the built-in types of JSON: dicts, lists, strings and numbers.
+
+    ``convert_other`` gets each part of a type that has no such form.
+    """
+    return msgspec.to_builtins(value, enc_hook=convert_other)
 
 
 def from_plain(shape: type[ValueT], value: Any) -> ValueT:

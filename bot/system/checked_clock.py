@@ -8,11 +8,11 @@ Until then the replica goes on by its own count, so nothing waits and nothing en
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import TypedDict
 
 import structlog
 
 from bot.system.http_date import parse_http_instant
+from bot.system.reports import ClockReport
 from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Instant
 
@@ -26,14 +26,6 @@ ROUNDS_PER_REQUEST = 60
 """While the time stays in doubt, GitHub is asked for it again after each this many comparisons."""
 START_TIMEOUT_SECONDS = 5.0
 """How long a starting replica waits for GitHub's time."""
-
-
-class ClockReport(TypedDict):
-    now: Instant
-    ahead: int
-    """The milliseconds by which the machine's clock is ahead."""
-    refuted: bool
-    """Whether GitHub's last response differed from the machine's clock."""
 
 
 class CheckedClock:

@@ -5,13 +5,14 @@ A task is either essential, and its end stops the replica, or it is restarted af
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
-from typing import Any, Protocol, TypedDict
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import Any, Protocol
 
 import structlog
 
 from bot.backoff import compute_backoff
 from bot.errors import Outage
+from bot.system.reports import TasksReport
 from bot.system.tasks import cancel_and_wait
 
 RESTART_DELAY_SECONDS = 1.0
@@ -19,12 +20,6 @@ RESTART_DELAY_SECONDS = 1.0
 MAX_RESTART_DELAY_SECONDS = 300.0
 
 Task = asyncio.Task[None]
-
-
-class TasksReport(TypedDict):
-    tasks: Sequence[str]
-    ended: Sequence[str]
-    faults: Mapping[str, str]
 
 
 class RestartablePart(Protocol):

@@ -16,12 +16,7 @@ from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format
 from bot.dashboard.paging import FirstRows, parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
 from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
-from bot.dashboard.plan_stage import StageCard, build_stage_card
-from bot.dashboard.plan_views.board import build_board
-from bot.dashboard.plan_views.burn_up import build_burn_up_chart
-from bot.dashboard.plan_views.contents import PlanContents
-from bot.dashboard.plan_views.counts import count_plan_contents
-from bot.dashboard.plan_views.page_data import (
+from bot.dashboard.plan_page_data import (
     ChosenView,
     JsonOnlyLists,
     PlanBody,
@@ -32,6 +27,11 @@ from bot.dashboard.plan_views.page_data import (
     WorkList,
     WorkListPage,
 )
+from bot.dashboard.plan_stage import StageCard, build_stage_card
+from bot.dashboard.plan_views.board import build_board
+from bot.dashboard.plan_views.burn_up import build_burn_up_chart
+from bot.dashboard.plan_views.contents import PlanContents
+from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
 from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
 from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons

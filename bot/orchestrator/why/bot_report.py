@@ -1,12 +1,9 @@
 """Defines the report of what only the running bot knows. The names of the fields are the keys of its JSON."""
 
-from typing import TYPE_CHECKING, TypedDict
+from typing import TypedDict
 
+from bot.system.reports import ClockReport, TasksReport
 from bot.vocabulary import InstallationId, Instant
-
-if TYPE_CHECKING:
-    from bot.system.checked_clock import ClockReport
-    from bot.system.supervisor import TasksReport
 
 
 class DelayReport(TypedDict):
@@ -82,8 +79,8 @@ class BotReport(PendingWorkReport, total=False):
     messaging: MessagingReport
     turns: object
     """``LiveFacts`` as JSON."""
-    background: "TasksReport"
-    clock: "ClockReport"
+    background: TasksReport
+    clock: ClockReport
     polling: PollingReport
     group: object
     """``GroupStatus`` as JSON."""
