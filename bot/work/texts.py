@@ -77,6 +77,6 @@ def render_reasons(
     )
 
 
-def list_reason_texts(explained: ExplainedStatus, name: ItemNamer, words: TextLookup) -> list[str]:
+def list_reason_texts(explained: ExplainedStatus, name: ItemNamer, words: TextLookup | None = None) -> list[str]:
     """Return the reasons for a status in English, as JSON has them."""
     return [str(render_reason(reason, name, words=words)) for reason in explained.reasons]

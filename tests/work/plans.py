@@ -2,7 +2,7 @@
 
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.work.texts import serialize_status
+from bot.work.texts import list_reason_texts
 from tests.replica.harness import parse_issue_name
 from tests.work.gate import GateHarness
 
@@ -35,8 +35,8 @@ class PlanHarness(GateHarness):
         self.settle()
         audience = Audience(self.state, self.history.get_text, "", now=self.now)
         standing = audience.work.explain_status(self.get_item_id(issue))
-        data = serialize_status(standing, audience.render_short_name, words=audience.words)
-        return "; ".join((data["status"], *data["reasons"]))
+        reasons = list_reason_texts(standing, audience.render_short_name, words=audience.words)
+        return "; ".join((standing.status.value, *reasons))
 
     def read_rollup(self):
         """Let ecos finish its work, and return the text of the plan's roll-up comment."""

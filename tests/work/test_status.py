@@ -10,7 +10,7 @@ from bot.features.claims.tools.arguments import Claim, Release
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
-from bot.work.texts import serialize_status
+from bot.work.texts import list_reason_texts
 from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import build_test_policy, parse_issue_name
@@ -25,8 +25,9 @@ def harness_with(**settings: object) -> AgentHarness:
 def standing(harness: AgentHarness, where: str) -> str:
     harness.settle()
     audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-    data = serialize_status(audience.work.explain_status(harness.get_item_id(where)), audience.render_short_name)
-    return "; ".join((str(data["status"]), *data["reasons"]))  # type: ignore[misc]
+    explained = audience.work.explain_status(harness.get_item_id(where))
+    reasons = list_reason_texts(explained, audience.render_short_name)
+    return "; ".join((explained.status.value, *reasons))
 
 
 def brief(harness: AgentHarness) -> str:
