@@ -329,7 +329,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         ),
     ),
     "Developing ecos": (
-        Entry("sandbox", "Run a simulated GitHub", "lab", ("--up", "--up ../api --agent kilo", "--no-app --git")),
+        Entry("sandbox", "Run a simulated GitHub", "lab", ("--up", "--up . --agent kilo", "--no-app --git")),
         Entry("simulate", "Simulate a group of replicas under faults", "lab", ("--seed 1",)),
         Entry(
             "receive", "Send the payload of a webhook to the bot", "admin", ("--event issues --payload opened.json",)
