@@ -26,7 +26,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
-from bot.orchestrator.why.bot_report import AllowanceReport, BotReport
+from bot.orchestrator.why.bot_report import AllowanceReport, BotReport, PendingWorkReport
 from bot.orchestrator.why.waits import PendingWork, list_pending_work
 from bot.state.pending import ActionRefusal
 from bot.state.views import WaitingRow, list_parked_causes
@@ -38,10 +38,8 @@ JOB_LIST_TIMEOUT_SECONDS = 2.0
 
 async def _show_queues(viewer: Viewer, request: Request) -> QueuesPage:
     parts = request.parts
-    report = BotReport()
-    report.update(parts.calls.replica.build_status_report())
-    if parts.group:
-        report.update(await parts.group.fetch_leader_work_report())
+    leader_report = await parts.group.fetch_leader_work_report() if parts.group else PendingWorkReport()
+    report: BotReport = {**BotReport(), **parts.calls.replica.build_status_report(), **leader_report}
     jobs = await _fetch_jobs(parts)
     detailed = can_read_all_repositories(viewer, parts)
     faults = parts.messaging.build_status_report()["faults"] if parts.messaging else {}
