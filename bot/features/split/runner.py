@@ -110,7 +110,7 @@ class SplitRunner(DraftRunner):
         if len(draft.steps) > 1 and not profile:  # An agent begins anew after a restart.
             await lookups.restore_file_readings(lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP)))
         if not draft.steps:
-            await self._log_brief(draft_id, draft, lookups)
+            await self._log_planner_brief(draft_id, draft, lookups)
         draft, brief = self._require_draft_and_brief(draft_id)
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
@@ -137,7 +137,7 @@ class SplitRunner(DraftRunner):
         await self._log_verifier_step(draft_id, draft, verified, {*lookups.shown_items, *split.cites})
         await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=verified)
 
-    async def _log_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> None:
+    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> None:
         """Build the planner's brief, and log it as the first step. Raises ``NoDraft`` if there is nothing to plan."""
         context = self._context
         item = draft.item
