@@ -117,6 +117,14 @@ async def test_slow_snapshot_delays_next_snapshot_but_not_the_shutdown_snapshot(
     assert last.index > first.index
 
 
+def test_bot_starts_without_toolchains_planners_and_jwt() -> None:
+    program = "import sys, bot.cli.admin.serve; print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
+    unwanted = {"bot.toolchains.table", "bot.features.split.writer", "bot.crews.split.planner_task", "jwt"}
+
+    assert unwanted.intersection(loaded) == set()
+
+
 def test_one_machine_loads_neither_replication_nor_redis() -> None:
     program = "import sys, bot.cli.up.together, bot.dashboard.service; print(*sys.modules)"
     output = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8")

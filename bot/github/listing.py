@@ -6,10 +6,11 @@ Like :mod:`bot.github.reader`, this module sends nothing by itself and never sal
 """
 
 from collections.abc import Awaitable, Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import UTC, datetime
 from typing import TypeVar
 
+from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import (
     GHOST,

@@ -6,10 +6,10 @@ A policy can extend the table (see :func:`build_grammar_settings`). Its keys are
 
 import unicodedata
 from collections.abc import Container, Iterable, Mapping
-from dataclasses import dataclass
 from functools import cache
 from types import MappingProxyType
 
+from bot.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.vocabulary import Relation
 

@@ -8,11 +8,11 @@ is code and comments, where it is a quotation. Text outside of a section never c
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
 from hashlib import sha256
 from itertools import chain
 
 from bot.errors import UserMistake
+from bot.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import (
     MAX_PARSED_LINES,

@@ -1,21 +1,22 @@
 """The arguments and results of the operations behind ``ecos merge``."""
 
-from dataclasses import dataclass, field
+import dataclasses
 from enum import StrEnum
 
+from bot.frozen import dataclass
 from bot.record.merge_tests import MergeTestOffer
 
 MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."
 
 
-@dataclass(frozen=True, slots=True)
+@dataclasses.dataclass(frozen=True, slots=True)
 class ShownPull:
     """A pull request with the head commit and the name of the base branch that a person was shown."""
 
     item: str
     head: str
     base: str
-    tester: str = field(default="", compare=False)
+    tester: str = dataclasses.field(default="", compare=False)
     """The profile whose test the person was promised, if any."""
 
 

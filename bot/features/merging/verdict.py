@@ -28,7 +28,6 @@ from bot.features.merging.dropped_work import judge_dropped_work, list_dropped_i
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.landing_guard import judge_landings
 from bot.features.merging.later_words import judge_known_requests, judge_unread_words
-from bot.features.merging.pin_commit import moves_only_pins
 from bot.features.merging.remote_repository import (
     MergeablePull,
     RemoteRepository,
@@ -236,6 +235,8 @@ async def _is_announced_pin(commit: str, candidate: MergeCandidate, remote: Remo
     result = find_commit_result(pinned.pull, commit, candidate.audience.state)
     if result is None or result.moved_from != pinned.head or not pinned.pins:
         return False
+    from bot.features.merging.pin_commit import moves_only_pins  # noqa: PLC0415 it loads all toolchains
+
     packages = defaultdict[str, set[str]](set)
     for pin in pinned.pins:
         packages[pin.toolchain].add(pin.package)

@@ -1,11 +1,11 @@
 """Defines the request for a preflight and its result, whose commands and paths only the operator may see."""
 
-from dataclasses import dataclass
 from enum import StrEnum
 from typing import Literal
 
 from bot.api.arguments import Arguments
 from bot.features.runs.arguments import ProfileLimits
+from bot.frozen import dataclass
 
 
 class PreflightRequest(Arguments, frozen=True):

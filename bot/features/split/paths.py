@@ -5,10 +5,11 @@ A wrong path drops no issue. The planner is told, and ecos marks what stays miss
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.crews.split.step_order import Remark
+from bot.frozen import dataclass
 from bot.github.files.tree import FileTree
 from bot.text.lazy_pattern import compile_lazily
 

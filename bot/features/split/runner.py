@@ -1,7 +1,11 @@
-"""Runs the crew or the agent of a split, from the request to the proposal."""
+"""Runs the crew or the agent of a split, from the request to the proposal.
+
+The planners and the writer are imported at the first split, since they would slow down each start of the bot.
+"""
 
 from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from bot.crews import strict_json
 from bot.crews.brief import Brief
@@ -12,19 +16,12 @@ from bot.features.drafts.stamps import stamp_items
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
-from bot.features.split import writer
-from bot.features.split.by_agent.planning import AgentPlanning
-from bot.features.split.dependencies.section import add_dependency_section, describe_refused_dependencies
 from bot.features.split.empty_plan import should_close_plan
 from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
-from bot.features.split.manual_steps import add_manual_steps
-from bot.features.split.outdated.section import add_outdated_section
 from bot.features.split.planner_choice import choose_planning_profile
 from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wish import read_wish
-from bot.features.split.without_model.shares import FilesByRepo
-from bot.features.split.without_model.unit_splitter import UnitSplitter
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
@@ -32,6 +29,9 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.vocabulary import DraftId, IssueId
+
+if TYPE_CHECKING:
+    from bot.features.split.without_model.shares import FilesByRepo
 
 
 class SplitRunner(DraftRunner):
@@ -76,6 +76,8 @@ class SplitRunner(DraftRunner):
 
     async def _run_agent(self, draft_id: DraftId, profile: str) -> Finished:
         """Have the agent of ``profile`` plan in place of the crew."""
+        from bot.features.split.by_agent.planning import AgentPlanning
+
         draft, brief = self._require_draft_and_brief(draft_id)
 
         async def log_step(step: str, words: str) -> None:
@@ -93,14 +95,21 @@ class SplitRunner(DraftRunner):
         )
         return await planning.make_proposal(is_from_terminal=bool(draft.agent) and draft.by.by == OPERATOR)
 
-    async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> FilesByRepo:
+    async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> "FilesByRepo":
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
+        from bot.features.split.without_model.unit_splitter import UnitSplitter
+
         audience = self._build_audience(brief.target)
         repos = await self._context.run_in_thread(lambda: UnitSplitter(brief, audience).list_repos_with_new_files())
         return {repo: tree.sizes for repo in repos if (tree := await lookups.list_files(repo))}
 
     async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
         """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text."""
+        from bot.features.split import writer
+        from bot.features.split.dependencies.section import add_dependency_section, describe_refused_dependencies
+        from bot.features.split.manual_steps import add_manual_steps
+        from bot.features.split.outdated.section import add_outdated_section
+
         context = self._context
         item = draft.item
         profile = choose_planning_profile(context.planning_profile, draft.agent)

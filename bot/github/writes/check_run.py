@@ -9,12 +9,13 @@ https://docs.github.com/rest/checks/runs
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, astuple, dataclass, field, replace
+from dataclasses import asdict, astuple, replace
 from enum import StrEnum
 from hashlib import sha256
 from typing import Any
 
 from bot.errors import BrokenInvariant
+from bot.frozen import dataclass, field
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify

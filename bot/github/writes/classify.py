@@ -5,11 +5,12 @@ https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-res
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any
 
 from bot.backoff import compute_backoff
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.github.limits import is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import build_next_page_call

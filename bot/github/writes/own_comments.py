@@ -4,11 +4,11 @@ https://docs.github.com/rest/issues/comments
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
+from bot.frozen import dataclass
 from bot.github.comment import build_comment_path as path_of
 from bot.github.listing import add_since_filter
 from bot.github.objects import Comment, parse_shape, to_instant

@@ -3,11 +3,12 @@
 import asyncio
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot import __version__
 from bot.config.values import quote_for_error
 from bot.errors import EcosError, Outage, UserMistake
+from bot.frozen import dataclass
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LEADER_POLL_SECONDS, ReplicaGroup
 from bot.messaging.jobs.dispatcher import JobDispatcher

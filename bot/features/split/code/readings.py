@@ -3,9 +3,8 @@
 The record itself contains no code.
 """
 
-from dataclasses import dataclass
-
 from bot.crews.proposal import FileQuestion, LookupKind
+from bot.frozen import dataclass
 from bot.vocabulary import RepoId
 
 
