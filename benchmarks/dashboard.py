@@ -4,6 +4,7 @@ import json
 import signal
 import tempfile
 import time
+from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from itertools import takewhile
@@ -41,6 +42,11 @@ SEARCHES = (
     *("status=blocked", "status=ready&repository=part-2", "status=done&q=step", "worker=ada"),
 )
 CHANGING = {**{name: PAGES[name] for name in ("overview", "master issue", "map")}, "search": "/search?q=title"}
+HOMES = {"overview after changes": "/", "overview from scratch": "/index.json"}
+"""The bot computes the first ahead, and the second only when it is asked."""
+HOME_ROUNDS = 9
+OUTDATED_SECONDS = 6
+"""After this time of changes, the result of the last request is too old for the cache."""
 BARE = "Starlette and Jinja"
 PAUSE, TIMEOUT = 0.02, 90
 Asked = tuple[str, dict[str, str]]
@@ -75,6 +81,7 @@ def run(size: Size) -> dict[str, Any]:
         for _ in range(size.repetitions):
             with _watched(bot, rows, "all pages in turn"):
                 _in_turn(client, pages | {BARE: (f"http://127.0.0.1:{port}/", {})}, rows, size)
+        _compare_homes(client, url, owner, rows, size)
         seen = [client.get(f"{url}/index.json", headers=one).json()["masters"] for one in (owner, {})]
     with _bot(size, adopted=False) as (bot, _, _), _watched(bot, rows, "before adoption"):
         time.sleep(size.seconds / 2)
@@ -84,7 +91,11 @@ def run(size: Size) -> dict[str, Any]:
         "ecos": rows.table(one for one in rows.samples if one != BARE),
         "peers": {},
         "floor": rows.table([BARE]),
-        "ratios": {f"{one} / {BARE}": rows.ratio(one, BARE, "p50_ms") for one in pages},
+        "ratios": {f"{one} / {BARE}": rows.ratio(one, BARE, "p50_ms") for one in pages}
+        | {
+            f"{name}, hidden repositories / all": rows.ratio(f"{name}, hidden repositories", name, "p50_ms")
+            for name in ("overview", *HOMES)
+        },
         "notes": {
             "items": size.items,
             "work": sum(one["total"] for one in seen[0]),
@@ -166,6 +177,22 @@ def _shown(client: httpx.Client, asked: Asked, bot: Process, title: str) -> floa
         bot.running.send_signal(signal.SIGUSR2)
         next(one for one in versions if title in client.get(address, headers=headers).text)
     return (time.perf_counter() - start) * 1000
+
+
+def _compare_homes(client: httpx.Client, url: str, owner: dict[str, str], rows: Rows, size: Size) -> None:
+    """Time the home page with and without hidden repositories, each time after many changes without a request."""
+    viewers = [("", owner), (", hidden repositories", {})]
+    times = defaultdict[str, list[float]](list)
+    for _ in range(1 if size.is_tiny else HOME_ROUNDS):
+        time.sleep(OUTDATED_SECONDS * size.tempo)
+        viewers.reverse()
+        for name, path in HOMES.items():
+            for suffix, headers in viewers:
+                times[name + suffix].append(_get(client, (url + path, headers)))
+    for name, took in times.items():
+        rows.add(name, {"p50_ms": percentile(sorted(took), 0.5), "longest_ms": max(took)})
+    assert "private-" in client.get(url, headers=owner).text
+    assert "private-" not in client.get(url).text
 
 
 def _in_turn(client: httpx.Client, pages: dict[str, Asked], rows: Rows, size: Size) -> None:

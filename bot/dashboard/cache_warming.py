@@ -7,6 +7,7 @@ from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts, Request
 from bot.dashboard.pages import home, search
 from bot.dashboard.past_states import PastStates
+from bot.dashboard.recent_views import RecentViews
 from bot.dashboard.render import get_template_environment
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.viewers import ViewerFactory
@@ -24,12 +25,15 @@ _REVIEW_TEMPLATES = ("review/", "base.html", "macros.html", "actions.html", "sea
 
 
 class CacheWarmer:
-    """Keeps the caches warm for viewers who see all repositories. It waits while an import runs."""
+    """Keeps the caches warm for those who see everything, and Home for recent views. It waits while an import runs."""
 
     def __init__(self, settings: DashboardSettings, parts: BotParts) -> None:
         self._parts = parts
         self._item_count_at_last_search = -MAX_UNCACHED_TITLES
         self._viewers = ViewerFactory(replace(settings, open=AnonymousAccess.EVERYTHING), parts)
+        self._recent_views = parts.get_shared(RecentViews)
+        if settings.open is AnonymousAccess.PUBLIC:
+            self._recent_views.note_visit(frozenset())
         self._is_review_prepared = False
         self.fault: str | None = None
 
@@ -41,8 +45,10 @@ class CacheWarmer:
                 if len(state.items) >= MIN_ITEMS_FOR_WARMING and not is_importing(state):
                     await past.start_spare_process()
                     await self.warm_caches()
+                    await self.warm_recent_views()
+                else:
+                    await asyncio.sleep(WARMING_INTERVAL_SECONDS)
                 self.fault = None
-                await asyncio.sleep(WARMING_INTERVAL_SECONDS)
                 await self.prepare_review()  # After the pause, so that the start is not slowed.
         finally:
             await past.close()
@@ -63,6 +69,15 @@ class CacheWarmer:
         if len(parts.state.items) >= self._item_count_at_last_search + MAX_UNCACHED_TITLES:
             self._item_count_at_last_search = len(parts.state.items)
             await search.show_search(viewer, Request(parts, {}, {"q": "ecos"}))
+
+    async def warm_recent_views(self) -> None:
+        """Compute the home page of each recent view. Spread that over one interval, so that none waits for another."""
+        views = self._recent_views.list_views()
+        pause_seconds = WARMING_INTERVAL_SECONDS / (len(views) + 1)
+        for readable in views:
+            await asyncio.sleep(pause_seconds)
+            await home.show_home(self._viewers.build_viewer_with_access(readable), Request(self._parts, {}, {}))
+        await asyncio.sleep(pause_seconds)
 
 
 def _compile_templates(language: Language, prefixes: tuple[str, ...] = ("",)) -> None:

@@ -6,6 +6,7 @@ from functools import partial
 
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts, Viewer
+from bot.dashboard.recent_views import RecentViews
 from bot.dashboard.visible_state import filter_visible_state
 from bot.errors import Outage
 from bot.github.port import Call, Outcome
@@ -91,10 +92,22 @@ class ViewerFactory:
             private = set(parts.state.repositories) - self._list_public_repositories()
             results = await asyncio.gather(*(self._can_read_repository(user, repo) for repo in private))
             answers = dict(zip(private, results, strict=True))
+        incomplete = None in answers.values() or bool(user and self._budget.is_limited(user.login))
+        if sees_everything:
+            return self.build_viewer_with_access(None, user), incomplete
+        readable = frozenset(repo for repo, can_read in answers.items() if can_read)
+        if user is None or len(readable) < len(answers):
+            parts.get_shared(RecentViews).note_visit(readable)
+        return self.build_viewer_with_access(readable, user), incomplete
+
+    def build_viewer_with_access(self, readable: frozenset[RepoId] | None, user: Actor | None = None) -> Viewer:
+        """Return a viewer who sees the public repositories and ``readable``, or all for None. It checks no rights."""
+        parts = self._parts
         state = parts.state
-        public = self._list_public_repositories()  # they may have changed meanwhile
+        sees_everything = readable is None
+        allowed = self._list_public_repositories().union(readable or ())
         reachable = (repo for repo, repository in state.repositories.items() if not repository.is_out_of_reach)
-        sees = frozenset(repo for repo in reachable if sees_everything or repo in public or answers.get(repo))
+        sees = frozenset(repo for repo in reachable if sees_everything or repo in allowed)
         if len(sees) < len(state.repositories):
             out_of_reach = [
                 repo
@@ -106,8 +119,7 @@ class ViewerFactory:
             sees = frozenset(state.repositories)
         audience = Audience(state, parts.ledger.get_text, parts.pages, now=parts.now())
         role = partial(self._fetch_role, user)
-        incomplete = None in answers.values() or bool(user and self._budget.is_limited(user.login))
-        viewer = Viewer(
+        return Viewer(
             user=user,
             operator=self.is_operator(user),
             sees=sees,
@@ -116,7 +128,6 @@ class ViewerFactory:
             live=parts.collect_live_facts(),
             operates=self._may_act_as_operator(user),
         )
-        return viewer, incomplete
 
     def is_operator(self, user: Actor | None) -> bool:
         """Tell whether ``user`` may see the pages for operators. On a dashboard that shows everything,

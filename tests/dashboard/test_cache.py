@@ -9,7 +9,9 @@ from bot.dashboard import cache, cache_warming
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages import home
 from bot.dashboard.titles import TitleCache
+from bot.dashboard.viewers import ROLE_CACHE_DURATION
 from bot.lab.sandbox import acts
+from bot.vocabulary import Permission, Visibility
 from tests.dashboard.masters_harness import PAGE
 from tests.dashboard.visitor import SETTINGS, Visitor, get_shared_dashboard
 from tests.dashboard.web_harness import open_event_stream
@@ -170,6 +172,33 @@ def test_cache_warming_precomputes_the_home_page_and_search_titles(
     monkeypatch.setattr(TitleCache, "_load_titles", None)
     assert PAGE in anna.html("/")
     assert anna.json("/search?q=chore")["rows"]
+
+
+def test_home_page_is_computed_ahead_for_a_recent_visitor_and_follows_their_rights(
+    large: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    plan_repo = parse_issue_name("WAZAA#29").repo
+    large.act(acts.ChangeVisibility("anna", plan_repo, Visibility.PRIVATE))
+    large.act(acts.SetRole("anna", plan_repo, "tom", Permission.READ))
+    large.act(acts.SetRole("anna", parse_issue_name("Vault#7").repo, "tom", Permission.NONE))
+    large.settle()
+    tom = Visitor(large, "tom")
+    warmer = cache_warming.CacheWarmer(SETTINGS, tom.dashboard.parts)
+    assert PAGE in tom.html("/")
+    large.act(acts.EditIssue("anna", plan_repo, 29, "A secret title"))
+    large.wait(10_000)
+
+    large.run(warmer.warm_recent_views())
+    with monkeypatch.context() as patch:
+        patch.setattr(home, "_build_home_data", pytest.fail)
+        assert "A secret title" in tom.html("/")
+        assert "Vault" not in tom.html("/")
+        assert "A secret title" not in Visitor(large).html("/")
+
+    large.act(acts.SetRole("anna", plan_repo, "tom", Permission.NONE))
+    large.wait(ROLE_CACHE_DURATION)
+    large.run(warmer.warm_recent_views())
+    assert "A secret title" not in tom.html("/")
 
 
 def test_typical_durations_are_recomputed_only_once_a_minute(large: AgentHarness) -> None:
