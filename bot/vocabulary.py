@@ -123,7 +123,7 @@ class Permission(Enum):
     ADMIN = 5
 
     def is_at_least(self, needed: "Permission") -> bool:
-        return self.value >= needed.value
+        return self._value_ >= needed._value_  # ``value`` is a property, and several times as slow.
 
 
 PERMISSIONS_BY_ROLE_NAME = {

@@ -4,10 +4,10 @@
 """
 
 from abc import ABC, abstractmethod
-from dataclasses import dataclass, replace
 from typing import Literal, TypedDict
 
 from bot.errors import Outage
+from bot.frozen import dataclass, replace
 from bot.github.own.agent_mark import has_agent_mark
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (

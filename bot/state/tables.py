@@ -48,6 +48,9 @@ class FeatureTable(Generic[Key, Value]):
         """
         if before.tables is after.tables:
             return ()
+        tables: object = after.tables
+        if type(tables) is SlicedFeatureTables and not tables.is_written(self.name):
+            return ()
         old = self.of(before)
         new = self.of(after)
         if not self.whole:
@@ -140,6 +143,10 @@ class SlicedFeatureTables(Mapping[str, Table[Any, Any]]):
 
     def __len__(self) -> int:
         return len(self._state.tables)
+
+    def is_written(self, name: str) -> bool:
+        """Return whether the table called ``name`` was replaced since the slice was made."""
+        return name in self._written
 
     def set(self, name: str, table: Table[Any, Any]) -> "SlicedFeatureTables":
         """Return a copy in which ``table`` replaces the table called ``name``.

@@ -99,7 +99,8 @@ def find_changed_items(items: Iterable[IssueId], before: State, after: State) ->
 
 def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
     """Return a comparable value of the stored data of ``item`` whose change can affect other items."""
-    rows = [table.of(state).get(item) for table in _TABLES_AFFECTING_OTHER_ITEMS]
+    tables = state.tables
+    rows = [tables[table.name].get(item) for table in _TABLES_AFFECTING_OTHER_ITEMS]
     statements = (state.statements[origin] for origin in state.origins_of.get(item, ()))
     blocking_statements = [statement for statement in statements if statement.blockers]
     return (

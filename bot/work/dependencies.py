@@ -54,6 +54,7 @@ class DependencyGraph(Graph):
         self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._unmet_dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._references: dict[IssueId, tuple[BlockerReference, ...]] = {}
+        self._ancestors_with_originals: dict[IssueId, Mapping[IssueId, IssueId]] = {}
         self._final_statuses: dict[IssueId, WorkStatus | None] = {}
 
     @property
@@ -94,6 +95,8 @@ class DependencyGraph(Graph):
         Unlike in ``Graph``, the original of an ancestor that was closed as a duplicate counts as an ancestor
         too.
         """
+        if (cached := self._ancestors_with_originals.get(item)) is not None:
+            return cached
         ancestors = super().find_ancestors(item)
         queue = [*ancestors]
         for ancestor in queue:
@@ -107,6 +110,7 @@ class DependencyGraph(Graph):
                 }
                 ancestors = {**ancestors, **new_ancestors}
                 queue += new_ancestors
+        self._ancestors_with_originals[item] = ancestors
         return ancestors
 
     def list_parts_inheriting_blockers(self, item: IssueId) -> list[IssueId]:

@@ -6,6 +6,7 @@ from functools import partial
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.state.events import StateTransition
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.changes import (
@@ -178,7 +179,7 @@ def _list_obstacles_to_readiness(
 
     None stands in for an obstacle that is not another item.
     """
-    if not is_in_backlog(item, work):
+    if not is_in_backlog(item, work) or item in CLAIMS.of(work.state):
         return [(None, frozenset())]
     obstacles: list[tuple[IssueId, RepoSet]] = []
     for reason in work.explain_status(item).reasons:

@@ -174,7 +174,8 @@ class Graph:
     def find_predecessors_in_plan_order(self, item: IssueId) -> Mapping[IssueId, PlanOrderEvidence]:
         """Return the items that the order of a plan puts right before ``item``."""
         predecessors: dict[IssueId, PlanOrderEvidence] = {}
-        for plan in sorted(self.find_parents(item), reverse=True):
+        plans = filter(self._entries.__contains__, self.find_parents(item))
+        for plan in sorted(plans, reverse=True):
             sequence = self.get_order_of_plan_parts(plan)
             if earlier_parts := sequence.predecessors.get(item):
                 # What is stated to wait for ``item`` cannot come before it, nor can what follows that.

@@ -32,6 +32,7 @@ from bot.vocabulary import DraftId, IssueId
 
 if TYPE_CHECKING:
     from bot.features.split.without_model.shares import FilesByRepo
+    from bot.features.split.writer import RenderedProposal
 
 
 class SplitRunner(DraftRunner):
@@ -178,7 +179,7 @@ class SplitRunner(DraftRunner):
         self,
         draft_id: DraftId,
         item: IssueId,
-        split: writer.RenderedProposal,
+        split: "RenderedProposal",
         *,
         brief: Brief,
         finished: Finished,

@@ -3,6 +3,7 @@
 import asyncio
 from collections import deque
 from collections.abc import Callable
+from functools import cached_property
 from time import monotonic
 
 from bot.errors import Outage
@@ -123,9 +124,8 @@ class EventFeed:
         step = build_transition(before, after, payload)
         changes = [change for source in EVENT_SOURCES.rows for change in source.changes(step)] if step else []
         if step and changes:
-            # The first entry has the random id of a replica, which readers never see.
-            secret_key = self._history.read_page(START_INDEX, 1)[0].entry.key.encode()
-            new_records = build_records(step, changes, self._get_cause_time(step), secret_key, self._is_event_id_taken)
+            cause_time = self._get_cause_time(step)
+            new_records = build_records(step, changes, cause_time, self._secret_key, self._is_event_id_taken)
             self.store.add_records(new_records, after.applied_index)
             self._saved_index = after.applied_index
             self._saved_at = monotonic()
@@ -146,6 +146,11 @@ class EventFeed:
         (committed,) = self._history.read_page(state.applied_index, 1)
         payload = codec.decode(committed.entry) if committed.first else None
         return state, evolve.fold_decoded_entry(state, committed, payload), payload
+
+    @cached_property
+    def _secret_key(self) -> bytes:
+        """The key for the ids of events. The first entry has the random id of a replica, which readers never see."""
+        return self._history.read_page(START_INDEX, 1)[0].entry.key.encode()
 
     def _is_event_id_taken(self, event_id: str) -> bool:
         return self.store.find_position(event_id) is not None

@@ -7,6 +7,7 @@ from hashlib import sha256
 from pathlib import Path
 
 import apsw
+import msgspec
 
 from bot.errors import Outage
 from bot.log.history import START_INDEX, HistoryReader
@@ -14,7 +15,6 @@ from bot.messaging.bus.port import MAX_BATCH_MESSAGES
 from bot.messaging.database import LazyDatabase
 from bot.messaging.events.record import EventPosition, EventRecord
 from bot.record import codec
-from bot.record.plain import to_plain
 from bot.vocabulary import Index, RepoId
 
 RECORD_FORMAT_VERSION = 1
@@ -72,7 +72,7 @@ class EventStore:
         """
         with self._db.transaction():
             for record in records:
-                row = (*record.position, record.id, json.dumps(to_plain(record)).encode())
+                row = (*record.position, record.id, msgspec.json.encode(record))
                 self._db.execute("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
             self._db.execute("REPLACE INTO progress VALUES (1, ?, ?)", upto, self._hash_log_entry(upto))
         self._read_page_cached.cache_clear()

@@ -122,7 +122,12 @@ class FollowUps(FeatureWorker):
             earlier = build_work_for_readers(before, None, now)
             reshaped = find_affected_items(seeds, partial(compute_graph_fingerprint, work=earlier), work)
             affected_items = {*reshaped}
-            changed_items = await self._find_visibly_changed(reshaped, earlier, work)
+            shown = {
+                item: differs
+                for item, differs in reshaped.items()
+                if any(self._may_show_any(master, (item,)) for master in work.masters)
+            }
+            changed_items = await self._find_visibly_changed(shown, earlier, work)
             affected_items.update(
                 closer for item in [*affected_items] for closer in work.get_neighbours(item).closed_by
             )

@@ -91,6 +91,10 @@ class RankedBacklog:
         """Return the cached model of work for the repositories that the caller sees."""
         return self._get_current_board(caller).work
 
+    def get_or_build_work(self, caller: Caller) -> WorkModel:
+        """Return the caller's model of work: that of its board, which has read the links already, or else a new one."""
+        return self.get_work_view(caller) if caller.sees in self._boards else caller.build_work_model()
+
     def find_best_issue(
         self,
         caller: Caller,
@@ -188,15 +192,12 @@ async def list_ready_issues(backlog: RankedBacklog, caller: Caller, params: tool
     candidates = backlog.sort_items(caller, plan, selection).ready
     await backlog.screening.prefetch_author_rights(caller, (rank.item for rank in candidates))
     (sorted_items, barriers) = backlog.sort_and_screen_items(caller, plan, selection)
-    claims = CLAIMS.of(caller.state)
     ready_items = [*sorted_items.ready]
     counts = sorted_items.count_by_status()
     if own_offers := {*list_open_offers(caller)}:
         ready_items.sort(key=lambda rank: rank.item not in own_offers)
     work = backlog.get_work_view(caller)
-    taken_items = nsmallest(
-        params.limit, sorted_items.list_with_status(*TAKEN_STATUSES), key=lambda item: (item not in claims, item)
-    )
+    taken_items = _list_first_taken_items(sorted_items, caller.state, params.limit)
     result: tools.ReadyList = {
         "ok": True,
         "taken": [caller.describe_status(item, work) for item in taken_items],
@@ -208,6 +209,15 @@ async def list_ready_issues(backlog: RankedBacklog, caller: Caller, params: tool
     if staleness:
         result["stale"] = staleness.message
     return result
+
+
+def _list_first_taken_items(items: ItemsByStatus, state: State, limit: int) -> list[IssueId]:
+    """List up to ``limit`` of the taken ``items``, the claimed ones first."""
+    claimed = nsmallest(limit, (item for item in CLAIMS.of(state) if items.others.get(item) in TAKEN_STATUSES))
+    if len(claimed) == limit:
+        return claimed
+    first_taken = nsmallest(limit, items.list_with_status(*TAKEN_STATUSES))
+    return [*dict.fromkeys(claimed + first_taken)][:limit]
 
 
 async def resolve_scope(caller: Caller, params: tools.Ready | tools.Next) -> tuple[IssueId | None, ItemFilter]:

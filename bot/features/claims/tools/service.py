@@ -198,7 +198,8 @@ class ClaimTools:
         if caller.holder == TERMINAL_HOLDER and (reasons := list_reasons_not_ready(item, caller.build_work_model())):
             remarks += f" It is not ready: {render_reasons(reasons, caller.format_item_name)}."
         message = f"You hold {caller.format_item_name(item)} with token {token}.{remarks}"
-        outcome = build_success(message, {"token": token, **caller.describe_status(item)})
+        status = caller.describe_status(item, self.backlog.get_or_build_work(caller))
+        outcome = build_success(message, {"token": token, **status})
         return add_repair_instructions(caller, outcome, pull, reasons_to_repair) if pull else outcome
 
     async def add_note(self, caller: Caller, params: tools.Note) -> Outcome:
@@ -208,12 +209,13 @@ class ClaimTools:
     async def release_claim(self, caller: Caller, params: tools.Release) -> Outcome:
         call = _build_work_call(caller, WorkCallVerb.RELEASE, caller.resolve_workable_item(params.item), params.token)
         is_held = call.item in list_agent_claims(caller.holder.agent, caller.state)
-        call = replace(call, waits=is_held and bool(caller.build_work_model().find_reasons_against_closing(call.item)))
+        work = self.backlog.get_or_build_work(caller)
+        call = replace(call, waits=is_held and bool(work.find_reasons_against_closing(call.item)))
         note = params.note and validate_text("note", params.note)
         outcome = await self._submit_and_answer(caller, call, "{} is released.", note)
         if outcome["ok"] and (release_times := list_excess_release_times(call.item, caller.state)):
             outcome["message"] += f" It was given back {len(release_times)} times, and now waits for a person."
-        work = caller.build_work_model()
+        work = self.backlog.get_or_build_work(caller)
         if outcome["ok"] and find_stopped_plan(call.item, work):
             outcome["message"] += f" {render_plan_stop(call.item, work, caller.format_item_name)}"
         if outcome["ok"] and is_dropped(call.item, caller.state):
@@ -306,7 +308,8 @@ class ClaimTools:
         """
         result = await self._submit_call(caller, call, note)
         if not isinstance(result, WorkRefused):
-            return build_success(message.format(caller.format_item_name(call.item)), caller.describe_status(call.item))
+            status = caller.describe_status(call.item, self.backlog.get_or_build_work(caller))
+            return build_success(message.format(caller.format_item_name(call.item)), status)
         return await self._answer_holder_refusal(caller, call, result, had_note=bool(note))
 
     async def _answer_holder_refusal(
