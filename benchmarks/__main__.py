@@ -39,12 +39,14 @@ from benchmarks import (
     sessions,
     short_plans,
     teams,
+    whole_path,
 )
 from benchmarks.harness import machine
 from benchmarks.harness.size import FULL, TINY, Size
 from bot.feature_list import register_features
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
+    "whole-path": whole_path.run,
     "ingest": ingest.run,
     "reply": reply.run,
     "fold": fold.run,
@@ -69,6 +71,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "commit-test": commit_test.run,
 }
 SIZES = {
+    "whole-path": replace(FULL, repetitions=1),
     "run": replace(FULL, repetitions=1),
     "review-page": replace(FULL, repetitions=1),
     "scan": replace(FULL, repetitions=3),

@@ -1,5 +1,6 @@
 """Runs one benchmark on two revisions in turn, on one machine. Compare the ratios, not the absolute figures."""
 
+import compileall
 import json
 import os
 import subprocess
@@ -21,6 +22,8 @@ def run(name: str, revision: str, size: Size) -> dict[str, Any]:
     """``ratios``: this working tree divided by ``revision``, by row and measure, from runs made one after the other."""
     rows = Rows()
     with checked_out(revision) as before:
+        for place in (before, ROOT):  # Compiling would count as time and memory of the first start.
+            compileall.compile_dir(place / "bot", quiet=1)
         for _ in range(size.repetitions):
             for place, label in ((before, revision), (ROOT, "this tree")):
                 for row, measures in _once(place, name, size).items():

@@ -27,6 +27,7 @@ from tests.messaging import redis_servers
 
 ROOT = Path(__file__).parents[1]
 ROWS = {
+    "whole-path": {"plain", "planner and reviewer", "pin"},
     "ingest": {"door", "river"},
     "agents": {"3 agents, one in 2 s", "3 agents, one a second", "3 agents, no pause"},
     "reply": {"reply"},
@@ -68,6 +69,11 @@ ROWS = {
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}
     | {"new searches", "before adoption"}
+    | {
+        f"overview {how}{viewer}"
+        for how in ("after changes", "from scratch")
+        for viewer in ("", ", hidden repositories")
+    }
     | {first + page for first in ("first ", "") for page in ("board", "graph", "map", "search")}
     | {f"a change on {page}" for page in ("overview", "master issue", "map", "search")}
     | {
