@@ -7,6 +7,7 @@ import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from functools import lru_cache
 from typing import Any
 
 from bot.config.values import quote_for_error
@@ -42,6 +43,7 @@ class EventFormat:
             raise UserMistake(f"no event of ecos: {reason}") from None
 
 
+@lru_cache(maxsize=256)  # Each list of claims repeats their times.
 def format_timestamp(instant: Instant) -> str:
     """Format ``instant`` as an ISO 8601 time in UTC, with milliseconds."""
     time = _EPOCH + instant * _MILLISECOND

@@ -7,6 +7,7 @@ import asyncio
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import lru_cache
 from heapq import nsmallest
 from itertools import chain
 from operator import itemgetter
@@ -30,6 +31,7 @@ from bot.state.feature_tables.claims import CLAIMS, find_issues_given_back
 from bot.state.feature_tables.holds import find_newly_answered_issues
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
+from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import StatusBoard
 from bot.work.changes import find_items_touched_by_log_entry
@@ -239,10 +241,15 @@ async def describe_ranked_issue(caller: Caller, rank: RankedItem) -> ItemRow:
         return {**await caller.describe_item(rank.item), **repair}
     return {
         **await describe_item_with_offer(caller, rank.item),
-        "why": str(render_rank_reasons(rank, caller.format_item_name)),
+        "why": _explain_rank(rank, caller.format_item_name(rank.plan) if rank.plan else Markdown()),
         "status": WorkStatus.READY.value,
         "reasons": [],
     }
+
+
+@lru_cache(maxsize=256)  # Agents ask for the same first issues again and again.
+def _explain_rank(rank: RankedItem, plan_name: Markdown) -> str:
+    return str(render_rank_reasons(rank, lambda _: plan_name))
 
 
 async def describe_item_with_offer(caller: Caller, item: IssueId) -> ItemRow:
