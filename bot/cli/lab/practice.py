@@ -81,7 +81,9 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     terminal.environment = environment
     if sentence:
         print_safe_text(f"\nType this into the dashboard's box: {sentence}")
-    with announce_demo(original, demo) as mark_ready:
+    # Other terminals do not read the settings of a demo, and `ecos merge` needs the policy to turn merging on.
+    variables = {**demo.variables, "ECOS_ECOSYSTEM": str(Path(demo.folder, "ecosystem.yml"))}
+    with announce_demo(original, Demo(demo.folder, demo.url, demo.story, variables)) as mark_ready:
         mark_ready()
         run_bot_and_runner(terminal, chosen_agent, in_browser=has_terminal())
 
