@@ -42,6 +42,9 @@ def installed_command(request, tmp_path):
     else:
         if not (ROOT / ".git").exists():
             pytest.skip("this is no clone")
+        # pip makes a partial clone. Of a shallow one, git 2.39 then starts fetches without end.
+        if subprocess.check_output(["git", "rev-parse", "--is-shallow-repository"], cwd=ROOT).strip() == b"true":
+            pytest.skip("this clone is shallow: run git fetch --unshallow")
         subprocess.run([python, "-m", "venv", tmp_path / "new"], check=True)
         install = ["install", "--quiet", "--no-compile", f"git+{ROOT.as_uri()}"]
         subprocess.run([tmp_path / "new/bin/pip", *install], check=True)
