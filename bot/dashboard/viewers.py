@@ -96,7 +96,8 @@ class ViewerFactory:
         if sees_everything:
             return self.build_viewer_with_access(None, user), incomplete
         readable = frozenset(repo for repo, can_read in answers.items() if can_read)
-        if user is None or len(readable) < len(answers):
+        has_hidden_repositories = user is None or len(readable) < len(answers)
+        if has_hidden_repositories and not incomplete:
             parts.get_shared(RecentViews).note_visit(readable)
         return self.build_viewer_with_access(readable, user), incomplete
 

@@ -21,6 +21,7 @@ from bot.api.arguments import Arguments
 from bot.dashboard import actions, plan, viewers
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.graphs.ecosystem import DependencyMap
+from bot.dashboard.home.rows import Reviews
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, masters, search
 from bot.dashboard.runs import pages as runs
@@ -403,9 +404,9 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "the home page counts hidden pull requests": (
         home,
         "group_needs",
-        lambda viewer, entries, real=home.group_needs: (
-            real(viewer, entries)
-            | {"reviews": {"rows": [], "plans": [], "total": len(everything(viewer.audience).state.items)}}
+        lambda viewer, entries, real=home.group_needs: replace(
+            real(viewer, entries),
+            reviews=Reviews(rows=[], plans=[], total=len(everything(viewer.audience).state.items)),
         ),
     ),
     "removed rights stay": (viewers, "ROLE_CACHE_DURATION", DAY),
