@@ -158,7 +158,7 @@ async def _measure_merge(lab: Lab, runner: Runner) -> float:
 
     lab.skip(CHECKS_GRACE_PERIOD)  # A person does not merge in the second of the last push.
     began = time.monotonic()
-    async with lab.command("merge", PLAN, "--yes", **_build_variables(lab)) as merging:
+    async with lab.command("merge", PLAN, "--yes", variables=_build_variables(lab)) as merging:
         await lab.until(lambda: is_merged() or merging.done(), runner, glance=GLANCE_SECONDS)
         if not is_merged():
             raise RuntimeError(f"the plan was not merged: {merging.result()[1]}")
@@ -206,7 +206,7 @@ def _measure_git(lab: Lab, urls: dict[str, str], case: Case, issues: Issues) -> 
 
 
 async def _run_command(lab: Lab, *arguments: str) -> str:
-    async with lab.command(*arguments, **_build_variables(lab)) as running:
+    async with lab.command(*arguments, variables=_build_variables(lab)) as running:
         exit_code, output = await running
     if exit_code:
         raise RuntimeError(f"ecos {arguments[0]} failed: {output}")

@@ -117,7 +117,7 @@ async def test_planning_counts_against_the_limits_and_obeys_them(planner):
     ("command", "reason", "starts"),
     [
         pytest.param("echo Done. > ecos-answer.json", "was no JSON", 2, marks=pytest.mark.long),
-        pytest.param("yes | head -c 9000000 > ecos-answer.json", "was too large", 2, marks=pytest.mark.long),
+        ("yes | head -c 9000000 > ecos-answer.json", "was too large", 2),
         ("ln -sf $0/answer0 ecos-answer.json", "wrote no answer file", 2),
         pytest.param("rm ecos-answer.json; exit 1", "the agent failed", 1, marks=pytest.mark.long),
     ],
@@ -211,11 +211,11 @@ async def test_split_command_runs_the_agent_with_the_neighbours_of_the_file(tmp_
         command = ("split", file, "--repository", "api", "--yes", "--agent")
         variables = {"XDG_CONFIG_HOME": str(tmp_path / "config"), "XDG_STATE_HOME": str(tmp_path / "state")}
 
-        async with planner.lab.command(*command, "mien", **variables) as running:
+        async with planner.lab.command(*command, "mien", variables=variables) as running:
             _, refusal = await running
         assert "mien" in refusal
         assert not planner.lab.stage.world.store.issues
-        async with planner.lab.command(*command, "mine", **variables) as running:
+        async with planner.lab.command(*command, "mine", variables=variables) as running:
             exit_code, output = await running
 
         print(output)
@@ -306,5 +306,5 @@ async def test_same_command_plans_again_after_ctrl_c_but_not_after_a_success(tmp
             (words, "nothing was written"),
             (("approve", "--yes", "--together"), "--yes"),
         ):
-            async with planner.lab.command(*command, **variables) as running:
+            async with planner.lab.command(*command, variables=variables) as running:
                 assert expected in (await running)[1]

@@ -13,7 +13,6 @@ from tests.runner.publishing.stage import serve_command
 WORKFLOW = ".github/workflows/tests.yml"
 
 
-@pytest.mark.long
 @pytest.mark.anyio
 async def test_push_with_an_outdated_workflow_names_the_scope_and_succeeds_at_the_next_attempt(machine):
     lab = machine.lab

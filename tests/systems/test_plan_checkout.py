@@ -46,7 +46,7 @@ async def check_out_with_set_up(home: Path) -> None:
         lab.person.merges = False
         lab.act(acts.OpenPull(USER, RepoName(OWNER, "api"), "Build", files={"build.py": BUILD}))
         await lab.stage.rest()
-        async with lab.command("checkout", "api#1", str(home / FOLDER_NAME), "--yes", **variables) as command:
+        async with lab.command("checkout", "api#1", str(home / FOLDER_NAME), "--yes", variables=variables) as command:
             code, output = await command
         assert code == 0, output
 

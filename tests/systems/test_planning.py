@@ -45,7 +45,7 @@ async def check_planning(folder: Path) -> None:
             lab.act(acts.WriteFile(USER, api, path, "x\n"))
         await lab.stage.rest()
         words = ("split", str(home / "my tasks.md"), "--repository", "api", "--agent", "mine", "--yes")
-        async with lab.command(*words, tell=print, **dict.fromkeys(places, str(home))) as running:
+        async with lab.command(*words, tell=print, variables=dict.fromkeys(places, str(home))) as running:
             exit_code, output = await running
 
     assert (exit_code, "Keep cards in a table" in output) == (0, True), output

@@ -61,7 +61,7 @@ class GuidedPlan:
         await operator.call(ENROLL, runs.Enroll(PROFILE))
         await operator.call(SET, runs.Set(PROFILE, runs.ProfileLimits(daily_minutes=DAILY_MINUTES)))
         sentence = self._example["sentence"]
-        async with lab.command("split", sentence, "--agent", PROFILE, "--yes", **self._variables) as split:
+        async with lab.command("split", sentence, "--agent", PROFILE, "--yes", variables=self._variables) as split:
             exit_code, output = await asyncio.shield(split)
         if exit_code:
             raise Outage(f"the demo's sentence could not be split: {output}")

@@ -237,7 +237,7 @@ class Lab:
 
     @asynccontextmanager
     async def command(
-        self, *arguments: str, tell: Callable[[str], None] = lambda line: None, **variables: str
+        self, *arguments: str, tell: Callable[[str], None] = lambda line: None, variables: Mapping[str, str] = {}
     ) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:
         """Run a command of ecos until the block ends. The task returns its exit code and its output.
 
@@ -246,7 +246,7 @@ class Lab:
         command = (*_ECOS, *arguments)
         process = await asyncio.create_subprocess_exec(
             *command,
-            env=self.environment() | variables,
+            env={**self.environment(), **variables},
             stdin=DEVNULL,
             stdout=PIPE,
             stderr=STDOUT,

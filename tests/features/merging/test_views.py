@@ -1,7 +1,5 @@
 """The brief, ``ecos plan`` and the review page show what has become of a request to merge."""
 
-import pytest
-
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.features.awareness.needs import describe_entry, list_needs
@@ -13,7 +11,6 @@ from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, PULLS, MergeHarness
 
 
-@pytest.mark.long
 def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
     desk = MergeHarness()
     desk.start_checks()

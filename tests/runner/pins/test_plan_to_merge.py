@@ -45,7 +45,7 @@ async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_librar
         changed = plan.run_git("web", "diff", "--name-only", "main", reviewed)
         assert changed.split() == sorted(plan.kit.app_change)
 
-        async with lab.command("merge", PLAN, "--yes", **variables) as merging:
+        async with lab.command("merge", PLAN, "--yes", variables=variables) as merging:
             await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL) or merging.done())
             await plan.check_fresh_clone("api")
             if plan.kit.pin_kind is PinKind.RELEASE:
@@ -77,7 +77,7 @@ async def run_runner(plan, variables):
     file = plan.folder / "profiles.yml"
     file.write_text(json.dumps({PROFILE: plan.lab.scripts.profile() | keys}))
     arguments = ("run", "--once", "--agent", PROFILE, "--profiles", str(file))
-    async with plan.lab.command(*arguments, **variables) as running:
+    async with plan.lab.command(*arguments, variables=variables) as running:
         _, output = await running
     assert output.count("opened shop/") == 2, output
     await plan.lab.stage.rest()
