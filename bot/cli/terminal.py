@@ -57,12 +57,12 @@ class Terminal:
         """
         with_demo = redirect_to_demo(self.environment, command)
         if with_demo is not self.environment:
-            changed = {name: text for name, text in with_demo.items() if self.environment.get(name) != text}
-            return {**changed, KEEP_AWAKE_VARIABLE: "no"}
-        self.use_installation(command)
+            self.environment = {**with_demo, KEEP_AWAKE_VARIABLE: "no"}
+            return self.environment
+        self._use_installation(command)
         return {}
 
-    def use_installation(self, command: str) -> None:
+    def _use_installation(self, command: str) -> None:
         """Add the user's installation to the environment, unless ``command`` is to make a folder of its own."""
         if command in COMMANDS_WITH_OWN_FOLDER:
             return
@@ -156,7 +156,7 @@ def _inject_environment(
     def run_with_environment(*args: CommandParams.args, **kwargs: CommandParams.kwargs) -> CommandResult:
         context = click.get_current_context()
         demo_variables = context.obj.choose_data_folder(context.command_path.partition(" ")[2])
-        environment = {**get_environment(context.obj), **demo_variables}
+        environment = demo_variables or get_environment(context.obj)
         for name in ITEM_PARAMETERS:
             if isinstance(item_text := kwargs.get(name), str):
                 kwargs[name] = complete_item(item_text, environment)

@@ -11,6 +11,8 @@ from bot.frozen import dataclass
 USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
 DEFAULT_DATA_DIR = ".ecos"
+DEMO_CONFIG_VARIABLE = "ECOS_DEMO_CONFIG"
+"""The folder with a demo's scripted profile and accepted test commands. Only ecos sets this."""
 PLANNER_VARIABLE = "ECOS_PLANNER"
 AGENT_VARIABLE = "ECOS_AGENT"
 REVIEWER_VARIABLE = "ECOS_REVIEWER"

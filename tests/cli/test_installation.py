@@ -69,10 +69,11 @@ def test_scan_in_current_folder_answers_only_reports_and_only_if_bot_stopped_bef
     assert choose(user, "split") == ".ecos"
 
 
-def test_running_demo_overrides_installation_except_for_ecos_run(user, folder, tmp_path):
+def test_running_demo_overrides_installation_except_for_ecos_run(user, folder, tmp_path, capsys):
     with announce_demo(user, Demo(str(tmp_path), "http://127.0.0.1:1", "story")) as ready:
         ready()
         assert (choose(user), choose(user, "run")) == (str(tmp_path), str(folder))
+    assert f"For your real installation, set ECOS_DATA_DIR={folder}" in capsys.readouterr().err
 
 
 def test_data_folder_in_parent_directory_is_ignored(user, folder, tmp_path):

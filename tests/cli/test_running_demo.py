@@ -1,5 +1,6 @@
 """When a command uses a running demo, and when it must not."""
 
+import json
 import os
 import subprocess
 import sys
@@ -18,6 +19,7 @@ from bot.cli.client.running_demo import (
     announce_demo,
     redirect_to_demo,
 )
+from bot.cli.terminal import Terminal
 from bot.config.folder import (
     get_app_key_path,
     get_ledger_path,
@@ -26,6 +28,9 @@ from bot.config.folder import (
     get_settings_path,
 )
 from bot.config.variables import get_data_dir
+from bot.lab.examples.example import install_profile
+from bot.lab.runs.lab import PROFILE
+from bot.runner.agents.profiles import load_profiles, locate_accepted_tests, locate_user_profiles
 from tests.end_to_end.process import ROOT
 
 Capture = pytest.CaptureFixture[str]
@@ -77,6 +82,29 @@ def test_serve_erase_backup_and_similar_commands_never_use_running_demo(
     assert terminal.main(words.split(), user) != 0
     said = "".join(capfd.readouterr())
     assert (URL in said, demo.folder in said, Path("copy").exists()) == (False, False, False)
+
+
+@pytest.mark.parametrize(("command", "variables"), [("merge", {"ECOS_URL": "mine"}), ("run", {}), ("doctor", {})])
+def test_command_that_passes_over_a_demo_says_so(user, demo, capfd, command, variables):
+    assert used(user | variables, command) is None
+    assert f"`ecos {command}` uses your real installation" in capfd.readouterr().err
+    used(user | {"ECOS_DATA_DIR": demo.folder}, command)
+    assert capfd.readouterr().err == ""
+
+
+def test_demo_replaces_real_token_settings_and_accepted_tests_but_keeps_profiles(user, tmp_path):
+    variables = {"GH_TOKEN": "simulated", **install_profile({"command": ["script"]}, tmp_path)}
+    locate_user_profiles(user).parent.mkdir(parents=True)
+    locate_user_profiles(user).write_text("mine: {command: [agent]}")
+    beside = Terminal(user | {"GH_TOKEN": "real", "ECOS_TOKEN": "real", "ECOS_ECOSYSTEM": "real"})
+    with announce_demo(user, Demo(str(tmp_path), URL, "", variables)) as ready:
+        ready()
+        beside.choose_data_folder("merge")
+        assert json.loads(files(user)[0].read_text()).keys() == {"folder", "url", "story"}, "0.2 reads no others"
+
+    assert "real" not in beside.environment.values()
+    assert locate_accepted_tests(beside.environment) == tmp_path / "config/tests.yml"
+    assert load_profiles(None, beside.environment).keys() >= {"mine", PROFILE}
 
 
 def test_all_commands_in_the_demo_exclusion_lists_exist() -> None:

@@ -87,7 +87,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick
 
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """
-    terminal.use_installation("doctor")
+    terminal.choose_data_folder("doctor")
     environment = terminal.environment
     settings_fault = None
     try:

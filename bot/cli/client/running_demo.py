@@ -15,7 +15,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from bot.config.folder import get_ledger_path, is_folder_of_server
-from bot.config.variables import DEFAULT_DATA_DIR
+from bot.config.installation import IN_AGENT_RUN_VARIABLE, find_installation
+from bot.config.variables import DEFAULT_DATA_DIR, KEEP_AWAKE_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
 from bot.errors import Outage
 from bot.system.files import remove_file
 from bot.system.locks import FileLock
@@ -24,7 +25,7 @@ from bot.system.private_files import has_trusted_owner, is_writable_by_others, m
 
 COMMANDS_NEVER_USING_DEMO = frozenset(
     (
-        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox", "run", "up"),
+        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox", "run", "up", "doctor"),
         *("erase", "backup", "log backup", "rebuild", "leave"),
         *("setup", "agent setup", "group init", "group add", "group remove"),
     )
@@ -39,6 +40,11 @@ has just been told to run them.
 """
 DEMO_RUNNER_FOLDER = "runner"
 """The folder of a demo's runner, within the demo's data folder."""
+_COMMANDS_WITHOUT_INSTALLATION = frozenset(("scan", "check", "demo", "sandbox"))
+_KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE, IN_AGENT_RUN_VARIABLE)
+"""The user's variables of ecos that count in a demo. The others belong to their real installation."""
+_VARIABLES_SUFFIX = ".variables"
+"""The suffix of the file with a demo's variables. Version 0.2 ignores an announcement with any further key."""
 _LOCAL_DATA_FOLDER = Path(DEFAULT_DATA_DIR)
 _LEDGER_FILE_NAME = get_ledger_path(_LOCAL_DATA_FOLDER).name
 _READY_MARKER = b"\n"
@@ -90,6 +96,7 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
     """
     demos = [] if command in COMMANDS_NEVER_USING_DEMO else _list_usable_demos(environment)
     if not demos:
+        warn_of_unused_demo(environment, command)
         return environment
     demo, file, ready = demos[-1]
     if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME) > _read_mtime(file):
@@ -102,12 +109,34 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
     _print_to_stderr(f"Using the demo at {demo.url}{newest_note}.{'' if ready else ' Waiting until it is loaded.'}")
     if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME):
         _print_to_stderr(f"For your scan, set ECOS_DATA_DIR={_LOCAL_DATA_FOLDER}")
+    if installation := find_installation(environment):
+        _print_to_stderr(f"Its GitHub is simulated. For your real installation, set ECOS_DATA_DIR={installation}")
     while not ready:
         time.sleep(0.1)
         if (announcement := _read_announcement(file)) is None:
             raise Outage("the demo has ended: start it again with `ecos demo`")
         ready = announcement.ready
-    return {**environment, **demo.variables, "ECOS_DATA_DIR": demo.folder}
+    return build_demo_environment(environment, demo)
+
+
+def build_demo_environment(environment: Mapping[str, str], demo: Demo) -> dict[str, str]:
+    """Return ``environment`` with the variables of ``demo`` in place of those of the user's real installation."""
+    kept = {name: text for name, text in environment.items() if not name.startswith("ECOS_") or name in _KEPT_VARIABLES}
+    variables = {**demo.variables, "ECOS_DATA_DIR": demo.folder}
+    if "PATH" in variables and "PATH" in kept:
+        variables["PATH"] += os.pathsep + kept["PATH"]
+    return kept | variables
+
+
+def warn_of_unused_demo(environment: Mapping[str, str], command: str) -> None:
+    """Say that ``command`` passes over a running demo, whose repositories may have the names of real ones."""
+    if command in _COMMANDS_WITHOUT_INSTALLATION or not _list_running_demos(environment) or is_demo(environment):
+        return
+    if command in COMMANDS_NEVER_USING_DEMO:
+        advice = "It never uses a demo."
+    else:
+        advice = f"For the demo, unset ECOS_DATA_DIR and ECOS_URL, and use a folder without {_LOCAL_DATA_FOLDER}."
+    _print_to_stderr(f"A demo or practice runs, but `ecos {command}` uses your real installation. {advice}")
 
 
 def find_running_demo(environment: Mapping[str, str]) -> Demo | None:
@@ -168,9 +197,10 @@ def _write_announcement(stack: ExitStack, folder: Path, demo: Demo) -> Callable[
             if not _is_locked_by_demo(old):
                 _remove_announcement(old)
     path = folder / f"{time.time_ns()}-{os.getpid()}.json"
-    text = json.dumps(demo._asdict())
+    text = json.dumps({"folder": demo.folder, "url": demo.url, "story": demo.story})
     stack.callback(_remove_announcement, path)
     stack.enter_context(closing(FileLock(_locate_lock_file(path))))
+    write_private_file(path.with_suffix(_VARIABLES_SUFFIX), json.dumps(demo.variables))
     write_private_file(path, text)
 
     def mark_ready() -> None:
@@ -192,6 +222,7 @@ def _remove_announcement(path: Path) -> None:
     with suppress(OSError):  # the next demo tries again
         remove_file(_locate_lock_file(path))
         remove_file(path)
+        remove_file(path.with_suffix(_VARIABLES_SUFFIX))
 
 
 def _list_running_demos(environment: Mapping[str, str]) -> list[_DemoAnnouncement]:
@@ -210,6 +241,8 @@ def _read_announcement(path: Path) -> _DemoAnnouncement | None:
     with suppress(OSError, ValueError, TypeError):
         if path.is_file() and _is_writable_only_by_user(path) and _is_locked_by_demo(path):
             demo = Demo(**json.loads(text := path.read_bytes()))
+            if (variables_file := path.with_suffix(_VARIABLES_SUFFIX)).exists():
+                demo = demo._replace(variables=json.loads(variables_file.read_bytes()))
             if has_trusted_owner(Path(demo.folder)):
                 return _DemoAnnouncement(demo, path, text.endswith(_READY_MARKER))
     return None

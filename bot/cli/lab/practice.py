@@ -12,20 +12,22 @@ from tempfile import TemporaryDirectory
 from anyio.from_thread import start_blocking_portal
 from immutables import Map
 
-from bot.cli.client.running_demo import Demo, announce_demo
+from bot.cli.client.running_demo import Demo, announce_demo, build_demo_environment
 from bot.cli.init.options import Options
 from bot.cli.lab.sandbox_folder import APP_ID
 from bot.cli.lab.stories import SHOWCASE_STORY, resolve_story_path
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
+from bot.cli.up.agent import find_installed_agents
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
-from bot.config.variables import KEEP_AWAKE_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
+from bot.config.variables import DEMO_CONFIG_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
 from bot.crews.settings import EXTRACTIVE
 from bot.errors import Misconfigured
 from bot.lab.demo.run import open_sandbox
 from bot.lab.examples.example import Example, build_profile, commit_first_code, install_profile, load_example
 from bot.lab.git_hosting.git_server import serve_git
+from bot.lab.git_hosting.imported_pins import redirect_pins
 from bot.lab.git_hosting.local_clones import import_clone
 from bot.lab.runs.lab import PROFILE
 from bot.lab.sandbox import shell
@@ -39,8 +41,14 @@ from bot.system.terminal import WINDOWS, has_terminal
 from bot.vocabulary import RepoName, Visibility
 
 OWNER = "noor"
-_KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE)
-"""The user's settings of ecos that count here. The others belong to their real installation."""
+_COST_WARNING = (
+    "Your agent splits, works and reviews here, and its model costs real money. The limits and saved choices of "
+    "your real installation do not apply."
+)
+_NO_AGENT_ERROR = (
+    "A practice needs an agent: start `ecos sandbox --up` again with --agent NAME. "
+    "For one without a model, see docs/try.md#write-an-agent-script"
+)
 
 
 def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, port: int) -> None:
@@ -55,16 +63,23 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         # GitHub gets a thread, since `ecos up` needs the main one for its questions and for Ctrl-C.
         portal = stack.enter_context(start_blocking_portal(backend_options={"loop_factory": new_event_loop}))
         server = _serve_code(world, folder / "github", port, clones_by_name, example)
-        github = stack.enter_context(portal.wrap_async_context_manager(server))
+        github, pin_notes = stack.enter_context(portal.wrap_async_context_manager(server))
         names = ", ".join(f"{OWNER}/{name}" for name in clones_by_name or example["files"])
         print_safe_text(f"GitHub is simulated at {github.url}, with {names}. Ctrl-C deletes all of it.")
+        for note in pin_notes:
+            print_safe_text(note)
         # With ECOS_LLM set, `ecos up` leaves out its question about a model.
         variables = {"ECOS_GITHUB_API_URL": github.api_url, "GH_TOKEN": token, "ECOS_LLM": EXTRACTIVE}
+        variables[DEMO_CONFIG_VARIABLE] = str(folder / "config")
         variables |= _bypass_proxy(terminal.environment)
         if agent == PROFILE or not (agent or clones):
             agent = PROFILE
             variables |= install_profile(build_profile(example, OWNER, folder), folder)
             variables |= {PLANNER_VARIABLE: PROFILE, REVIEWER_VARIABLE: PROFILE}
+        elif agent or find_installed_agents(terminal.environment):
+            print_safe_text(_COST_WARNING)
+        else:
+            raise Misconfigured(_NO_AGENT_ERROR)
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
         _run_ecos(terminal, demo, agent, "" if clones else example["sentence"])
 
@@ -72,13 +87,15 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
 def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) -> None:
     """Take the steps of ``ecos up``, and let other terminals find the bot as they find a demo."""
     original = terminal.environment
-    kept = {name: text for name, text in original.items() if not name.startswith("ECOS_") or name in _KEPT_VARIABLES}
-    environment = {**kept, **demo.variables, "ECOS_DATA_DIR": demo.folder}
+    environment = build_demo_environment(original, demo)
     # The set-up records its installation in the state folder, where the user's real one must stay.
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
     chosen_agent = prepare_start(terminal, options, agent, None)
-    terminal.environment = environment
+    if chosen_agent is None:
+        raise Misconfigured(_NO_AGENT_ERROR)
+    # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.
+    terminal.environment = {PLANNER_VARIABLE: chosen_agent, REVIEWER_VARIABLE: chosen_agent, **environment}
     if sentence:
         print_safe_text(f"\nType this into the dashboard's box: {sentence}")
     # Other terminals do not read the settings of a demo, and `ecos merge` needs the policy to turn merging on.
@@ -119,14 +136,18 @@ def _build_world(names: Sequence[str], token: str) -> World:
 @asynccontextmanager
 async def _serve_code(
     world: World, folder: Path, port: int, clones_by_name: Mapping[str, Path], example: Example
-) -> AsyncIterator[shell.Sandbox]:
-    """Serve ``world`` with the code of the clones, or without any with that of ``example``. Raises Misconfigured."""
+) -> AsyncIterator[tuple[shell.Sandbox, list[str]]]:
+    """Serve ``world`` with the code of the clones, or without any with that of ``example``. Raises Misconfigured.
+
+    Yield the server, and what the user should know about the pins between the clones.
+    """
     async with AsyncExitStack() as stack:
         github = await open_sandbox(stack, partial(shell.running, world, None, None, wall_clock), port)
         git = serve_git(github, folder)
         if clones_by_name:
             for repo in world.store.repositories.values():
                 import_clone(git, repo, clones_by_name[repo.name])
+            yield github, await redirect_pins(git, OWNER, clones_by_name)
         else:
             commit_first_code(example, world, OWNER)
-        yield github
+            yield github, []

@@ -4,6 +4,7 @@ from typing import Any
 
 import click
 
+from bot.cli.client.running_demo import warn_of_unused_demo
 from bot.cli.init.options import Options, list_options
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
@@ -46,6 +47,7 @@ def up_command(
             f"This command takes no argument. --notify asks for its address, or takes it from {NOTIFY_VARIABLE}."
         )
     options = Options(**chosen, command="up")
+    warn_of_unused_demo(terminal.environment, "up")
     folder = choose_data_folder(terminal.environment)
     if is_hidden_by_scan(folder, terminal.environment):
         print_safe_text(f"Other commands in this folder still read the old scan in {DEFAULT_DATA_DIR}: delete it.")

@@ -9,6 +9,7 @@ from typing import NotRequired, TypedDict
 
 import yaml
 
+from bot.config.variables import DEMO_CONFIG_VARIABLE
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.submodules import SETUP_COMMAND, build_submodule_files
 from bot.lab.sandbox.changes.change import By
@@ -92,7 +93,7 @@ def build_profile(example: Example, owner: str, folder: Path) -> dict[str, objec
 def install_profile(profile: Mapping[str, object], folder: Path) -> dict[str, str]:
     """Save ``profile`` in ``folder``. Return the variables with which ecos finds it, and this Python by its name."""
     config_folder = folder / "config"
-    (config_folder / "ecos").mkdir(parents=True, exist_ok=True)
-    (config_folder / "ecos" / "profiles.yml").write_text(json.dumps({PROFILE: profile}, ensure_ascii=False), "utf-8")
+    config_folder.mkdir(parents=True, exist_ok=True)
+    (config_folder / "profiles.yml").write_text(json.dumps({PROFILE: profile}, ensure_ascii=False), "utf-8")
     path = os.pathsep.join((str(Path(sys.executable).parent), *os.get_exec_path()))
-    return {"XDG_CONFIG_HOME": str(config_folder), "PATH": path}
+    return {DEMO_CONFIG_VARIABLE: str(config_folder), "PATH": path}

@@ -51,6 +51,7 @@ class GuidedPlan:
         commit_first_code(self._example, lab.stage.world, VISITOR)
         lab.profiles[PROFILE] = build_profile(self._example, VISITOR, lab.folder) | {"reviewer": PROFILE}
         self._variables = install_profile(lab.profiles[PROFILE], lab.folder)
+        self._variables["XDG_CONFIG_HOME"] = str(lab.folder / "config")
         self._variables["XDG_STATE_HOME"] = str(lab.folder / "state")
 
     async def propose(self) -> None:

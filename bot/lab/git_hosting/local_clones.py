@@ -1,5 +1,6 @@
 """Copies a clone on this machine into a repository of the sandbox. The clone is only read."""
 
+import re
 import subprocess
 from pathlib import Path
 
@@ -27,7 +28,10 @@ def import_clone(server: GitServer, repo: Repository, clone: Path) -> None:
         else:
             commit = git.run(repo.id, "rev-parse", "FETCH_HEAD")
             git.run(repo.id, "fetch", "--no-auto-gc", source, f"{TAGS}*:{TAGS}*")
-        git.run(repo.id, "update-ref", HEADS + repo.default_branch, commit.decode().strip())
+        # A pin may name the clone's own branch, such as master.
+        head = git.run(repo.id, "ls-remote", "--symref", source, "HEAD").decode(errors="replace")
+        for branch in {HEADS + repo.default_branch, *re.findall(r"ref: (\S+)\tHEAD", head)}:
+            git.run(repo.id, "update-ref", branch, commit.decode().strip())
     except subprocess.CalledProcessError as error:
         reason = error.stderr.decode(errors="replace").strip().partition("\n")[0]
         raise Misconfigured(

@@ -16,7 +16,7 @@ from typing import Any
 from bot.config.document import ConfigMistake, ConfigMistakes, Entry, find_number_read_as_comment, read_document
 from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
-from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, is_credential
+from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, is_credential
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
 from bot.record.merge_tests import RepositoryPattern
@@ -200,6 +200,8 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
         file = default_file
     if file is not None:
         profiles = _read_profiles_file(file, profiles)
+    if (demo_folder := environment.get(DEMO_CONFIG_VARIABLE)) and Path(demo_folder, "profiles.yml").exists():
+        profiles |= _read_profiles_file(Path(demo_folder, "profiles.yml"), {})
     profiles = _add_chosen_reviewer(profiles, environment)
     accepted = load_accepted_tests(environment)
     return {
@@ -244,6 +246,8 @@ def locate_accepted_tests(environment: Mapping[str, str]) -> Path | None:
 
     The file need not exist. The result is ``None`` without a home folder.
     """
+    if demo_folder := environment.get(DEMO_CONFIG_VARIABLE):
+        return Path(demo_folder, "tests.yml")
     profiles_file = locate_user_profiles(environment)
     return profiles_file and profiles_file.with_name("tests.yml")
 

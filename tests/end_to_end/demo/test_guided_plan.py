@@ -6,14 +6,15 @@ import shlex
 import signal
 import subprocess
 from pathlib import Path
+from urllib.parse import urljoin
 
 import pytest
 
 from tests.end_to_end.beside import Beside, wait_for_output
-from tests.end_to_end.demo.visitor import client as client
-from tests.end_to_end.demo.visitor import open_first_address
-from tests.end_to_end.demo.visitor import terminal as terminal
+from tests.end_to_end.demo.visitor_harness import client as client
+from tests.end_to_end.demo.visitor_harness import terminal as terminal
 from tests.end_to_end.process import get_fork_client_command
+from tests.end_to_end.text_browser import TextBrowser
 
 QUESTION = "Should an agent get a warning"
 
@@ -33,39 +34,44 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
     ecos = shlex.join(get_fork_client_command())
     output = tmp_path / "demo.txt"
     with terminal.run_in_background(f"{ecos} demo --port 0", output) as demo:
-        visitor = open_first_address(client, wait_for_output("Ready.", output, demo))
+        printed = wait_for_output("Ready.", output, demo)
+        address, login = re.match(r"1\. Open (\S+), sign in as (\w+), and press Approve", printed).groups()
+        visitor = TextBrowser(client)
+        visitor.open(address)
+        visitor.press(login)
         visitor.press("Approve")
 
-        visitor.wait_for(re.escape(QUESTION))
         visitor.press("Answer", after=QUESTION, text="No.")
-        visitor.wait_for("3 of 3 ready for review")
-        visitor.follow("Review the plan")
-        visitor.wait_for("All open work has a pull request")
-        assert "choose_status" in visitor.page.text
+        visitor.wait_for_text("3 of 3 ready for review")
+        visitor.press("Review the plan")
+        visitor.wait_for_text("All open work has a pull request")
+        assert "choose_status" in visitor.text
         assert list_verdicts(terminal, ecos) == ["worth-a-look", "nothing-found", "nothing-found"]
 
         visitor.send_remark("limits.py", 3, "REQUEST_TOKENS = 4_000", "Keep this limit.")
-        visitor.wait_for_repair()
+        visitor.wait_for_text("back as they were")
+        visitor.wait_for_text("This can be merged.")
         assert list_verdicts(terminal, ecos) == ["nothing-found"] * 3
         checkout = terminal.run(f"{ecos} checkout Gateway#10")
         assert checkout.returncode == 0, checkout.stderr
         assert "8_000" in next(terminal.folder.rglob("limits.py")).read_text()
 
-        visitor.follow("Merge")
         visitor.press("Merge")
-        visitor.wait_for("Merged 3 of 3 pull requests")
-        assert "moved its pins" in visitor.page.text
-        visitor.follow("Runs")
-        visitor.wait_for(r"(?s)(is-done.*){3}")
-        item = re.findall(r"/runs/gerivdb/Docs/(\d+)", visitor.page.text)[0]
+        visitor.press("Merge")
+        visitor.wait_for_text("Merged 3 of 3 pull requests")
+        assert "moved its pins" in visitor.text
+        visitor.press("Runs")
+        visitor.find("(//*[contains(@class, 'is-done')])[3]")
+        runs = visitor.find("//@href[starts-with(., $name)]", f"{visitor.address}/")
+        item = re.findall(r"/runs/gerivdb/Docs/(\d+)", " ".join(runs))[0]
         assert "Writing quota.md" in terminal.run(f"{ecos} run logs 'Docs#{item}'").stdout
 
-        assert visitor.page.text.count('href="' + visitor.page.url.path + "/") == 3
+        assert len(runs) == 3
 
-        visitor.page = client.get(visitor.page.url.join("issues/gerivdb/Site/4"))
+        visitor.open(urljoin(visitor.address, "issues/gerivdb/Site/4"))
         visitor.press("Run")
-        visitor.follow("Runs")
-        visitor.wait_for("pull request #5")
+        visitor.press("Runs")
+        visitor.wait_for_text("pull request #5")
 
         assert list_processes_naming(tmp_path / "tmp")
         demo.send_signal(signal.SIGINT)

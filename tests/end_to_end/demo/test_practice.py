@@ -1,5 +1,6 @@
 """``ecos sandbox --up`` takes the tutorial's repositories, or local clones, from a sentence to a merge."""
 
+import json
 import re
 import shlex
 import signal
@@ -9,29 +10,34 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
+from bot.lab.git_hosting.imported_pins import replace_addresses
 from tests.end_to_end.beside import wait_for_output
-from tests.end_to_end.demo.visitor import Visitor
-from tests.end_to_end.demo.visitor import client as client
-from tests.end_to_end.demo.visitor import terminal as terminal
+from tests.end_to_end.demo.visitor_harness import client as client
+from tests.end_to_end.demo.visitor_harness import terminal as terminal
 from tests.end_to_end.process import ROOT, get_fork_client_command
+from tests.end_to_end.text_browser import TextBrowser
+from tests.toolchains.kits.npm import NpmGitKit
+from tests.toolchains.kits.pip import PipGitKit
+from tests.toolchains.kits.uv import UvGitKit
 
+SENTENCE = "add a greeting to noor/lib and noor/tool"
 COMMIT = "git -c user.name=Noor -c user.email=noor@example.org commit -q"
 
 
-def approve_sentence(client, printed: str, sentence: str) -> Visitor:
-    visitor = Visitor(client, client.get(re.search(r"Dashboard: (\S+)", printed)[1]))
+def approve_sentence(client, printed: str, sentence: str) -> TextBrowser:
+    visitor = TextBrowser(client)
+    visitor.open(re.search(r"Dashboard: (\S+)", printed)[1])
     visitor.press("Plan it", text=sentence)
     visitor.press("Propose issues", text=sentence)
-    visitor.wait_for(">Approve</button>")
     visitor.press("Approve")
     return visitor
 
 
-def merge_plan(visitor: Visitor) -> None:
-    visitor.follow("Merge")
+def merge_plan(visitor: TextBrowser) -> None:
+    visitor.press("Merge")
     visitor.press("Turn merging on")
     visitor.press("Merge")
-    visitor.wait_for("Merged 2 of 2 pull requests")
+    visitor.wait_for_text("Merged 2 of 2 pull requests")
 
 
 @pytest.mark.long
@@ -42,19 +48,20 @@ def test_practice_mends_a_remark_moves_the_pin_and_leaves_nothing(client, termin
     with terminal.run_in_background(line, output) as practice:
         printed = wait_for_output("ecos runs until", output, practice)
         visitor = approve_sentence(client, printed, re.search("dashboard's box: (.+)", printed)[1])
-        visitor.wait_for("grams or kilograms")
+        visitor.wait_for_text("grams or kilograms")
         visitor.press("Answer", after="grams or kilograms", text="Kilograms.")
-        visitor.wait_for("3 of 3 ready for review")
+        visitor.wait_for_text("3 of 3 ready for review")
         assert "Worth a look:\n  app#1 " in terminal.run(f"{ecos} plan core#1").stdout
 
-        visitor.follow("Review the plan")
+        visitor.press("Review the plan")
         visitor.send_remark("page.py", 3, "WIDTH = 20", "Keep the width.")
-        visitor.wait_for_repair()
-        checkout = terminal.run(f"{ecos} checkout core#1")
+        visitor.wait_for_text("back as they were")
+        visitor.wait_for_text("This can be merged.")
+        checkout = terminal.run(f"GITHUB_TOKEN=real ECOS_TOKEN=real {ecos} checkout core#1")
         assert checkout.returncode == 0, checkout.stderr
         assert "WIDTH = 40" in next(terminal.folder.rglob("page.py")).read_text()
         merge_plan(visitor)
-        assert "moved its pins" in visitor.page.text
+        assert "moved its pins" in visitor.text
 
         practice.send_signal(signal.SIGINT)
         assert practice.wait() == 0
@@ -79,20 +86,99 @@ def test_agent_script_of_the_manual_takes_a_full_and_a_shallow_clone_to_a_merge(
     """).check_returncode()
     ecos = shlex.join(get_fork_client_command())
     output = tmp_path / "up.txt"
-    # Without a terminal, nobody is there to turn the planner and the reviewer on.
-    line = f"/usr/bin/env ECOS_PLANNER=mine ECOS_REVIEWER=mine {ecos} sandbox --up lib tool --agent mine --port 0"
+    line = f"{ecos} sandbox --up lib tool --agent mine --port 0"
     with terminal.run_in_background(line, output) as practice:
         printed = wait_for_output("ecos runs until", output, practice)
-        visitor = approve_sentence(client, printed, "add a greeting to lib and tool")
-        visitor.wait_for("2 of 2 ready for review")
+        visitor = approve_sentence(client, printed, SENTENCE)
+        visitor.wait_for_text("2 of 2 ready for review")
         terminal.run(f"mkdir result; cd result; {ecos} checkout lib#1").check_returncode()
-        visitor.follow("Review the plan")
-        visitor.wait_for("All open work has a pull request")
+        visitor.press("Review the plan")
+        visitor.wait_for_text("All open work has a pull request")
         merge_plan(visitor)
 
     copies = [path.parent for path in (terminal.folder / "result").rglob("code.txt")]
     assert [(copy / "GREETING.md").exists() for copy in copies] == [True, True]
     assert terminal.run("git -C lib log --all --format=%s; git -C lib status --short").stdout == "Two\nOne\n"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kit_class", [UvGitKit, PipGitKit, NpmGitKit])
+def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, terminal, tmp_path):
+    library, tool = terminal.folder / "lib", terminal.folder / "tool"
+    origin = "https://github.com/acme/numbers.git"
+    ecos = shlex.join(get_fork_client_command())
+    output = tmp_path / "up.txt"
+    with kit_class(tmp_path / "kit") as kit:
+        terminal.run(f"git init -q lib; git init -q tool; git -C lib remote add origin {origin}")
+        kit.write_library(library)
+        commit = terminal.run(f"cd lib; git add .; {COMMIT} -m One; git rev-parse HEAD").stdout.strip()
+        kit.write_app(tool, library.as_uri(), commit)
+        for file in filter(Path.is_file, tool.iterdir()):
+            file.write_text(file.read_text().replace(library.as_uri(), origin))
+        terminal.run(f"cd tool; git add .; {COMMIT} -m One").check_returncode()
+        install_agent_of_kit(kit, tmp_path / "home/.config/ecos")
+
+        with terminal.run_in_background(f"{ecos} sandbox --up lib tool --agent mine --port 0", output) as practice:
+            printed = wait_for_output("ecos runs until", output, practice)
+            assert "noor/tool got a commit that points" in printed
+            assert "start again" not in printed
+            visitor = approve_sentence(client, printed, SENTENCE)
+            visitor.wait_for_text("2 of 2 ready for review")
+            visitor.press("Review the plan")
+            merge_plan(visitor)
+
+            assert "moved its pins" in visitor.text
+
+
+def install_agent_of_kit(kit, config: Path) -> None:
+    """Save the manual's agent script, extended by the changes of ``kit``, with a profile that has its commands."""
+    script = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs/try.md").read_text())[1]
+    changes = {"noor/lib": kit.library_change, "noor/tool": kit.app_change}
+    script += f"""
+for path, text in {changes!r}.get(os.environ.get("ECOS_ITEM", "").partition("#")[0], {{}}).items():
+    Path(path).write_text(text)
+"""
+    profile = {"command": [sys.executable, "{profiles}/agent.py"], "reviewer": False}
+    profile |= {"setup": kit.setup, "test": kit.test, "environment": kit.environment}
+    config.mkdir(parents=True)
+    (config / "agent.py").write_text(script)
+    (config / "profiles.yml").write_text(json.dumps({"mine": profile}))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("pin", "warning"),
+    [("==1.0", "Take it from its git address"), (f" @ git+https://github.com/acme/lib@{'a' * 40}", "--unshallow")],
+)
+def test_start_warns_of_a_pin_that_cannot_move_and_ends_without_an_agent(pin, warning, terminal):
+    ended = terminal.run(f"""
+        git init -q lib; git init -q tool; git -C lib remote add origin git@github.com:acme/lib.git
+        printf '[project]\nname = "lib"' > lib/pyproject.toml; echo 'lib{pin}' > tool/requirements.txt
+        for name in lib tool; do (cd $name; git add .; {COMMIT} -m One); done
+        {shlex.join(get_fork_client_command())} sandbox --up lib tool --agent none --port 0
+    """)
+
+    assert warning in ended.stdout
+    assert "again with --agent NAME" in ended.stderr
+
+
+@pytest.mark.parametrize(
+    ("path", "before", "after"),
+    [
+        ("uv.lock", '"https://github.com/Acme/lib?rev=a#a"', '"NEW?rev=a#a"'),
+        ("requirements.txt", "git+https://${TOKEN}@github.com/acme/lib.git@v1", "git+NEW@v1"),
+        ("requirements.txt", "git+file:///code/lib@v1", "git+NEW@v1"),
+        (".gitmodules", "url = git@github.com:acme/lib.git", "url = NEW"),
+        ("package.json", '"a": "github:acme/lib#v1", "b": "acme/lib"', '"a": "git+NEW#v1", "b": "git+NEW"'),
+        ("package-lock.json", "git+ssh://git@github.com/acme/lib.git#a", "git+NEW#a"),
+        ("package.json", '"@acme/lib": "github:acme/lib-docs", "bugs": "https://github.com/acme/lib/issues"', None),
+        ("go.mod", "require github.com/acme/lib v1.0.0", None),
+    ],
+)
+def test_only_git_addresses_of_the_clone_are_replaced(path, before, after):
+    addresses = ["file:///code/lib", "git@github.com:acme/lib.git"]
+
+    assert replace_addresses(path, before, addresses, "NEW") == (after or before)
 
 
 @pytest.mark.parametrize(

@@ -23,7 +23,6 @@ def newcomer(laptop):
     return laptop
 
 
-@pytest.mark.long
 @pytest.mark.anyio
 async def test_tutorial_leads_from_a_sentence_to_its_merge_with_one_terminal(newcomer):
     tutorial = read_sections("plan-to-merge.md", "1.", "With your own repositories")

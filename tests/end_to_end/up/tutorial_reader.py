@@ -22,7 +22,7 @@ from dataclasses import dataclass
 import httpx
 
 from tests.end_to_end.process import get_fork_client_command
-from tests.end_to_end.up.text_browser import TextBrowser
+from tests.end_to_end.text_browser import PATIENCE_SECONDS, TextBrowser
 
 STEP = re.compile(
     r"(?ms)^(?:<!-- (?P<instruction>[^\n]+) -->\n)?```(?P<language>\w*)\n(?P<block>.*?)^```"
@@ -36,7 +36,6 @@ READING_COMMANDS = ("ecos status", "ecos plan")
 NAMES_WITHOUT_SCRIPT = {"Send 1 remark": "Send remarks"}
 """The buttons that JavaScript renames while a person types."""
 HOME_ON_THE_PAGE = "~"
-PATIENCE_SECONDS = 240
 
 
 def normalize(output):
@@ -152,16 +151,16 @@ async def follow_page(laptop, page):
     """Do what ``page`` says, in order, and compare each output and quotation with what ecos shows."""
     running = []
     async with AsyncExitStack() as stack:
-        client = httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None)
-        browser = TextBrowser(await stack.enter_async_context(client), PATIENCE_SECONDS)
+        client = httpx.Client(follow_redirects=True, trust_env=False, timeout=None)
+        browser = TextBrowser(stack.enter_context(client))
         for instruction, language, block, button, quotation in STEP.findall(page):
             if button:
                 name = " ".join(button.split())
-                await browser.press(NAMES_WITHOUT_SCRIPT.get(name, name))
+                await asyncio.to_thread(browser.press, NAMES_WITHOUT_SCRIPT.get(name, name))
             elif quotation:
-                await browser.wait_for_text(quotation.replace("`", "").replace("**", ""))
+                await asyncio.to_thread(browser.wait_for_text, quotation.replace("`", "").replace("**", ""))
             elif instruction.startswith("type into "):
-                await browser.type_into(instruction.removeprefix("type into "), block.strip())
+                await asyncio.to_thread(browser.type_into, instruction.removeprefix("type into "), block.strip())
             elif language == "console" and not block.startswith("$ "):
                 await wait_for_output(running, block)
             elif language == "console":
@@ -171,6 +170,6 @@ async def follow_page(laptop, page):
                         command = await stack.enter_async_context(start_command(laptop, line, shown))
                         running.append(command)
                         await wait_for_output([command], shown)
-                        await browser.open(re.findall(r"Dashboard: (\S+)", command.output)[0])
+                        await asyncio.to_thread(browser.open, re.findall(r"Dashboard: (\S+)", command.output)[0])
                     else:
                         await run_to_its_end(laptop, line, shown)

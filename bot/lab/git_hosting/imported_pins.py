@@ -1,0 +1,99 @@
+"""Points the pins between imported clones at the simulated GitHub, and finds those that cannot move there."""
+
+import re
+import subprocess
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from itertools import permutations
+from pathlib import Path
+
+from bot.lab.git_hosting.git_server import GitServer
+from bot.lab.git_hosting.repositories import HEADS
+from bot.lab.sandbox.model.commits import tip
+from bot.lab.sandbox.model.git import Signature
+from bot.lab.sandbox.model.records import Repository
+from bot.lab.sandbox.model.tree import Entry
+from bot.runner.git.program import Git
+from bot.runner.git.project_files import read_project_files
+from bot.toolchains.encoding import encode_manifest
+from bot.toolchains.git_addresses import parse_git_address
+from bot.toolchains.table import find_pin
+from bot.toolchains.toolchain import Library, ProjectFiles
+from bot.vocabulary import PinKind
+
+COMMIT_MESSAGE = "Take the other repositories from the simulated GitHub"
+
+
+async def redirect_pins(server: GitServer, owner: str, clones_by_name: Mapping[str, Path]) -> list[str]:
+    """Add a commit to each repository whose manifests have the git address of another of the clones.
+
+    Return lines for the user, which name these commits and each pin at which a merge would wait.
+    """
+    repos = list(server.box.world.store.repositories.values())
+    addresses = {name: _list_addresses(server, clone) for name, clone in clones_by_name.items()}
+    files_by_name = {}
+    lines = []
+    for repo in repos:
+        git = Git(server.git.environment, {}, server.git.path(repo.id))
+        files = await read_project_files(git, tip(server.box.world.store, repo.id))
+        texts = files.texts
+        for name in addresses.keys() - {repo.name}:
+            target = f"{server.box.url}/{owner}/{name}.git"
+            texts = {path: replace_addresses(path, text, addresses[name], target) for path, text in texts.items()}
+        if changed := dict(sorted(texts.items() - files.texts.items())):
+            _commit_texts(server, repo, changed)
+            lines.append(f"{owner}/{repo.name} got a commit that points {', '.join(changed)} at the simulated GitHub.")
+        files_by_name[repo.name] = replace(files, texts=texts)
+    return [*lines, *_warn_of_stuck_pins(server, owner, files_by_name)]
+
+
+def replace_addresses(path: str, text: str, addresses: list[str], target: str) -> str:
+    """Return the manifest ``text`` with ``target`` in place of each way to write one of the git ``addresses``."""
+    is_for_node = path.endswith((".json", "pnpm-lock.yaml"))
+    spellings = [re.escape(address) for address in addresses if address.startswith("file:")]
+    for address in filter(None, map(parse_git_address, addresses)):
+        host, name = re.escape(address.host), re.escape(address.repository)
+        spellings.append(rf"(?:(?:https?|ssh|git)://(?:[^\s/@]+@)?|git@){host}[:/]{name}")
+        if is_for_node and address.host == "github.com":
+            spellings.append(rf'(?:github:|(?<=: ")|(?<=specifier: )){name}')
+    pattern = re.compile(rf"(git\+)?(?:{'|'.join(spellings)})(?:\.git)?/?(?![\w./-])", re.IGNORECASE)
+    return pattern.sub(lambda match: f"git+{target}" if match[1] or is_for_node else target, text)
+
+
+def _list_addresses(server: GitServer, clone: Path) -> list[str]:
+    """List the git addresses of ``clone``: that of its folder, and those of its remotes."""
+    command = ["git", "config", "--get-regexp", r"^remote\..*\.url$"]
+    listed = subprocess.run(command, cwd=clone, env=server.git.environment, capture_output=True, check=False)  # noqa: S603
+    remotes = [line.partition(" ")[2] for line in listed.stdout.decode(errors="replace").splitlines()]
+    return [clone.resolve().as_uri(), *remotes]
+
+
+def _commit_texts(server: GitServer, repo: Repository, texts: Mapping[str, str]) -> None:
+    parent = tip(server.box.world.store, repo.id)
+    earlier = server.git.files(repo.id, parent)
+    entries = {path: Entry(encode_manifest(path, text, earlier[path])) for path, text in texts.items()}
+    commit = server.git.commit(repo.id, parent, entries, Signature("ecos", server.box.clock(), COMMIT_MESSAGE))
+    server.git.run(repo.id, "update-ref", HEADS + repo.default_branch, commit)
+    server.read_branches(repo.id, repo.owner)
+
+
+def _warn_of_stuck_pins(server: GitServer, owner: str, files_by_name: Mapping[str, ProjectFiles]) -> Iterator[str]:
+    """Yield a warning, with its remedy, for each pin that the simulated GitHub cannot serve."""
+    store = server.box.world.store
+    for user, library in permutations(store.repositories.values(), 2):
+        pin = find_pin(files_by_name[user.name], Library(f"{owner}/{library.name}", files_by_name[library.name]))
+        if pin is None:
+            continue
+        if pin.kind is PinKind.RELEASE or pin.toolchain == "go":
+            source = "its folder" if pin.toolchain == "go" else "its git address"
+            yield (
+                f"Warning: {user.name} takes {library.name} from a registry, where this practice cannot release it. "
+                f"Work that needs new code of {library.name} will not be merged. Take it from {source}, commit, "
+                "and start again: see docs/try.md#if-one-clone-depends-on-another"
+            )
+        elif pin.current and pin.current not in store.commits:
+            yield (
+                f"Warning: {user.name} pins {library.name} at {pin.current[:7]}, which is not in the copied history. "
+                f"In {library.name}, check out a branch that has it (if shallow, `git fetch --unshallow`), "
+                "and start again."
+            )

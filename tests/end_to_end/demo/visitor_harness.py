@@ -1,0 +1,29 @@
+"""The fixtures of a visitor of the demo: an HTTP client and a terminal."""
+
+import httpx
+import pytest
+
+from tests.end_to_end.beside import Beside
+from tests.end_to_end.process import ROOT, get_inherited_environment
+
+
+@pytest.fixture
+def client():
+    with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
+        yield client
+
+
+@pytest.fixture
+def terminal(tmp_path):
+    """A terminal with a home of its own, in a folder that has a package named like that of ecos."""
+    for folder in ("home", "tmp", "here/bot"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "here/bot/__init__.py").write_text("raise SystemExit('not ecos')")
+    own = {
+        "HOME": str(tmp_path / "home"),
+        "XDG_CONFIG_HOME": str(tmp_path / "home/.config"),
+        "TMPDIR": str(tmp_path / "tmp"),
+        "XDG_STATE_HOME": str(tmp_path / "state"),
+        "PYTHONPATH": str(ROOT),
+    }
+    return Beside(tmp_path / "here", get_inherited_environment() | own)
