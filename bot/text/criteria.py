@@ -71,7 +71,10 @@ def list_criteria(title: str, body: str) -> tuple[str, ...]:
                 own.append(entry.words)
             else:
                 shared.append(prefix + entry.words)
-    own = own or [title, *(entry.words for entry in entries if _is_task(entry))]
+    if not own:
+        tasks = [entry.words for entry in entries if _is_task(entry)]
+        is_cut_task = title.endswith("…") and any(task.startswith(title[:-1]) for task in tasks)
+        own = tasks if is_cut_task else [title, *tasks]
     lines = (" ".join(words.split()) for words in (*own, *shared))
     return tuple(dict.fromkeys(truncate_line(line, MAX_CRITERION_CHARS) for line in lines if line))
 

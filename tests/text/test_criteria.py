@@ -45,3 +45,7 @@ def test_issue_for_a_story_has_the_criteria_of_its_copied_passage(language):
     own, shared = list_criteria("Story 1", body)
     assert own == "Rounds"
     assert is_shared_criterion(shared)
+
+
+def test_title_that_is_cut_from_a_task_is_no_second_criterion():
+    assert list_criteria("Add a flag to…", "- [ ] Add a flag to the parser") == ("Add a flag to the parser",)

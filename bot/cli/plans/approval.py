@@ -9,7 +9,7 @@ import click
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.remote import call_as_operator, with_long_deadline
-from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text, wants_json
 from bot.cli.plans.drafting import parse_command_words
 from bot.cli.preflight.client import PreflightClient
 from bot.commands.parser import parse_terminal_command
@@ -22,6 +22,7 @@ from bot.features.preflight.texts import describe_base_test, describe_finding, d
 from bot.features.runs.arguments import Together
 from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service.requesting import preselect_together
+from bot.features.split.comment import parse_proposal
 from bot.orchestrator.inputs import name_lookup
 from bot.record.draft import DraftPurpose
 from bot.state.views import get_issue_ref
@@ -43,6 +44,8 @@ class _ProposedSplit:
     plan: str
     preselected: bool | None
     """The answer that is offered to whether the plan runs together, or None if there is no choice."""
+    issues: tuple[str, ...]
+    """A line for each issue that would be filed."""
 
 
 def approve_draft(
@@ -65,6 +68,8 @@ def approve_draft(
     read_bot_address(environment)  # raises if no bot runs, before anything is asked
     shows_checks = not (wants_json() or environment.get("ECOS_TOKEN"))
     is_person = shows_checks and has_terminal()
+    if shows_checks and split.issues:
+        print_safe_text("\n".join((f"The proposal for {split.plan} has these issues:", *split.issues)), err=True)
     with closing(PreflightClient(environment)) as client:
         request = PreflightRequest(split.plan, test_bases=is_person)
         preflight = client.check_work(request) if shows_checks else Preflight()
@@ -98,10 +103,13 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
         draft = OPEN_DRAFTS.of(state)[candidates[0]]
         if draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
             return None
+        audience = ledger.build_audience()
+        issues = parse_proposal(audience.words(draft.body) or "").issues
         return _ProposedSplit(
             draft=candidates[0],
             plan=str(get_issue_ref(state, draft.item)),
-            preselected=preselect_together(draft.item, ledger.build_audience().work),
+            preselected=preselect_together(draft.item, audience.work),
+            issues=tuple(f"  {issue.repository}: {collapse_whitespace(issue.title)}" for issue in issues),
         )
 
 

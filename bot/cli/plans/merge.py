@@ -119,7 +119,10 @@ def merge_command(
         offer_to_close_plan(environment, merge_list, may_ask=may_ask_to_close)
         return exit_code
     if not merge_list.pulls:
-        raise UserMistake(f"no open pull request of {merge_list.item} can be merged")
+        raise UserMistake(
+            f"no open pull request of {merge_list.item} can be merged. "
+            f"`ecos status '{merge_list.item}'` shows how far the work is"
+        )
     if not merge_list.is_on:
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):

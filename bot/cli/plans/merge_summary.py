@@ -41,7 +41,9 @@ def offer_to_close_plan(environment: Mapping[str, str], merge_list: MergeList, *
         return
     if not may_ask:
         if not summary.still_open:
-            print_safe_text(f"{plan} can be closed, on the dashboard or on GitHub.", err=True)
+            print_safe_text(
+                f"{plan} can be closed, on the dashboard or on GitHub. In a terminal, `ecos merge` offers it.", err=True
+            )
         return
     is_confirmed = False
     with suppress(click.Abort):

@@ -96,6 +96,8 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
     home, *others = preview.repositories
     yield f"Repositories: {', '.join(preview.repositories)}"
     yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
+    if preview.passed_over:
+        yield f"Your text may also mean {', '.join(preview.passed_over)}. If so, add that to the repositories."
     if preview.is_public:
         yield f"{home} is public: your text will become public."
     if preview.exposed:

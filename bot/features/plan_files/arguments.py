@@ -105,6 +105,8 @@ class TypedPlanPreview:
     """The open draft of its split, if any."""
     is_filed: bool
     """Whether a split of it was approved."""
+    passed_over: tuple[str, ...] = ()
+    """The repositories whose name is in the text, but was taken for a common word."""
 
     @property
     def terms(self) -> str:

@@ -25,6 +25,8 @@ class Placement:
     """Those that can get no issue of this plan, because they have other readers than the first."""
     exposed: tuple[RepoId, ...]
     """The repositories that the readers of the first may not know of, and whose name is a word of the text."""
+    passed_over: tuple[RepoId, ...]
+    """The repositories whose name is in the text, but was taken for a common word."""
 
 
 def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State) -> Placement:
@@ -61,7 +63,8 @@ def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State
             raise _build_question(problem)
     meant = tuple(dict.fromkeys((home, *repos)))
     without_issues = tuple(repo for repo in meant if not may_file_for_plan(repo, home, state))
-    return Placement(meant, without_issues, tuple(exposed))
+    passed_over = () if typed.repositories else sorted(mentioned.intersection(usable).difference(meant))
+    return Placement(meant, without_issues, tuple(exposed), tuple(passed_over))
 
 
 def _choose_home(repos: Sequence[RepoId], state: State) -> RepoId:

@@ -60,4 +60,6 @@ def build_typed_plan_text(text: str) -> PlanText:
     if plan.title != _UNTITLED or first_words is None:
         return plan
     title = to_plain_line(first_words.rstrip(" .:"), MAX_TITLE_CHARS)
+    if title.endswith("…") and " " in title[MAX_TITLE_CHARS // 2 :]:
+        title = title.rpartition(" ")[0].rstrip(",") + "…"
     return replace(plan, title=defuse_title(title))

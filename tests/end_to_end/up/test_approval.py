@@ -95,7 +95,13 @@ async def test_script_is_asked_nothing_and_approves_despite_findings(laptop, opt
         assert (await laptop.run("doctor"))[1].count("--scopes workflow") == 1
         code, output = await laptop.run("approve", *options)
         assert code == 0
-        for words in ("No agent", "run tests noor/app", "--scopes workflow", "cannot push to noor/app"):
+        for words in (
+            "has these issues:",
+            "No agent",
+            "run tests noor/app",
+            "--scopes workflow",
+            "cannot push to noor/app",
+        ):
             assert output.count(words) == 1, output
         assert read_choice(laptop) is choice
         assert "Nothing was approved" in (await laptop.run("approve", "--together"))[1]

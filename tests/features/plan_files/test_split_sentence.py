@@ -230,3 +230,15 @@ async def test_checkout_is_meant_by_default_and_the_person_can_change_it(tmp_pat
 )
 def test_title_is_the_first_line_with_words(before, title):
     assert build_typed_plan_text(clean_typed_text(before + title)).title == title
+
+
+def test_title_of_a_long_sentence_ends_after_a_whole_word():
+    assert build_typed_plan_text("export " * 30).title.endswith(" export…")
+
+
+@long
+async def test_preview_names_a_repository_that_was_taken_for_a_common_word(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as bench:
+        _, said = await bench.split("let api accept a date, and use that in web")
+
+    assert "Your text may also mean shop/api." in said

@@ -73,6 +73,7 @@ async def prepare_typed_plan(
         repositories=list_names(placement.repos),
         without_issues=list_names(placement.without_issues),
         exposed=list_names(placement.exposed),
+        passed_over=list_names(placement.passed_over),
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,
         is_one_issue=issue_count == 1,
