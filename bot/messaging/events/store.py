@@ -7,7 +7,6 @@ from hashlib import sha256
 from pathlib import Path
 
 import apsw
-import msgspec
 
 from bot.errors import Outage
 from bot.log.history import START_INDEX, HistoryReader
@@ -72,7 +71,7 @@ class EventStore:
         """
         with self._db.transaction():
             for record in records:
-                row = (*record.position, record.id, msgspec.json.encode(record))
+                row = (*record.position, record.id, codec.encode_document(record))
                 self._db.execute("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
             self._db.execute("REPLACE INTO progress VALUES (1, ?, ?)", upto, self._hash_log_entry(upto))
         self._read_page_cached.cache_clear()
