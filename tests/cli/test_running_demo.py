@@ -92,17 +92,18 @@ def test_command_that_passes_over_a_demo_says_so(user, demo, capfd, command, var
     assert capfd.readouterr().err == ""
 
 
-def test_demo_replaces_real_token_settings_and_accepted_tests_but_keeps_profiles(user, tmp_path):
+def test_demo_replaces_github_token_and_accepted_tests_but_keeps_profiles_and_agent_token(user, tmp_path):
     variables = {"GH_TOKEN": "simulated", **install_profile({"command": ["script"]}, tmp_path)}
     locate_user_profiles(user).parent.mkdir(parents=True)
     locate_user_profiles(user).write_text("mine: {command: [agent]}")
-    beside = Terminal(user | {"GH_TOKEN": "real", "ECOS_TOKEN": "real", "ECOS_ECOSYSTEM": "real"})
+    beside = Terminal(user | {"GH_TOKEN": "real", "ECOS_TOKEN": "of an agent"})
     with announce_demo(user, Demo(str(tmp_path), URL, "", variables)) as ready:
         ready()
         beside.choose_data_folder("merge")
         assert json.loads(files(user)[0].read_text()).keys() == {"folder", "url", "story"}, "0.2 reads no others"
 
     assert "real" not in beside.environment.values()
+    assert beside.environment["ECOS_TOKEN"] == "of an agent", "without it, an agent would act as the operator"
     assert locate_accepted_tests(beside.environment) == tmp_path / "config/tests.yml"
     assert load_profiles(None, beside.environment).keys() >= {"mine", PROFILE}
 

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from bot.config.folder import get_ledger_path, is_folder_of_server
-from bot.config.installation import IN_AGENT_RUN_VARIABLE, find_installation
-from bot.config.variables import DEFAULT_DATA_DIR, KEEP_AWAKE_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
+from bot.config.installation import find_installation
+from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Outage
 from bot.system.files import remove_file
 from bot.system.locks import FileLock
@@ -41,8 +41,6 @@ has just been told to run them.
 DEMO_RUNNER_FOLDER = "runner"
 """The folder of a demo's runner, within the demo's data folder."""
 _COMMANDS_WITHOUT_INSTALLATION = frozenset(("scan", "check", "demo", "sandbox"))
-_KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE, IN_AGENT_RUN_VARIABLE)
-"""The user's variables of ecos that count in a demo. The others belong to their real installation."""
 _VARIABLES_SUFFIX = ".variables"
 """The suffix of the file with a demo's variables. Version 0.2 ignores an announcement with any further key."""
 _LOCAL_DATA_FOLDER = Path(DEFAULT_DATA_DIR)
@@ -120,12 +118,11 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
 
 
 def build_demo_environment(environment: Mapping[str, str], demo: Demo) -> dict[str, str]:
-    """Return ``environment`` with the variables of ``demo`` in place of those of the user's real installation."""
-    kept = {name: text for name, text in environment.items() if not name.startswith("ECOS_") or name in _KEPT_VARIABLES}
+    """Return ``environment`` with the variables of ``demo``, whose programs come first on the PATH."""
     variables = {**demo.variables, "ECOS_DATA_DIR": demo.folder}
-    if "PATH" in variables and "PATH" in kept:
-        variables["PATH"] += os.pathsep + kept["PATH"]
-    return kept | variables
+    if "PATH" in variables and "PATH" in environment:
+        variables["PATH"] += os.pathsep + environment["PATH"]
+    return {**environment, **variables}
 
 
 def warn_of_unused_demo(environment: Mapping[str, str], command: str) -> None:

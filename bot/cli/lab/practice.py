@@ -21,7 +21,8 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.agent import find_installed_agents
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
-from bot.config.variables import DEMO_CONFIG_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
+from bot.config.installation import IN_AGENT_RUN_VARIABLE
+from bot.config.variables import DEMO_CONFIG_VARIABLE, KEEP_AWAKE_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
 from bot.crews.settings import EXTRACTIVE
 from bot.errors import Misconfigured
 from bot.lab.demo.run import open_sandbox
@@ -41,6 +42,8 @@ from bot.system.terminal import WINDOWS, has_terminal
 from bot.vocabulary import RepoName, Visibility
 
 OWNER = "noor"
+_KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE, IN_AGENT_RUN_VARIABLE)
+"""The user's variables of ecos that count here. The others belong to their real installation."""
 _COST_WARNING = (
     "Your agent splits, works and reviews here, and its model costs real money. The limits and saved choices of "
     "your real installation do not apply."
@@ -87,7 +90,8 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
 def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) -> None:
     """Take the steps of ``ecos up``, and let other terminals find the bot as they find a demo."""
     original = terminal.environment
-    environment = build_demo_environment(original, demo)
+    kept = {name: text for name, text in original.items() if not name.startswith("ECOS_") or name in _KEPT_VARIABLES}
+    environment = build_demo_environment(kept, demo)
     # The set-up records its installation in the state folder, where the user's real one must stay.
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")

@@ -57,7 +57,7 @@ def test_practice_mends_a_remark_moves_the_pin_and_leaves_nothing(client, termin
         visitor.send_remark("page.py", 3, "WIDTH = 20", "Keep the width.")
         visitor.wait_for_text("back as they were")
         visitor.wait_for_text("This can be merged.")
-        checkout = terminal.run(f"GITHUB_TOKEN=real ECOS_TOKEN=real {ecos} checkout core#1")
+        checkout = terminal.run(f"GITHUB_TOKEN=real {ecos} checkout core#1")
         assert checkout.returncode == 0, checkout.stderr
         assert "WIDTH = 40" in next(terminal.folder.rglob("page.py")).read_text()
         merge_plan(visitor)
