@@ -16,6 +16,11 @@ def to_plain(value: Any, *, convert_other: Callable[[object], object] | None = N
     return msgspec.to_builtins(value, enc_hook=convert_other)
 
 
+def to_plain_json(value: object) -> bytes:
+    """Encode ``value`` as the JSON of :func:`to_plain`, without building the values in between."""
+    return msgspec.json.encode(value)
+
+
 def from_plain(shape: type[ValueT], value: Any) -> ValueT:
     """Convert JSON's built-in types to a value of type ``shape``. Raises ValueError, which says what does not fit."""
     try:

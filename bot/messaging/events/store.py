@@ -14,6 +14,7 @@ from bot.messaging.bus.port import MAX_BATCH_MESSAGES
 from bot.messaging.database import LazyDatabase
 from bot.messaging.events.record import EventPosition, EventRecord
 from bot.record import codec
+from bot.record.plain import to_plain_json
 from bot.vocabulary import Index, RepoId
 
 RECORD_FORMAT_VERSION = 1
@@ -71,7 +72,7 @@ class EventStore:
         """
         with self._db.transaction():
             for record in records:
-                row = (*record.position, record.id, codec.encode_document(record))
+                row = (*record.position, record.id, to_plain_json(record))
                 self._db.execute("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
             self._db.execute("REPLACE INTO progress VALUES (1, ?, ?)", upto, self._hash_log_entry(upto))
         self._read_page_cached.cache_clear()
