@@ -50,7 +50,7 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
 
         visitor.send_remark("limits.py", 3, "REQUEST_TOKENS = 4_000", "Keep this limit.")
         visitor.wait_for_text("back as they were")
-        visitor.wait_for_text("This can be merged.")
+        visitor.wait_for_text("This can be merged. ecos will wait for its checks.…checks fail without its dependency")
         assert list_verdicts(terminal, ecos) == ["nothing-found"] * 3
         checkout = terminal.run(f"{ecos} checkout Gateway#10")
         assert checkout.returncode == 0, checkout.stderr
