@@ -47,6 +47,14 @@ _ENDINGS_BY_INTERRUPTION = {
     "sign-in": AgentAttemptEnding.SIGN_IN,
     "quota": AgentAttemptEnding.QUOTA,
 }
+_WORDS_BY_REPAIR = {
+    "checks-failed": "a check has failed",
+    "changes-requested": "a review asks for changes",
+    "repair-requested": "a repair was asked for",
+    "conflicts": "its pull request has a conflict",
+    "base-fixed": "its base branch was fixed",
+    "dependency-changed": "what it builds on has changed, so its tests must run again",
+}
 _REPAIRS_POSSIBLE_WITHOUT_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
 """The reasons for a repair for which merging the base, or testing again, may be enough."""
 _ENDINGS_BY_EXCEPTION: dict[type[Exception], AgentAttemptEnding] = {
@@ -94,7 +102,8 @@ class AttemptExecutor:
 
         The caller must then end the claim.
         """
-        self.claim.report_event(RunnerEvent(event="resumed" if self.job.resumed else "claimed"))
+        why = " and ".join(words for reason, words in _WORDS_BY_REPAIR.items() if reason in self.job.needs_repair)
+        self.claim.report_event(RunnerEvent(event="resumed" if self.job.resumed else "claimed", detail=why))
         work_task = asyncio.create_task(self._run_with_issue_lock())
         renewal_task = asyncio.create_task(self.claim.renew_forever())
         transcript_task = asyncio.create_task(self.claim.transcript.send_forever())

@@ -127,6 +127,7 @@ def test_answer_names_missing_and_dropped_work(login):
     assert read_outlook(night, login)["answer"] == "no-pull"
     night.do_next_issue()
     assert read_outlook(night, login)["answer"] == "with-warnings"
+    assert "not finished: a merge now would leave out 1 issue." in read_first_screen(night, login)
     night.do_next_issue()
     night.act_and_settle(acts.CloseIssue, "anna", night.issues[1], False)
 

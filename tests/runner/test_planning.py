@@ -18,6 +18,7 @@ from bot.runner.agents.profiles import SharedPaths
 from bot.runner.reading.attachments import Attachments, save_attachments
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
+from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.planning_harness import PLAN, PLAN_TEXT, build_answer, build_issue, open_planner
 
@@ -308,3 +309,14 @@ async def test_same_command_plans_again_after_ctrl_c_but_not_after_a_success(tmp
         ):
             async with planner.lab.command(*command, variables=variables) as running:
                 assert expected in (await running)[1]
+
+
+@pytest.mark.long
+async def test_approval_in_a_terminal_says_that_the_proposal_is_only_the_outline(planner):
+    planner.script(build_answer(), then="echo Done. > ecos-answer.json")
+    await planner.split()
+
+    _, _, errors = await ecos(planner.lab.environment(), "approve")
+
+    assert "No agent or model wrote this proposal" in errors
+    assert "was no JSON" in errors

@@ -57,7 +57,7 @@ def _format_event(event: RunnerEvent) -> str:
     if event.event in ("idle", "notice"):
         return f"{clock_time}  {substitute_program_name(localize_times(detail))}"
     description = {
-        "claimed": f"attempt {event.attempt} begins",
+        "claimed": f"attempt {event.attempt} begins" + (f", since {detail}" if detail else ""),
         "resumed": "its attempt is resumed",
         "started": "the agent started",
         "ended": detail,

@@ -17,7 +17,7 @@ def list_organizations(session: ScanSession) -> tuple[str, ...]:
 def explain_privacy(session: ScanSession, ledger: LedgerView, answers: InitAnswers) -> Iterator[str]:
     """Yield sentences that say what the new policy reveals of private repositories, and what stays hidden."""
     private = [repository for repository in session.selected if repository.snapshot.visibility is Visibility.PRIVATE]
-    if any(repository.is_personal for repository in private):
+    if sum(repository.is_personal for repository in private) > 1:
         yield (
             "A plan may use the issues and code of several private repositories if the same people can read "
             "them. A collaborator whom you add later can read what ecos wrote until then, "

@@ -17,6 +17,7 @@ from bot.errors import UserMistake
 from bot.features.drafts.commands import Approve
 from bot.features.drafts.needs import list_candidate_drafts
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
 from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
 from bot.features.runs.arguments import Together
@@ -24,9 +25,10 @@ from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service.requesting import preselect_together
 from bot.features.split.comment import parse_proposal
 from bot.orchestrator.inputs import name_lookup
-from bot.record.draft import DraftPurpose
+from bot.record.draft import CrewFault, DraftPurpose
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name
+from bot.vocabulary import Language
 
 TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
@@ -46,6 +48,8 @@ class _ProposedSplit:
     """The answer that is offered to whether the plan runs together, or None if there is no choice."""
     issues: tuple[str, ...]
     """A line for each issue that would be filed."""
+    fault: CrewFault | None
+    """Why no agent or model wrote the proposal."""
 
 
 def approve_draft(
@@ -70,6 +74,9 @@ def approve_draft(
     is_person = shows_checks and has_terminal()
     if shows_checks and split.issues:
         print_safe_text("\n".join((f"The proposal for {split.plan} has these issues:", *split.issues)), err=True)
+    if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
+        why = DRAFT_TEXTS[Language.ENGLISH].why_failed(fault=split.fault.value)
+        _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
     with closing(PreflightClient(environment)) as client:
         request = PreflightRequest(split.plan, test_bases=is_person)
         preflight = client.check_work(request) if shows_checks else Preflight()
@@ -110,6 +117,7 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
             plan=str(get_issue_ref(state, draft.item)),
             preselected=preselect_together(draft.item, audience.work),
             issues=tuple(f"  {issue.repository}: {collapse_whitespace(issue.title)}" for issue in issues),
+            fault=draft.fault,
         )
 
 

@@ -19,7 +19,7 @@ from bot.features.checks.issue_review import name_item
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
-from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
 from bot.vocabulary import DraftId, IssueId
 
@@ -41,6 +41,16 @@ NEED_GROUPS: dict[str, str] = {
 The released fields ``signals`` and ``others`` also have those other needs. Pages show ``advice`` instead of
 these two fields.
 """
+_CAUSES_THAT_PASS = (
+    MergeCause.CHECKS_RUNNING,
+    MergeCause.TURN,
+    MergeCause.QUEUED,
+    MergeCause.TEST_DUE,
+    MergeCause.DEPENDENT_PENDING,
+    MergeCause.BRANCH_UNREAD,
+    MergeCause.BRANCH_PENDING,
+)
+"""The waits of a merge that end without a person."""
 
 
 def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> FoundNeeds:
@@ -158,4 +168,5 @@ def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
         by=request.by.login,
         stage=pinned.stage.value,
         words=str(describe_stage(pinned, viewer.audience, state.policy.language)),
+        needs_nobody=pinned.stage is MergeStage.WAITING and (not pinned.note or pinned.note.cause in _CAUSES_THAT_PASS),
     )

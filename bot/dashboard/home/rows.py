@@ -39,6 +39,8 @@ class MergeRow:
     by: str
     stage: str
     words: str
+    needs_nobody: bool
+    """Whether the merge waits only for ecos or for running checks."""
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
-from bot.features.merging.caveats import MergeCaveat, list_stored_caveats
+from bot.features.merging.caveats import CaveatKind, MergeCaveat, list_stored_caveats
 from bot.features.merging.foresight import ForeseenStop, foresee_stops, needs_rerun_by_hand
 from bot.features.merging.listing import MergeListing, judge_completion
 from bot.features.merging.selection import (
@@ -85,6 +85,8 @@ class MergeOutlook:
     obstacles: list[MergeNotice]
     """Why pull requests would stop, or be left out."""
     warnings: list[MergeNotice]
+    missing_issues: int
+    """The number of the plan's open issues that are in none of ``taken``."""
     is_on: bool
     asked_github: bool
     """If not, warnings that only GitHub knows of are missing, such as unanswered comments."""
@@ -144,6 +146,7 @@ def judge_outlook(
         taken=[rows[pull].item for pull in scope.taken],
         obstacles=[*stops, *(_describe_omission(row, rows, audience) for row in scope.left_out)],
         warnings=warnings,
+        missing_issues=sum(row.why is CaveatKind.MISSING and audience.can_see_item(row.item) for row in scope.caveats),
         is_on=audience.state.policy.merge,
         asked_github=listing is not None,
     )

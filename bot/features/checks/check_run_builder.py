@@ -34,6 +34,7 @@ from bot.record.inbound import Inbound, InstallationChanged, ItemRefreshSweepDue
 from bot.record.link import Origin
 from bot.state import table as window
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.pull_tests import PULL_TESTS, get_pull_tests
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.imports import SCANS, get_import_progress
 from bot.state.model import State
@@ -196,6 +197,9 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
     yield from changes.again
     for table in (WAIVERS, MERGE_QUEUE_ENTRIES):
         yield from table.find_changed_keys(before, after)
+    for pull in PULL_TESTS.find_changed_keys(before, after):
+        if any(result.stand_ins for state in (before, after) for result in get_pull_tests(pull, state).results):
+            yield pull
     yield from (pull for pull in BRANCHES.find_changed_keys(before, after) if pull in after.head_commits)
     for origin in window.find_changed_keys(before.statements, after.statements):
         if _extract_shown_text_parts(before, origin) != _extract_shown_text_parts(after, origin):

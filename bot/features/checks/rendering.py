@@ -62,7 +62,7 @@ def render_check_run(
     check_run = CheckRun(
         name=DEPENDENCIES_CHECK_NAME,
         commit=commit,
-        conclusion=_choose_conclusion(all(findings.can_merge for findings in all_findings), level),
+        conclusion=_choose_conclusion(all_findings, level),
         title=_render_title(all_findings, audience),
         summary="\n\n".join((*parts, *_render_level_note(all_findings, level, say))),
         annotations=tuple(
@@ -111,11 +111,12 @@ def _render_level_note(
         yield f"<sub>{say.level_note(level=level.value)}</sub>"
 
 
-def _choose_conclusion(may_merge: bool, level: CheckLevel) -> Conclusion:
+def _choose_conclusion(all_findings: Sequence[DependencyFindings], level: CheckLevel) -> Conclusion:
     if level is CheckLevel.OBSERVE:
         return Conclusion.NEUTRAL
-    if may_merge:
-        return Conclusion.SUCCESS
+    if all(findings.can_merge for findings in all_findings):
+        # Only a runner can clear a pin. Without one, a failure would outlast a person's own move of it.
+        return Conclusion.NEUTRAL if any(findings.may_have_old_pin for findings in all_findings) else Conclusion.SUCCESS
     return Conclusion.FAILURE if level is CheckLevel.GATE else Conclusion.NEUTRAL
 
 
@@ -134,6 +135,8 @@ def _render_title(all_findings: Sequence[DependencyFindings], audience: Audience
     waiver = next((findings.waiver for findings in all_findings if findings.relies_on_waiver), None)
     if waiver is not None:
         return str(say.excused(login=waiver.by.login))
+    if any(findings.may_have_old_pin for findings in all_findings):
+        return str(say.old_pin())
     ready_text = say.free(any=any(findings.done for findings in all_findings))
     left_open = [issue for findings in all_findings for issue, _ in findings.left_open]
     return str(
@@ -147,6 +150,7 @@ def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> st
     """Render the part of the check's summary that is about one pull request."""
     say = TEXTS[audience.language]
     parts = (
+        say.old_pin_advice() if findings.may_have_old_pin and findings.can_merge else "",
         _render_list(say.open_head(), findings.open, lambda row: _render_dependency(row, audience), say),
         _render_cycle(findings, audience),
         _render_list(

@@ -31,7 +31,7 @@ async def inspect_landing(pull: IssueId, landing: Landing, state: State, send: S
     if remote is None or findings is None:
         # GitHub may need a moment to show a new commit.
         may_appear = remote and landing.judged_base and now < landing.at + MAX_WAIT_FOR_START
-        return landing.findings if may_appear else replace(landing.findings, health=BranchHealth.FINE)
+        return landing.findings if may_appear else replace(landing.findings, health=BranchHealth.FINE, checks=())
     health, checks = await _judge_branch(pull, replace(landing, findings=findings), state, remote, now)
     return replace(findings, health=health, checks=list_check_names(checks))
 
@@ -66,7 +66,7 @@ async def _judge_branch(
     own_merges = {other.findings.commit for other in LANDINGS.of(state).values()}
     if landing.was_overtaken and not has_passed and tip in own_merges and age < RESULT_RETENTION:
         return BranchHealth.UNTESTED, ()
-    return BranchHealth.FINE, ()
+    return BranchHealth.FINE, [check for check in checks.values() if check.outcome is not CheckOutcome.RUNNING]
 
 
 def _update_result(check: CheckResult, later: CheckResult | None) -> CheckResult:

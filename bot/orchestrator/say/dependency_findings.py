@@ -15,6 +15,7 @@ from bot.orchestrator.say.unresolved import (
 from bot.record.link import Link, Origin
 from bot.state.cycles import ItemPath, find_cycle_through_link
 from bot.state.feature_tables.branches import list_base_pulls
+from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
@@ -78,6 +79,8 @@ class DependencyFindings:
     circle: ItemPath | None = None
     """A cycle of dependencies through ``item``, if there is one."""
     waiver: Waiver | None = None
+    may_have_old_pin: bool = False
+    """Whether ``item`` was tested with a stand-in, and its head has not passed without one."""
 
     @property
     def can_merge(self) -> bool:
@@ -136,6 +139,7 @@ def collect_dependency_findings(
         closed=tuple(issue for issue, closer in closers if closer is IssueClosingOutcome.ECOS),
         circle=_find_dependency_cycle(item, unmet, audience),
         waiver=waiver,
+        may_have_old_pin=bool(list_stand_ins(item, state.head_commits.get(item, ""), state)),
     )
 
 

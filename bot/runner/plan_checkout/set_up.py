@@ -67,7 +67,10 @@ async def prepare_set_up(
 ) -> CloneSetUp:
     """Fetch what the set-up of ``clone`` needs, and run none of its code. Raises Outage."""
     target = clone.target
-    surroundings = await gather_surroundings(parts, target.repository, target.remote, target.commit, siblings)
+    # A default branch must work with its own pins, and a stand-in would hide that it does not.
+    surroundings = await gather_surroundings(
+        parts, target.repository, target.remote, target.commit, siblings, with_stand_ins=bool(target.heads)
+    )
     scratch = folder.own_folder / str(target.remote.id)
     job = LaunchJob(
         parts.profile,

@@ -35,7 +35,7 @@ class LandingFindings:
     landed_on: str = ""
     """The newest commit of the branch before the merge."""
     checks: tuple[str, ...] = ()
-    """The names of the checks that are pending, or have turned red."""
+    """The names of the checks that are pending, or have turned red. On a fine branch, those that have ended."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -265,6 +265,10 @@ def test_init_for_personal_account_enables_trust_same_readers_and_previews_priva
     assert "history of edits" in notice
 
 
+def test_init_says_nothing_of_sharing_with_one_private_repository(run: InProcessCli, hub: MockedGitHub) -> None:
+    assert run.json("init", "--yes", GH_TOKEN="ghp_solo")["privacy"] == []
+
+
 def test_init_suggests_trust_pattern_for_organization_with_private_repositories(
     run: InProcessCli, hub: MockedGitHub
 ) -> None:

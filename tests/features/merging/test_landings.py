@@ -13,7 +13,7 @@ from bot.work.landings import has_harmful_landing
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.merging.desk import FIRST, PULLS, SECOND, MergeHarness
-from tests.features.merging.merging_harness import list_notes, push_to_main, wait_for_merge_call
+from tests.features.merging.merging_harness import list_notes, push_to_main, read_steps, wait_for_merge_call
 from tests.features.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
 
@@ -57,6 +57,7 @@ def test_dependent_waits_while_a_check_of_the_new_main_is_expected_or_runs():
     set_main_status(desk, "success")
     desk.settle()
     assert desk.list_merged() == list(PULLS)
+    assert read_steps(desk, FIRST).endswith("branch passed")
 
 
 @pytest.mark.long

@@ -69,6 +69,7 @@ def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeyp
 
 def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     desk = MergeHarness()
+    desk.do(acts.CloseIssue, "WAZAA#30")  # It would wait for a review.
     desk.do(acts.Comment, desk.plan, "/ecos track")
     desk.start_checks()
     desk.settle()
@@ -78,6 +79,8 @@ def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     desk.merge()
     home = anna.html("/")
     assert home.count("merge requested") == 4  # the plan and its three pull requests
+    assert "Needs you" not in home
+    assert 'data-needs="0"' in home
     assert f'href="{locate("merge", desk)}">Show the progress' in home
     for link in re.findall('href="(/merge/.*?)"', home):
         assert "waits for its checks" in anna.html(link)
@@ -86,6 +89,7 @@ def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     desk.settle()
     rows = {row["item"]["name"]: row["merge"] for row in anna.json("/")["reviews"]["rows"]}
     assert "not merged" in anna.html("/")
+    assert "Needs you" in anna.html("/")
     assert f"{FIRST} {rows[FIRST]['words'][:15]}" in anna.html("/")
 
 

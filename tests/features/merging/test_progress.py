@@ -39,7 +39,7 @@ def test_merge_shows_its_steps_and_then_lets_only_a_triager_close_the_plan():
     desk.end_status()
     desk.settle()
     page = anna.html(path)
-    assert read_steps(desk, FIRST) == "tests skipped, checks passed, merge passed, branch passed"
+    assert read_steps(desk, FIRST) == "tests skipped, checks passed, merge passed, branch skipped"
     assert "Merged 3 of 3 pull requests" in page
     assert "merged already" not in page
     assert REFRESH not in page
@@ -121,7 +121,7 @@ def test_command_sums_up_and_closes_the_plan_only_on_a_yes(options, typed, stays
     assert main(("merge", desk.plan, *options), {"ECOS_KEEP_AWAKE": "no"}) == 0
 
     output = capfd.readouterr().out
-    assert "on main. Tests: skipped. Checks: none failed. Default branch: no new" in output
+    assert "on main. Tests: skipped. Checks: none failed. Default branch: not" in output
     assert "Still open" not in output
     assert is_plan_open(desk) == stays_open
 

@@ -83,6 +83,9 @@ async def test_retest_after_a_repair_of_the_library_uses_its_new_code(tmp_path):
         assert await plan.run_once() == ["pull-request", "pull-request"]
 
         assert "cannot import name 'HALF'" in plan.read_prompts()[1]
+        repair, retest = (event.detail for event in plan.machine.events if event.event == "claimed")
+        assert repair == "a repair was asked for"
+        assert "its tests must run again" in retest
 
 
 @pytest.mark.long

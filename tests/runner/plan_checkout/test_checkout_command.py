@@ -183,3 +183,22 @@ async def test_second_set_up_with_npm_links_the_persons_edit_of_the_library(tmp_
         await check_out(plan.lab, folder, "--yes")
 
     assert any("// mine" in file.read_text() for file in folder.glob("web/node_modules/**/*.js"))
+
+
+@pytest.mark.long
+async def test_default_branch_with_an_old_pin_gets_no_stand_in(tmp_path):
+    folder = tmp_path / "try"
+    async with open_pinned_plan(tmp_path, VersionFileKit) as plan:
+        kit = plan.kit
+        plan.machine.configure(link=kit.link)
+        await plan.run_once()
+        record_profile(plan.lab, setup=kit.setup, test=kit.test, link=kit.link)
+        await plan.merge_library_by_hand()
+        for act in (acts.MarkReady, acts.MergePull):
+            plan.lab.act(act(USER, RepoName("shop", "web"), 2))
+        await plan.lab.stage.rest()
+
+        result = await check_out(plan.lab, folder, "--yes")
+
+    assert (result["ok"], result["web"]["branch"]) == (True, "main")
+    assert "HALF" not in (folder / "web/vendor/halves.py").read_text()

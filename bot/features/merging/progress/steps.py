@@ -124,6 +124,8 @@ class _StepFinder:
 
     def find_branch_state(self) -> MergeStepState | None:
         if landing := LANDINGS.of(self._state).get(self._pinned.pull):
+            if landing.findings.health is BranchHealth.FINE and not landing.findings.checks:
+                return MergeStepState.SKIPPED
             return _STATE_BY_HEALTH[landing.findings.health]
         is_unwatched = self._is_merged or self._pinned.is_for_side_branch
         return None if is_unwatched else MergeStepState.PENDING
