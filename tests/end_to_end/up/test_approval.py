@@ -130,7 +130,10 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
     write_profile(laptop, test=["check"])
     async with propose_split(laptop, "--agent", AGENT) as (up, _):
         await up.says("Nothing can start")
-        shown = f"Agent {AGENT}…\nRun its issues together? [Y/n]:\nApproved…\nnoor/app passes on main."
+        shown = (
+            "The proposal for noor/core#1 has these issues:\n…Draw a chart\n"
+            f"Agent {AGENT}…\nRun its issues together? [Y/n]:\nApproved…\nnoor/app passes on main."
+        )
         await run_to_its_end(laptop, "ecos approve", shown)
         (pull,) = await up.until(lambda: laptop.list_pulls("app"))
     assert "Diary" in pull.title
