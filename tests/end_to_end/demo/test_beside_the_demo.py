@@ -13,7 +13,7 @@ import pytest
 
 from tests.end_to_end.beside import Beside, wait_for_output
 from tests.end_to_end.beside import beside as beside
-from tests.end_to_end.demo.visitor import open_first_address
+from tests.end_to_end.demo.visitor_harness import open_first_address
 from tests.end_to_end.process import ROOT
 
 PLAN = {
@@ -102,14 +102,14 @@ def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
     printed = (beside.folder.parent / "demo.txt").read_text()
     with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
         visitor = open_first_address(client, printed)
-        proposal = visitor.page.text
-        visitor.follow("Runs")
+        proposal = client.get(visitor.address).text
+        visitor.press("Runs")
 
     assert proposal.count('class="card proposed"') == 3
     assert 'value="yes" selected>Together' in proposal
     assert ">Approve</button>" in proposal
-    assert "<b>scripted</b>" in visitor.page.text
-    assert "ecos run" not in visitor.page.text
+    assert visitor.find("//b[. = 'scripted']")
+    assert "ecos run" not in visitor.text
 
 
 def list_documented_commands(*pages: str) -> list[str]:

@@ -12,9 +12,9 @@ import pytest
 
 from tests.end_to_end.beside import Beside, wait_for_output
 from tests.end_to_end.demo.visitor_harness import client as client
+from tests.end_to_end.demo.visitor_harness import open_first_address
 from tests.end_to_end.demo.visitor_harness import terminal as terminal
 from tests.end_to_end.process import get_fork_client_command
-from tests.end_to_end.text_browser import TextBrowser
 
 QUESTION = "Should an agent get a warning"
 
@@ -35,10 +35,7 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
     output = tmp_path / "demo.txt"
     with terminal.run_in_background(f"{ecos} demo --port 0", output) as demo:
         printed = wait_for_output("Ready.", output, demo)
-        address, login = re.match(r"1\. Open (\S+), sign in as (\w+), and press Approve", printed).groups()
-        visitor = TextBrowser(client)
-        visitor.open(address)
-        visitor.press(login)
+        visitor = open_first_address(client, printed)
         visitor.press("Approve")
 
         visitor.press("Answer", after=QUESTION, text="No.")

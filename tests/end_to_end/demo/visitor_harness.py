@@ -1,10 +1,13 @@
 """The fixtures of a visitor of the demo: an HTTP client and a terminal."""
 
+import re
+
 import httpx
 import pytest
 
 from tests.end_to_end.beside import Beside
 from tests.end_to_end.process import ROOT, get_inherited_environment
+from tests.end_to_end.text_browser import TextBrowser
 
 
 @pytest.fixture
@@ -27,3 +30,12 @@ def terminal(tmp_path):
         "PYTHONPATH": str(ROOT),
     }
     return Beside(tmp_path / "here", get_inherited_environment() | own)
+
+
+def open_first_address(client, printed):
+    """Follow the first line that the demo has ``printed``, and return the browser that is then signed in."""
+    address, login = re.match(r"1\. Open (\S+), sign in as (\w+), and press Approve", printed).groups()
+    visitor = TextBrowser(client)
+    visitor.open(address)
+    visitor.press(login)
+    return visitor
