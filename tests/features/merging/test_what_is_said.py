@@ -41,7 +41,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     repair = harness.job()
     (warning,) = list_warnings(harness)
     assert f"{first} is being repaired" in warning
-    assert "will be missing" in warning
+    assert "whose changes would be missing" in warning
     harness.join(repair)
     harness.settle()
     (warning,) = list_warnings(harness)
