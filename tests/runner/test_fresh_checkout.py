@@ -48,7 +48,6 @@ async def test_set_up_that_fails_only_after_the_agent_blames_the_repository_and_
     assert any(f"`test '!' -e {outage}`" in event.detail for event in machine.events)
 
 
-@pytest.mark.long
 async def test_tests_are_not_repeated_when_only_the_push_has_failed(machine, tmp_path):
     runs = tmp_path / "runs"
     test = f"echo run >> {runs}"
