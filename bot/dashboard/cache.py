@@ -33,7 +33,7 @@ COOLDOWN_CPU_FACTOR = 3
 MIN_COOLDOWN_MS = 1_500
 """A result is not refreshed before this time has passed, however quickly it was computed."""
 REFRESH_ALLOWANCE_MS = 2_500
-"""The time allowed for a refresh. After a change, a result is used for this long plus its cooldown (``rest``)."""
+"""An outdated result whose refresh nobody has asked for is used for this long plus its cooldown."""
 MAX_YIELD_SECONDS = 1.5
 """A job that nobody waits for pauses for others, but only until this many seconds after its start."""
 MAX_RESULTS_PER_KIND = 256
@@ -51,8 +51,10 @@ class _CachedResult:
     applied: Index
     """The last log entry that the data reflects."""
     at: Instant
-    rest: float
-    """The cooldown: the milliseconds after ``at`` before which the result is not refreshed."""
+    """The time that the data reflects."""
+    finished_at: Instant
+    cooldown_ms: float
+    """For how long after ``finished_at`` the result is not refreshed."""
     texts: set[TextId]
     """The texts that were read to compute the data."""
     items: list[IssueId]
@@ -69,6 +71,10 @@ class _CacheSlot:
     due: tuple[Viewer, ComputePageData] | None = None
     """The last request for which the result was too old."""
     renewing: asyncio.Task[None] | None = None
+
+    @property
+    def is_renewing(self) -> bool:
+        return self.renewing is not None and not self.renewing.done()
 
 
 class PageCache:
@@ -104,14 +110,14 @@ class PageCache:
         slot = slots.pop(key) or _CacheSlot()
         for dropped_slot in slots.put(key, slot):
             dropped_slot.due = None
-        while (result := slot.result) is None or not self._is_usable(result, viewer):
+        while (result := slot.result) is None or not self._is_usable(result, slot, viewer):
             slot.due = None
             result = await self._jobs.run(slot, partial(self._compute_and_store, slot, viewer, compute))
             if result.applied >= state.applied_index and not self._has_erased_text(result):
                 return cast("Computed", result.data)
         if result.applied < state.applied_index or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
             slot.due = viewer, compute
-            if slot.renewing is None or slot.renewing.done():
+            if not slot.is_renewing:
                 slot.renewing = asyncio.create_task(self._refresh_in_background(slot, result))
         return cast("Computed", result.data)
 
@@ -122,22 +128,25 @@ class PageCache:
         """
         self._min_applied_index = self._parts.state.applied_index
 
-    def _is_usable(self, result: _CachedResult, viewer: Viewer) -> bool:
+    def _is_usable(self, result: _CachedResult, slot: _CacheSlot, viewer: Viewer) -> bool:
         state = self._parts.state
         return (
             0 <= self._parts.now() - result.at < MAX_RESULT_AGE_MS
-            and (result.applied >= viewer.audience.state.applied_index or self._may_serve_stale(result))
+            and (result.applied >= viewer.audience.state.applied_index or self._may_serve_stale(result, slot))
             and result.live == viewer.live
             and all(item in state.items for item in result.items)
             and not self._has_erased_text(result)
         )
 
-    def _may_serve_stale(self, result: _CachedResult) -> bool:
+    def _may_serve_stale(self, result: _CachedResult, slot: _CacheSlot) -> bool:
         """Tell whether ``result`` may still be served although the log has grown since it was computed."""
         if len(self._parts.state.items) < LARGE_INSTALLATION_ITEMS or result.applied < self._min_applied_index:
             return False
-        stale_since = get_entry_time(self._parts.ledger, Index(result.applied + 1))
-        return abs(self._parts.now() - stale_since) < result.rest + REFRESH_ALLOWANCE_MS
+        if slot.is_renewing:
+            return True  # On a busy machine every refresh is late, so every visitor would wait.
+        changed_at = get_entry_time(self._parts.ledger, Index(result.applied + 1))
+        stale_since = max(changed_at, result.finished_at)
+        return abs(self._parts.now() - stale_since) < result.cooldown_ms + REFRESH_ALLOWANCE_MS
 
     def _has_erased_text(self, result: _CachedResult) -> bool:
         """Tell whether a text that ``result`` used has been erased, and remove such texts from the title cache."""
@@ -169,7 +178,8 @@ class PageCache:
             data=data,
             applied=state.applied_index,
             at=computed_at,
-            rest=max(MIN_COOLDOWN_MS, COOLDOWN_CPU_FACTOR * cpu_ms),
+            finished_at=self._parts.now(),
+            cooldown_ms=max(MIN_COOLDOWN_MS, COOLDOWN_CPU_FACTOR * cpu_ms),
             texts=texts_read,
             items=items,
             live=viewer.live,
@@ -196,7 +206,7 @@ class PageCache:
         """Wait for the cooldown of ``old_result``, then recompute the result of ``slot`` if a request still
         needs that.
         """
-        await asyncio.sleep((old_result.rest - max(0, self._parts.now() - old_result.at)) / 1000)
+        await asyncio.sleep((old_result.cooldown_ms - max(0, self._parts.now() - old_result.finished_at)) / 1000)
         async with self._refresh_lock:  # leaves a thread for those who wait for their page
             pending_request = slot.due
             slot.due = None

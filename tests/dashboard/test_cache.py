@@ -138,6 +138,33 @@ def test_large_installation_serves_a_stale_page_for_under_five_seconds(
     assert is_closed(visitor) is shown
 
 
+def test_nobody_waits_for_a_refresh_that_a_busy_machine_delays(
+    large: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run_in_thread = cache.run_in_thread
+
+    async def run_slowly(*arguments):
+        await asyncio.sleep(10)
+        return await run_in_thread(*arguments)
+
+    visitor = Visitor(large)
+    now = visitor.dashboard.parts.now
+    assert not is_closed(visitor)
+    monkeypatch.setattr(cache, "run_in_thread", run_slowly)
+    close_plan(large, 2_000)
+
+    answers = []
+    for second in range(0, 16, 2):
+        asked_at = now()
+        answers.append(is_closed(visitor))
+        assert now() - asked_at < 1_000
+        large.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, f"Title {second}"))
+        large.wait(2_000)
+
+    assert not answers[0]
+    assert answers[-1]
+
+
 def test_open_page_gets_a_live_update_when_the_cache_is_refreshed(large: AgentHarness) -> None:
     visitor = Visitor(large)
     heard, task = open_event_stream(visitor)
