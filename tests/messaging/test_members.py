@@ -162,7 +162,9 @@ async def test_concurrent_agent_claims_on_all_members_stay_consistent_across_lea
     async def agent(name: str, members: str) -> None:
         added = await call_operation(get_member_address(group, "a"), ADD_AGENT, AgentRow(name, ("FLUENCE",)))
         for member in members * 5:
-            result = await call_agent_tool(get_member_address(group, member, added.token), tools.Next())
+            # A new leader offers nothing until it has caught up with GitHub.
+            result = await call_agent_tool(get_member_address(group, member, added.token), tools.Next(wait=45))
+            assert result["ok"], result["message"]
             got.append((name, result["token"]))
 
     monkeypatch.setattr("bot.messaging.events.feed.MAX_BUFFERED_ENTRIES", 5)

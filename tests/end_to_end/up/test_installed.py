@@ -17,6 +17,7 @@ import pytest
 from bot import __version__
 from bot.lab.sandbox import acts
 from tests.end_to_end.process import EcosProcess, spawn_ecos
+from tests.end_to_end.text_browser import PATIENCE_SECONDS
 from tests.end_to_end.up.harness import PLAN
 from tests.end_to_end.up.laptop import AGENT, USER
 from tests.packaging_harness import ROOT
@@ -66,7 +67,7 @@ async def read_first_page_of_demo(laptop):
     try:
         invitation = (await demo.process.stderr.readuntil(b"Ready.")).decode()
         address = re.search(r"http://[^\s,]+", invitation)[0]
-        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
+        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
             return (await browser.get(address)).raise_for_status().text
     finally:
         if demo.process.returncode is None:
@@ -90,5 +91,5 @@ async def test_demo_scan_and_up_work_in_a_new_installation(installed_command, la
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
         address = await up.says("Dashboard: ")
         await up.says("opened noor/core#3")
-        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
+        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
             assert "Weigh the pumpkins" in (await browser.get(address)).text

@@ -33,7 +33,7 @@ def test_no_endpoint_fails_for_a_wrong_value(route: Route) -> None:
     run = {"name": "x", "head_sha": sha}
     check = installation.json("POST", "/repos/gerivdb/WAZAA/check-runs", run)["id"]
     ids = {"comment_id": comment, "installation_id": min(world.store.installations)}
-    ids |= {"check_run_id": check, "sha": sha, "ref": sha}
+    ids |= {"check_run_id": check, "sha": sha, "commit_sha": sha, "ref": sha}
     ended = world.act(EndWorkflow("anna", WAZAA, "build", "failure"), START)
     ids |= {"run_id": ended.id, "job_id": ended.check.id}
     path = route.path.format(**IN_PATH, **ids)
