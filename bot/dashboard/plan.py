@@ -1,6 +1,6 @@
 """Describes the work of one master issue as data for pages. It counts the work as the roll-up does."""
 
-from collections.abc import Container, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from itertools import chain
@@ -62,8 +62,8 @@ class PlanPresenter:
             item: end.value for end in ends for item in chain(*self.rollup.list_ended_pieces(end))
         }
 
-    @cached_property
-    def contained_items(self) -> dict[IssueId, IssueId]:
+    @property
+    def contained_items(self) -> Mapping[IssueId, IssueId]:
         """The plan's work at any depth, each item mapped to its parent nearest to the plan."""
         return find_contained_work(self.master, self.audience.work)
 

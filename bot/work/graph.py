@@ -47,6 +47,8 @@ class Graph:
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
         self.progress_cache: dict[IssueId, Any] = {}
         """The cache of :func:`bot.work.plan.compute_progress`."""
+        self.contained_work_cache: dict[IssueId, Mapping[IssueId, IssueId]] = {}
+        """The cache of :func:`bot.work.plan.find_contained_work`."""
 
     def take_over_neighbour_cache(self, earlier: "Graph", changed_items: Iterable[IssueId]) -> None:
         """Take over the cached neighbours of ``earlier``, a graph for the same viewer, except those of

@@ -1,7 +1,7 @@
 """Computes the work of a plan: its pieces, how many of them are done, and the open items that it still waits for."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from bot.frozen import dataclass
 from bot.record.fact import PlanEntry
@@ -190,12 +190,14 @@ def _find_mentioned_items(pull: IssueId, work: WorkModel) -> set[IssueId]:
     return {link.target for link in links if link.relation is Relation.RELATES and work.sees(link.target.repo)}
 
 
-def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId]:
+def find_contained_work(plan: IssueId, work: WorkModel) -> Mapping[IssueId, IssueId]:
     """Return the work of ``plan`` at any depth, open or not, with parents before their parts.
 
     Each item maps to its parent that is nearest to the plan. An open pull request that solves a piece is
-    included, although it is not a piece itself.
+    included, although it is not a piece itself. The result is cached in ``work``.
     """
+    if (cached := work.contained_work_cache.get(plan)) is not None:
+        return cached
     parents: dict[IssueId, IssueId] = {}
     queue = [plan]
     for parent in queue:
@@ -205,6 +207,7 @@ def find_contained_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId
                 parents[item] = parent
                 if has_own_work_items(item, work):
                     queue.append(item)
+    work.contained_work_cache[plan] = parents
     return parents
 
 

@@ -118,11 +118,14 @@ class Audience:
 
         With ``confirmed=False``, unconfirmed links are included.
         """
-        return [
-            link
-            for link in self.state.list_links_in_effect(item)
-            if self.can_see_item(get_other_end(link, item)) and (self.state.links[link].is_confirmed or not confirmed)
-        ]
+        links = self.state.links_of.get(item, ())
+        return [link for link in links if self.can_see_link(link, item, confirmed=confirmed)]
+
+    def can_see_link(self, link: Link, item: IssueId, *, confirmed: bool = True) -> bool:
+        """Return whether :meth:`list_visible_links` includes ``link``, which the state has at ``item``."""
+        record = self.state.links[link]
+        counts = record.is_in_effect and (record.is_confirmed or not confirmed)
+        return counts and self.can_see_item(get_other_end(link, item))
 
     def build_successor_lookup(self, relation: Relation) -> SuccessorFunction:
         """Return a function that maps an item to the visible items to which it has ``relation``."""

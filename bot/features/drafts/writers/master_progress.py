@@ -84,13 +84,14 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
 def find_linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
     """Return the master issues linked to ``item``, each with one of its links. A link from ``item`` is preferred."""
     masters = repo_settings.find_master_issues(audience.state)
-    links = sorted(audience.list_visible_links(item), key=lambda link: link.source == item)
+    links = [
+        link
+        for link in audience.state.links_of.get(item, ())
+        if get_other_end(link, item) in masters and audience.can_see_link(link, item)
+    ]
+    links.sort(key=lambda link: link.source == item)
     link_by_item = {get_other_end(link, item): link for link in links}
-    return {
-        master: link_by_item[master]
-        for master in sorted(masters & link_by_item.keys())
-        if audience.get_item_state(master)
-    }
+    return {master: link_by_item[master] for master in sorted(link_by_item) if audience.get_item_state(master)}
 
 
 def list_current_marks(item: IssueId, audience: Audience) -> Iterator[StatusMark]:
