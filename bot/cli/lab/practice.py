@@ -45,8 +45,8 @@ OWNER = "noor"
 _KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE, IN_AGENT_RUN_VARIABLE)
 """The user's variables of ecos that count here. The others belong to their real installation."""
 _COST_WARNING = (
-    "Your agent splits, works and reviews here, and its model costs real money. The limits and saved choices of "
-    "your real installation do not apply."
+    "Your agent splits, works and reviews here, and any model that it uses costs real money. The limits and saved "
+    "choices of your real installation do not apply."
 )
 _NO_AGENT_ERROR = (
     "A practice needs an agent: start `ecos sandbox --up` again with --agent NAME. "
@@ -69,6 +69,7 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         github, pin_notes = stack.enter_context(portal.wrap_async_context_manager(server))
         names = ", ".join(f"{OWNER}/{name}" for name in clones_by_name or example["files"])
         print_safe_text(f"GitHub is simulated at {github.url}, with {names}. Ctrl-C deletes all of it.")
+        print_safe_text(f"If git asks you to sign in there, use the name {OWNER} and the password {token}")
         for note in pin_notes:
             print_safe_text(note)
         # With ECOS_LLM set, `ecos up` leaves out its question about a model.
@@ -150,6 +151,7 @@ async def _serve_code(
         git = serve_git(github, folder)
         if clones_by_name:
             for repo in world.store.repositories.values():
+                print_safe_text(f"Copying {clones_by_name[repo.name]} …")
                 import_clone(git, repo, clones_by_name[repo.name])
             yield github, await redirect_pins(git, OWNER, clones_by_name)
         else:

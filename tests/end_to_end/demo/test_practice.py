@@ -95,7 +95,11 @@ def test_agent_script_of_the_manual_takes_a_full_and_a_shallow_clone_to_a_merge(
         visitor.press("Review the plan")
         visitor.wait_for_text("All open work has a pull request")
         merge_plan(visitor)
+        host, name, password = re.search(r"(?s)at http://(\S+), .*?name (\S+) and the password (\S+)", printed).groups()
+        terminal.run(f"git clone -q http://{name}:{password}@{host}/noor/tool.git merged").check_returncode()
 
+    assert "Copying lib" in printed
+    assert (terminal.folder / "merged/GREETING.md").exists()
     copies = [path.parent for path in (terminal.folder / "result").rglob("code.txt")]
     assert [(copy / "GREETING.md").exists() for copy in copies] == [True, True]
     assert terminal.run("git -C lib log --all --format=%s; git -C lib status --short").stdout == "Two\nOne\n"
