@@ -42,11 +42,11 @@ SEARCHES = (
     *("status=blocked", "status=ready&repository=part-2", "status=done&q=step", "worker=ada"),
 )
 CHANGING = {**{name: PAGES[name] for name in ("overview", "master issue", "map")}, "search": "/search?q=title"}
-HOMES = {"overview after changes": "/", "overview from scratch": "/index.json"}
-"""The bot computes the first ahead, and the second only when it is asked."""
+AFTER_CHANGES = "overview after changes"
+FROM_SCRATCH = "overview from scratch"
 HOME_ROUNDS = 9
 OUTDATED_SECONDS = 6
-"""After this time of changes, the result of the last request is too old for the cache."""
+"""The time of changes between two requests. Unless the machine is slow, it outdates the result of the first."""
 BARE = "Starlette and Jinja"
 PAUSE, TIMEOUT = 0.02, 90
 Asked = tuple[str, dict[str, str]]
@@ -94,7 +94,7 @@ def run(size: Size) -> dict[str, Any]:
         "ratios": {f"{one} / {BARE}": rows.ratio(one, BARE, "p50_ms") for one in pages}
         | {
             f"{name}, hidden repositories / all": rows.ratio(f"{name}, hidden repositories", name, "p50_ms")
-            for name in ("overview", *HOMES)
+            for name in ("overview", AFTER_CHANGES, FROM_SCRATCH)
         },
         "notes": {
             "items": size.items,
@@ -186,9 +186,11 @@ def _compare_homes(client: httpx.Client, url: str, owner: dict[str, str], rows: 
     for _ in range(1 if size.is_tiny else HOME_ROUNDS):
         time.sleep(OUTDATED_SECONDS * size.tempo)
         viewers.reverse()
-        for name, path in HOMES.items():
-            for suffix, headers in viewers:
-                times[name + suffix].append(_get(client, (url + path, headers)))
+        for suffix, headers in viewers:
+            times[AFTER_CHANGES + suffix].append(_get(client, (url, headers)))
+    # The JSON twin is not computed ahead. Only its first request is sure to find nothing in the cache.
+    for suffix, headers in viewers:
+        times[FROM_SCRATCH + suffix].append(_get(client, (f"{url}/index.json", headers)))
     for name, took in times.items():
         rows.add(name, {"p50_ms": percentile(sorted(took), 0.5), "longest_ms": max(took)})
     assert "private-" in client.get(url, headers=owner).text
