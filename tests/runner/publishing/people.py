@@ -69,6 +69,11 @@ class People:
             if pull.open:
                 scene.lab.act(acts.Comment(USER, API, pull.at.number, "/ecos repair\nAdd a file."))
 
+    def release_issue(self) -> None:
+        """Have the issue done again. Once a person has removed its work, it waits for this command."""
+        self.scene.lab.comment(self.scene.issue, "/ecos release")
+        self.scene.story.append("  a person: /ecos release")
+
     async def start_over(self) -> None:
         """Close the open pull requests and the issue, and then reopen the issue.
 

@@ -82,6 +82,8 @@ class Play:
             await scene.lab.stage.rest()
             if result := await slot.run_attempt():
                 break
+            if nth and "on hold" in slot.why_idle:
+                self.people.release_issue()
             if nth == 2:
                 await self.people.start_over()
             self.people.ask_for_work()
