@@ -183,9 +183,14 @@ def list_agent_claims(agent: str, state: State, instance: str | None = None) -> 
     return {item: claim for item, claim in agent_claims if instance in (None, claim.holder.instance)}
 
 
+def has_given_back(agent: str, item: IssueId, state: State) -> bool:
+    """Return whether ``agent`` gave ``item`` back."""
+    return agent in GIVEN_BACK_BY.of(state).get(item, ())
+
+
 def find_issues_given_back(agent: str, state: State) -> set[IssueId]:
     """Return the issues that ``agent`` gave back, which are not offered to it again."""
-    return {item for item, agents in GIVEN_BACK_BY.of(state).items() if agent in agents}
+    return {item for item in GIVEN_BACK_BY.of(state) if has_given_back(agent, item, state)}
 
 
 def get_stored_marks(item: IssueId, state: State) -> StoredMarks:

@@ -27,7 +27,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.runtime.freshness import FreshnessTracker
 from bot.record.payload import Payload
 from bot.record.policy import AgentRules
-from bot.state.feature_tables.claims import CLAIMS, GIVEN_BACK_BY
+from bot.state.feature_tables.claims import CLAIMS, has_given_back
 from bot.state.feature_tables.holds import find_newly_answered_issues
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
@@ -112,7 +112,6 @@ class RankedBacklog:
         """
         state = caller.state
         name = str(caller.holder)
-        given_back_by = GIVEN_BACK_BY.of(state)
         offers = OFFERS.of(state)
         has_own_offers = any(offer.worker == name for offer in offers.values())
         best: tuple[int, RankedItem | None] = 2, None
@@ -131,7 +130,7 @@ class RankedBacklog:
             is_being_claimed = rank.item in self._pending_claims and not (
                 rank.item in repairs and rank.item in caller.list_own_claims()
             )
-            was_given_back = caller.holder.agent in given_back_by.get(rank.item, ())
+            was_given_back = has_given_back(caller.holder.agent, rank.item, state)
             if is_being_claimed or was_given_back or not selection.matches(rank.item, state):
                 continue
             if skip(rank.item) or find_barrier(rank.item) or self.stale_work.is_stale(rank.item, board.work):
