@@ -22,6 +22,7 @@ from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.judge import MAX_PUSH_TRIES
+from bot.state.feature_tables.removed_work import REMOVED_WORK
 from tests.runner.publishing.agent import BROKEN, RandomAgent, read_files
 from tests.runner.publishing.people import People
 from tests.runner.publishing.properties import check_push, check_secrets
@@ -82,7 +83,8 @@ class Play:
             await scene.lab.stage.rest()
             if result := await slot.run_attempt():
                 break
-            if nth and "on hold" in slot.why_idle:
+            removals = REMOVED_WORK.of(scene.lab.stage.run.bot.state).values()
+            if nth and any(not removal.is_released for removal in removals):
                 self.people.release_issue()
             if nth == 2:
                 await self.people.start_over()
