@@ -15,7 +15,7 @@ import os
 import select
 import signal
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
 
 GRACE_SECONDS = 3
@@ -27,15 +27,30 @@ They are found by it if no keeper can adopt them, because the keeper was killed 
 """
 _PR_SET_PDEATHSIG = 1
 _PR_SET_CHILD_SUBREAPER = 36
+_MAX_EXEC_SECONDS = 1
+_MAX_PROC_FILE_BYTES = 6 * 2**20
+"""Linux starts no program with a larger environment."""
+
+# The numbers of the fields of /proc/PID/stat, as in proc(5).
+_STATE = 3
+_PARENT_PID = 4
+_MEMORY_SIZE = 23
+_CODE_START = 26
+_ENVIRONMENT_START = 50
+_ENVIRONMENT_END = 51
 
 
 def kill_marked_processes(mark: str) -> None:
     """Kill all processes whose environment has ``mark`` as the value of ``MARK_VARIABLE``."""
     entry = f"{MARK_VARIABLE}={mark}".encode()
+    found_pids = set[int]()
 
     def find_marked_pids() -> list[int]:
         if sys.platform == "linux":
-            return [pid for pid, data in _read_proc_files("environ") if entry in data.split(b"\0")]
+            # A killed process loses its environment some time before it has closed its files.
+            found_pids.update(pid for pid in _list_pids() if entry in _read_environment(pid).split(b"\0"))
+            found_pids.difference_update([pid for pid in found_pids if _has_exited(pid)])
+            return [*found_pids]
         else:  # noqa: RET505 mypy skips the other system's branch only in this form
             import subprocess  # noqa: PLC0415
 
@@ -46,11 +61,50 @@ def kill_marked_processes(mark: str) -> None:
     _kill_all(find_marked_pids)
 
 
-def _read_proc_files(name: str) -> Iterator[tuple[int, bytes]]:
-    """Yield the id of each process together with the content of its file ``/proc/PID/name``."""
-    for pid in filter(str.isdigit, os.listdir("/proc")):  # noqa: PTH208 pathlib is slow to import
-        with suppress(OSError), os.fdopen(os.open(f"/proc/{pid}/{name}", os.O_RDONLY), "rb") as file:
-            yield int(pid), file.read()
+def _list_pids() -> list[int]:
+    return [int(name) for name in os.listdir("/proc") if name.isdigit()]  # noqa: PTH208 pathlib is slow to import
+
+
+def _read_proc_file(pid: int, name: str) -> bytes:
+    """Read ``/proc/PID/name`` with one call, so that an ``exec`` cannot cut it short. Raises OSError."""
+    descriptor = os.open(f"/proc/{pid}/{name}", os.O_RDONLY)
+    try:
+        return os.read(descriptor, _MAX_PROC_FILE_BYTES)
+    finally:
+        os.close(descriptor)
+
+
+def _read_status(pid: int) -> dict[int, bytes]:
+    """Return the fields of ``/proc/PID/stat`` by their numbers, or none if the process is gone."""
+    try:
+        return dict(enumerate(_read_proc_file(pid, "stat").rpartition(b")")[2].split(), start=_STATE))
+    except OSError:
+        return {}
+
+
+def _has_exited(pid: int) -> bool:
+    return _read_status(pid).get(_STATE) in {None, b"Z", b"X"}
+
+
+def _read_environment(pid: int) -> bytes:
+    """Return the environment of a process. Linux shows none during an ``exec``, so this waits for the end of that."""
+    deadline = time.monotonic() + _MAX_EXEC_SECONDS
+    with suppress(OSError):
+        while not (environment := _read_proc_file(pid, "environ")):
+            if _has_no_environment(pid) or time.monotonic() > deadline:
+                break
+            time.sleep(0.001)
+        return environment
+    return b""
+
+
+def _has_no_environment(pid: int) -> bool:
+    """Return whether a process runs no program, or one that was given no variables."""
+    status = _read_status(pid)
+    if status.get(_MEMORY_SIZE, b"0") == b"0":
+        return True
+    is_loaded = status[_CODE_START] != b"0"
+    return is_loaded and status.get(_ENVIRONMENT_START) == status.get(_ENVIRONMENT_END)
 
 
 def _kill_all(find_pids: Callable[[], list[int]]) -> None:
@@ -117,8 +171,8 @@ class _ChildProgram:
     def list_child_pids(self) -> list[int]:
         """List the ids of this process's children, which include the orphans that it has adopted."""
         own_pid = str(os.getpid()).encode()
-        rows = _read_proc_files("stat") if self.reap_children() else ()
-        return [pid for pid, data in rows if data.rpartition(b")")[2].split()[1:2] == [own_pid]]
+        pids = _list_pids() if self.reap_children() else []
+        return [pid for pid in pids if _read_status(pid).get(_PARENT_PID) == own_pid]
 
 
 def _run_keeper(control_socket: int, mark: str, command: list[str]) -> int:
