@@ -253,7 +253,7 @@ async def test_merge_between_push_and_description_update_still_closes_the_issue(
         monkeypatch.setattr(judge, "open_or_update_pull", merge_and_deliver)
     await finish(machine, await machine.claim_issue(OWN_FILE))
 
-    assert lab.is_closed(*issues)
+    await lab.until(lambda: lab.is_closed(*issues))  # The bot first reads the merged branch.
     assert await machine.run_once(OWN_FILE) == []
 
 

@@ -139,7 +139,7 @@ def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId
 def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
     """Yield each issue of a joint run whose commit has just reached the default branch, with its pull request.
 
-    An issue is left out if the pull request's description makes GitHub close it.
+    What the description says does not matter: a runner may have added the closing words only after the merge.
     """
     before = changes.before
     after = changes.after
@@ -149,7 +149,7 @@ def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[I
     for pull in sorted(pulls.union(BRANCH_READINGS.find_changed_keys(before, after))):
         landed_before = _list_landed_members(pull, before)
         for issue in _list_landed_members(pull, after):
-            if issue not in landed_before and not is_closed_by_github(pull, issue, after):
+            if issue not in landed_before:
                 yield issue, pull
 
 

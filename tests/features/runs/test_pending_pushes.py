@@ -74,3 +74,20 @@ def test_merge_before_the_description_names_an_issue_closes_it_only_with_its_com
     harness.finish(acts.MergePull, API)
 
     assert harness.is_open(second) != has_arrived
+
+
+def test_issue_is_closed_if_the_description_names_it_only_after_the_merge():
+    harness = JointHarness()
+    pull = harness.get_item_id(harness.join(harness.job()))
+    second = harness.add(API)
+    harness.settle()
+    job = harness.job()
+    harness.act(acts.Push("anna", WAZAA, pull.number, {"second.py": "pass"}))
+    pushed = harness.world.store.issues[pull]
+    announce_and_fail(harness, job, pushed.branch.head)
+
+    harness.act(acts.MergePull("anna", WAZAA, pull.number))
+    harness.act(acts.EditIssue("anna", WAZAA, pull.number, body=f"{pushed.body}\nCloses #{job.number}"))
+    harness.settle()
+
+    assert not harness.is_open(second)
