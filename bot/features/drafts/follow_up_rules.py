@@ -63,9 +63,9 @@ def close_ended_proposals(inbound: Inbound, before: Situation, changes: Decision
         ):
             yield WithdrawOwnComment(ended_draft.item, ended_draft.comment)
         elif current_item is not None:
-            yield CloseProposal(
-                current_item, draft_id, ended_draft.purpose, _was_approved(draft_id, ended_draft, after)
-            )
+            was_approved = _was_approved(draft_id, ended_draft, after)
+            proposal = ended_draft.comment if current_item == ended_draft.item else None
+            yield CloseProposal(current_item, draft_id, ended_draft.purpose, was_approved, proposal)
 
 
 def _was_approved(draft_id: DraftId, ended_draft: Draft, state: State) -> bool:

@@ -30,6 +30,8 @@ class CloseProposal(Action):
     draft: DraftId
     purpose: DraftPurpose
     approved: bool
+    proposal: CommentId | None = None
+    """The comment, if its receipt is in the log and the issue has not moved since."""
 
 
 @kind("proposal-closed")
@@ -43,9 +45,10 @@ class ProposalClosed(WriteOutcomeDetail):
 async def close_proposal(task: WriteTask) -> WriteResult:
     """Mark each of the draft's proposal comments that still asks for approval as closed.
 
-    GitHub's list of comments may not show a new proposal yet. So if none is found, the thread is checked
-    again later.
+    GitHub's list of comments may not show a new proposal yet. So if none is found or known, the thread is checked
+    again later. The thread's replies wait for that.
     """
+    assert isinstance(task.action, CloseProposal), "no other action is written here"
     search_result = await find_own_comments(
         task, lambda marker: marker is not None and not is_kept_comment_marker(marker), None
     )
@@ -54,6 +57,8 @@ async def close_proposal(task: WriteTask) -> WriteResult:
     open_proposal_ids = [
         comment.id for comment in search_result.comments if _replace_approval_line(task, comment.body) != comment.body
     ]
+    if task.action.proposal and not open_proposal_ids:
+        return await _close_comment(task, task.action.proposal)
     result: WriteResult = WritePerformed(
         200, already=True, settle_at=Instant(search_result.at + 2 * task.timeouts.quiet_period)
     )

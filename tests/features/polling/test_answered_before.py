@@ -235,3 +235,17 @@ def test_undo_and_release_reply_that_no_record_exists_after_a_restore():
     assert "I have no record" in laptop.list_reply_texts(PLAN)[-1]
     laptop.tell("/ecos release", CHORE)
     assert laptop.list_reply_texts(CHORE)[-1].startswith("I know of no claim of")
+
+
+def test_new_proposal_follows_its_reaction_at_once_if_the_earlier_proposal_was_deleted():
+    """A restore between the two would leave the command without a proposal."""
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    (deleted,) = list_comments(laptop)
+    laptop.act(acts.DeleteComment("anna", deleted))
+    command = laptop.comment("anna", PLAN, "/ecos split")
+    store = laptop.catch_up().world.store
+
+    (proposal,) = list_comments(laptop)
+    reacted_at = max(reaction.created_at for reaction in store.reactions_on(command))
+    assert store.comments[proposal].created_at - reacted_at <= 2_000
