@@ -1,7 +1,7 @@
 """Computes the data of pages off the event loop, and caches it for viewers who see the same repositories.
 
-For a few seconds after a change, a large installation gets the last result at once, while the next one is
-computed. No result is used after one of its texts was erased, or one of its items was removed.
+After a change, a large installation gets the last result at once while the next one is computed, for at most a
+minute. No result is used after one of its texts was erased, or one of its items was removed.
 """
 
 import asyncio
