@@ -231,7 +231,7 @@ class _ProposalRenderer:
     ) -> tuple[IssueId, ...]:
         """List the repositories and items that the proposal names."""
         repos = (*(checked.repo for checked in issues), *self._find_repos_of_cited_files(verified))
-        repos += tuple(self._list_meant_repos(issues))
+        repos += tuple(self._list_repos_without_issue(issues))
         cites = {IssueId(repo, 0) for repo in repos}
         cites.update(similar, (problem.item for problem in verified.problems if problem.item))
         cites.update(item for checked in issues for item in checked.waits_for)
@@ -269,15 +269,16 @@ class _ProposalRenderer:
             return given
         return list_plan_repositories(plan, self._coverage.whole.text, self._audience)[1:]
 
-    def _warn_of_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
-        """Yield a remark that names the repositories which the plan is meant for, but get no work."""
-        plan = self._brief.target
-        audience = self._audience
-        covered = {work.repo for work in audience.work.get_neighbours(plan).parts}
+    def _list_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> list[RepoId]:
+        """List the repositories that the plan is meant for, but that neither have nor get work."""
+        covered = {work.repo for work in self._audience.work.find_parts(self._brief.target)}
         covered.update(checked.repo for checked in issues)
-        repos = [repo for repo in self._list_meant_repos(issues) if repo not in covered]
+        return [repo for repo in self._list_meant_repos(issues) if repo not in covered]
+
+    def _warn_of_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
+        repos = self._list_repos_without_issue(issues)
         if issues and repos:
-            yield self._say.repos_without_issue(names=Markdown(", ").join(map(audience.render_repo_name, repos)))
+            yield self._say.repos_without_issue(names=Markdown(", ").join(map(self._audience.render_repo_name, repos)))
 
     def _describe_ticked_tasks(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
         """Yield one remark on all ticked tasks, so that they hide no real omission in the list of what is left out."""

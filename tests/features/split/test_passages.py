@@ -6,6 +6,7 @@ import pytest
 
 from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, Passage, Proposal
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.split.comment import parse_proposal
 from bot.features.split.passages.filed import follow_lines
 from bot.features.split.passages.tables import PlanVersion
@@ -185,3 +186,12 @@ def test_comparison_that_looks_like_a_quote_keeps_its_sign():
 def test_one_issue_for_a_plan_of_two_repositories_names_the_one_that_gets_nothing():
     plan = "## Context\n\nPlants dry out. Compute the date in WAZAA, and show it in FLUENCE.\n"
     assert "Nothing is proposed for FLUENCE" in start_with_split_proposal(plan).proposal().body
+
+
+def test_repository_whose_issue_the_plan_lists_is_not_said_to_get_nothing():
+    plan = "- [ ] FLUENCE#20\n- [ ] Compute the date\n"
+    world = start_with_split_proposal(plan)
+
+    (draft,) = OPEN_DRAFTS.of(world.state).values()
+    assert "Nothing is proposed" not in world.proposal().body
+    assert {cited.item.repo for cited in draft.cites} == {draft.item.repo}

@@ -190,17 +190,7 @@ def is_refused(weeks, deed, answers):
         decided = list_decision_times(weeks, deed, answers[deed.comment])
         assert weeks.narrow.overlaps(min(decided), max(decided)), f"{deed}: {reply}"
     is_out_of_date = "did not run" in reply
-    is_draft_gone = is_draft_lost(weeks, deed, answered) or is_proposal_withdrawn(weeks, reply, answered)
-    return is_out_of_date or is_hidden or is_draft_gone
-
-
-def is_proposal_withdrawn(weeks, reply, answered):
-    """Tell whether ``reply`` misses a proposal that ecos had to delete: it named a repository now out of reach."""
-    missed = re.search(r"no comment shows draft (`\w+`)", reply)
-    return missed is not None and any(
-        f"Draft {missed[1]}" in text and HIDDEN_REPOSITORY in text and weeks.narrow.overlaps(posted_at, answered)
-        for posted_at, text in weeks.line.posted
-    )
+    return is_out_of_date or is_hidden or is_draft_lost(weeks, deed, answered)
 
 
 def is_draft_lost(weeks, deed, answered):
