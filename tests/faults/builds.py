@@ -71,8 +71,8 @@ async def _return_local_commit_index(_: OriginalFunction, engine: RaftEngine) ->
     return engine.get_status().committed
 
 
-async def _hide_existing_comments(real: OriginalFunction, task: object) -> object:
-    found = await real(task)
+async def _hide_existing_comments(real: OriginalFunction, *args: object) -> object:
+    found = await real(*args)
     return replace(found, comments=()) if isinstance(found, Found) else found
 
 
@@ -88,7 +88,7 @@ PATCHES: dict[str, Callable[[], None]] = {
     # successor's comment first, and then holds its write back as it would for another installation.
     "writes without confirm": lambda: wrap_function(WorkerContext, "_find_write_objection", _skip_call),
     "reads without a majority": lambda: wrap_function(RaftEngine, "fetch_read_index", _return_local_commit_index),
-    "replies without a look": lambda: wrap_function(reply, "find_posted_replies", _hide_existing_comments),
+    "replies without a look": lambda: wrap_function(reply, "find_own_comments", _hide_existing_comments),
     "claims what is taken": lambda: wrap_function(rules, "find_taken_reason", lambda *_: None),
     "asks no editor": lambda: wrap_function(EditorConnection, "_request_missing_edits", lambda *_: None),
     "compares all hashes": lambda: wrap_function(Report, "has_same_state", _compare_ignoring_version),

@@ -58,10 +58,10 @@ def _(patch: Patch) -> None:
 
 @mutant("nobody looks before a create is repeated", range(1, 61), "P3", tune=pausing)
 def _(patch: Patch) -> None:
-    async def look(task: WriteTask) -> Found:
+    async def look(task: WriteTask, *_: object) -> Found:
         return Found((), Instant(2**53))
 
-    patch.setattr(reply, "find_posted_replies", look)
+    patch.setattr(reply, "find_own_comments", look)
 
 
 async def believes(self: WorkerContext) -> None:
