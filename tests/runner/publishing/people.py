@@ -23,6 +23,7 @@ class People:
     """Simulated people who push, merge, close and retarget at random while the runner works on the issue."""
 
     scene: Scene
+    may_have_removed_work: bool = False
 
     def set_up_repository(self) -> None:
         """Give the repository a file, and a release branch that differs from the default branch."""
@@ -54,7 +55,9 @@ class People:
             self._amend_newest_commit,
             self._drop_newest_commit,
         ]
-        self._change_branch(branch, self.scene.dice.choices(steps, weights=[1, 2, 2, 1, 2])[0])
+        step = self.scene.dice.choices(steps, weights=[1, 2, 2, 1, 2])[0]
+        self.may_have_removed_work |= step not in (self._add_file, self._append_to_contested_file)
+        self._change_branch(branch, step)
 
     def ask_for_work(self) -> None:
         """Give the runner something to do: reopen the issue, comment on it, and ask for a repair of each open
@@ -71,6 +74,7 @@ class People:
 
     def release_issue(self) -> None:
         """Have the issue done again. Once a person has removed its work, it waits for this command."""
+        assert self.may_have_removed_work, "ecos holds the issue, although people have only added lines"
         self.scene.lab.comment(self.scene.issue, "/ecos release")
         self.scene.story.append("  a person: /ecos release")
 
