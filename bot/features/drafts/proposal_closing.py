@@ -26,6 +26,8 @@ from bot.vocabulary import CommentId, DraftId, Instant, IssueId
 class CloseProposal(Action):
     """The action that marks the proposal comment of ``draft`` in the thread of ``item`` as closed."""
 
+    OMITS_DEFAULTS = True  # so that the state of an older ledger keeps its hash
+
     item: IssueId
     draft: DraftId
     purpose: DraftPurpose
