@@ -141,7 +141,7 @@ PYTEST = ("-m", "pytest", "-q", "-p", "no:cacheprovider")
 
 def python(copy: Path, *arguments: str, **variables: str) -> str:
     """What a process in the copy prints; it must end well."""
-    own = {"PYTHONPATH": str(copy), "ECOS_DATA_DIR": str(copy / "data")}
+    own = {"PYTHONPATH": str(copy), "ECOS_DATA_DIR": str(copy / "data"), "ECOS_LONG": ""}
     ended = subprocess.run(
         [sys.executable, *arguments],
         cwd=copy,
