@@ -9,6 +9,8 @@ from tests.runner.sweep.network import shorten_pauses
 pytestmark = pytest.mark.anyio
 
 
+# A kill can cancel a request while httpcore closes its expired connections. The garbage collector closes the rest.
+@pytest.mark.filterwarnings("ignore:unclosed (transport <_SelectorSocketTransport|<socket):ResourceWarning")
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(100), ids="seed-{}".format)
 async def test_fresh_clone_passes_after_each_merge_and_has_only_wanted_work(tmp_path, monkeypatch, seed):
