@@ -48,6 +48,8 @@ class FaultTestPlan:
     seed: int = 1
     bugs: Sequence[str] = ()
     """The names of the patches that all members get."""
+    min_claims: int = 0
+    """The run lasts until agents have held so many claims. On a slow machine, a scenario leaves time for few."""
 
 
 def run_fault_test(plan: FaultTestPlan, folder: Path) -> tuple[list[str], str]:
@@ -97,6 +99,7 @@ async def _play_and_check(plan: FaultTestPlan, scenarios: Scenarios, agents: Age
             tasks.create_task(agents.claim_until_stopped(name))
         happened = await getattr(scenarios, plan.scenario)(*plan.arguments)
         await group.until(lambda: plan.bugs or (agents.held and agents.refused))
+        await group.until(lambda: len(agents.held) >= plan.min_claims)
         agents.stopping = True
     upto = await wait_until_settled(group, github)
     await group.kill()

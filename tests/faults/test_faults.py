@@ -72,8 +72,7 @@ def test_rolling_upgrade_of_group_members_succeeds_under_load(passes: Passes) ->
 PLANTED = {
     "202 before the commit": (FaultTestPlan("faults", ("SIGSTOP",), 30), "202 and not in the log"),
     "reads without a majority": (FaultTestPlan("faults", ("SIGSTOP",), 30), "not linearizable: Stale"),
-    # If the first holder's release is already on its way, only its loss shows.
-    "claims what is taken": (FaultTestPlan("faults", ("SIGKILL",), 30), "claim held twice|claim lost"),
+    "claims what is taken": (FaultTestPlan("faults", ("SIGKILL",), 30, min_claims=30), "claim held twice"),
     "writes without confirm": (FaultTestPlan("frozen", ("token", "late"), 5, 3, "namespaces"), "former leader"),
     "replies without a look": (FaultTestPlan("frozen", ("leaving", "soon"), 5, 3, "namespaces"), "shows 2 times"),
     "compares all hashes": (UPGRADE, "differs from that of a"),
