@@ -31,7 +31,7 @@ def run(size: Size) -> dict[str, Any]:
         "ratios": {f"{names[-1]} / {names[0]}": rows.ratio(names[-1], names[0], "us_a_webhook")},
         "notes": {
             "ecosystem": "1,000 repositories, 100,000 issues",
-            "a webhook": "received, read, decided, folded and its roll-up looked at, without network and disk",
+            "a webhook": "received, read, decided and folded on the event loop, without network and disk",
             "memory": "grows with the items that are known, not with the events",
         },
     }

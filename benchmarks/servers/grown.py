@@ -184,9 +184,10 @@ async def webhooks(events: int) -> Measures:
         await replica.webhook(nth)
     spent = []
     for nth in range(WEBHOOKS // 10, WEBHOOKS):
-        start = time.process_time_ns()
+        # Another thread renders the roll-up every ten virtual seconds, which here is nearly all the time.
+        start = time.thread_time_ns()
         await replica.webhook(nth)
-        spent.append((time.process_time_ns() - start) / 1_000)
+        spent.append((time.thread_time_ns() - start) / 1_000)
     known = len(replica.context.state.items)
     replica.shell.halt()
     await following
