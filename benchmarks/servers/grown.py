@@ -184,7 +184,7 @@ async def webhooks(events: int) -> Measures:
         await replica.webhook(nth)
     spent = []
     for nth in range(WEBHOOKS // 10, WEBHOOKS):
-        # Another thread renders the roll-up every ten virtual seconds, which here is nearly all the time.
+        # Another thread renders the roll-up every ten virtual seconds, which here is about half of the time.
         start = time.thread_time_ns()
         await replica.webhook(nth)
         spent.append((time.thread_time_ns() - start) / 1_000)

@@ -33,7 +33,7 @@ class CloseProposal(Action):
     purpose: DraftPurpose
     approved: bool
     proposal: CommentId | None = None
-    """The comment, if its receipt is in the log and the issue has not moved since."""
+    """The proposal's comment, if its receipt is in the log and the issue has not moved since."""
 
 
 @kind("proposal-closed")
