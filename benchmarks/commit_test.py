@@ -21,6 +21,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient, RemoteRepository
+from bot.toolchains.project_command import place_in_root
 
 REPOSITORY = "acme/app"
 SET_UP = ("uv", "sync", "--locked")
@@ -53,7 +54,7 @@ def run(size: Size) -> dict[str, Any]:
 async def _measure_in_turn(folder: Path, origin: Path, repetitions: int) -> Rows:
     branch = run_git(origin, "symbolic-ref", "--short", "HEAD")
     remote = RemoteRepository(id=REPO, clone_url=origin.as_uri(), default_branch=branch)
-    profile = AgentLaunchProfile("bench", setup=(SET_UP,), test=(TEST,))
+    profile = AgentLaunchProfile("bench", setup=place_in_root(SET_UP), test=place_in_root(TEST))
     tester = build_tester(Folder(folder / "runner").create(), remote, profile)
     commit = await tester.parts.workspaces.get_clone(remote).fetch_tip(remote, branch)
     target = CheckoutTarget("test", "work", commit, BaseCommit(REPOSITORY, remote, branch, commit))

@@ -23,6 +23,7 @@ from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.pulls import RemoteRepository
+from bot.toolchains.project_command import place_in_root
 from bot.toolchains.suites.conventions import RunReport
 
 
@@ -46,7 +47,9 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--test", action="append", required=True, type=shlex.split, metavar="COMMAND")
     parser.add_argument("--log", type=Path, help="the file to which the output of the tests is added")
     options = parser.parse_args(arguments)
-    profile = AgentLaunchProfile("bench", setup=tuple(map(tuple, options.setup)), test=tuple(map(tuple, options.test)))
+    profile = AgentLaunchProfile(
+        "bench", setup=place_in_root(*map(tuple, options.setup)), test=place_in_root(*map(tuple, options.test))
+    )
     selection = ("--first-parent", "--min-parents=1", f"--max-count={options.commits}")
     for origin in options.repositories:
         commits = run_git(origin, "rev-list", *selection, "HEAD", "--", options.changing).split()

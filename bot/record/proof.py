@@ -75,6 +75,25 @@ class EarlierTestsCheck:
     """Whether more of the earlier tests skip themselves on the new code."""
 
 
+@dataclass(frozen=True, slots=True)
+class BaseComparison:
+    """What the tests of a commit without a new failure have shown beside those of its base.
+
+    Each list has at most ``MAX_PROOF_ROWS`` names.
+    """
+
+    old_failures: tuple[str, ...] = ()
+    """The tests that fail, and fail on the base too."""
+    old_failure_count: int = 0
+    mended: tuple[str, ...] = ()
+    """The tests, or the commands that name none, that fail on the base and pass now."""
+    mended_count: int = 0
+    unsteady: tuple[str, ...] = ()
+    """The tests, or the commands that name none, that failed once and passed once."""
+    unchecked_commands: tuple[str, ...] = ()
+    """The commands that fail, and have checked nothing, since their failure cannot be compared with the base's."""
+
+
 class CriterionStatus(StrEnum):
     """A reviewer's answer about one criterion."""
 
@@ -144,6 +163,10 @@ class CommitProof:
     """Whether the last agent that changed anything did not finish."""
     merged_onto: str = ""
     """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
+    comparison: BaseComparison | None = None
+    """``None`` if all commands passed at the first try, and no failure of the base is known."""
+    uncovered_folders: tuple[str, ...] = ()
+    """The folders of the projects that the commit changes, and that no test command covers. The root's is ``.``."""
 
     @property
     def ignores_failures(self) -> bool:

@@ -9,12 +9,14 @@ from pathlib import Path
 import msgspec
 
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.log import add_to_log
+from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
+from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import IssueFiles
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.system.files import remove_file
+from bot.toolchains.run_reports import add_reports
 from bot.toolchains.suites.conventions import RunReport
 
 MAX_REMEMBERED_PASSES = 500
@@ -34,7 +36,7 @@ class CommandFailure:
     @property
     def is_link(self) -> bool:
         """Whether the command was to link a stand-in."""
-        return self.ending.command in self.job.link.commands
+        return self.ending.command.words in self.job.link.commands
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,9 +63,17 @@ async def run_set_up(job: launch.LaunchJob, surroundings: Surroundings) -> Comma
 
 
 async def run_test_commands(job: launch.LaunchJob) -> SuiteRun:
-    ending = await supervise.run_tests(job)
-    failure = None if ending.kind == "exited" else CommandFailure(job, ending, is_set_up=False)
-    return SuiteRun(failure, ending.report, ending.test_output)
+    reports = []
+    tail = ""
+    failure = None
+    for command in job.profile.test_commands_for(job.repository):
+        ended = await run_test_command(job, command)
+        reports.append(ended.report)
+        tail = (tail + ended.output)[-TAIL_CHARACTERS:]
+        if ended.ending.kind != "exited":
+            failure = CommandFailure(job, ended.ending, is_set_up=False)
+            break
+    return SuiteRun(failure, add_reports(reports) if reports else RunReport(), tail)
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,7 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.record.proof import CommitProof, EarlierTestsCheck, ModelReview, clean_proof
+from bot.runner.agents.launch import format_command
 from bot.runner.agents.log import read_log_sources
 from bot.runner.description import (
     Report,
@@ -27,9 +28,9 @@ from bot.runner.joint_description import read_joined_issues
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequest
 from bot.runner.saved_reports import SavedReport, post_report, save_report
-from bot.system.terminal import shell_join
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.secrets import SecretScanner
+from bot.toolchains.project_command import ProjectCommand
 from bot.vocabulary import IssueRef
 
 
@@ -156,11 +157,14 @@ def _build_report(
 ) -> Report:
     clean = partial(sanitize_text, parts, job, workspace)
     # Each word is masked apart, since quoting it for a shell can change a secret.
-    commands = [[*map(clean, words)] for words in parts.profile.test_commands_for(job.repository)]
+    commands = [
+        ProjectCommand(tuple(map(clean, command.words)), command.folder)
+        for command in parts.profile.test_commands_for(job.repository)
+    ]
     return Report(
         profile=parts.profile.name,
         summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
-        tests=[*map(shell_join, commands)],
+        tests=[*map(format_command, commands)],
         ignored=[*map(clean, evidence.ignored)],
         broke_off=evidence.broke_off,
         stand_ins=evidence.stand_ins,

@@ -21,7 +21,6 @@ from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.runner.prompt_siblings import SiblingNote
 from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
-from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, Language, RepoName
 
@@ -60,7 +59,7 @@ class RunnerParts:
         root = self.folder.root
         job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
-        for command in (job.build_agent_command(), *map(job.wrap_command, first_commands)):
+        for command in (job.build_agent_command(), *(job.wrap_command(first.words) for first in first_commands)):
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(command)
 
@@ -114,7 +113,7 @@ class RunnerParts:
         undone_edits: Sequence[str] = (),
     ) -> str:
         saved = self.folder.get_issue_files(job.item).read_saved_attempt()
-        tests = " && ".join(map(shell_join, self.profile.test_commands_for(job.repository)))
+        tests = " && ".join(map(launch.format_command, self.profile.test_commands_for(job.repository)))
         summary_file = str(self.get_agent_summary(job).file)
         situation = AttemptSituation(
             item=job.item,

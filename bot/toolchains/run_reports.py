@@ -42,7 +42,10 @@ def read_test_output(output: str, command: Sequence[str] = (), *, is_complete: b
     counts = summaries[0] if len(summaries) == 1 else None
     has_passed = counts is not None and counts.passed > 0 and counts.failed == 0
     return RunReport(
-        counts, () if has_passed else tuple(dict.fromkeys(failing)), misses_coverage=bool(_LOW_COVERAGE.search(text))
+        counts,
+        () if has_passed else tuple(dict.fromkeys(failing)),
+        misses_coverage=bool(_LOW_COVERAGE.search(text)),
+        has_names=counts is not None and counts.failed <= len(failing),
     )
 
 

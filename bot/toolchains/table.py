@@ -1,17 +1,19 @@
 """The table of toolchains, and the questions that concern all its rows."""
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from bot.toolchains.cargo.row import Cargo
 from bot.toolchains.go.row import Go
 from bot.toolchains.node.npm import Npm
 from bot.toolchains.node.pnpm import Pnpm
+from bot.toolchains.project_command import Command, ProjectCommand, place_in_root
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
 from bot.toolchains.suites.other_languages import OTHER_SUITES
-from bot.toolchains.toolchain import Command, Library, Link, Pin, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import Library, Link, Pin, ProjectFiles, Toolchain
 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains, in the order in which they are asked for a proposal or a pin."""
@@ -35,12 +37,15 @@ def is_install_command(command: Command) -> bool:
     return any(toolchain.is_install_command(command) for toolchain in TOOLCHAINS)
 
 
-def add_link_to_setup(setup: Sequence[Command], link: Link) -> tuple[Command, ...]:
+def add_link_to_setup(setup: Sequence[ProjectCommand], link: Link) -> tuple[ProjectCommand, ...]:
     """Return the set-up commands with those of ``link`` after the last that installs packages, so before a build."""
-    installs = [position for position, command in enumerate(setup, 1) if is_install_command(command)]
+    installs = [position for position, command in enumerate(setup, 1) if is_install_command(command.words)]
     position = max(installs, default=len(setup))
-    commands = [link.replaced_setup.get(command, command) for command in setup]
-    return (*commands[:position], *link.commands, *commands[position:])
+    commands = [
+        command if command.folder else replace(command, words=link.replaced_setup.get(command.words, command.words))
+        for command in setup
+    ]
+    return (*commands[:position], *place_in_root(*link.commands), *commands[position:])
 
 
 def names_new_registry(before: ProjectFiles, after: ProjectFiles) -> bool:

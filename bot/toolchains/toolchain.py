@@ -5,11 +5,9 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
 
+from bot.toolchains.project_command import Command
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.vocabulary import PinKind
-
-Command = tuple[str, ...]
-"""A program and its arguments."""
 
 LINKS_FOLDER = ".git/ecos-links"
 """The folder of a working tree in which links keep their files. Git ignores it, and each wrapper mounts it."""

@@ -25,6 +25,7 @@ from bot.runner.github import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient
 from bot.runner.slots import AgentRunner
+from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.vocabulary import Duration
 
 CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
@@ -51,11 +52,13 @@ class RunnerMachine:
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")
-        profile = AgentLaunchProfile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
+        profile = AgentLaunchProfile(PROFILE, command, output="claude", test=place_in_root(("sh", "-c", test)))
         return AttemptExecutor(replace(self.parts, profile=profile), slot, job, lambda _: None)
 
     def configure(self, **keys):
-        """Replace the given fields of the runner's profile."""
+        """Replace the given fields of the runner's profile. A tuple of words is a command in the root."""
+        for key in keys.keys() & {"setup", "test"}:
+            keys[key] = tuple(ProjectCommand(row) if isinstance(row, tuple) else row for row in keys[key])
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
 
     async def run_once(self, agent, test="true", issue=None, **limits):

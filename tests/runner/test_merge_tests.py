@@ -20,6 +20,7 @@ from bot.record.merge_tests import MergeTestOffer
 from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps
 from bot.runner.merge_tests import run_merge_test
 from bot.runner.slots import AgentRunner
+from bot.toolchains.project_command import place_in_root
 from tests.runner.merge_tests_harness import RENAMED, open_morning
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN
 from tests.toolchains.kits.submodules import SubmoduleKit
@@ -201,7 +202,7 @@ async def test_runner_that_waits_for_work_tests_merges_until_it_is_stopped(morni
 
 @pytest.mark.parametrize("general", [(), (("make",),)])
 def test_offer_covers_exactly_the_repositories_that_have_a_test_command(general):
-    tested = RepositorySteps(test=(("make",),))
+    tested = RepositorySteps(test=place_in_root(("make",)))
     untested = RepositorySteps(test=())
     unset = RepositorySteps()
     repositories = {"a/x1": tested, "a/*": tested, "a/x*": untested, "a/y*": unset, "a/z": unset}

@@ -16,6 +16,7 @@ from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.runner.profile_changes import watch_profile
 from bot.system import file_changes
+from bot.toolchains.project_command import place_in_root
 
 pytestmark = pytest.mark.anyio
 
@@ -51,7 +52,7 @@ async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wra
         file.write_text("claude: {command: [sh], wrapper: [env], test: [make]}")
         assert "is in force from the next attempt on. Changed: test." in (await events.get()).detail
 
-    assert used == [replace(parts.profile, test=(("make",),))]
+    assert used == [replace(parts.profile, test=place_in_root(("make",)))]
 
 
 @pytest.mark.long
@@ -62,7 +63,7 @@ async def test_profile_change_rechecks_a_failing_base_branch_before_its_retry_is
     watch = BaseBranchWatcher(machine.parts, "laptop")
     assert not await watch.retry_bases(waiting)
 
-    watch.change_profile(replace(machine.parts.profile, test=(("true",),)))
+    watch.change_profile(replace(machine.parts.profile, test=place_in_root(("true",))))
 
     assert await watch.retry_bases(waiting)
 

@@ -12,9 +12,9 @@ from bot.cli.client.remote import mask_secrets_in_agent_run
 from bot.cli.output.redaction import SecretRedactor
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
-from bot.runner.agents import supervise
 from bot.runner.agents.log import ProgramLog
 from bot.runner.agents.output import READERS_BY_FORMAT
+from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import Folder
 from tests.runner.agents.jobs import TOKEN, add_environment_variables, build_agent_job, build_python_command
 
@@ -80,7 +80,7 @@ async def test_output_of_the_test_command_masks_secrets_from_every_source(tmp_pa
     )
     job = add_environment_variables(job, DB_PASS=values[3], ECOS_WEBHOOK_SECRET=values[4])
 
-    ending = await supervise.run_tests(replace(job, tokens=(values[5],)))
+    ending = (await run_test_command(replace(job, tokens=(values[5],)), job.profile.test[0])).ending
 
     assert ending.output.splitlines()[-1].split() == ["***"] * 7
 

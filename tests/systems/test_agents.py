@@ -18,6 +18,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.agents.supervise import ProgramProgress, run_agent
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
+from bot.toolchains.project_command import place_in_root
 
 Result = TypeVar("Result")
 PROMPT = "Zoé's 計画 & $(x) %PATH%\n" * 10_000
@@ -137,4 +138,4 @@ def test_agent_profiles_are_loaded_from_user_configuration_folder(tmp_path: Path
 
     profile = load_profile("claude", None, {"APPDATA" if WINDOWS else "HOME": str(tmp_path)})
 
-    assert (profile.command[0], profile.test) == ("claude", ((r"C:\tools\test.exe",),))
+    assert (profile.command[0], profile.test) == ("claude", place_in_root((r"C:\tools\test.exe",)))

@@ -7,8 +7,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from bot.toolchains.project_command import Command
 from bot.toolchains.table import find_pin, get_toolchain, is_manifest
-from bot.toolchains.toolchain import Command, Library, LinkRequest, ProjectFiles, StandIn
+from bot.toolchains.toolchain import Library, LinkRequest, ProjectFiles, StandIn
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.python import PythonKit
 

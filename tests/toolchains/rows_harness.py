@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
+from bot.toolchains.project_command import list_root_commands, place_in_root
 from bot.toolchains.table import add_link_to_setup, find_pin, get_toolchain, is_manifest
 from bot.toolchains.toolchain import Library, LinkRequest, Pin, ProjectFiles, StandIn
 from tests.toolchains.kits.kit import Kit, write_files
@@ -102,7 +103,10 @@ class Workbench:
         environment = self.kit.environment
         self.kit.environment = environment | dict(link.variables)
         try:
-            for command in (*add_link_to_setup(self.kit.setup, link), *self.kit.test):
+            for command in (
+                *list_root_commands(add_link_to_setup(place_in_root(*self.kit.setup), link)),
+                *self.kit.test,
+            ):
                 self.kit.run(tree, *command)
         finally:
             self.kit.environment = environment

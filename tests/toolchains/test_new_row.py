@@ -30,6 +30,7 @@ class Gems(Submodules):
 QUESTIONS = """
 from bot.runner.git.litter import find_litter
 from bot.toolchains.earlier_suite.layout import Layout
+from bot.toolchains.project_command import place_in_root
 from bot.toolchains.earlier_suite.trace import CommitFiles, FileRole, UsedFiles, trace_commands
 from bot.toolchains.lock_files import is_lock_file
 from bot.toolchains.run_reports import read_test_output
@@ -40,7 +41,7 @@ assert read_test_output("SimpleCov failed with exit 2").misses_coverage
 assert Layout({"api/gems.rb"}).find_role("api/fixtures/a.json") is FileRole.TEST
 files = CommitFiles({"go.sh"}, {"go.sh": b"rspec"})
 for program, path in (("bundle", "own"), ("rake", "own"), ("./go.sh", "go.sh")):
-    assert UsedFiles(path, FileRole.COMMAND) in trace_commands([[program]], files), program
+    assert UsedFiles(path, FileRole.COMMAND) in trace_commands(place_in_root((program,)), files), program
 """
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
+from bot.toolchains.project_command import place_in_root
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 from bot.toolchains.suites.settings import parse_ini
 
@@ -17,7 +18,7 @@ TEST = "def test_total():\n    assert total()\n"
 def plan(command: str, before: Mapping[str, str], edits: Mapping[str, str | None]) -> EarlierSuite:
     """Plan the earlier tests for a commit with ``edits``, in which ``None`` deletes a file."""
     after = {path: text for path, text in {**before, **edits}.items() if text is not None}
-    change = Change(CommitFiles(before), CommitFiles(after), list(edits), [command.split()])
+    change = Change(CommitFiles(before), CommitFiles(after), list(edits), place_in_root(tuple(command.split())))
     while unread := list_unread_files(change):
         for path in unread:
             change.before.contents[path] = before.get(path, "").encode()

@@ -28,8 +28,8 @@ def read_recording(program: str) -> str:
 @pytest.mark.parametrize("program", FAILING)
 def test_recorded_output_gives_counts_and_names_with_either_line_end(program: str) -> None:
     output = read_recording(program)
-    assert read_test_output(output) == RunReport(COUNTS, FAILING[program])
-    assert read_test_output(output.replace("\n", "\r\n")) == RunReport(COUNTS, FAILING[program])
+    assert read_test_output(output) == RunReport(COUNTS, FAILING[program], has_names=True)
+    assert read_test_output(output.replace("\n", "\r\n")) == RunReport(COUNTS, FAILING[program], has_names=True)
 
 
 @pytest.mark.parametrize(

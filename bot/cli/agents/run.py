@@ -326,9 +326,13 @@ async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context
         "attempt": job.attempt,
         "workspace": workspace.path,
         "branch": workspace.branch,
-        "setup": [*map(launch.wrap_command, profile.setup_commands_for(job.repository))],
+        "setup": [
+            launch.prepare_for(setup).wrap_command(setup.words) for setup in profile.setup_commands_for(job.repository)
+        ],
         "command": launch.build_agent_command(),
-        "test": [*map(launch.wrap_command, profile.test_commands_for(job.repository))],
+        "test": [
+            launch.prepare_for(test).wrap_command(test.words) for test in profile.test_commands_for(job.repository)
+        ],
         "prompt": parts.build_prompt(job, context, siblings=siblings),
     }
 

@@ -13,11 +13,12 @@ from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import Outage, UserMistake
+from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.runner.agents.proposed_tests import accept_tests, is_program_usable, propose_tests
 from bot.runner.default_branch_files import fetch_default_branch_files
 from bot.runner.pulls import UnreadableRepository
-from bot.system.terminal import has_terminal, shell_join
+from bot.system.terminal import has_terminal
 from bot.toolchains.toolchain import ProjectFiles
 from bot.vocabulary import RepoName
 
@@ -140,4 +141,4 @@ def confirm_test_proposals(
 
 
 def _format_steps(steps: RepositorySteps) -> str:
-    return ", then ".join(map(shell_join, (*(steps.setup or ()), *(steps.test or ()))))
+    return ", then ".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))

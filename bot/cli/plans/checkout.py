@@ -130,11 +130,10 @@ async def _run_set_ups(checkout: PlanCheckout) -> None:
 def _list_commands_to_try(set_up: CloneSetUp) -> list[str]:
     """List what a person types to run the tests with the link."""
     job = set_up.job
-    tests = map(job.expand_command, job.profile.test_commands_for(job.repository))
     lines = (
         f"cd {shell_quote(str(job.workspace))}",
         format_set_variables(set_up.link_variables).removesuffix(";"),
-        *map(job.format_for_people, tests),
+        *job.describe_test_commands(),
     )
     return [line for line in lines if line]
 

@@ -7,9 +7,9 @@ from hashlib import sha256
 from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals
 from bot.cli.terminal import Terminal
 from bot.features.preflight.report import CommandOffer
+from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.agents.proposed_tests import accept_tests
-from bot.system.terminal import shell_join
 from bot.vocabulary import RepoName
 
 
@@ -33,7 +33,7 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> Propose
 
 def _build_offer(terminal: Terminal, proposals: ProposedTests) -> CommandOffer:
     commands = {
-        name: " && ".join(map(shell_join, (*(steps.setup or ()), *(steps.test or ()))))
+        name: " && ".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())
     }
     return CommandOffer(

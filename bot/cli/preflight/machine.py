@@ -27,7 +27,7 @@ from bot.features.preflight.tools.time_limit import run_quick_check
 from bot.github import reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
-from bot.runner.agents.launch import gather_secrets
+from bot.runner.agents.launch import format_command, gather_secrets
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, load_profiles
 from bot.runner.folder import Folder
 from bot.runner.git.clone import BareClone
@@ -37,8 +37,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.pulls import UnreadableRepository
 from bot.runner.recorded_profiles import load_recorded_profile
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
-from bot.system.terminal import shell_join
-from bot.toolchains.toolchain import Command
+from bot.toolchains.project_command import ProjectCommand
 from bot.vocabulary import RepoName
 
 MAX_PARALLEL_REPOSITORIES = 8
@@ -109,14 +108,14 @@ class LocalMachine:
     def _describe_commands(self, profile: AgentLaunchProfile, repository: str) -> PlannedCommands:
         secrets = gather_secrets(profile, self._environment, ())
 
-        def format_command(command: Command) -> str:
-            return shell_join([*map(secrets.mask, command)])
+        def format_masked(command: ProjectCommand) -> str:
+            return format_command(replace(command, words=tuple(map(secrets.mask, command.words))))
 
         return PlannedCommands(
             profile=profile.name,
             repository=repository,
-            setup=tuple(map(format_command, profile.setup_commands_for(repository))),
-            test=tuple(map(format_command, profile.test_commands_for(repository))),
+            setup=tuple(map(format_masked, profile.setup_commands_for(repository))),
+            test=tuple(map(format_masked, profile.test_commands_for(repository))),
         )
 
     async def _check_profile(

@@ -9,7 +9,7 @@ from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
 from bot.features.runs.chore import Chore
-from bot.features.runs.pin_arguments import MAX_SIBLINGS_PER_RESULT, CommitId, ProfileName
+from bot.features.runs.pin_arguments import MAX_SIBLINGS_PER_RESULT, CommitId, ProfileName, UncheckedCommands
 from bot.record.merge_tests import RepositoryPattern
 
 ReportedOutcome = Literal["passed", "failed", "conflict", "base-fails", "no-command", "fault"]
@@ -57,7 +57,7 @@ class ReportedFiles(Struct, frozen=True):
     """The id of these files, or ``None`` if the commits conflict."""
 
 
-class ReportMergeTest(Arguments, frozen=True):
+class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     """Report the outcome of the job with the number ``order``. The answer says whether the bot took the report."""
 
     profile: ProfileName
@@ -67,3 +67,6 @@ class ReportMergeTest(Arguments, frozen=True):
     files: ReportedFiles
     siblings: Annotated[tuple[ReportedFiles, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
     has_stand_ins: bool = False
+    has_old_failures: bool = False
+    """Whether something failed, and was excused since it fails on the base too."""
+    unchecked_commands: UncheckedCommands = ()

@@ -14,6 +14,7 @@ from bot.vocabulary import PinKind, PinStage
 MAX_NAMED_DEPENDENCIES = 1_000
 MAX_SIBLINGS_PER_RESULT = 200
 MAX_PULLS_PER_SIBLING = 50
+MAX_UNCHECKED_COMMANDS = 50
 MAX_COMMAND_CHARS = 500
 """The number of characters that the bot keeps of a command."""
 
@@ -21,6 +22,8 @@ ProfileName = Annotated[str, Meta(max_length=40)]
 RepositoryName = Annotated[str, Meta(max_length=200)]
 CommitId = Annotated[str, Meta(pattern=r"\A[0-9a-f]{40,64}\Z")]
 CommandText = Annotated[str, Meta(max_length=MAX_COMMAND_CHARS)]
+UncheckedCommands = Annotated[tuple[CommandText, ...], Meta(max_length=MAX_UNCHECKED_COMMANDS)]
+"""The test commands that fail with and without the work, and have checked nothing. They have no secrets."""
 PackageName = Annotated[str, Meta(max_length=300)]
 Number = Annotated[int, Meta(ge=1, le=2**31)]
 
@@ -51,6 +54,9 @@ class PassedTests(Struct, frozen=True, kw_only=True):
     base: CommitId
     siblings: Annotated[tuple[SiblingCommit, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
     only_in_workspace: bool = False
+    has_old_failures: bool = False
+    """Whether something failed, and was excused since it failed on the base too."""
+    unchecked_commands: UncheckedCommands = ()
 
 
 class FailedCommand(Struct, frozen=True):

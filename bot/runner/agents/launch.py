@@ -5,7 +5,7 @@ import os
 import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
 
@@ -16,8 +16,9 @@ from bot.runner.agents.profiles import PLACEHOLDER_PATTERN, AgentLaunchProfile, 
 from bot.system.places import find_command, find_unsafe_batch_argument
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
+from bot.toolchains.project_command import Command, ProjectCommand
 from bot.toolchains.table import add_link_to_setup
-from bot.toolchains.toolchain import Command, Link
+from bot.toolchains.toolchain import Link
 
 _SANDBOX_SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
@@ -69,6 +70,11 @@ def list_secret_values(
     return secret_values
 
 
+def format_command(command: ProjectCommand) -> str:
+    """Return ``command`` as one line for people, such as ``npm test (in frontend)``."""
+    return shell_join(command.words) + (f" (in {command.folder})" if command.folder else "")
+
+
 @dataclass(frozen=True)
 class LaunchJob:
     """Everything that is needed to start the programs of one attempt at an issue: agent, set-up and tests."""
@@ -101,19 +107,32 @@ class LaunchJob:
     """The ids of the other repositories whose code the commands can read."""
     borrowed: tuple[Path, ...] = ()
     """The other paths outside the workspace that programs must be able to read."""
+    subfolder: str = ""
+    """The folder of the workspace in which programs start. See :meth:`prepare_for`."""
+    command_variables: tuple[tuple[str, str], ...] = ()
+    """The environment variables of a single command."""
 
     @property
-    def setup_commands(self) -> tuple[Command, ...]:
+    def working_folder(self) -> Path:
+        """The folder in which a program, or its wrapper, is started."""
+        return self.workspace if self.profile.wrapper else self.workspace / self.subfolder
+
+    def prepare_for(self, command: ProjectCommand) -> "LaunchJob":
+        """Return the job with the folder and the variables of ``command``."""
+        return replace(self, subfolder=command.folder, command_variables=command.variables)
+
+    @property
+    def setup_commands(self) -> tuple[ProjectCommand, ...]:
         """The profile's set-up commands, together with those of ``link``."""
         return add_link_to_setup(self.profile.setup_commands_for(self.repository), self.link)
 
-    def format_for_people(self, command: Command) -> str:
+    def format_for_people(self, command: ProjectCommand) -> str:
         """Return ``command`` as one line without secrets, and without the folders that lead to the workspace."""
         shortened = (
             self.secrets.mask(word).replace(str(self.workspace), ".").replace(str(self.workspace.parent), "..")
-            for word in command
+            for word in command.words
         )
-        return shell_join([*shortened])
+        return format_command(replace(command, words=tuple(shortened)))
 
     @property
     def secrets(self) -> SecretScanner:
@@ -154,7 +173,15 @@ class LaunchJob:
             if shared_paths
             else self._mount_borrowed_paths(self.profile.wrapper)
         )
+        if self.subfolder and self.profile.wrapper:
+            # A wrapper starts in the workspace's root, which a container may have under another path.
+            command = ("sh", "-c", 'cd "./$0" && exec "$@"', self.subfolder, *command)
         return self.expand_command((*wrapper, *command), agent=agent)
+
+    def describe_test_commands(self) -> list[str]:
+        """Return each test command as a line for people, with its placeholders filled in."""
+        commands = self.profile.test_commands_for(self.repository)
+        return [self.format_for_people(replace(test, words=self.expand_command(test.words))) for test in commands]
 
     def _mount_borrowed_paths(self, wrapper: Command) -> Command:
         """Return ``wrapper`` with the option that mounts ``{clone}`` repeated for each borrowed path."""
@@ -194,7 +221,7 @@ class LaunchJob:
         """Return ``command`` with the name of its program replaced by the program's path. Raises CannotStart."""
         name = "".join(command[:1])
         folders = os.get_exec_path(self.build_environment(agent=False))
-        program = find_command(name, [str(self.workspace)] if is_relative_program(name) else folders)
+        program = find_command(name, [str(self.working_folder)] if is_relative_program(name) else folders)
         if program is None and is_relative_program(name):
             raise ProgramNotInWorkspace(f"the repository has no program {quote_for_error(name)}")
         if program is None:
@@ -231,6 +258,7 @@ class LaunchJob:
         return (
             environment.FIXED_VARIABLES
             | environment.build_git_variables(self.git_settings)
+            | dict(self.command_variables)
             | passed_through
             | from_profile
             | self._add_to_profile_variables(passed_through | from_profile)
@@ -294,4 +322,4 @@ class LaunchJob:
         ):
             for path in paths:
                 yield from (option, path, path)
-        yield from ("--chdir", "{workspace}", "--")
+        yield from ("--chdir", str(self.working_folder), "--")

@@ -23,7 +23,7 @@ from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import get_config_folder
-from bot.toolchains.toolchain import Command
+from bot.toolchains.project_command import Command, ProjectCommand
 
 PLACEHOLDER_NAMES = (
     *("prompt_file", "workspace", "clone", "files"),
@@ -42,6 +42,8 @@ _FORBIDDEN_PLACEHOLDERS = ("prompt", "task", "issue", "title", "body")
 """The placeholders that would put an issue's text into a command, and are therefore refused."""
 _REPOSITORY_KEYS = ("setup", "test", "link", "pin", "siblings")
 """The keys that a profile may set for single repositories."""
+_COMMAND_KEYS = ("run", "folder", "environment")
+"""The keys of the long form of a set-up or test command."""
 _SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600}
 _MAX_DURATION_SECONDS = 24 * 3600
 
@@ -53,8 +55,8 @@ class RepositorySteps:
     A field that is ``None`` falls back to the profile's value.
     """
 
-    setup: tuple[Command, ...] | None = None
-    test: tuple[Command, ...] | None = None
+    setup: tuple[ProjectCommand, ...] | None = None
+    test: tuple[ProjectCommand, ...] | None = None
     siblings: tuple[str, ...] | None = None
     link: tuple[Command, ...] | None = None
     pin: tuple[Command, ...] | None = None
@@ -79,8 +81,8 @@ class AgentLaunchProfile:
     output: str = "text"
     success_codes: tuple[int, ...] = ()
     allow: tuple[str, ...] = ()
-    setup: tuple[Command, ...] = ()
-    test: tuple[Command, ...] = ()
+    setup: tuple[ProjectCommand, ...] = ()
+    test: tuple[ProjectCommand, ...] = ()
     link: tuple[Command, ...] | None = None
     pin: tuple[Command, ...] | None = None
     tests_first: bool = False
@@ -132,12 +134,12 @@ class AgentLaunchProfile:
         candidates = (steps.siblings for steps in self._list_steps(repository))
         return next((siblings for siblings in candidates if siblings is not None), self.siblings)
 
-    def setup_commands_for(self, repository: str) -> tuple[Command, ...]:
+    def setup_commands_for(self, repository: str) -> tuple[ProjectCommand, ...]:
         """Return the set-up commands that apply to ``repository``."""
         candidates = (steps.setup for steps in self._list_steps(repository))
         return next((setup for setup in candidates if setup is not None), ())
 
-    def test_commands_for(self, repository: str) -> tuple[Command, ...]:
+    def test_commands_for(self, repository: str) -> tuple[ProjectCommand, ...]:
         """Return the test commands that apply to ``repository``."""
         candidates = (steps.test for steps in self._list_steps(repository))
         return next((test for test in candidates if test is not None), ())
@@ -412,6 +414,43 @@ def _parse_commands(entry: Entry) -> tuple[Command, ...]:
     return tuple(filter(None, map(_parse_command, entry.iter_list("") if has_several else (entry,))))
 
 
+def _parse_project_commands(entry: Entry) -> tuple[ProjectCommand, ...]:
+    """Parse an entry that holds one set-up or test command, or a list of them."""
+    has_several = isinstance(entry.value, list) and any(
+        isinstance(element, list) or _is_long_form(element) for element in entry.value
+    )
+    commands = map(_parse_project_command, entry.iter_list("") if has_several else (entry,))
+    return tuple(command for command in commands if command.words)
+
+
+def _is_long_form(value: object) -> bool:
+    """Return whether ``value`` is a command with keys, and not a placeholder without quotes."""
+    return isinstance(value, dict) and any(setting is not None for setting in value.values())
+
+
+def _parse_project_command(entry: Entry) -> ProjectCommand:
+    """Parse a list of words, or the long form that also has a folder and variables."""
+    if not _is_long_form(entry.value):
+        return ProjectCommand(_parse_command(entry))
+    settings = {_validate_key(key, value, _COMMAND_KEYS): value for key, value in entry.iter_mapping("")}
+    words = _parse_command(settings["run"]) if "run" in settings else ()
+    if not words:
+        raise entry.build_mistake("say what to run, such as {run: [npm, test], folder: frontend}")
+    return ProjectCommand(
+        words,
+        folder=_parse_folder(settings["folder"]) if "folder" in settings else "",
+        variables=tuple(_parse_environment(settings["environment"]).items()) if "environment" in settings else (),
+    )
+
+
+def _parse_folder(entry: Entry) -> str:
+    """Parse a folder of the repository, and return it as git writes it. The root is empty."""
+    path = entry.parse_name().replace("\\", "/")
+    if re.match("~?/|[A-Za-z]:", path) or ".." in path.split("/"):
+        raise entry.build_mistake("write a folder from the repository's root, such as frontend or packages/web")
+    return "/".join(name for name in path.split("/") if name not in ("", "."))
+
+
 def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
     """Parse the commands and siblings that are given for single repositories or for patterns of names."""
     steps_by_repository = {}
@@ -520,8 +559,8 @@ _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "output": lambda entry: entry.parse_choice(READERS_BY_FORMAT),
     "success_codes": lambda entry: tuple(map(_parse_exit_code, entry.iter_list("[1, 2]"))),
     "allow": lambda entry: tuple(map(_parse_path_pattern, entry.iter_list("[tests/keys/*.pem]"))),
-    "setup": _parse_commands,
-    "test": _parse_commands,
+    "setup": _parse_project_commands,
+    "test": _parse_project_commands,
     "link": _parse_commands,
     "pin": _parse_commands,
     "tests_first": Entry.parse_boolean,

@@ -17,9 +17,10 @@ from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.system.files import replace_file
 from bot.system.places import find_command
+from bot.toolchains.project_command import Command, place_in_root
 from bot.toolchains.suites.task_files import MAKEFILE_NAMES
 from bot.toolchains.table import TOOLCHAINS, is_manifest
-from bot.toolchains.toolchain import Command, ProjectFiles
+from bot.toolchains.toolchain import ProjectFiles
 
 _TEST_TARGET = re.compile(r"^(?:[\w./-]+ +)*test(?: +[\w./-]+)* *:(?!:?=)", re.MULTILINE)
 _PROBES = {name: arguments for toolchain in TOOLCHAINS for name, arguments in toolchain.probes.items()}
@@ -39,10 +40,10 @@ def propose_tests(files: ProjectFiles, has_program: Callable[[str], bool]) -> Re
             # A proposal without tests, as for submodules, prepares the checkout for the next one.
             setup += proposal.setup
             if proposal.test:
-                return RepositorySteps(setup=setup or None, test=proposal.test)
+                return RepositorySteps(setup=place_in_root(*setup) or None, test=place_in_root(*proposal.test))
     makefile = next((files.texts[name] for name in MAKEFILE_NAMES if name in files.texts), "")
     if _TEST_TARGET.search(makefile) and has_program("make"):
-        return RepositorySteps(setup=setup or None, test=(("make", "test"),))
+        return RepositorySteps(setup=place_in_root(*setup) or None, test=place_in_root(("make", "test")))
     return None
 
 
@@ -89,5 +90,7 @@ def accept_tests(proposals: Mapping[str, RepositorySteps], environment: Mapping[
 
 def _format_yaml_entry(repository: str, steps: RepositorySteps) -> str:
     commands_by_key = {"setup": steps.setup, "test": steps.test}
-    mapping = {key: [list(command) for command in commands] for key, commands in commands_by_key.items() if commands}
+    mapping = {
+        key: [list(command.words) for command in commands] for key, commands in commands_by_key.items() if commands
+    }
     return f"{repository}: {yaml.safe_dump(mapping, default_flow_style=True, width=sys.maxsize).strip()}"

@@ -11,12 +11,12 @@ from asyncio.subprocess import PIPE
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import closing, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
-from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace
-from bot.runner.agents.log import TAIL_CHARACTERS, ProgramLog, record_log_sources
+from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace, format_command
+from bot.runner.agents.log import ProgramLog, record_log_sources
 from bot.runner.agents.output import (
     MAX_EVENT_BYTES,
     READERS_BY_FORMAT,
@@ -31,10 +31,7 @@ from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
-from bot.system.terminal import shell_join
-from bot.toolchains.run_reports import add_reports, ask_for_counts, read_test_output, shorten_output
-from bot.toolchains.suites.conventions import RunReport
-from bot.toolchains.toolchain import Command
+from bot.toolchains.project_command import Command, ProjectCommand
 
 if TYPE_CHECKING:
     from bot.runner.agents.acp_session import AcpSession
@@ -48,8 +45,7 @@ _LINGER_SECONDS = 30
 _DRAIN_SECONDS = 5
 """How long to wait for the remaining output of a program that has ended."""
 _CLEANUP_TIMEOUT_SECONDS = 30
-_NO_TEST_EXIT_CODE = 5
-"""The code with which pytest and unittest exit if they find no test."""
+_NO_COMMAND = ProjectCommand(())
 _EXIT_DESCRIPTIONS: dict[ExitKind, str] = {
     "exited": "finished",
     "crashed": "reported an error",
@@ -69,13 +65,9 @@ class ProgramEnding:
     """A sentence that ecos wrote about the ending. It may be shown on GitHub."""
     output: str = ""
     """The end of the log. It must not be shown on GitHub."""
-    command: Command = ()
+    command: ProjectCommand = _NO_COMMAND
     """The set-up or test command that ended, without the wrapper."""
     exit_code: int | None = None
-    report: RunReport = field(default_factory=RunReport)
-    """What the output of the test commands says about their tests."""
-    test_output: str = ""
-    """The end of what the test commands wrote, without their wrapper, their folder and secrets."""
 
 
 @dataclass
@@ -106,7 +98,8 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     """
     for command in job.profile.test_commands_for(job.repository):
         with suppress(ProgramNotInWorkspace):  # the agent may write it
-            job.resolve_program(job.wrap_command(command))
+            command_job = job.prepare_for(command)
+            command_job.resolve_program(command_job.wrap_command(command.words))
     await end_leftover_processes(job)
     with suppress(PermissionError):  # a container wrote there as root
         remove_tree(job.agent_files_folder)
@@ -144,34 +137,8 @@ async def run_setup(job: LaunchJob) -> ProgramEnding:
     return await run_commands(job, "the set-up command", job.setup_commands)
 
 
-async def run_tests(job: LaunchJob) -> ProgramEnding:
-    """Run the repository's test commands until one fails.
-
-    The ending's kind is ``exited`` if each command succeeded or found no test, or if there is none.
-    """
-    ending = ProgramEnding("exited")
-    reports = []
-    tail = ""
-    for command in job.profile.test_commands_for(job.repository):
-        output = SuiteOutput()
-        counting_command = ask_for_counts(command)
-        ending = await run_commands(job, "the test command", (counting_command,), output)
-        text = await asyncio.to_thread(output.read_text, job)
-        report = await asyncio.to_thread(read_test_output, text, command, is_complete=output.is_complete)
-        if counting_command != command:
-            text = await asyncio.to_thread(shorten_output, text, command)
-            ending = replace(ending, command=command, output=text[-TAIL_CHARACTERS:] or ending.output)
-        tail = (tail + text)[-TAIL_CHARACTERS:]
-        reports.append(report)
-        if ending.kind == "crashed" and ending.exit_code == _NO_TEST_EXIT_CODE and report.had_no_test:
-            ending = replace(ending, kind="exited")
-        if ending.kind != "exited":
-            break
-    return replace(ending, report=add_reports(reports), test_output=tail) if reports else ending
-
-
 async def run_commands(
-    job: LaunchJob, name: str, commands: tuple[Command, ...], output: SuiteOutput | None = None
+    job: LaunchJob, name: str, commands: tuple[ProjectCommand, ...], output: SuiteOutput | None = None
 ) -> ProgramEnding:
     """Run ``commands`` in order until one fails, and return the last ending. ``name`` names them in messages."""
     ending = ProgramEnding("exited")
@@ -179,8 +146,11 @@ async def run_commands(
         await end_leftover_processes(job)
         _prepare_job_folders(job)
         progress = ProgramProgress(most_seconds=job.profile.timeout)
+        command_job = job.prepare_for(command)
         try:
-            run = _SupervisedProgram(job, name, job.wrap_command(command), None, progress)
+            if not (job.workspace / command.folder).is_dir():
+                raise ProgramNotInWorkspace(f"the repository has no folder {command.folder}")
+            run = _SupervisedProgram(command_job, name, command_job.wrap_command(command.words), None, progress)
         except ProgramNotInWorkspace as error:
             return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command)
         run.suite_output = output
@@ -256,7 +226,7 @@ class _SupervisedProgram:
         self._reader = reader or OutputReader(job.agent_files_folder)
         self._variables = job.build_environment(agent=self._is_agent)
         self.process = ProcessTree(
-            job.resolve_program(command), self._variables, job.workspace, errors=PIPE, mark=job.id
+            job.resolve_program(command), self._variables, job.working_folder, errors=PIPE, mark=job.id
         )
         self._last_error_lines = deque[str](maxlen=3)
         self._has_printed = False
@@ -272,7 +242,9 @@ class _SupervisedProgram:
         """
         with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log:
             record_log_sources(self._job.log, self._job.sources)
-            self._log.append_text(f"--- {self._name}: {shell_join(self._command)}")
+            self._log.append_text(
+                f"--- {self._name}: {format_command(ProjectCommand(self._command, self._job.subfolder))}"
+            )
             (self._job.folder / "running").touch()
             try:
                 await self._start_process()

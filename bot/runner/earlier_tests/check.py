@@ -9,8 +9,8 @@ from bot.runner.commit_tests import SuiteRun
 from bot.runner.earlier_tests.tree import build_earlier_commit, read_earlier_suite
 from bot.runner.git.program import Git
 from bot.toolchains.earlier_suite.plan import EarlierSuite
+from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunReport
-from bot.toolchains.toolchain import Command
 
 
 def get_counts(report: RunReport) -> SuiteCounts | None:
@@ -25,7 +25,7 @@ class EarlierTestsChecker:
     """Checks commits of the repository to which ``git`` is bound."""
 
     git: Git
-    commands: Sequence[Command]
+    commands: Sequence[ProjectCommand]
     run_suite: Callable[[str], Awaitable[SuiteRun | None]]
     """Runs ``commands`` on a commit. It returns ``None`` if that is not possible."""
     run_base: Callable[[], Awaitable[SuiteRun | None]] | None

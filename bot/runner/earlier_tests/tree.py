@@ -9,15 +9,15 @@ from bot.runner.git.diff import read_blob_contents, read_blob_sizes, read_diff
 from bot.runner.git.program import Git
 from bot.runner.git.tree_entries import TreeEntry, read_entries
 from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
+from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import Change, CommitFiles
-from bot.toolchains.toolchain import Command
 
 MAX_READ_BYTES = 2_000_000
 """The size above which a file is judged by its path alone."""
 _SCRATCH_AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
 
 
-async def read_earlier_suite(git: Git, before: str, commit: str, commands: Sequence[Command]) -> EarlierSuite:
+async def read_earlier_suite(git: Git, before: str, commit: str, commands: Sequence[ProjectCommand]) -> EarlierSuite:
     """Read what ``commit`` has changed about the tests that ``commands`` ran in ``before``. Raises Outage."""
     old_entries = await read_entries(git, before)
     new_entries = await read_entries(git, commit)

@@ -9,8 +9,9 @@ from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts
+from bot.toolchains.project_command import Command, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, find_pin
-from bot.toolchains.toolchain import Command, Library, Link, LinkRequest, Pin, ProjectFiles, StandIn
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, ProjectFiles, StandIn
 from bot.vocabulary import PinKind
 
 
@@ -77,7 +78,7 @@ def plan_link(
             commands += fill_placeholders(own_commands, values)
         return Link(commands=commands)
     link = Link()
-    setup = profile.setup_commands_for(repository)
+    setup = list_root_commands(profile.setup_commands_for(repository))
     for toolchain in TOOLCHAINS:
         if own := [stand_in for stand_in in stand_ins if stand_in.pin.toolchain == toolchain.name]:
             part = toolchain.plan_link(LinkRequest(tree, files, setup, own))

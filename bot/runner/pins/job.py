@@ -192,7 +192,7 @@ class _PinJobRun:
         if commit == self._head.commit:
             is_broken = bool(await run_checks_on_base(self._parts, self._head.base, self._tester.log, with_tests=False))
         else:
-            is_broken = is_install_command(failure.ending.command)
+            is_broken = is_install_command(failure.ending.command.words)
         if is_broken or failure.unreadable:
             raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))
 

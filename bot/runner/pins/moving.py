@@ -17,6 +17,7 @@ from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import fill_placeholders, find_pin_for_profile
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.pulls import RemoteRepository
+from bot.toolchains.project_command import ProjectCommand, list_root_commands, place_in_root
 from bot.toolchains.table import get_toolchain, names_new_registry
 from bot.toolchains.toolchain import Library, Pin, PinMove, ProjectFiles
 
@@ -86,8 +87,8 @@ class PinMover:
             checkout = replace(self.head, commit=commit)
             async with self.tester.check_out(checkout, surroundings) as (fresh, job):
                 await asyncio.to_thread(fresh.write_manifests, move.edits)
-                ending = await supervise.run_commands(job, "the pin command", move.commands)
-                command = job.format_for_people(ending.command or ("git", "commit"))
+                ending = await supervise.run_commands(job, "the pin command", place_in_root(*move.commands))
+                command = job.format_for_people(ending.command if move.commands else ProjectCommand(("git", "commit")))
                 if ending.kind != "exited":
                     raise PinCommandFailed(command)
                 commit = await fresh.commit_changes()
@@ -104,7 +105,7 @@ class PinMover:
         toolchain = get_toolchain(pin.toolchain)
         assert toolchain is not None, "the job moves only pins for which there is a command"
         move = toolchain.plan_move(files, pin, target)
-        setup = profile.setup_commands_for(self.head.base.repository)
+        setup = list_root_commands(profile.setup_commands_for(self.head.base.repository))
         commands = tuple(toolchain.add_setup_options(command, setup) for command in move.commands)
         return replace(move, commands=commands)
 

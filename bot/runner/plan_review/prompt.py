@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.record.readings import INPUT_FOLDER
+from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.prompt import format_block_quote
-from bot.system.terminal import shell_join
 from bot.vocabulary import Language
 
 PLAN_FILE = "plan.md"
@@ -93,6 +93,6 @@ def _describe_checkouts(job: PlanReviewJob, author: AgentLaunchProfile) -> Itera
         yield f"- `{checkout.folder}/` is {checkout.repository} {version}."
         if tests := author.test_commands_for(checkout.repository):
             commands = (*author.setup_commands_for(checkout.repository), *tests)
-            yield f"  Its tests run with `{' && '.join(map(shell_join, commands))}`."
+            yield f"  Its tests run with `{' && '.join(map(format_command, commands))}`."
     if job.has_withheld_code:
         yield "- The plan has work in other repositories, which you may not see. Do not call that work missing."

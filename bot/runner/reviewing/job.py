@@ -83,14 +83,13 @@ class ReviewJob:
             )
 
     def _gather_material(self, change: ReviewedChange, set_up_job: LaunchJob) -> ReviewMaterial:
-        commands = self.parts.profile.test_commands_for(self.job.repository)
         return ReviewMaterial(
             item=self.job.item,
             context=self.context,
             criteria=list_criteria(self.job.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
             diff=change.diff,
             start=change.start,
-            tests=" && ".join(set_up_job.format_for_people(set_up_job.expand_command(command)) for command in commands),
+            tests=" && ".join(set_up_job.describe_test_commands()),
             proof=CommitProof(self.passed.earlier_tests, self.passed.test_output),
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,

@@ -11,17 +11,8 @@ from bot.toolchains.cargo.suite import RUST_SUITE
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.lock_graph import LockedPackage
-from bot.toolchains.toolchain import (
-    Command,
-    Library,
-    Link,
-    LinkRequest,
-    Pin,
-    PinMove,
-    ProjectFiles,
-    Proposal,
-    Toolchain,
-)
+from bot.toolchains.project_command import Command
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 from bot.toolchains.workspaces import list_members
 from bot.vocabulary import PinKind

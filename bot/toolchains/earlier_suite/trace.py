@@ -5,6 +5,7 @@ import re
 from collections import deque
 from collections.abc import Iterator, Sequence
 
+from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.suites.conventions import CallFollower
@@ -34,11 +35,11 @@ _ARGUMENT = re.compile(r"""(["'`])(.*?)\1|sys\.executable|process\.execPath""")
 _OWN_INTERPRETERS = {"sys.executable": "python", "process.execPath": "node"}
 
 
-def trace_commands(commands: Sequence[Sequence[str]], files: CommitFiles) -> list[Step]:
+def trace_commands(commands: Sequence[ProjectCommand], files: CommitFiles) -> list[Step]:
     """Return each step that ``commands`` can take in a commit, the nearest first."""
     # Windows finds a script however its name is capitalised.
     spellings = {path.lower(): path for path in files.paths}
-    pending: deque[Step] = deque(Call(tuple(command)) for command in commands)
+    pending: deque[Step] = deque(Call(command.words, command.folder) for command in commands)
     steps: dict[Step, None] = {}
     while pending and len(steps) < MAX_STEPS:
         step = pending.popleft()

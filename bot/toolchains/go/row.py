@@ -17,9 +17,9 @@ from bot.toolchains.go.module_file import (
     read_go_version,
 )
 from bot.toolchains.go.suite import GO_SUITE
+from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import (
     LINKS_FOLDER,
-    Command,
     Library,
     Link,
     LinkRequest,

@@ -7,7 +7,8 @@ from importlib import resources
 from bot.toolchains.node.options import IGNORE_SCRIPTS, list_link_options
 from bot.toolchains.node.package_json import read_manifest
 from bot.toolchains.node.specifiers import VERSION_PATTERN
-from bot.toolchains.toolchain import LINKS_FOLDER, Command, Link, LinkRequest, Pin, Toolchain
+from bot.toolchains.project_command import Command
+from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, Pin, Toolchain
 from bot.toolchains.unchecked import Table, as_table
 
 _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"

@@ -29,17 +29,8 @@ from bot.toolchains.node.package_json import (
 )
 from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.node.suite import NODE_SUITE
-from bot.toolchains.toolchain import (
-    Command,
-    Library,
-    Link,
-    LinkRequest,
-    Pin,
-    PinMove,
-    ProjectFiles,
-    Proposal,
-    Toolchain,
-)
+from bot.toolchains.project_command import Command
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
 from bot.toolchains.unchecked import Table, as_table, get_text
 
 _LOCK_FILES = ("npm-shrinkwrap.json", "package-lock.json")

@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-from bot.toolchains.toolchain import Command, Toolchain
+from bot.toolchains.project_command import Command
+from bot.toolchains.toolchain import Toolchain
 
 IGNORE_SCRIPTS = "--ignore-scripts"
 _RESOLVING_OPTIONS = {

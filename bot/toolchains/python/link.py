@@ -4,8 +4,9 @@ import json
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
+from bot.toolchains.project_command import Command
 from bot.toolchains.python.requirements import Requirement, list_requirements, parse_version
-from bot.toolchains.toolchain import LINKS_FOLDER, Command, Link, LinkRequest, StandIn
+from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, StandIn
 
 _FOLDER = f"{LINKS_FOLDER}/python"
 

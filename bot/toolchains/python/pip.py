@@ -8,6 +8,7 @@ from pathlib import Path
 from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS
 from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.project_command import Command
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES, build_pytest_arguments, has_python_tests
 from bot.toolchains.python.requirements import (
@@ -24,17 +25,7 @@ from bot.toolchains.python.requirements import (
     read_package_name,
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
-from bot.toolchains.toolchain import (
-    Command,
-    Library,
-    Link,
-    LinkRequest,
-    Pin,
-    PinMove,
-    ProjectFiles,
-    Proposal,
-    Toolchain,
-)
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 from bot.vocabulary import PinKind
 

@@ -3,7 +3,8 @@
 import re
 from pathlib import PurePosixPath
 
-from bot.toolchains.toolchain import Command, ProjectFiles
+from bot.toolchains.project_command import Command
+from bot.toolchains.toolchain import ProjectFiles
 
 _TEST_FILE = re.compile(r"test_.*\.py|.*_test\.py")
 _SKIPPED_FOLDER = re.compile(r"\..*|build|dist|node_modules|venv|site-packages")

@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 
 from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.project_command import Command
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.pytest_command import build_pytest_arguments, has_python_tests
 from bot.toolchains.python.requirements import (
@@ -20,17 +21,7 @@ from bot.toolchains.python.requirements import (
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_pins, read_locked_packages
-from bot.toolchains.toolchain import (
-    Command,
-    Library,
-    Link,
-    LinkRequest,
-    Pin,
-    PinMove,
-    ProjectFiles,
-    Proposal,
-    Toolchain,
-)
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
 from bot.toolchains.unchecked import as_list, as_table, parse_toml
 from bot.vocabulary import PinKind
 

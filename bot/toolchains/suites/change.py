@@ -5,6 +5,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
+from bot.toolchains.project_command import ProjectCommand
+
 
 class FileRole(Enum):
     """What a file, or the changed part of a manifest, is to the tests."""
@@ -52,5 +54,5 @@ class Change:
     after: CommitFiles
     changed: Sequence[str]
     """The paths that were added, edited or removed. A renamed file has two."""
-    commands: Sequence[Sequence[str]]
+    commands: Sequence[ProjectCommand]
     """The test commands that the user has accepted."""

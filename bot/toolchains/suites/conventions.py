@@ -27,6 +27,13 @@ class RunReport:
     """The names of the failed tests, as the repository's code printed them."""
     misses_coverage: bool = False
     """Whether the tests cover less of the code than the project demands."""
+    passing: tuple[str, ...] = ()
+    """The names of the passed tests. It is empty if the program does not name them."""
+    has_names: bool = False
+    """Whether the run went to its end, and ``failing`` names each test that failed or could not load.
+
+    A test has the same name in each run, and in each folder. Two tests with one name are listed twice.
+    """
 
     @property
     def had_no_test(self) -> bool:

@@ -12,6 +12,7 @@ from bot.features.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
+from bot.toolchains.project_command import place_in_root
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
 MANUAL = (Path(__file__).parents[3] / "docs/reference/profiles.md").read_text("utf-8")
@@ -45,8 +46,11 @@ fast:
     assert fast.arguments == ("--model", "4.50", "no", "{workspace}", " a ")
     assert {"ANTHROPIC_API_KEY", "NPM_TOKEN"} <= set(fast.variables)
     assert (fast.limits, found["claude"].limits["attempts"]) == ({"attempts": 1, "dollars": 2.5}, 2)
-    assert (fast.test_commands_for("acme/api"), fast.test_commands_for("acme/WEB")) == ((("pytest", "-q"),), ())
-    assert fast.setup_commands_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
+    assert (fast.test_commands_for("acme/api"), fast.test_commands_for("acme/WEB")) == (
+        place_in_root(("pytest", "-q")),
+        (),
+    )
+    assert fast.setup_commands_for("acme/web") == place_in_root(("npm", "ci"), ("npm", "run", "build"))
 
 
 def test_allowed_paths_are_normalized_to_git_style(tmp_path: Path) -> None:

@@ -63,7 +63,7 @@ def propose(texts, programs, submodules=()):
         submodules=dict.fromkeys(submodules, "a" * 40),
     )
     steps = propose_tests(files, programs.split().__contains__)
-    return [*(steps.setup or ()), *steps.test] if steps else []
+    return [command.words for command in (*(steps.setup or ()), *steps.test)] if steps else []
 
 
 def describe_proposal(*arguments):

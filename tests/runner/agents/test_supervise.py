@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.supervise import ProgramProgress, end_leftover_processes, run_agent, run_setup, run_tests
+from bot.runner.agents.suite_command import run_test_command
+from bot.runner.agents.supervise import ProgramProgress, end_leftover_processes, run_agent, run_setup
 from bot.system.keeper import MARK_VARIABLE
 from tests.runner.agents.jobs import (
     ACP_AGENT,
@@ -65,6 +66,11 @@ async def test_configured_success_exit_code_counts_unless_the_agent_reports_an_e
 ) -> None:
     job = build_agent_job(tmp_path, command=sh(script), output="claude", success_codes=[2])
     assert (await run_agent(job, "", ProgramProgress())).kind == kind
+
+
+async def run_tests(job):
+    [command] = job.profile.test
+    return (await run_test_command(job, command)).ending
 
 
 async def test_agents_success_exit_codes_do_not_apply_to_the_test_command(tmp_path: Path) -> None:
@@ -175,16 +181,30 @@ async def test_agent_does_not_start_if_the_test_program_is_missing(tmp_path: Pat
     assert not (job.workspace / "ran").exists()
 
 
-async def test_test_commands_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
+async def test_set_up_commands_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
     steps = [["touch", "first"], sh("echo not logged in $ECOS_TOKEN >&2; exit 2"), ["touch", "last"]]
-    job = build_agent_job(tmp_path, command=["true"], test=steps, setup=["./gone.sh"])
+    job = build_agent_job(tmp_path, command=["true"], setup=steps, test=["./gone.sh"])
 
-    tests, setup = await run_tests(job), await run_setup(job)
+    setup, tests = await run_setup(job), await run_tests(job)
 
-    assert (tests.kind, tests.detail) == ("crashed", "the test command exited with code 2")
-    assert tests.output.endswith("\nnot logged in")
+    assert (setup.kind, setup.detail) == ("crashed", "the set-up command exited with code 2")
+    assert setup.output.endswith("\nnot logged in")
     assert [path.name for path in job.workspace.iterdir()] == ["first"]
-    assert (setup.kind, setup.output) == ("crashed", "the repository has no program './gone.sh'")
+    assert (tests.kind, tests.output) == ("crashed", "the repository has no program './gone.sh'")
+
+
+@pytest.mark.parametrize("wrapper", [[], ["env", "-C", "{workspace}"]])
+async def test_command_runs_in_its_folder_with_its_own_variables(tmp_path: Path, wrapper) -> None:
+    note = sh('echo "CI=$CI" > seen')
+    steps = [{"run": note, "folder": "./web/", "environment": {"CI": "true"}}, note, {"run": note, "folder": "gone"}]
+    job = build_agent_job(tmp_path, command=["true"], setup=steps, wrapper=wrapper)
+    (job.workspace / "web").mkdir()
+
+    ending = await run_setup(job)
+
+    assert (job.workspace / "web/seen").read_text("utf-8") == "CI=true\n"
+    assert (job.workspace / "seen").read_text("utf-8") == "CI=\n"
+    assert (ending.kind, ending.output) == ("crashed", "the repository has no folder gone")
 
 
 async def test_agent_gets_no_user_credentials_from_the_environment_or_git_helpers(tmp_path: Path) -> None:

@@ -4,6 +4,7 @@ import pytest
 
 from bot.runner.agents.profiles import RepositorySteps, load_profile, locate_accepted_tests
 from bot.runner.agents.proposed_tests import accept_tests
+from bot.toolchains.project_command import place_in_root
 
 PROFILES = """
 claude:
@@ -28,20 +29,26 @@ def test_exact_repository_name_overrides_patterns_and_later_patterns_override_ea
     profile = load_profile("claude", None, environment)
 
     names = ("acme/Web-Shop", "acme/web-blog", "acme/api")
-    assert [profile.test_commands_for(name)[0][0] for name in names] == ["shop", "web", "all"]
-    assert profile.setup_commands_for("acme/web-shop") == (("prepare",),)
+    assert [profile.test_commands_for(name)[0].words[0] for name in names] == ["shop", "web", "all"]
+    assert profile.setup_commands_for("acme/web-shop") == place_in_root(("prepare",))
     assert [*map(profile.lacks_tests, ("other/docs", "other/api"))] == [False, True]
 
 
 def test_accepted_test_command_applies_only_if_the_profile_defines_none(environment):
     locate_accepted_tests(environment).write_text("# Mine.", "utf-16")
-    proposal = RepositorySteps(setup=(("npm", "ci"),), test=(("npm", "test"),))
+    proposal = RepositorySteps(setup=place_in_root(("npm", "ci")), test=place_in_root(("npm", "test")))
     accept_tests({"other/API": proposal}, environment)
-    accept_tests({"other/api": RepositorySteps(test=(("other",),)), "other/docs": proposal}, environment)
+    accept_tests({"other/api": RepositorySteps(test=place_in_root(("other",))), "other/docs": proposal}, environment)
 
     claude = load_profile("claude", None, environment)
     codex = load_profile("codex", None, environment)
-    assert claude.setup_commands_for("other/api") == (("npm", "ci"),)
-    assert (claude.test_commands_for("other/api"), claude.test_commands_for("other/docs")) == ((("npm", "test"),), ())
-    assert (codex.setup_commands_for("other/api"), codex.test_commands_for("other/api")) == ((), (("own",),))
+    assert claude.setup_commands_for("other/api") == place_in_root(("npm", "ci"))
+    assert (claude.test_commands_for("other/api"), claude.test_commands_for("other/docs")) == (
+        place_in_root(("npm", "test")),
+        (),
+    )
+    assert (codex.setup_commands_for("other/api"), codex.test_commands_for("other/api")) == (
+        (),
+        place_in_root(("own",)),
+    )
     assert locate_accepted_tests(environment).read_text().startswith("# Mine.\n")

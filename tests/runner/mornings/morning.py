@@ -31,6 +31,7 @@ from bot.runner.slots import AgentRunner
 from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.tasks import cancel_and_wait
+from bot.toolchains.project_command import place_in_root
 from tests.runner.machine import open_machine
 from tests.runner.mornings.direct_reads import read_without_http
 from tests.runner.mornings.hosting import Hosting
@@ -108,7 +109,7 @@ class Morning:
         steps = dict.fromkeys(("shop/web", "shop/cli"), RepositorySteps(siblings=("shop/api",)))
         if self._has_pin:
             add_submodule(lab, hosting.get_id("web"), hosting.get_id(LIBRARY))
-            steps["shop/web"] = RepositorySteps(setup=(SETUP_COMMAND,))
+            steps["shop/web"] = RepositorySteps(setup=place_in_root(SETUP_COMMAND))
         agent = ("sh", "-c", build_agent_script(self._tasks, has_pin=self._has_pin))
         self._test_log = lab.folder / "test-runs"
         self._test_log.touch()

@@ -23,6 +23,7 @@ from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.judge import MAX_PUSH_TRIES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.toolchains.project_command import place_in_root
 from tests.runner.publishing.agent import BROKEN, RandomAgent, read_files
 from tests.runner.publishing.people import People
 from tests.runner.publishing.properties import check_push, check_secrets
@@ -120,7 +121,7 @@ async def test_runner_pushes_only_tested_secret_free_work_and_never_reverts_huma
         lab.git.rules = PushRules(secrets=(FOREIGN_KEY,))
         lab.stage.box.git = play.serve_git
         async with serve_command(play.run_agent) as agent, serve_command(play.run_tests) as tests:
-            profile = AgentLaunchProfile(PROFILE, agent, test=(tests,), environment={"MODEL_API_KEY": KEY})
+            profile = AgentLaunchProfile(PROFILE, agent, test=place_in_root(tests), environment={"MODEL_API_KEY": KEY})
             async with open_slot(lab, profile) as slot:
                 try:
                     await play.run(slot, attempts)

@@ -11,7 +11,7 @@ from typing import Self
 
 import pytest
 
-from bot.toolchains.toolchain import Command
+from bot.toolchains.project_command import Command
 from bot.vocabulary import PinKind
 
 
