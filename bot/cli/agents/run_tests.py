@@ -13,9 +13,10 @@ from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import Outage, UserMistake
+from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
-from bot.runner.agents.proposed_tests import accept_tests, is_program_usable, propose_tests
+from bot.runner.agents.proposed_tests import is_program_usable, propose_tests
 from bot.runner.default_branch_files import fetch_default_branch_files
 from bot.runner.pulls import UnreadableRepository
 from bot.system.terminal import has_terminal
@@ -135,7 +136,8 @@ def confirm_test_proposals(
     )
     if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
         return False
-    accept_tests(proposals, environment)
+    for name, steps in proposals.items():
+        add_accepted_commands(name, steps, environment)
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
     return True
 

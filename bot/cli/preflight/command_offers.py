@@ -7,9 +7,9 @@ from hashlib import sha256
 from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals
 from bot.cli.terminal import Terminal
 from bot.features.preflight.report import CommandOffer
+from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
-from bot.runner.agents.proposed_tests import accept_tests
 from bot.vocabulary import RepoName
 
 
@@ -22,7 +22,8 @@ def accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) 
     proposals = _fetch_proposals(terminal, repositories)
     if _build_offer(terminal, proposals).version != version:
         return False
-    accept_tests(proposals.steps, terminal.environment)
+    for name, steps in proposals.steps.items():
+        add_accepted_commands(name, steps, terminal.environment)
     return True
 
 

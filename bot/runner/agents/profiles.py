@@ -257,7 +257,7 @@ def locate_accepted_tests(environment: Mapping[str, str]) -> Path | None:
 def load_accepted_tests(environment: Mapping[str, str]) -> dict[str, RepositorySteps]:
     """Load the test commands that the user has accepted, by repository. Raises Misconfigured."""
     file = locate_accepted_tests(environment)
-    return _parse_repositories(read_document(file)) if file and file.exists() else {}
+    return parse_repositories(read_document(file)) if file and file.exists() else {}
 
 
 def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
@@ -451,7 +451,7 @@ def _parse_folder(entry: Entry) -> str:
     return "/".join(name for name in path.split("/") if name not in ("", "."))
 
 
-def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
+def parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
     """Parse the commands and siblings that are given for single repositories or for patterns of names."""
     steps_by_repository = {}
     for name, steps in entry.iter_mapping("acme/web: {test: [npm, test]}"):
@@ -566,7 +566,7 @@ _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "tests_first": Entry.parse_boolean,
     "earlier_tests": Entry.parse_boolean,
     "siblings": _parse_siblings,
-    "repositories": _parse_repositories,
+    "repositories": parse_repositories,
     "skills": lambda entry: parse_profile("", {"skills": entry}).skills,
     "limits": _parse_limits,
     "silence": _parse_duration_seconds,

@@ -1,4 +1,4 @@
-"""Proposes a test command by a repository's files, and saves those that the user accepts.
+"""Proposes a test command by a repository's files.
 
 The commands come from the table of toolchains, so no repository can supply one.
 """
@@ -6,16 +6,10 @@ The commands come from the table of toolchains, so no repository can supply one.
 import os
 import re
 import subprocess
-import sys
 from collections.abc import Callable, Mapping
 
-import yaml
-
-from bot.config.plain_text import read_text
-from bot.errors import Misconfigured
 from bot.runner.agents.environment import select_base_variables
-from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
-from bot.system.files import replace_file
+from bot.runner.agents.profiles import RepositorySteps
 from bot.system.places import find_command
 from bot.toolchains.project_command import Command, place_in_root
 from bot.toolchains.suites.task_files import MAKEFILE_NAMES
@@ -64,33 +58,3 @@ def is_program_usable(name: str, environment: Mapping[str, str]) -> bool:
     except (OSError, subprocess.TimeoutExpired):
         return False
     return probe.returncode == 0
-
-
-def accept_tests(proposals: Mapping[str, RepositorySteps], environment: Mapping[str, str]) -> None:
-    """Append ``proposals`` to the user's file of accepted test commands, whose other lines stay as they are.
-
-    Raises Misconfigured.
-    """
-    file = locate_accepted_tests(environment)
-    if file is None:
-        raise Misconfigured("There is no home folder in which to save the test commands: set HOME")
-    already_accepted = load_accepted_tests(environment)
-    entries = [
-        _format_yaml_entry(name, steps) for name, steps in proposals.items() if name.casefold() not in already_accepted
-    ]
-    temporary_file = file.with_name(f"{file.name}.{os.getpid()}.new")
-    try:
-        file.parent.mkdir(parents=True, exist_ok=True)
-        existing_lines = read_text(file).splitlines() if file.exists() else []
-        temporary_file.write_text("".join(f"{line}\n" for line in (*existing_lines, *entries)), "utf-8")
-        replace_file(temporary_file, file)
-    except OSError as error:
-        raise Misconfigured(f"{file} cannot be written ({error.strerror}): fix this, and try again") from None
-
-
-def _format_yaml_entry(repository: str, steps: RepositorySteps) -> str:
-    commands_by_key = {"setup": steps.setup, "test": steps.test}
-    mapping = {
-        key: [list(command.words) for command in commands] for key, commands in commands_by_key.items() if commands
-    }
-    return f"{repository}: {yaml.safe_dump(mapping, default_flow_style=True, width=sys.maxsize).strip()}"

@@ -148,7 +148,7 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
     code, output = await laptop.run("run", "tests", "noor/app")
     assert (code, "go test ./..." in output, saved.exists()) == (1, True, False)
     assert (await laptop.run("run", "tests", "noor/app", "--accept"))[0] == 0
-    assert saved.read_text() == "noor/app: {setup: [[go, mod, download]], test: [[go, test, ./...]]}\n"
+    assert saved.read_text() == "noor/app:\n  setup:\n    - [go, mod, download]\n  test:\n    - [go, test, ./...]\n"
     code, output = await laptop.run("run", "tests", "noor/core", "--accept")
     assert (code, "No test command fits" in output) == (1, True)
 

@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profiles import RepositorySteps, load_profile, locate_accepted_tests
-from bot.runner.agents.proposed_tests import accept_tests
 from bot.toolchains.project_command import place_in_root
 
 PROFILES = """
@@ -37,8 +37,8 @@ def test_exact_repository_name_overrides_patterns_and_later_patterns_override_ea
 def test_accepted_test_command_applies_only_if_the_profile_defines_none(environment):
     locate_accepted_tests(environment).write_text("# Mine.", "utf-16")
     proposal = RepositorySteps(setup=place_in_root(("npm", "ci")), test=place_in_root(("npm", "test")))
-    accept_tests({"other/API": proposal}, environment)
-    accept_tests({"other/api": RepositorySteps(test=place_in_root(("other",))), "other/docs": proposal}, environment)
+    add_accepted_commands("other/API", proposal, environment)
+    add_accepted_commands("other/docs", proposal, environment)
 
     claude = load_profile("claude", None, environment)
     codex = load_profile("codex", None, environment)

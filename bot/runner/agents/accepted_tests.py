@@ -1,0 +1,153 @@
+"""Saves set-up and test commands in ``tests.yml``, the user's file of accepted commands.
+
+The user edits that file too, so saving keeps its comments and the lines of other repositories.
+"""
+
+import os
+import re
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import pairwise
+from pathlib import Path
+
+import yaml
+
+from bot.config.document import Entry, parse_document
+from bot.config.plain_text import read_text
+from bot.errors import Misconfigured
+from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests, parse_repositories
+from bot.system.files import replace_file
+from bot.toolchains.project_command import ProjectCommand, place_in_root
+
+_Commands = tuple[ProjectCommand, ...] | None
+
+
+def add_accepted_commands(repository: str, steps: RepositorySteps, environment: Mapping[str, str]) -> None:
+    """Save the set-up and test commands of ``steps`` after those that ``repository`` has. Raises Misconfigured.
+
+    A command is left out if one with its words and folder is accepted already.
+    """
+    accepted = load_accepted_tests(environment).get(repository.casefold(), RepositorySteps())
+    combined = RepositorySteps(_append_new(accepted.setup, steps.setup), _append_new(accepted.test, steps.test))
+    replace_accepted_commands(repository, combined, environment)
+
+
+def replace_accepted_commands(repository: str, steps: RepositorySteps, environment: Mapping[str, str]) -> None:
+    """Make the set-up and test commands of ``steps`` the only ones of ``repository``. Raises Misconfigured."""
+    file = locate_accepted_tests(environment)
+    if file is None:
+        raise Misconfigured("There is no home folder in which to save the test commands: set HOME")
+    name = repository.casefold()
+    before = load_accepted_tests(environment)
+    after = before | {name: replace(before.get(name, RepositorySteps()), setup=steps.setup, test=steps.test)}
+    if after == before:
+        return
+    try:
+        text = read_text(file) if file.exists() else ""
+        new_text = next((edit for edit in _list_edits(text, name, after) if _is_read_as(edit, after)), None)
+        if new_text is None:
+            raise Misconfigured(
+                f"The commands of {repository} were not saved, since {file} would not give them back as they are: "
+                "check their words, folders and variables"
+            )
+        _write_atomically(file, new_text)
+    except OSError as error:
+        raise Misconfigured(f"{file} cannot be written ({error.strerror}): fix this, and try again") from None
+
+
+def _append_new(accepted: _Commands, added: _Commands) -> _Commands:
+    known = {(command.words, command.folder) for command in accepted or ()}
+    new = tuple(command for command in added or () if (command.words, command.folder) not in known)
+    return (*(accepted or ()), *new) if new else accepted
+
+
+def _is_read_as(text: str, expected: Mapping[str, RepositorySteps]) -> bool:
+    with suppress(Misconfigured):
+        return parse_repositories(parse_document(text, "")) == expected
+    return False
+
+
+def _write_atomically(file: Path, text: str) -> None:
+    # The file may be a link into the user's repository of settings.
+    target = file.resolve()
+    target.parent.mkdir(parents=True, exist_ok=True)
+    temporary_file = target.with_name(f"{target.name}.{os.getpid()}.new")
+    temporary_file.write_text(text, "utf-8")
+    replace_file(temporary_file, target)
+
+
+def _list_edits(text: str, name: str, steps_by_name: Mapping[str, RepositorySteps]) -> Iterator[str]:
+    """Yield texts that may give the repository ``name`` its new steps, beginning with the smallest change."""
+    text = text if text.endswith("\n") or not text else f"{text}\n"
+    entries = {key.casefold(): entry for key, entry in parse_document(text, "").iter_mapping("")}
+    entry = entries.get(name)
+    if entry is None:
+        yield text + _format_entry(name, steps_by_name[name])
+    elif entry.key and entry.node:
+        yield _extend_lists(text, entry, steps_by_name[name])
+        start, end = entry.key.start_mark.index, _find_end_of_last_line(text, entry.node)
+        comments = _collect_comments(text, start, end)
+        yield text[:start] + comments + _format_entry(name, steps_by_name[name]) + text[end:]
+    # In a file that is written as JSON, or that uses aliases, one entry cannot change alone.
+    yield _collect_comments(text, 0, len(text)) + "".join(map(_format_entry, steps_by_name, steps_by_name.values()))
+
+
+def _extend_lists(text: str, entry: Entry, steps: RepositorySteps) -> str:
+    """Add a line for each further command to those lists of ``entry`` that have one command on each line."""
+    commands_by_key = {"setup": steps.setup, "test": steps.test}
+    for key, setting in reversed([*entry.iter_mapping("")]):
+        if isinstance(setting.node, yaml.SequenceNode) and not setting.node.flow_style:
+            further = (commands_by_key.get(key) or ())[len(setting.value) :]
+            end = _find_end_of_last_line(text, setting.node)
+            text = text[:end] + _format_commands(further, indent=setting.node.start_mark.column) + text[end:]
+    return text
+
+
+def _find_end_of_last_line(text: str, node: yaml.Node) -> int:
+    """Return the offset after the last line of ``node``. YAML itself counts the comments below a block to it."""
+    while isinstance(node, yaml.CollectionNode) and not node.flow_style:
+        node = node.value[-1][1] if isinstance(node, yaml.MappingNode) else node.value[-1]
+    return text.index("\n", node.end_mark.index - 1) + 1
+
+
+def _collect_comments(text: str, start: int, end: int) -> str:
+    """Return the comments between two offsets of ``text``, each on a line."""
+    gaps = (
+        text[max(token.end_mark.index, start) : min(following.start_mark.index, end)]
+        for token, following in pairwise(yaml.scan(text))
+    )
+    return "".join(f"{comment}\n" for gap in gaps for comment in re.findall("#.*", gap))
+
+
+def _format_entry(name: str, steps: RepositorySteps) -> str:
+    commands_by_key = {
+        "setup": steps.setup,
+        "test": steps.test,
+        "link": steps.link and place_in_root(*steps.link),
+        "pin": steps.pin and place_in_root(*steps.pin),
+    }
+    text = f"{_format_value([name])[1:-1]}:\n"
+    for key, commands in commands_by_key.items():
+        if commands is not None:
+            text += f"  {key}:\n{_format_commands(commands, indent=4)}" if commands else f"  {key}: []\n"
+    if steps.siblings is not None:
+        text += f"  siblings: {_format_value(list(steps.siblings))}\n"
+    return text
+
+
+def _format_commands(commands: Sequence[ProjectCommand], indent: int) -> str:
+    lines = []
+    for command in commands:
+        settings = {"run": list(command.words), "folder": command.folder, "environment": dict(command.variables)}
+        long_form = {key: value for key, value in settings.items() if value}
+        lines.append(f"{' ' * indent}- {_format_value(long_form if len(long_form) > 1 else settings['run'])}\n")
+    return "".join(lines)
+
+
+def _format_value(value: object) -> str:
+    """Return a list or a mapping as YAML in brackets."""
+    return yaml.safe_dump(
+        value, default_flow_style=True, sort_keys=False, allow_unicode=True, width=sys.maxsize
+    ).strip()
