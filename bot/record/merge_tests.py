@@ -11,6 +11,8 @@ class RepositoryPattern:
 
     pattern: str
     has_tests: bool
+    commands_digest: str = ""
+    """The digest of their set-up and test commands. An older runner sends none."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +28,9 @@ class MergeTestOffer:
     """Whether the profile runs its programs in a wrapper, if that is known."""
 
     def covers(self, repository: str) -> bool:
+        return self.find_pattern(repository).has_tests
+
+    def find_pattern(self, repository: str) -> RepositoryPattern:
         name = repository.casefold()
         matching = (row for row in self.patterns if fnmatchcase(name, row.pattern))
-        return next((row.has_tests for row in matching), False)
+        return next(matching, RepositoryPattern("*", has_tests=False))

@@ -133,13 +133,12 @@ async def test_moved_library_stands_in_for_its_pin_in_the_test_before_its_merge(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("test", "reason"), [((("false",),), "its base fails the tests too"), ((), "the runner has no test command")]
-)
-async def test_merge_that_turns_out_to_be_untestable_goes_on_and_says_why(morning, test, reason):
+@pytest.mark.parametrize(("test", "reason"), [((("false",),), "the base"), ((), "the runner had no test command")])
+async def test_merge_that_turns_out_to_be_untestable_stops_and_a_new_request_covers_that(morning, test, reason):
     pull = await morning.open_by_hand(CALL)
     morning.machine.configure(test=test)
 
+    assert await morning.merge(pull) == ["checks-failed"]
     assert await morning.merge(pull) == ["merged"]
 
     assert reason in (await morning.find_request_row(pull, pull)).note
@@ -207,12 +206,14 @@ def test_offer_covers_exactly_the_repositories_that_have_a_test_command(general)
     unset = RepositorySteps()
     repositories = {"a/x1": tested, "a/*": tested, "a/x*": untested, "a/y*": unset, "a/z": unset}
     accepted = {"a/x2": tested, "b/c": tested}
-    profile = AgentLaunchProfile(PROFILE, test=general, repositories=repositories, accepted=accepted)
+    profile = AgentLaunchProfile(PROFILE, test=place_in_root(*general), repositories=repositories, accepted=accepted)
 
     offer = MergeTestOffer(PROFILE, profile.list_test_patterns())
 
     for name in ("A/X1", "a/x2", "a/x3", "a/y", "a/z", "b/c", "b/d"):
         assert offer.covers(name) == bool(profile.test_commands_for(name)), name
+        assert offer.find_pattern(name).commands_digest == profile.digest_commands_for(name), name
+    assert profile.digest_commands_for("a/x1") != profile.digest_commands_for("a/x3")
 
 
 @pytest.mark.long
@@ -275,4 +276,5 @@ async def test_base_that_failed_before_the_plans_merges_still_excuses_a_failure(
     await morning.push("web", {"use.sh": "false\n"})
     assert await morning.merge(LIBRARY_PULL) == ["merged"]
 
+    assert await morning.merge() == ["checks-failed"], "the list has not said that the command checks nothing"
     assert await morning.merge() == ["merged"]

@@ -127,7 +127,7 @@ def merge_command(
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
-    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester) for row in merge_list.pulls)
+    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap) for row in merge_list.pulls)
     call_as_operator(
         environment,
         REQUEST_OPERATION,

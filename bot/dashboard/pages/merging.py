@@ -94,7 +94,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "warnings": described.warnings,
         "is_merged": described.is_merged,
         "progress": described.request,
-        "shown": json.dumps([[row.item, row.head, row.base, row.tester] for row in described.pulls]),
+        "shown": json.dumps([[row.item, row.head, row.base, row.tester, row.gap] for row in described.pulls]),
         "is_on": described.is_on,
         "is_running": described.is_running,
         "may_write": may_write,

@@ -144,7 +144,7 @@ def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, l
         head_tested=describe_test_result(find_commit_result(pull, head, state), audience),
         has_unread_push=any(head in commits and head != commits[-1] for commits in delivered),
         merge=_describe_merge_request(pull, audience, language),
-        merge_test=strip_markdown(announce_test(preview_merge_test(pull, state), language)),
+        merge_test=strip_markdown(announce_test(preview_merge_test(pull, head, state), audience, language)),
         pins=_describe_pins(pull, head, audience, language),
         pin_commits=[
             _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins

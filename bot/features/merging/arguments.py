@@ -18,6 +18,8 @@ class ShownPull:
     base: str
     tester: str = dataclasses.field(default="", compare=False)
     """The profile whose test the person was promised, if any."""
+    gap: str | None = dataclasses.field(default=None, compare=False)
+    """The ``gap`` of the row that the person was shown. A client that leaves it out accepts the one known now."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,6 +126,8 @@ class MergeListRow:
     """The profile that tests the merge if something has moved, if there is one."""
     steps: tuple[MergeStepRow, ...] = ()
     """How far its merge has got. It is empty before a request."""
+    gap: str = ""
+    """The keys of what ``test`` names as not checked, with spaces between them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -69,7 +69,9 @@ class MergeListing:
                 dependents=tuple(sorted(self.dependents.get(pull, ()))),
                 pins=tuple(stand_in.pin for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)),
                 may_update=pull in self.updatable,
-                test_plan=plan_merge_test(pull, state, is_trusted=pull in self.trusted, own_offers=offers),
+                test_plan=plan_merge_test(
+                    pull, remote_pull.head_commit, state, is_trusted=pull in self.trusted, own_offers=offers
+                ),
             )
             for pull, remote_pull in self.pulls.items()
         )

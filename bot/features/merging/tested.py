@@ -1,4 +1,7 @@
-"""Lets a merge go on only if its result has passed the tests. Its coroutines raise Outage."""
+"""Lets a merge go on only if its result has no new failure, in a test that checks all that was announced.
+
+Its coroutines raise Outage.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -13,12 +16,13 @@ from bot.github.pulls import Send
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
+    MergeTestGap,
     MergeTestOutcome,
     find_last_test_entry,
     has_fault_since,
     list_finished_tests,
 )
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, MergeTestOrder, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, MergeTestOrder, MergeTestPlan, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
@@ -48,7 +52,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     outlook = _MergeOutlook(candidate, unmerged, send, base_commit)
     for test in _list_valid_tests(candidate):
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
-            return _STOPS.get(test.outcome)
+            return _STOPS.get(test.outcome) or _judge_gap(test.gap, pinned.test_plan.gap)
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
@@ -57,6 +61,18 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
     return Hold(MergeStage.WAITING, MergeNote(cause, (pinned.test_plan.profile,), test=order))
+
+
+def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Hold | None:
+    """Return the stop after a test with ``gap``, unless the list has ``announced`` all of that."""
+    if gap is None:
+        return None
+    # A list which warned that nothing may be compared covers any gap.
+    if announced and (announced.outcome or gap.keys <= announced.keys):
+        return None
+    named = announced.keys if announced else frozenset()
+    unnamed = tuple(command for command in gap.commands if command.digest not in named)
+    return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, gap=replace(gap, commands=unnamed)))
 
 
 def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
@@ -78,17 +94,35 @@ def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
 
 
 def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
-    """Yield the tests that count if nothing has moved since, newest first. Only a pass outlasts its request."""
+    """Yield the tests that count if nothing has moved since, newest first."""
     pinned = candidate.pinned
     state = candidate.audience.state
     for test in reversed(list_finished_tests(pinned.pull, state)):
-        if test.outcome is MergeTestOutcome.PASSED or test.entry > candidate.request.entry:
+        if test.entry > candidate.request.entry or _is_lasting_pass(test, pinned.test_plan):
             yield test
     result = find_commit_result(pinned.pull, pinned.head, state)
     if result and not result.only_in_workspace:
         own_files = MergedFiles(pinned.pull.repo, (result.base, result.commit))
         siblings = (MergedFiles(repo, (commit,)) for repo, commit in result.siblings)
-        yield MergeTest(MergeTestOutcome.PASSED, (own_files, *siblings), bool(result.stand_ins))
+        test = MergeTest(
+            outcome=MergeTestOutcome.PASSED,
+            files=(own_files, *siblings),
+            has_stand_ins=bool(result.stand_ins),
+            has_old_failures=result.has_old_failures,
+            unchecked_commands=result.unchecked_commands,
+            commands_digest=result.commands_digest,
+        )
+        if _is_lasting_pass(test, pinned.test_plan):
+            yield test
+
+
+def _is_lasting_pass(test: MergeTest, plan: MergeTestPlan) -> bool:
+    """Return whether ``test`` counts for a request that it did not run for."""
+    # The result of the base that excused a failure may be old.
+    if test.outcome is not MergeTestOutcome.PASSED or test.has_old_failures or test.unchecked_commands:
+        return False
+    are_commands_known = bool(test.commands_digest and plan.commands_digest)
+    return not are_commands_known or test.commands_digest == plan.commands_digest
 
 
 class _MergeOutlook:

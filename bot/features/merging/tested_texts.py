@@ -1,22 +1,29 @@
 """Words whether ecos tests the merge of a pull request and updates its branch."""
 
-from bot.state.feature_tables.merge_tests import MergeTestOutcome, list_finished_tests
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merge_tests import MergeTestGap, list_finished_tests
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
-from bot.state.model import State
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
 _TEXTS = MessageTemplates(__file__)
-_OUTCOMES_WITHOUT_VERDICT = (MergeTestOutcome.BASE_FAILS, MergeTestOutcome.NO_COMMAND)
 
 
-def announce_test(plan: MergeTestPlan, language: Language) -> Markdown:
-    """Return the sentence that says who tests a merge, or why nobody does. Older requests have none."""
+def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
+    """Return the sentences that say who tests a merge and what that misses, or why nobody does.
+
+    Older requests have none.
+    """
+    say = _TEXTS[language]
     if plan.untested:
-        return _TEXTS[language].untested_announced(why=plan.untested.value)
-    if plan.comes_late:
-        return _TEXTS[language].late_test_announced(profile=plan.profile)
-    return _TEXTS[language].test_announced(profile=plan.profile) if plan.profile else Markdown("")
+        return say.untested_announced(why=plan.untested.value)
+    if not plan.profile:
+        return Markdown("")
+    announce = say.late_test_announced if plan.comes_late else say.test_announced
+    sentences = [announce(profile=plan.profile)]
+    if plan.gap:
+        sentences.append(say.gap_announced(gap=describe_gap(plan.gap, audience, language)))
+    return Markdown(" ").join(sentences)
 
 
 def announce_update(pinned: PinnedPull, language: Language) -> Markdown:
@@ -24,12 +31,18 @@ def announce_update(pinned: PinnedPull, language: Language) -> Markdown:
     return _TEXTS[language].update_announced() if pinned.may_update else Markdown("")
 
 
-def explain_untested_merge(pinned: PinnedPull, state: State, language: Language) -> Markdown | None:
-    """Say why a pull request was merged without the pass that its list promised, in the words after its name."""
-    tests = list_finished_tests(pinned.pull, state)
+def describe_gap(gap: MergeTestGap, audience: Audience, language: Language) -> Markdown:
+    """Say what a test has not compared and why, as a clause. It names every command, since a request covers them."""
+    commands = [audience.words(command.words) or "…" for command in gap.commands]
+    return _TEXTS[language].test_gap(outcome=gap.outcome.value if gap.outcome else "", commands=commands)
+
+
+def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+    """Say what the test of a merged pull request has not compared, in the words after its name."""
+    tests = list_finished_tests(pinned.pull, audience.state)
     if pinned.stage is not MergeStage.MERGED or not tests:
         return None
     is_current = tests[-1].files[0].commits[0] == pinned.judged_base
-    if is_current and tests[-1].outcome in _OUTCOMES_WITHOUT_VERDICT:
-        return _TEXTS[language].merged_untested(why=tests[-1].outcome.value)
+    if is_current and (gap := tests[-1].gap):
+        return _TEXTS[language].merged_with_gap(gap=describe_gap(gap, audience, language))
     return None

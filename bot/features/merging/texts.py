@@ -10,7 +10,7 @@ from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note, list_dropped_issues
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle, list_red_prerequisites
-from bot.features.merging.tested_texts import announce_test, announce_update, explain_untested_merge
+from bot.features.merging.tested_texts import announce_test, announce_update, describe_gap, explain_merged_gap
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -117,8 +117,8 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
         reason = explain_note(pinned.note, pinned.pull, audience, language)
         has_expired = pinned.stage is MergeStage.EXPIRED
         return TEXTS[language].expired(reason=reason) if has_expired else reason
-    if untested := explain_untested_merge(pinned, audience.state, language):
-        return untested
+    if gap := explain_merged_gap(pinned, audience, language):
+        return gap
     has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
     is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
     if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (
@@ -167,6 +167,9 @@ def explain_note(note: MergeNote, pull: IssueId, audience: Audience, language: L
         waiver=format_waiver_command(pull, audience),
         is_by_agent=is_agent_pull(pull, audience.state),
     )
+    if note.gap:
+        outcome = note.gap.outcome.value if note.gap.outcome else ""
+        return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)
     if note.cause is MergeCause.BRANCH_RED:
         landing = LANDINGS.of(audience.state).get(note.items[0])
         if landing is None or landing.findings.health is not BranchHealth.RED:
@@ -258,7 +261,7 @@ def _announce_steps(pinned: PinnedPull, audience: Audience) -> Markdown:
     """Return the sentences that say what ecos does with a pull request before it merges it."""
     language = audience.language
     sentences = (
-        None if pinned.despite_checks else announce_test(pinned.test_plan, language),
+        None if pinned.despite_checks else announce_test(pinned.test_plan, audience, language),
         announce_pins(pinned.pins, audience, language),
         announce_update(pinned, language),
     )
@@ -297,7 +300,7 @@ def _render_final_report(message: MergeFinished, audience: Audience) -> str:
 def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
     link = audience.render_item_link(pinned.pull)
     harm = describe_harm(pinned.pull, audience, audience.language)
-    remark = harm or explain_untested_merge(pinned, audience.state, audience.language)
+    remark = harm or explain_merged_gap(pinned, audience, audience.language)
     return f"{link} {remark}" if remark else link
 
 

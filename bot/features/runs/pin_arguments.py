@@ -57,6 +57,8 @@ class PassedTests(Struct, frozen=True, kw_only=True):
     has_old_failures: bool = False
     """Whether something failed, and was excused since it failed on the base too."""
     unchecked_commands: UncheckedCommands = ()
+    commands_digest: Annotated[str, Meta(max_length=64)] = ""
+    """The digest of the set-up and test commands, as in the runner's offer to test merges."""
 
 
 class FailedCommand(Struct, frozen=True):

@@ -4,10 +4,11 @@ A repository's checkout is never searched for a profile.
 """
 
 import glob
+import json
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import astuple, dataclass, field, replace
 from difflib import get_close_matches
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -19,6 +20,7 @@ from bot.config.values import quote_for_error
 from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, is_credential
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
+from bot.github.writes.marker import hash_text
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
@@ -158,16 +160,24 @@ class AgentLaunchProfile:
         """Return whether the user has neither given ``repository`` a test command nor said that it has none."""
         return all(steps.test is None for steps in self._list_steps(repository))
 
+    def digest_commands_for(self, repository: str) -> str:
+        """Return a digest that changes with the set-up and test commands of ``repository``."""
+        steps = (self.setup_commands_for(repository), self.test_commands_for(repository))
+        return hash_text(json.dumps([[astuple(command) for command in commands] for commands in steps]))
+
     def list_test_patterns(self) -> tuple[RepositoryPattern, ...]:
         """Describe which repositories have a test command, for a bot that must not learn the commands."""
         names = [key for key in (*self.repositories, *self.accepted) if glob.escape(key) == key]
-        exact = (RepositoryPattern(name, bool(self.test_commands_for(name))) for name in names)
+        exact = ((name, self.test_commands_for(name)) for name in names)
         wildcards = (
-            RepositoryPattern(key, bool(steps.test))
+            (key, steps.test)
             for key, steps in reversed([*self.repositories.items()])
             if key not in names and steps.test is not None
         )
-        return (*exact, *wildcards, RepositoryPattern("*", bool(self.test)))
+        return tuple(
+            RepositoryPattern(pattern, bool(commands), self.digest_commands_for(pattern))
+            for pattern, commands in (*exact, *wildcards, ("*", self.test))
+        )
 
     def _list_steps(self, repository: str) -> list[RepositorySteps]:
         """List the settings that apply to ``repository``, in order of precedence.

@@ -28,6 +28,8 @@ class Surroundings:
     siblings: Sequence[Sibling]
     stand_ins: Sequence[PinnedSibling]
     dependencies: GitDependencies
+    commands_digest: str = ""
+    """The digest of the set-up and test commands that the profile has for the commit's repository."""
 
     @property
     def served_copies(self) -> list[ServedCopy]:
@@ -56,7 +58,11 @@ class Surroundings:
     def describe_pass(self, commit: str, base: str, *, only_in_workspace: bool = False) -> PassedTests:
         """Return the result of tests that have passed in these surroundings, as the bot stores it."""
         return PassedTests(
-            commit=commit, base=base, siblings=self.list_sibling_commits(), only_in_workspace=only_in_workspace
+            commit=commit,
+            base=base,
+            siblings=self.list_sibling_commits(),
+            only_in_workspace=only_in_workspace,
+            commands_digest=self.commands_digest,
         )
 
     def list_sibling_commits(self) -> tuple[SiblingCommit, ...]:
@@ -123,4 +129,4 @@ async def gather_surroundings(
                 dependencies = await serve_trial_merge(parts, dependencies, row.sibling)
     except (Outage, OSError) as error:
         raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
-    return Surroundings(files, siblings, stand_ins, dependencies)
+    return Surroundings(files, siblings, stand_ins, dependencies, parts.profile.digest_commands_for(repository))

@@ -9,7 +9,7 @@ from bot.frozen import dataclass
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, IssueId, RepoId
+from bot.vocabulary import Index, IssueId, RepoId, TextId
 
 MAX_TESTS_PER_PULL = 10
 
@@ -18,12 +18,37 @@ class MergeTestOutcome(StrEnum):
     """What a runner found when it tried the result of a merge."""
 
     PASSED = "passed"
+    """Nothing fails that passes on the base."""
     FAILED = "failed"
     CONFLICT = "conflict"
     BASE_FAILS = "base-fails"
+    """The base fails too, and the runner is too old to compare the two."""
     NO_COMMAND = "no-command"
     FAULT = "fault"
     """The tests could not run, as when a program is missing. The runner tries again."""
+
+
+@dataclass(frozen=True, slots=True)
+class UncheckedCommand:
+    """A test command that fails with and without the work, and names no test that could be compared."""
+
+    digest: str
+    """The digest of its words, by which it is recognised in another result."""
+    words: TextId
+
+
+@dataclass(frozen=True, slots=True)
+class MergeTestGap:
+    """What a test has not compared with the base."""
+
+    commands: tuple[UncheckedCommand, ...] = ()
+    outcome: MergeTestOutcome | None = None
+    """``BASE_FAILS`` or ``NO_COMMAND``, if it has compared nothing at all."""
+
+    @property
+    def keys(self) -> frozenset[str]:
+        """What identifies each part of the gap."""
+        return frozenset([self.outcome.value] if self.outcome else [command.digest for command in self.commands])
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +70,17 @@ class MergeTest:
     """The files of the pull request's own repository, and then those of its siblings."""
     has_stand_ins: bool = False
     entry: Index = Index(0)
+    has_old_failures: bool = False
+    """Whether a failure was excused, since the base has it too."""
+    unchecked_commands: tuple[UncheckedCommand, ...] = ()
+    commands_digest: str = ""
+    """The digest of the commands that ran, if it is known."""
+
+    @property
+    def gap(self) -> MergeTestGap | None:
+        if self.outcome in (MergeTestOutcome.BASE_FAILS, MergeTestOutcome.NO_COMMAND):
+            return MergeTestGap(outcome=self.outcome)
+        return MergeTestGap(self.unchecked_commands) if self.unchecked_commands else None
 
 
 MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])

@@ -4,6 +4,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass, replace
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.merge_tests import MergeTestGap
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, PinKind, RepoId
@@ -59,6 +60,7 @@ class MergeCause(StrEnum):
     QUEUED = "queued"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"
+    """The test could not run, which is a wait. With a ``gap`` it could not compare, which is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
     BRANCH_UNREAD = "branch-unread"
@@ -96,6 +98,10 @@ class MergeTestPlan:
     """Whether the profile that made the pull request would test it without a wrapper, so that any other may too."""
     comes_late: bool = False
     """Whether the test waits for the merge of a dependency whose code ``profile`` may not run."""
+    gap: MergeTestGap | None = None
+    """What the last test has not compared. The request covers a test with this gap, and with no other."""
+    commands_digest: str = ""
+    """The digest of the commands of ``profile``, if it is known. A pass with other commands does not count."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,6 +128,8 @@ class MergeNote:
     test: MergeTestOrder | None = None
     running_checks: tuple[str, ...] = ()
     """The checks that still run, if ``names`` are those that have not come."""
+    gap: MergeTestGap | None = None
+    """What the test has not compared, although the list did not name it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,6 +5,7 @@ request must pass without it before it is merged. ``features/runs`` writes the t
 """
 
 from bot.frozen import dataclass
+from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, is_awaiting_merge
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -31,7 +32,7 @@ class MovedPin:
 
 @dataclass(frozen=True, slots=True)
 class CommitResult:
-    """The fact that the tests of ``profile`` passed on ``commit``, with ``base`` merged in."""
+    """The fact that the tests of ``profile`` found no new failure on ``commit``, with ``base`` merged in."""
 
     commit: str
     base: str
@@ -44,6 +45,11 @@ class CommitResult:
     moved_from: str = ""
     """The parent of ``commit``, if a runner made that commit to move pins."""
     moved_pins: tuple[MovedPin, ...] = ()
+    has_old_failures: bool = False
+    """Whether a failure was excused, since the base had it too."""
+    unchecked_commands: tuple[UncheckedCommand, ...] = ()
+    commands_digest: str = ""
+    """The digest of the commands that ran. An older runner reports none."""
 
 
 @dataclass(frozen=True, slots=True)

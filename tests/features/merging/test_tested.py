@@ -120,6 +120,64 @@ def test_pass_counts_only_while_base_sibling_and_head_stay_and_never_with_stand_
     assert desk.list_merged() == []
 
 
+@pytest.mark.parametrize(
+    ("outcome", "unchecked", "words"),
+    [
+        ("passed", ("npm run lint (in web)",), "`npm run lint (in web)` checked nothing"),
+        ("base-fails", (), "the runner is too old"),
+        pytest.param("no-command", (), "the runner had no test command", marks=pytest.mark.long),
+    ],
+)
+def test_test_that_checks_less_than_announced_stops_the_merge_until_a_list_says_so(outcome, unchecked, words):
+    desk = RunnerDesk()
+    earlier_list = desk.list_shown(FIRST)
+    desk.merge(FIRST)
+
+    desk.report(outcome, unchecked_commands=unchecked)
+
+    assert desk.list_stages(FIRST) == ["checks-failed"]
+    assert words in desk.read_last_comment(FIRST)
+    assert words in desk.read_announcement()
+    with pytest.raises(UserMistake, match="has changed since it was listed"):
+        desk.ask(RequestMerge(FIRST, earlier_list))
+
+    desk.merge(FIRST)
+    desk.report(outcome, unchecked_commands=unchecked)
+
+    [row] = desk.ask(ListMerge(FIRST)).request
+    assert (row.stage, row.steps[0].state) == ("merged", "skipped")
+    assert words in row.note
+
+
+@pytest.mark.parametrize(("outcome", "unchecked"), [("passed", ("lint", "build")), ("base-fails", ())])
+def test_announced_unchecked_command_covers_no_wider_gap(outcome, unchecked):
+    desk = RunnerDesk()
+    desk.merge(FIRST)
+    desk.report("passed", unchecked_commands=("lint",))
+
+    desk.merge(FIRST)
+    desk.report(outcome, unchecked_commands=unchecked)
+
+    assert desk.list_stages(FIRST) == ["checks-failed"]
+    assert "`lint`" not in desk.read_last_comment(FIRST)
+
+
+@pytest.mark.parametrize(("excused", "digest"), [(True, "old"), (False, "new")])
+def test_pass_of_an_earlier_request_does_not_count_with_old_failures_or_other_commands(excused, digest):
+    desk = RunnerDesk()
+    desk.offer((RepositoryPattern("*", has_tests=True, commands_digest="old"),))
+    desk.start_checks(FIRST)
+    desk.merge(FIRST)
+    desk.report("passed", has_old_failures=excused)
+    assert desk.find_job() is None
+
+    desk.merge(
+        FIRST, offers=(MergeTestOffer(PROFILE, (RepositoryPattern("*", has_tests=True, commands_digest=digest),)),)
+    )
+
+    assert desk.find_job()
+
+
 def test_only_the_promised_profile_can_report_and_only_on_the_current_order():
     desk = RunnerDesk()
     desk.ask(Enroll("other"))
@@ -202,7 +260,7 @@ def test_work_of_an_older_runner_or_that_needs_its_workspace_is_merged_on_a_move
     assert [row.stage for row in harness.ask(ListMerge(harness.plan)).request] == ["merged"]
 
 
-@pytest.mark.parametrize(("outcome", "flaws"), [("failed", ["dependency-changed"]), ("fault", [])])
+@pytest.mark.parametrize(("outcome", "flaws"), [("failed", ["dependency-changed"]), ("fault", []), ("base-fails", [])])
 def test_only_a_failed_test_sends_an_agents_pull_request_to_repair(outcome, flaws):
     harness = run_harness.RunHarness(store=build_store())
     harness.ask(OfferMergeTests(run_harness.PROFILE, "laptop", EVERYWHERE))
@@ -240,6 +298,31 @@ def open_tested_pull(harness, **options):
     store = harness.world.store
     pull = store.issues[harness.get_item_id(f"WAZAA#{run_harness.NUMBER}")]
     return job, PassedTests(commit=pull.branch.head, base=tip(store, pull.at.repo), **options)
+
+
+@pytest.mark.parametrize(
+    ("result", "is_tested_anew"),
+    [
+        ({"commands_digest": "today"}, False),
+        ({}, False),
+        ({"commands_digest": "yesterday"}, True),
+        ({"has_old_failures": True}, True),
+        ({"unchecked_commands": ("make lint",)}, True),
+    ],
+)
+def test_result_of_an_unmoved_commit_counts_only_without_excuses_and_with_the_same_commands(result, is_tested_anew):
+    harness = run_harness.RunHarness(store=build_store())
+    patterns = (RepositoryPattern("*", has_tests=True, commands_digest="today"),)
+    harness.ask(OfferMergeTests(run_harness.PROFILE, "laptop", patterns))
+    job, passed = open_tested_pull(harness, **result)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
+    harness.settle()
+    announcement = harness.ask(ListMerge(harness.plan)).pulls[0].test
+
+    request_merge(harness, harness.plan)
+
+    assert bool(harness.ask(ListChores()).merge_tests) == is_tested_anew
+    assert ("`make lint` checked nothing" in announcement) == bool(passed.unchecked_commands)
 
 
 @pytest.mark.parametrize("has_vouched", [True, False])
@@ -403,7 +486,7 @@ def test_failed_check_of_a_queued_pull_request_holds_the_related_ones_ahead_of_i
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("base-fails", "skipped")])
+@pytest.mark.parametrize(("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("base-fails", "held")])
 def test_step_of_the_tests_counts_as_passed_only_after_a_pass(outcome, state):
     desk = RunnerDesk()
     desk.merge(FIRST)

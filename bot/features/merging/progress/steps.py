@@ -82,7 +82,7 @@ class _StepFinder:
             return MergeStepState.SKIPPED
         tests = list_finished_tests(pinned.pull, self._state)
         if tests and tests[-1].entry > self._request.entry:
-            if tests[-1].outcome in (MergeTestOutcome.BASE_FAILS, MergeTestOutcome.NO_COMMAND):
+            if tests[-1].gap:
                 return MergeStepState.SKIPPED
             if tests[-1].outcome is MergeTestOutcome.PASSED:
                 return MergeStepState.PASSED

@@ -155,7 +155,7 @@ def describe_merge(
             _make_row(pinned, audience),
             pins=str(announce_pins(pinned.pins, audience, language)),
             branch_update=str(announce_update(pinned, language)),
-            test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, language)),
+            test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
         )
         for pinned in apply_named_releases(waive_checks(listing.pin_pulls(state, offers), waived), releases, state)
     ]
@@ -211,7 +211,7 @@ async def request_merge(
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
         for pinned in apply_named_releases(listing.pin_pulls(state, offers), arguments.releases, state)
     }
-    if changed := [shown.item for shown in arguments.pulls if shown not in current]:
+    if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown)]:
         raise ListOutdated(changed)
     pulls = tuple(pinned for shown, pinned in current.items() if shown in arguments.pulls)
     if not pulls:
@@ -223,6 +223,14 @@ async def request_merge(
     listed_at = Instant(max(0, min(arguments.listed_at, requested_at)))
     request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at)
     await calls.submit_and_await_decision(MergeCalled(item, request))
+
+
+def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull) -> bool:
+    """Return whether the pull request is still listed, and no test has found a gap that its row did not name."""
+    if pinned is None:
+        return False
+    gap = pinned.test_plan.gap
+    return gap is None or shown.gap is None or gap.keys <= {*shown.gap.split()}
 
 
 def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:
@@ -280,6 +288,7 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
         stage=stage,
         note=str(note),
         tester=pinned.test_plan.profile,
+        gap=" ".join(sorted(pinned.test_plan.gap.keys)) if pinned.test_plan.gap else "",
         despite_checks=pinned.despite_checks,
     )
 

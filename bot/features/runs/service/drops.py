@@ -134,13 +134,14 @@ async def record_revert(calls: Calls, caller: Caller, report: types.ReportRevert
     drop = DROPS.of(caller.state)[issue]
     if (drop.stage, drop.head) == (stage, report.head):
         return False
+    result, texts = build_commit_result(calls, caller, issue, report.passed)
     call = RevertCalled(
         item=issue,
         stage=stage,
         head=report.head,
         is_empty=is_empty,
-        result=build_commit_result(report.passed, caller) if report.passed else None,
+        result=result,
         needs_repair=report.needs_repair,
     )
-    await calls.submit_and_await_decision(call)
+    await calls.submit_and_await_decision(call, *texts)
     return True

@@ -22,6 +22,8 @@ from bot.features.runs.chore_arguments import Chores, ListChores
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
+from bot.features.runs.pin_arguments import PassedTests
+from bot.features.runs.pin_facts import PushAnnounced
 from bot.features.runs.plan_review.arguments import PlanReviewOffer, ReportPlanReview, TakePlanReview
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
@@ -65,6 +67,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_pull
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
@@ -275,7 +278,7 @@ class RunService:
             if params.pushing:
                 await self._record_push(caller, booking, params.pushing, params)
             elif params.passed:
-                await pins.record_announced_push(self._runner_calls, caller, booking.item, params.passed)
+                await self._record_announced_push(caller, booking.item, params.passed)
             if not params.text_digest:
                 # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
                 await self._stale_work.wait_until_fresh(partial(self._stale_work.check_item, caller, booking.item))
@@ -310,6 +313,12 @@ class RunService:
             stale=explain_publishing_delay(caller, booking, staleness),
         )
 
+    async def _record_announced_push(self, caller: Caller, issue: IssueId, passed: PassedTests) -> None:
+        """Record the result of a commit before its runner pushes it. Raises Outage."""
+        result, texts = pins.build_commit_result(self._calls, caller, issue, passed)
+        if result and UNDELIVERED_RESULTS.of(caller.state).get(issue) != result:
+            await self._runner_calls.submit(PushAnnounced(issue, result), *texts)
+
     async def _record_push(
         self, caller: Caller, booking: AttemptBooking, work: types.PushedWork, params: types.Beat
     ) -> None:
@@ -317,9 +326,9 @@ class RunService:
         delivery, texts = build_delivery(
             self._calls, caller, booking, work, pull=booking.item, broke_off=params.broke_off
         )
-        result = pins.build_commit_result(params.passed, caller) if params.passed else None
+        result, result_texts = pins.build_commit_result(self._calls, caller, booking.item, params.passed)
         call = PushCalled(booking.item, caller.holder.agent, booking.token, delivery, result)
-        await self._runner_calls.submit(call, *texts)
+        await self._runner_calls.submit(call, *texts, *result_texts)
 
     async def _find_stop_for_competing_pull(
         self, caller: Caller, booking: AttemptBooking
@@ -358,6 +367,7 @@ class RunService:
         if ending not in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
             stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(caller, booking)
             ending = stop[0] if stop else ending
+        result, result_texts = pins.build_commit_result(self._calls, caller, item, params.passed)
         call = EndCalled(
             item=item,
             profile=profile,
@@ -368,7 +378,7 @@ class RunService:
             pull=IssueId(item.repo, params.pull_request) if params.pull_request else None,
             broke_off=params.broke_off,
             given_back=_find_attempts_by_token(caller, params.give_back),
-            result=pins.build_commit_result(params.passed, caller) if params.passed else None,
+            result=result,
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
@@ -377,7 +387,11 @@ class RunService:
         need = rules.find_need_after_attempt(ended, booking, caller.state, caller.ports.now())
         texts = build_question_texts(self._calls, caller, item, need)
         await self._runner_calls.submit(
-            replace(call, need=need, question=texts[0].id if texts else None), *texts, *delivered_texts, *fault_texts
+            replace(call, need=need, question=texts[0].id if texts else None),
+            *texts,
+            *delivered_texts,
+            *fault_texts,
+            *result_texts,
         )
         assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):

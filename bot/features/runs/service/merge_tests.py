@@ -7,6 +7,7 @@ from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.merging.testers import has_vouched_for
 from bot.features.runs import merge_test_arguments as types
 from bot.features.runs.merge_test_facts import MergeTestCalled, MergeTestOfferCalled
+from bot.features.runs.service.pins import build_unchecked_commands
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.merge_tests import (
@@ -17,7 +18,7 @@ from bot.state.feature_tables.merge_tests import (
     find_last_test_entry,
     has_fault_since,
 )
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeTestOrder, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeTestOrder, PinnedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.vocabulary import Index, IssueId, RepoId
 
@@ -81,8 +82,17 @@ async def record_merge_test(calls: Calls, caller: Caller, report: types.ReportMe
         for row in (report.files, *report.siblings)
         if row.repository_id in caller.sees
     )
-    test = MergeTest(outcome, files, report.has_stand_ins)
-    await calls.submit_and_await_decision(MergeTestCalled(pull, test))
+    unchecked, texts = build_unchecked_commands(calls, pull, report.unchecked_commands)
+    request = find_merge_request(pull, caller.state)
+    test = MergeTest(
+        outcome=outcome,
+        files=files,
+        has_stand_ins=report.has_stand_ins,
+        has_old_failures=report.has_old_failures,
+        unchecked_commands=unchecked,
+        commands_digest=request[1].test_plan.commands_digest if request else "",
+    )
+    await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts)
     return True
 
 

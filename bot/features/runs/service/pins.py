@@ -1,20 +1,21 @@
 """Lists the pull requests that runners must test without stand-ins, and takes the results of their tests."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.runs import pin_arguments as types
-from bot.features.runs.pin_facts import PinsCalled, PushAnnounced
+from bot.features.runs.pin_facts import PinsCalled
 from bot.features.runs.service.questions import get_item_language
-from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.frozen import replace
+from bot.github.writes.marker import hash_text
+from bot.record.text import Text
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
+from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.merges import LibraryPin, find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.pull_tests import (
-    UNDELIVERED_RESULTS,
     CommitResult,
     MovedPin,
     PinObstacle,
@@ -31,17 +32,34 @@ from bot.vocabulary import IssueId, PinStage, RepoId
 _STAGES_WITH_JOB = (PinStage.DUE, PinStage.RELEASE, PinStage.FAULT)
 
 
-def build_commit_result(passed: types.PassedTests, caller: Caller) -> CommitResult:
-    """Convert a runner's test result to the form in which it is stored."""
+def build_commit_result(
+    calls: Calls, caller: Caller, item: IssueId, passed: types.PassedTests | None
+) -> tuple[CommitResult | None, list[Text]]:
+    """Convert a runner's test result for ``item`` to the form in which it is stored, and the texts that it needs."""
+    if passed is None:
+        return None, []
+    unchecked, texts = build_unchecked_commands(calls, item, passed.unchecked_commands)
     siblings = [sibling for sibling in passed.siblings if sibling.id in caller.sees]
-    return CommitResult(
+    result = CommitResult(
         commit=passed.commit,
         base=passed.base,
         profile=caller.holder.agent,
         siblings=tuple((RepoId(sibling.id), sibling.commit) for sibling in siblings),
         stand_ins=tuple(filter(None, map(_build_stand_in, siblings))),
         only_in_workspace=passed.only_in_workspace,
+        has_old_failures=passed.has_old_failures,
+        unchecked_commands=unchecked,
+        commands_digest=passed.commands_digest,
     )
+    return result, texts
+
+
+def build_unchecked_commands(
+    calls: Calls, item: IssueId, commands: Iterable[str]
+) -> tuple[tuple[UncheckedCommand, ...], list[Text]]:
+    """Return ``commands`` as the log has them, and their words as texts that are erased with ``item``."""
+    texts = [calls.build_text(command, item) for command in commands]
+    return tuple(UncheckedCommand(hash_text(text.content), text.id) for text in texts), texts
 
 
 def _build_stand_in(sibling: types.SiblingCommit) -> UsedStandIn | None:
@@ -51,13 +69,6 @@ def _build_stand_in(sibling: types.SiblingCommit) -> UsedStandIn | None:
     repo = RepoId(sibling.id)
     pin = LibraryPin(repo, package.toolchain, package.package, package.kind)
     return UsedStandIn(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))
-
-
-async def record_announced_push(calls: RunnerCalls, caller: Caller, issue: IssueId, passed: types.PassedTests) -> None:
-    """Record the result of a commit before its runner pushes it. Raises Outage."""
-    result = build_commit_result(passed, caller)
-    if UNDELIVERED_RESULTS.of(caller.state).get(issue) != result:
-        await calls.submit(PushAnnounced(issue, result))
 
 
 def list_pin_jobs(caller: Caller, profile: str) -> Iterator[types.PinJob]:
@@ -132,12 +143,12 @@ async def record_pin_report(calls: Calls, caller: Caller, report: types.ReportPi
     jobs = list_pin_jobs(caller, caller.holder.agent)
     if not any(caller.resolve_item(job.pull_request) == pull for job in jobs):
         return False
-    if report.passed:
-        result = build_commit_result(report.passed, caller)
+    result, texts = build_commit_result(calls, caller, pull, report.passed)
+    if result:
         if report.moved:
             moved_pins = tuple(MovedPin(moved.package, moved.target) for moved in report.moved)
             result = replace(result, moved_from=report.head, moved_pins=moved_pins)
-        await calls.submit_and_await_decision(PinsCalled(pull, result=result))
+        await calls.submit_and_await_decision(PinsCalled(pull, result=result), *texts)
     elif report.obstacle:
         await _record_obstacle(calls, caller, pull, PinStage(report.obstacle), report)
     return True
