@@ -61,6 +61,8 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
     for rule in fields(before.agent_rules):
         if getattr(before.agent_rules, rule.name) and not getattr(after.agent_rules, rule.name):
             yield f"`agent_rules` has no `{rule.name}` any more: agents are not bound by it now"
+    if before.agent_rules.runner_label and not after.agent_rules.runner_label:
+        yield "`agent_rules` has `label: false` now: a runner takes every ready issue of a maintainer"
     if any(group not in before.trust for group in after.trust):
         yield "`trust` has a new or changed group: its repositories may now show each other's items"
     if any(group not in before.share_code for group in after.share_code):

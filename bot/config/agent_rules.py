@@ -32,8 +32,11 @@ def _apply_rule(rules: AgentRules, key: str, entry: Entry) -> AgentRules:
 
 
 def _parse_label(entry: Entry) -> str:
+    """Return the label's name, or an empty string for ``false``."""
     if entry.is_boolean():
-        raise entry.build_mistake("write the label's name, such as agent-ready, or remove the line")
+        if entry.parse_boolean():
+            raise entry.build_mistake("write the label's name, such as agent-ready, or false if no agent needs one")
+        return ""
     if len(name := entry.parse_name()) > MAX_LABEL_LENGTH:
         raise entry.build_mistake(f"GitHub takes at most {MAX_LABEL_LENGTH} characters")
     return name

@@ -315,7 +315,7 @@ class Entry:
 
     def is_boolean(self) -> bool:
         """Return whether YAML reads this value as true or false, as it does for ``no`` but not for ``"no"``."""
-        return self.node is not None and self.node.tag == "tag:yaml.org,2002:bool"
+        return isinstance(self.value, bool) if self.node is None else self.node.tag == "tag:yaml.org,2002:bool"
 
     def _is_empty(self) -> bool:
         """Return whether the value is empty. Raises ConfigMistake if that is because YAML took a number for a

@@ -96,8 +96,10 @@ AGENT_KEYS: Keys = {
 
 RULE_KEYS: Keys = {
     "label": {
-        "description": "Agents take only issues with this label. A maintainer who sets it approves the issue's text.",
-        **_LABEL,
+        "description": "Agents take only issues with this label. A maintainer who sets it approves the issue's text. "
+        "Without this key, a runner needs the label agent-ready, and other agents need none. "
+        "With false, a runner needs none either.",
+        "anyOf": [_LABEL, {"const": False}],
     },
     "skip_unreadable": {
         "description": "Whether agents neither take nor finish an issue whose text they may not read. "
@@ -192,7 +194,8 @@ SERVER_ONLY_KEYS: Keys = {
         "examples": [{"anna": {"skills": ["python", "docs"], "capacity": 2}}],
     },
     "agent_rules": {
-        "description": "What coding agents may take and finish. Each rule is off unless set.",
+        "description": "What coding agents may take and finish. "
+        "Each rule is off unless set, but a runner needs a label by default.",
         **_build_mapping_schema(RULE_KEYS),
         "examples": [{"label": "agent-ready", "skip_unreadable": True, "max_releases": 3}],
     },

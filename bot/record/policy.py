@@ -79,12 +79,15 @@ class WorkerSkillProfile:
     capacity: int = 1
 
 
+DEFAULT_RUNNER_LABEL = "agent-ready"
+
+
 @dataclass(frozen=True, slots=True)
 class AgentRules:
     """The restrictions on agents under the policy's key ``agent_rules``. Each is off by default."""
 
     label: str | None = None
-    """If set, agents take only issues with this label."""
+    """If set, agents take only issues with this label. It is empty for ``label: false``, which frees runners too."""
     skip_unreadable: bool = False
     """Whether agents neither take nor finish an issue whose text they may not read."""
     approve_filed: bool = False
@@ -97,6 +100,14 @@ class AgentRules:
     """Whether ``done`` refuses a pull request that closes only other issues."""
     publish_done_note: bool = False
     """Whether the note of ``done`` is also posted in public repositories."""
+
+    @property
+    def runner_label(self) -> str | None:
+        """The label that gives an issue to a runner, or None if a runner needs none.
+
+        A runner spends money while nobody watches, so it needs a label unless the policy says otherwise.
+        """
+        return DEFAULT_RUNNER_LABEL if self.label is None else self.label or None
 
 
 @dataclass(frozen=True, slots=True)

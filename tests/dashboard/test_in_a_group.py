@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import BEAT, ENROLL, NEXT
+from bot.features.runs.operations import BEAT, ENROLL, NEXT, REQUEST
 from bot.messaging.tokens import OPERATOR_GRANT
 from tests.cli.living import open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group
@@ -59,6 +59,7 @@ async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_anot
         assert await group.wait_for_leader() != "c"
         call = group.up["a"].bot.operations.run
         await call(ENROLL, OPERATOR_GRANT, runs.Enroll("coder"))
+        await call(REQUEST, OPERATOR_GRANT, runs.Request("FLUENCE#20"))
         job = (await call(NEXT, OPERATOR_GRANT, runs.Next("coder", "laptop"))).job
         assert job is not None
         beat, item = (runs.Beat("coder", job.token, 1, output="some words"), job.item.replace("#", "/"))

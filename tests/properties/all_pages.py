@@ -61,6 +61,7 @@ def populate_agent_runs(harness: AgentHarness, text: str) -> list[PathParameters
         plan = harness.create_issue("anna", "WAZAA", "For runners")
         item = harness.create_issue("anna", "WAZAA", text, f"Part of {plan}")
         harness.settle()
+        harness.call("terminal", runs.Request(item))
         token = start_agent_attempt(harness, "terminal", text, slot=slot, plan=plan)
         assert token
         if slot == 1:

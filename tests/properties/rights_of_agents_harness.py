@@ -101,7 +101,8 @@ class World:
         agents = case.agent, Agent("insider", (self.hidden.repo,))
         rules = dict.fromkeys(("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1)
         self.harness = harness(
-            replace(build_test_policy(agent_rules=rules), agents=agents), course=SimulationSettings(seed)
+            replace(build_test_policy(agent_rules=rules | {"label": False}), agents=agents),
+            course=SimulationSettings(seed),
         )
         self.who = "eve/left" if seed % 2 else "eve"
         self.heard: list[str] = []

@@ -112,7 +112,9 @@ class World:
         self.case = case = CASES[seed % len(CASES)]
         self.dice, self.secret, self.busy = Random(seed), Random(f"{seed} {busy}"), busy
         self.hidden = parse_issue_name(case.hidden)
-        rules = build_test_policy(master_issues=[str(parse_issue_name(PLAN)), str(self.hidden)])
+        rules = build_test_policy(
+            master_issues=[str(parse_issue_name(PLAN)), str(self.hidden)], agent_rules={"label": False}
+        )
         team = Agent("ada", (WAZAA,)), Agent("insider", (self.hidden.repo,))
         self.harness = harness = AgentHarness(
             replace(rules, agents=team), course=SimulationSettings(seed), store=build_seeded_store(STORY)

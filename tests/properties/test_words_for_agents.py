@@ -67,7 +67,7 @@ class World:
 
     def __init__(self, seed: int) -> None:
         self.dice, self.numbers, self.strict = Random(seed), count(), seed % 4 != 2
-        self.harness = harness_with(STRICT if self.strict else {}, polls=seed % 2 == 1)
+        self.harness = harness_with(STRICT if self.strict else {"label": False}, polls=seed % 2 == 1)
         self.harness.act(acts.SetRole(MAINTAINER, parse_issue_name("FLUENCE#1").repo, BOT, Permission.WRITE))
         self.items, self.approved, self.seen = [CHORE], set[str](), set[str]()
         self.tokens: dict[str, int] = {}

@@ -65,7 +65,7 @@ def describe_agent_issues(ledger: LedgerView) -> Iterator[str]:
     """Yield lines that tell the user which issues an agent would start."""
     issues = list_agent_issues(ledger.state)
     audience = ledger.build_audience()
-    label = ledger.state.policy.agent_rules.label
+    label = ledger.state.policy.agent_rules.runner_label
     eligible = f"issues with the label {label}" if label else "all issues"
     if not issues:
         yield f"An agent works on the plans that you approve, and on {eligible}. None would start now."

@@ -41,7 +41,7 @@ from bot.errors import UserMistake
 from bot.features.awareness.ranking import list_plan_signals
 from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
 from bot.features.awareness.stage.position import PlanCondition
-from bot.features.claims.barriers import find_policy_barrier
+from bot.features.claims.barriers import find_runner_barrier
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
@@ -267,7 +267,7 @@ def _is_all_under_way(plan: IssueId, card: StageCard, viewer: Viewer) -> bool:
         return False
     work = viewer.audience.work
     waiting = list_issues_to_request(plan, work)
-    return not any(find_policy_barrier(issue, work.state) for issue in waiting)
+    return not any(find_runner_barrier(issue, work.state) for issue in waiting)
 
 
 def _parse_master_and_time(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:

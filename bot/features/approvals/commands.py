@@ -66,7 +66,8 @@ def _handle_approve_text(command: ApproveText, speaker: Speaker, situation: Situ
 
 
 def _render_approval_confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
-    return TEXTS[audience.language].confirmed(label=audience.state.policy.agent_rules.label)
+    rules = audience.state.policy.agent_rules
+    return TEXTS[audience.language].confirmed(label=rules.label, runner_label=rules.runner_label)
 
 
 def _render_approval_refused(message: ApprovalRefused, audience: Audience) -> str:

@@ -52,7 +52,7 @@ def record_text_edit(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
-    """Approve an issue's text when a person with triage rights sets the policy's label on it.
+    """Approve an issue's text when a person with triage rights sets the label for agents on it.
 
     For the labels that an issue's template sets, GitHub names the issue's author as the person who set them.
     """
@@ -81,8 +81,8 @@ def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _find_added_approval_label(inbound: Inbound, state: State) -> str | None:
-    """Return the policy's approval label if ``inbound`` says that it was set on an issue, and otherwise ``None``."""
-    label = state.policy.agent_rules.label
+    """Return the label for agents if ``inbound`` says that it was set on an issue, and otherwise ``None``."""
+    label = state.policy.agent_rules.runner_label
     if label is None or not isinstance(inbound, ItemWritten):
         return None
     is_set = inbound.item.kind is ItemKind.ISSUE and inbound.label == hash_exact_label_name(label)

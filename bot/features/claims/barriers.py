@@ -50,7 +50,6 @@ class BarrierChecker:
         is_agent = worker.agent and worker != TERMINAL_HOLDER
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
         self._state = state
-        self._requires_label_or_approval = rules.label or rules.approve_filed
         self._agent = worker.agent
         profile = build_roster(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
@@ -60,13 +59,15 @@ class BarrierChecker:
 
     def find_barrier(self, item: IssueId) -> AgentBarrier | None:
         """Return the barrier that keeps the worker from ``item``, or ``None`` if there is none."""
-        if self._requires_label_or_approval and (barrier := self._find_policy_barrier(item)):
+        if barrier := self._find_policy_barrier(item):
             return barrier
         if self.rules.obey_roster and self._lacks_skill(item):
             return AgentBarrier.NO_SKILL
         return None
 
     def _find_policy_barrier(self, item: IssueId) -> AgentBarrier | None:
+        if not (self.rules.label or self.rules.approve_filed):
+            return None
         return find_policy_barrier(item, self._state, self._agent)
 
     def _lacks_skill(self, item: IssueId) -> bool:
@@ -89,7 +90,7 @@ class RunnerBarrierChecker(BarrierChecker):
     def _find_policy_barrier(self, item: IssueId) -> AgentBarrier | None:
         if item == self._requested_issue:
             return _find_approval_barrier(item, self._state)
-        return super()._find_policy_barrier(item)
+        return find_runner_barrier(item, self._state, self._agent)
 
     def _lacks_skill(self, item: IssueId) -> bool:
         """Return whether the runner's agent has none of the skills that ``item`` requires.
@@ -107,8 +108,16 @@ class RunnerBarrierChecker(BarrierChecker):
 def find_policy_barrier(item: IssueId, state: State, agent: str = "") -> AgentBarrier | None:
     """Return the barrier that keeps ``agent`` from ``item`` regardless of skills: a missing label or approval.
 
-    If ``agent`` is empty, the answer is for an agent in general.
+    If ``agent`` is empty, the answer is for an agent in general. An agent that connects by itself needs a
+    label only if the policy names one.
     """
+    if state.policy.agent_rules.label:
+        return find_runner_barrier(item, state, agent)
+    return _find_approval_barrier(item, state)
+
+
+def find_runner_barrier(item: IssueId, state: State, agent: str = "") -> AgentBarrier | None:
+    """Return the barrier that keeps a runner with the profile ``agent``, or with any profile, from ``item``."""
     if lacks_required_label(item, state) and not is_run_requested(item, agent, state):
         return AgentBarrier.NO_LABEL
     return _find_approval_barrier(item, state)
@@ -134,8 +143,8 @@ def collect_required_skills(item: IssueId, known_skills: Collection[str], state:
 
 
 def list_agent_issues(state: State) -> list[IssueId]:
-    """Return the open issues that the policy lets an agent take once they are ready."""
+    """Return the open issues that the policy lets a runner take once they are ready."""
     issues = (item for item in state.items if is_open_issue_in_served_repo(item, state))
     return sorted(
-        item for item in issues if find_policy_barrier(item, state) is None and not is_manual_step(item, state)
+        item for item in issues if find_runner_barrier(item, state) is None and not is_manual_step(item, state)
     )

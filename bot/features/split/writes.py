@@ -157,7 +157,7 @@ def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audienc
         name=Markdown(str(get_issue_ref(state, action.item))), draft=split.draft, login=split.by.login
     )
     skills = (f"skill:{normalize_skill_name(skill)}" for skill in issue.skills)
-    label = MANUAL_STEP_LABEL if issue.is_manual else state.policy.agent_rules.label
+    label = MANUAL_STEP_LABEL if issue.is_manual else state.policy.agent_rules.runner_label
     labels = tuple(dict.fromkeys(filter(None, (*skills, label))))
     if issue.is_manual:
         body += f"\n\n{texts.manual_note(label=label)}"

@@ -96,10 +96,7 @@ class GuidedPlan:
             await cancel_and_wait(other_issues)
 
     async def _run_requested_issues(self) -> None:
-        """Run each other issue once at which the visitor presses Run.
-
-        The demo's policy asks for no label, so a runner without a plan would take every ready issue.
-        """
+        """Run each other issue once at which the visitor presses Run."""
         served: set[tuple[IssueId, RunRequest]] = set()
         while True:
             requests = RUN_REQUESTS.of(self.lab.stage.run.bot.state)

@@ -69,7 +69,10 @@ def shop(
     default_branch: str = MAIN,
     merge_methods: tuple[str, ...] = MERGE_METHODS,
 ) -> Story:
-    """Private repositories that trust each other, without issues. ``policy``: more keys of ``ecosystem.yml``."""
+    """Return a story with private repositories that trust each other, in which a runner needs no label.
+
+    It has no issues. ``policy`` has more keys of ``ecosystem.yml``.
+    """
     roles = {USER: Permission.ADMIN, REVIEWER: Permission.WRITE}
     ecosystem = Ecosystem(
         "ecos",
@@ -89,7 +92,8 @@ def shop(
         ),
     )
     trust = [[f"{OWNER}/{one}" for one in names]] if names[1:] else []
-    keys = json.dumps({"owners": [OWNER], "adopted": [OWNER], "trust": trust, **(policy or {})})
+    usual_keys = {"owners": [OWNER], "adopted": [OWNER], "trust": trust, "agent_rules": {"label": False}}
+    keys = json.dumps({**usual_keys, **(policy or {})})
     return Story(OWNER, Instant(0), ecosystem, (), (), parse_document(keys, "the policy"))
 
 

@@ -18,7 +18,7 @@ _get_cached_label_digest = lru_cache(maxsize=1)(hash_label_as_skill)
 class RunRequest:
     """The operator's request that an agent work on an issue.
 
-    It stands in for the label that the policy requires, and it ends when somebody removes that label.
+    It stands in for the label that a runner needs, and it ends when somebody removes that label.
     """
 
     by: Actor
@@ -35,8 +35,8 @@ RUN_REQUESTS = FeatureTable("run_requests", IssueId, RunRequest)
 
 
 def lacks_required_label(item: IssueId, state: State) -> bool:
-    """Return whether the policy requires a label for work by agents that ``item`` does not have."""
-    label = state.policy.agent_rules.label
+    """Return whether ``item`` lacks the label that a runner needs to work on it."""
+    label = state.policy.agent_rules.runner_label
     return bool(label and not has_label(item, _get_cached_label_digest(label), state))
 
 

@@ -8,22 +8,30 @@ from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
-from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.replica.harness import build_seeded_store, parse_issue_name
+from bot.record.policy import Policy
+from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
+from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 PROFILE, CHORE, NUMBER = "coder", "WAZAA#31", 60
 WAZAA = parse_issue_name(CHORE).repo
+POLICY = replace(build_test_policy(), agents=AGENTS)
+
+
+def free_runners_from_label(policy: Policy) -> Policy:
+    """Return ``policy`` with ``label: false``, unless it names a label."""
+    return replace(policy, agent_rules=replace(policy.agent_rules, label=policy.agent_rules.label or ""))
 
 
 class RunHarness(AgentHarness):
     """An agent harness with an enrolled runner profile, whose runner works on the issue ``plan``.
 
-    ``issues`` are the parts of the plan, and ``issue`` is the first of them.
+    ``issues`` are the parts of the plan, and ``issue`` is the first of them. The runner needs a label only
+    if the policy names one, or with ``needs_label``.
     """
 
-    def __init__(self, parts: int = 1, **more: Any) -> None:
-        super().__init__(**more)
+    def __init__(self, parts: int = 1, *, policy: Policy = POLICY, needs_label: bool = False, **more: Any) -> None:
+        super().__init__(policy=policy if needs_label else free_runners_from_label(policy), **more)
         self.plan = self.create_issue("anna", "WAZAA", "A plan")
         self.issues = [self.part() for _ in range(parts)]
         self.issue, self.limits = self.issues[0], runs.ProfileLimits(slots=4)

@@ -10,7 +10,7 @@ import pytest
 
 from bot.api.operation import Operation
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import END, ENROLL, NEXT
+from bot.features.runs.operations import END, ENROLL, NEXT, REQUEST
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.operations import OPERATIONS
 from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
@@ -47,6 +47,8 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
 
         await wait_until_bot_idle(life, replica)
         await runner(ENROLL, runs.Enroll("coder"))
+        for issue in ("FLUENCE#20", "FLUENCE#21"):
+            await runner(REQUEST, runs.Request(issue))
         asked = runs.Next("coder", "laptop", limits=runs.ProfileLimits(slots=2))
         lost, job = [(await runner(NEXT, asked)).job for _ in range(2)]
         other = (await runner(NEXT, runs.Next("coder", "desktop"))).job

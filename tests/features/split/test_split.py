@@ -31,7 +31,6 @@ from tests.features.split.split_harness import (
     start_with_crew_answer,
     start_with_split_proposal,
 )
-from tests.replica.harness import build_test_policy
 from tests.replica.virtual import SimulationSettings
 
 
@@ -61,7 +60,7 @@ def test_split_proposes_no_issue_for_a_line_that_references_an_unlinked_issue() 
 
 
 def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
-    world = start_with_split_proposal(rules=build_test_policy(agent_rules={"label": "agent-ready"}))
+    world = start_with_split_proposal()
     text = world.list_reply_texts(HERE)[-1]
     assert "No model was used: ecos proposes one issue for each open task" in text
     assert "- [x] N1 `Load tests by anna`\n- [x] N2 `Latency report" in text

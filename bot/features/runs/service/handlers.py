@@ -137,7 +137,7 @@ class RunService:
         item = await self._resolve_item_when_fresh(caller, params.item)
         issues = requesting.list_issues_to_run(item, caller.build_work_model())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
-        return types.InspectionResult(caller.state.policy.agent_rules.label, tuple(candidates))
+        return types.InspectionResult(caller.state.policy.agent_rules.runner_label, tuple(candidates))
 
     async def _resolve_item_when_fresh(self, caller: Caller, reference: str) -> IssueId:
         """Resolve a reference to an item once ecos has caught up with GitHub, since the item may be new.

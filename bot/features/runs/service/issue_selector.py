@@ -239,7 +239,7 @@ class IssueSelector:
             if item not in self._startable_blocked_issues
         ]
         reasons["on hold"] = on_hold
-        placeholders = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
+        placeholders = {"label": self._state.policy.agent_rules.runner_label, "profile": self.budget.profile}
         placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
         parts = [self._describe_issues(issues, text, placeholders) for text, issues in reasons.items() if issues]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"

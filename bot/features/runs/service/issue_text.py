@@ -119,7 +119,7 @@ class IssueChangeDetector:
             return _EDITED_MESSAGE
         version = _get_stored_version(caller, item)
         # An issue that ecos knows without the label runs because the operator asked for it.
-        label = None if lacks_required_label(item, caller.state) else caller.state.policy.agent_rules.label
+        label = None if lacks_required_label(item, caller.state) else caller.state.policy.agent_rules.runner_label
         change = _describe_change(await _fetch_issue(caller, item), label, agent_text_digest)
         # If ecos knows that the issue is closed, it has nothing more to read.
         if change and has_state(item, ItemState.OPEN, caller.state):

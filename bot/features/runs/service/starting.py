@@ -10,7 +10,7 @@ from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
 from bot.errors import Outage, UserMistake
-from bot.features.claims.barriers import AgentBarrier, find_policy_barrier
+from bot.features.claims.barriers import AgentBarrier, find_runner_barrier
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.rules import find_status_refusal
 from bot.features.claims.tools.backlog import RankedBacklog
@@ -392,11 +392,11 @@ def _explain_missing_label(caller: Caller, params: types.Next) -> str:
     if not params.issue:
         return ""
     issue = caller.resolve_item(params.issue)
-    if find_policy_barrier(issue, caller.state, caller.holder.agent) is not AgentBarrier.NO_LABEL:
+    if find_runner_barrier(issue, caller.state, caller.holder.agent) is not AgentBarrier.NO_LABEL:
         return ""
     return (
         f"{caller.format_item_name(issue)} would start only because you named it. "
-        f"A runner that waits for work takes it only with the label {caller.state.policy.agent_rules.label}."
+        f"A runner that waits for work takes it only with the label {caller.state.policy.agent_rules.runner_label}."
     )
 
 

@@ -2,6 +2,7 @@
 
 from functools import cache, cached_property, partial
 
+from bot.features.claims.barriers import find_policy_barrier
 from bot.features.claims.repairs.rules import may_take_repair
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
@@ -41,10 +42,26 @@ class StartTurnFinder:
         runners = self._list_runners_for(issue) or [self._imagine_runner(issue)]
         checkers = map(self._get_checker, runners)
         first, *others = (checker.eligibility.find_obstacle(issue) for checker in checkers)
+        if first is TurnCause.NO_LABEL and self._is_open_to_agent_without_runner(issue):
+            return None
         return Turn(issue, first, profile=runners[0].profile) if first and all(others) else None
 
     def find_turn(self, issue: IssueId, pull: IssueId | None) -> Turn:
         """Return the turn at an issue on which an agent could begin. ``pull`` is the pull request to repair."""
+        turn = self._find_runner_turn(issue, pull)
+        if turn.cause is TurnCause.NO_LABEL and self._is_open_to_agent_without_runner(issue):
+            return Turn(issue, TurnCause.QUEUED, pull)
+        return turn
+
+    def _is_open_to_agent_without_runner(self, issue: IssueId) -> bool:
+        """Return whether an agent that connects by itself is at work, and may take ``issue`` without a label."""
+        return (
+            self._has_agent_without_runner
+            and not self._joint_runs.find_plan(issue)
+            and not find_policy_barrier(issue, self._state)
+        )
+
+    def _find_runner_turn(self, issue: IssueId, pull: IssueId | None) -> Turn:
         if is_standing_back(self._state):
             return Turn(issue, TurnCause.STANDS_BACK, pull)
         turns = [self._find_connected_turn(issue, pull, runner) for runner in self._list_runners_for(issue)]

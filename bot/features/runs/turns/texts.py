@@ -27,7 +27,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,
-        label=audience.state.policy.agent_rules.label or "",
+        label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
     )
 

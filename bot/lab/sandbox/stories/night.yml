@@ -16,6 +16,7 @@ ecosystem:
 policy:
   owners: [shop]
   adopted: [shop]
+  agent_rules: {label: false}  # every issue here is meant for the runner
   trust: [["shop/*"]]
 
 acts:

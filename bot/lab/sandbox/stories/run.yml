@@ -40,6 +40,7 @@ ecosystem:
 policy:
   owners: [shop]
   adopted: [shop]
+  agent_rules: {label: false}  # every issue here is meant for the runner
   master_issues: ["shop/api#1"]
 
 acts:

@@ -41,6 +41,7 @@ ecosystem:
 policy:
   owners: [shop]
   adopted: [shop]
+  agent_rules: {label: false}  # every issue here is meant for the runner
   trust: [["shop/*"]]
   share_code: [["shop/*"]]
   master_issues: ["shop/api#1"]
