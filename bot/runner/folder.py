@@ -177,6 +177,10 @@ class Folder:
         """Return the files for testing the base branch of ``repository``, which is written as ``owner/name``."""
         return IssueFiles(self.root, f"{repository}#base")
 
+    def get_command_finder_files(self, repository: str) -> IssueFiles:
+        """Return the files with which an agent looks for the test commands of ``repository``."""
+        return IssueFiles(self.root, f"{repository}#commands")
+
     def list_repair_reports(self) -> list[Path]:
         """List the files with the reports of repairs that are not posted yet."""
         return sorted(self.root.glob("issues/*+*+*.repair-*"))

@@ -21,3 +21,8 @@ def load_recorded_profile(name: str, folder: Folder, environment: Mapping[str, s
     if source.has_wrapper and not profile.has_wrapper:
         raise Misconfigured(f"{name} has lost its wrapper: restore it, or restart its runner to run without one")
     return profile
+
+
+def load_local_profile(name: str, folder: Folder, environment: Mapping[str, str]) -> AgentLaunchProfile:
+    """Load a profile as its last runner in ``folder`` had it, or else from the user's file. Raises Misconfigured."""
+    return load_recorded_profile(name, folder, environment) or load_profile(name, None, environment)

@@ -16,6 +16,7 @@ ALTERNATIVE_PROGRAM_NAME = "ecos-bot"
 """The second name of this program, for users who have another program called ``ecos``."""
 _UNQUOTED_WORD_PATTERN = re.compile(r"[\w:./\\-]+", re.ASCII)
 _PROGRAM_NAME_IN_HINT_PATTERN = re.compile(r"(?<=`)ecos(?= [a-z-])")
+_POWERSHELL_QUOTED = "'(?:[^']|'')*'|\"[^\"]*\""
 
 
 def get_program_name() -> str:
@@ -73,6 +74,23 @@ def _quote_for_powershell(word: str) -> str:
 def shell_join(words: Iterable[str]) -> str:
     """Join ``words`` into a command line for the user's shell, with quotes where needed."""
     return " ".join(map(shell_quote, words))
+
+
+def shell_split(line: str) -> list[str]:
+    """Split a command line into words, as the reverse of :func:`shell_join`. Raises ValueError for an open quote."""
+    return split_for_powershell(line) if WINDOWS else shlex.split(line)
+
+
+def split_for_powershell(line: str) -> list[str]:
+    """Split ``line`` by the quotes of PowerShell, to which a backslash is an ordinary character."""
+
+    def remove_quotes(match: re.Match[str]) -> str:
+        return re.sub(r"(['‘’‚‛])\1", r"\1", match[0][1:-1]) if match[0][0] == "'" else match[0][1:-1]
+
+    if re.search("['\"]", re.sub(_POWERSHELL_QUOTED, "", line)):
+        raise ValueError("a quote is not closed")
+    words = re.findall(rf"(?:{_POWERSHELL_QUOTED}|\S)+", line)
+    return [re.sub(_POWERSHELL_QUOTED, remove_quotes, word) for word in words]
 
 
 def format_command_line(arguments: str, **variables: str) -> str:

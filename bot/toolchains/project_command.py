@@ -5,6 +5,8 @@ from dataclasses import dataclass
 
 Command = tuple[str, ...]
 """A program and its arguments."""
+SHELL_OPERATORS = ("&&", "||", "|", "&", ">", ">>", "<", "2>", "2>&1")
+"""The words which show that a command was written for a shell. ecos uses none."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,16 +5,15 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 
 from bot.cli.agents.daily_limit import limit_new_profile
-from bot.cli.agents.run import NO_SANDBOX_WARNING
 from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.run_screen import NO_SANDBOX_WARNING
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import Enroll
 from bot.features.runs.operations import ENROLL
-from bot.runner.agents.profiles import load_profile
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.job import try_reading
-from bot.runner.recorded_profiles import load_recorded_profile
+from bot.runner.recorded_profiles import load_local_profile
 
 
 @asynccontextmanager
@@ -24,8 +23,7 @@ async def open_reading_parts(
     """Yield what the readings of a profile need. Raises Misconfigured if its agent could not start, and Outage."""
     environment = {**environment, "ECOS_TOKEN": ""}
     folder = locate_runner_folder(environment, None)
-    recorded = load_recorded_profile(profile_name, folder, environment)
-    profile = (recorded or load_profile(profile_name, None, environment)).without_steps()
+    profile = load_local_profile(profile_name, folder, environment).without_steps()
     try:
         async with open_runner_parts(environment, profile, folder.create()) as parts:
             parts.check_programs()

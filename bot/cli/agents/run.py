@@ -17,7 +17,7 @@ import click
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_option, locate_runner_folder
 from bot.cli.agents.run_request import describe_questions, request_work
-from bot.cli.agents.run_screen import show_slot_table
+from bot.cli.agents.run_screen import NO_SANDBOX_WARNING, show_slot_table
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.client.checkout import complete_item
@@ -38,11 +38,6 @@ from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 
-NO_SANDBOX_WARNING = (
-    "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
-    "credentials. To prevent that, run the agent in a container or in bubblewrap:\n"
-    "see docs/reference/profiles.md#wrap-the-agent"
-)
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
 EXIT_OK = 0
 EXIT_FAILED = 1

@@ -33,14 +33,14 @@ class ProposedTests:
     """The repositories that have no tests which the installed programs can run."""
     unreadable: dict[str, Outage] = field(default_factory=dict)
 
-    def describe_gaps(self, environment: Mapping[str, str]) -> list[str]:
+    def describe_gaps(self) -> list[str]:
         """Return sentences that say which repositories get no proposal, and why."""
         sentences = [f"{name} cannot be read: {outage}" for name, outage in self.unreadable.items()]
         if self.unfitting:
             sentences.append(
                 f"No test command fits both the files of {', '.join(self.unfitting)} and the programs on the PATH. "
-                f"To give one, write a line such as `{self.unfitting[0]}: {{test: [make, check]}}` "
-                f"into {locate_accepted_tests(environment)}"
+                f"`ecos run tests {self.unfitting[0]} --ask-agent` lets your agent find some, "
+                "and --test gives your own."
             )
         return sentences
 
@@ -48,19 +48,40 @@ class ProposedTests:
 @click.command("tests", short_help="Propose a test command for a repository.")
 @click.argument("repositories", metavar="OWNER/REPO...", nargs=-1, required=True)
 @click.option("--accept", is_flag=True, help="Accept what is proposed, without a question.")
+@click.option("--ask-agent", is_flag=True, help="Let your agent find the commands. That counts against its limits.")
+@click.option("--setup", metavar="COMMAND", multiple=True, help="Replace the set-up. Repeat it for each command.")
+@click.option("--test", metavar="COMMAND", multiple=True, help="Replace the tests. Repeat it for each command.")
+@click.option("--agent", metavar="PROFILE", help="The profile for the three options above, if you have several.")
 @pass_settings
-def tests_command(environment: Mapping[str, str], repositories: tuple[str, ...], accept: bool) -> None:
+def tests_command(
+    environment: Mapping[str, str],
+    *,
+    repositories: tuple[str, ...],
+    accept: bool,
+    ask_agent: bool,
+    setup: tuple[str, ...],
+    test: tuple[str, ...],
+    agent: str | None,
+) -> int | None:
     """Propose a test command for each repository, judging by its files: uv, pip, npm, pnpm, cargo, go or make.
 
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
     for that repository.
+
+    A COMMAND is written as in "cd frontend && CI=true npm test", although no shell runs it. "none" empties a list.
     """
+    if ask_agent or setup or test or agent:
+        from bot.cli.agents.repository_commands import changing  # noqa: PLC0415 the runner takes long to import
+
+        named = [str(_parse_repository_name(word)) for word in repositories]
+        request = changing.ChangeRequest(named, agent, setup, test, ask_agent=ask_agent, accept=accept)
+        return changing.change_commands(environment, request)
     accepted = load_accepted_tests(environment)
     file = locate_accepted_tests(environment)
     names = [*dict.fromkeys(_parse_repository_name(word.casefold()) for word in repositories)]
     new_names = [name for name in names if str(name) not in accepted]
     proposals = fetch_test_proposals(click.get_current_context().obj, environment, new_names)
-    problems = proposals.describe_gaps(environment)
+    problems = proposals.describe_gaps()
     if known_names := [str(name) for name in names if name not in new_names]:
         verb = "has" if len(known_names) == 1 else "have"
         problems.append(f"{', '.join(known_names)} {verb} a test command already: change it in {file}")
@@ -68,6 +89,7 @@ def tests_command(environment: Mapping[str, str], repositories: tuple[str, ...],
         problems.append("Nothing was saved. To accept without a question, add --accept.")
     if problems:
         raise UserMistake("\n".join(problems))
+    return None
 
 
 def _parse_repository_name(word: str) -> RepoName:

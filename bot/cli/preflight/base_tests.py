@@ -4,11 +4,11 @@ import asyncio
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
+from bot.cli.agents.repository_commands.base_results import run_base_test
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import EcosError
 from bot.features.preflight.report import BaseTest
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.blame.base import describe_failed_command, run_suite_on_base
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.parts import RunnerParts
@@ -91,13 +91,4 @@ class BaseTester:
         async with open_runner_parts(self._environment, tested.profile, folder.create()) as parts:
             clone = parts.workspaces.get_clone(base.remote)
             base = replace(base, commit=await clone.fetch_tip(base.remote, base.branch))
-            log = parts.folder.get_base_branch_files(base.repository).log
-            run = await run_suite_on_base(
-                replace(parts, report=lambda _: None), base, log, with_tests=not tested.profile.tests_first
-            )
-        if run.failure is None and run.report.had_no_test:
-            return replace(tested.test, outcome="no-test", detail="", log=str(log))
-        if run.failure is None:
-            return replace(tested.test, outcome="passed", detail="", log=str(log))
-        command = describe_failed_command(run.failure).command
-        return replace(tested.test, outcome="failed", detail=command, log=str(log))
+            return await run_base_test(parts, base)

@@ -9,6 +9,7 @@ from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bot.cli.agents.repository_commands.base_results import has_base_commands
 from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.preflight.base_tests import BaseTester
@@ -140,11 +141,10 @@ class LocalMachine:
     async def _check_repository(self, parts: RunnerParts, name: str, *, test_base: bool) -> list[PreflightFinding]:
         """Check that git may push to the repository ``name``, and start the test of its default branch."""
         profile = parts.profile
-        has_commands = profile.setup_commands_for(name) or (profile.test_commands_for(name) and not profile.tests_first)
         try:
             remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
             branch = remote.default_branch
-            if not has_commands:
+            if not has_base_commands(parts, name):
                 self._tester.forget_test(profile.name, name)
             elif test_base and (commit := await _fetch_tip(parts, name, branch)):
                 self._tester.start_test(parts, BaseCommit(name, remote, branch, commit))

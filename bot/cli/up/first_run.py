@@ -86,7 +86,7 @@ def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> No
     except Outage as outage:
         print_safe_text(f"No test commands are proposed: {outage}")
         return
-    if gaps := proposals.describe_gaps(terminal.environment):
+    if gaps := proposals.describe_gaps():
         print_safe_text("\n".join(("", *gaps)))
     if proposals.steps:
         print_safe_text("")

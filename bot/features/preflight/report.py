@@ -92,6 +92,32 @@ class CommandOffer:
     """A hash of ``commands``."""
 
 
+class CommandOutcome(StrEnum):
+    """How a set-up or test command does on a default branch."""
+
+    PASSES = "passes"
+    OLD_FAILURES = "old-failures"
+    """Some of its tests fail, and it names them. So it still checks the others."""
+    CHECKS_NOTHING = "checks-nothing"
+    """It fails, and names no test that could be compared."""
+    NO_TEST = "no-test"
+    SET_UP_FAILS = "set-up-fails"
+    NOT_RUN = "not-run"
+
+
+@dataclass(frozen=True, slots=True)
+class CommandResult:
+    """The result of one command on a default branch, without secrets."""
+
+    command: str
+    is_set_up: bool
+    outcome: CommandOutcome
+    passed_count: int = 0
+    failed_count: int = 0
+    output: str = ""
+    """How a failing command has ended, and the last lines that it wrote."""
+
+
 @dataclass(frozen=True, slots=True)
 class BaseTest:
     """A run of a profile's set-up and tests on a repository's default branch."""
@@ -106,6 +132,7 @@ class BaseTest:
     """The command that failed, or why nothing could be run."""
     log: str = ""
     """The file with the commands' output."""
+    commands: tuple[CommandResult, ...] = ()
 
     @property
     def has_problem(self) -> bool:

@@ -1,6 +1,14 @@
 """Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
 
-from bot.features.preflight.report import BaseTest, CommandOffer, PlannedAgent, Preflight, PreflightFinding, Problem
+from bot.features.preflight.report import (
+    BaseTest,
+    CommandOffer,
+    CommandResult,
+    PlannedAgent,
+    Preflight,
+    PreflightFinding,
+    Problem,
+)
 from bot.record.plain import to_plain
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
@@ -28,7 +36,7 @@ def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None
     if name in offer.commands:
         return _render("offered_tests", language, repository=name, command=offer.commands[name])
     if name in offer.unfitting:
-        return _render("no_fitting_tests", language, repository=name, file=offer.file)
+        return _render("no_fitting_tests", language, repository=name)
     return None
 
 
@@ -42,6 +50,19 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
         branch=test.branch,
         detail=test.detail,
         log=test.log,
+    )
+
+
+def describe_command_result(result: CommandResult, language: Language = Language.ENGLISH) -> str:
+    """Name a command, and say how it does on the default branch."""
+    return _render(
+        "command_result",
+        language,
+        command=result.command,
+        kind="setup" if result.is_set_up else "test",
+        outcome=result.outcome.value,
+        passed=str(result.passed_count or ""),
+        failed=str(result.failed_count),
     )
 
 

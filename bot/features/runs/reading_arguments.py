@@ -14,6 +14,8 @@ class TakeReading(Arguments, frozen=True):
 
     name: str
     limits: ProfileLimits
+    own_profile: ProfileName | None = None
+    """The profile for a reading that the caller has begun itself. The bot then only books its time and money."""
 
 
 class ReadingGrant(Struct, frozen=True, kw_only=True):
@@ -28,6 +30,8 @@ class ReadingGrant(Struct, frozen=True, kw_only=True):
 
 class TakeResult(Struct, frozen=True):
     grant: ReadingGrant | None = None
+    fault: CrewFault | None = None
+    """Why the profile may not work now."""
 
 
 class ReportReading(Arguments, frozen=True):

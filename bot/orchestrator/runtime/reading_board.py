@@ -15,6 +15,8 @@ from bot.vocabulary import Duration, Instant
 CHECK_INTERVAL = Duration(5_000)
 MAX_SILENT_CHECKS = 12
 """After this many checks without a runner, a reading fails. Checks are counted so that a sleep counts as one."""
+MAX_SILENT_LOOKS = 2
+"""The same for a reading of a runner's own, which the watcher of lost readings looks at less often."""
 
 
 @dataclass(slots=True)
@@ -22,8 +24,9 @@ class Reading:
     """A job on the board, and how far its runner is."""
 
     job: ReadingJob
-    signal: WakeSignal
-    on_taken: Callable[[], Awaitable[None]]
+    signal: WakeSignal | None = None
+    """What wakes the worker that gives the orders. A reading that a runner has begun itself has no worker."""
+    on_taken: Callable[[], Awaitable[None]] | None = None
     is_reserved: bool = False
     """Whether the job is left to the command that asked for it. That ends with the first check."""
     token: str = ""
@@ -34,20 +37,28 @@ class Reading:
     """Why no runner will carry out any further order."""
     silent_checks: int = 0
 
+    @property
+    def is_runners_own(self) -> bool:
+        return self.signal is None
+
+    def _wake_worker(self) -> None:
+        if self.signal:
+            self.signal.set()
+
     def hand_to(self, token: str) -> None:
         self.token = token
         self.silent_checks = 0
-        self.signal.set()
+        self._wake_worker()
 
     def note_report(self, result: ReadingResult | None) -> None:
         self.silent_checks = 0
         if result is not None and result.number == self.order.number:
             self.result = result
-            self.signal.set()
+            self._wake_worker()
 
     def fail(self, fault: CrewFault, detail: str = "") -> None:
         self.failure = ReadingResult(self.order.number, fault=fault, detail=detail)
-        self.signal.set()
+        self._wake_worker()
 
 
 class ReadingBoard:
@@ -65,6 +76,26 @@ class ReadingBoard:
         finally:
             self.readings.remove(reading)
 
+    def add_runners_own(self, job: ReadingJob) -> Reading | None:
+        """Add a reading that a runner has begun itself, unless its profile is busy. It stays while it reports."""
+        if self._is_busy(job.profile):
+            return None
+        self.readings.append(Reading(job))
+        return self.readings[-1]
+
+    def end(self, reading: Reading, fault: CrewFault) -> None:
+        """Note that no runner works on ``reading`` any more."""
+        reading.fail(fault)
+        if reading.is_runners_own and reading in self.readings:
+            self.readings.remove(reading)
+
+    def end_silent_own_readings(self) -> None:
+        """Count a look at each reading of a runner's own, and end those that have been silent for too many."""
+        for reading in [reading for reading in self.readings if reading.is_runners_own]:
+            reading.silent_checks += 1
+            if reading.silent_checks > MAX_SILENT_LOOKS:
+                self.end(reading, CrewFault.AGENT_STOPPED)
+
     def find_taken(self, token: str) -> Reading | None:
         return next((reading for reading in self.readings if reading.token == token), None)
 
@@ -79,6 +110,8 @@ class ReadingBoard:
         self, reading: Reading, now: Callable[[], Instant], *, prompt: str = "", texts: tuple[str, ...] = ()
     ) -> ReadingResult:
         """Give the runner its next order, and wait for the result. It has a fault if no runner answers."""
+        assert reading.signal
+        assert reading.on_taken
         reading.order = ReadingOrder(reading.order.number + 1, prompt, texts)
         reading.result = None
         was_taken = bool(reading.token)

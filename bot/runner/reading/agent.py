@@ -32,6 +32,10 @@ class ReadingAgent:
         return sum(run.seconds for run in self._runs)
 
     @property
+    def seconds_left(self) -> float:
+        return self._most_seconds - self.seconds_used
+
+    @property
     def dollars_to_charge(self) -> float | None:
         """The cost to tell the bot, or None if it must assume the whole allowance."""
         is_known = all(run.dollars is not None for run in self._runs)
@@ -47,7 +51,7 @@ class ReadingAgent:
 
     def _allot_next_run(self, launch_job: launch.LaunchJob) -> launch.LaunchJob | None:
         """Return the job with the time and money for one more run, or None if either is used up."""
-        minutes = (self._most_seconds - self.seconds_used) / 60
+        minutes = self.seconds_left / 60
         dollars = self._most_dollars
         if dollars is not None:
             dollars -= self._dollars_reported + self._dollars_assumed

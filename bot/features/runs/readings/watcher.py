@@ -18,6 +18,7 @@ class LostReadingWatcher(FeatureWorker):
         accounts_changed = context.watch_state(PROFILE_ACCOUNTS.of)
         missing_tokens = set[str]()
         while True:
+            context.reading_board.end_silent_own_readings()
             accounts = sorted(PROFILE_ACCOUNTS.of(context.state).items())
             bookings = {name: account.reading for name, account in accounts if account.reading}
             for profile, booking in bookings.items():

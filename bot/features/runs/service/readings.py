@@ -8,7 +8,9 @@ from bot.features.runs.readings.facts import LOG_INTERVAL, ReadingStartCalled, R
 from bot.features.runs.readings.review_facts import ReviewUseCalled
 from bot.features.runs.service.units import convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.turn import TurnCause
+from bot.orchestrator.runtime.reading_board import Reading
 from bot.record.draft import CrewFault
+from bot.record.readings import ReadingJob
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ReadingBooking, ReviewBooking, get_profile_account
 
 
@@ -21,22 +23,26 @@ class ReadingService:
 
     async def take_reading(self, caller: Caller, params: TakeReading) -> TakeResult:
         """Book the reading and return it. If its profile may not work now, the reading fails."""
-        takeable = {reading.job.name: reading for reading in self._board.list_takeable()}
-        if (reading := takeable.get(params.name)) is None:
+        if (reading := self._find_or_add_reading(params)) is None:
             return TakeResult()
         profile = reading.job.profile
         token = self._calls.salt().hex()[:16]
         reading.hand_to(token)
-        if lost := get_profile_account(profile, caller.state).reading:
-            await self._calls.submit_and_await_decision(build_lost_reading_call(profile, lost))
         declared = convert_limits_to_settings(params.limits)
-        await self._calls.submit_and_await_decision(ReadingStartCalled(profile, token, declared))
+        try:
+            if lost := get_profile_account(profile, caller.state).reading:
+                await self._calls.submit_and_await_decision(build_lost_reading_call(profile, lost))
+            await self._calls.submit_and_await_decision(ReadingStartCalled(profile, token, declared))
+        except BaseException:  # The runner never learns the token, and the profile must not stay busy.
+            self._board.end(reading, CrewFault.AGENT_STOPPED)
+            raise
         budget = build_budget(profile, caller.state, caller.ports.now(), declared)
         booking = budget.account.reading
         if booking is None or booking.token != token:
             is_paused = budget.find_reading_obstacle() is TurnCause.PAUSED
-            reading.fail(CrewFault.AGENT_PAUSED if is_paused else CrewFault.AGENT_LIMIT)
-            return TakeResult()
+            fault = CrewFault.AGENT_PAUSED if is_paused else CrewFault.AGENT_LIMIT
+            self._board.end(reading, fault)
+            return TakeResult(fault=fault)
         grant = ReadingGrant(
             job=reading.job,
             token=token,
@@ -45,6 +51,12 @@ class ReadingService:
             dollars=None if booking.most_cost is None else booking.most_cost / MICROS_PER_DOLLAR,
         )
         return TakeResult(grant)
+
+    def _find_or_add_reading(self, params: TakeReading) -> Reading | None:
+        if params.own_profile is None:
+            return next((reading for reading in self._board.list_takeable() if reading.job.name == params.name), None)
+        job = ReadingJob(params.name, params.own_profile, item="", checkouts=(), files=(), shareable_repositories=())
+        return self._board.add_runners_own(job)
 
     async def record_report(self, caller: Caller, params: ReportReading) -> ReportResult:
         """Record a reading's use and result, and tell the runner what to do."""
@@ -63,7 +75,7 @@ class ReadingService:
             return ReportResult()
         reading.note_report(params.result)
         if params.is_last:
-            reading.fail(CrewFault.AGENT_STOPPED)
+            self._board.end(reading, CrewFault.AGENT_STOPPED)
         return ReportResult(reading.order)
 
 

@@ -1,0 +1,66 @@
+"""A command is shown and typed as one line."""
+
+import pytest
+
+from bot.cli.agents.repository_commands.lines import format_whole_command, parse_command_lines
+from bot.cli.agents.repository_commands.saving import save_typed_commands
+from bot.errors import UserMistake
+from bot.runner.agents.profiles import load_profile
+from bot.system.terminal import split_for_powershell
+from bot.text.secrets import SecretScanner
+from bot.toolchains.project_command import ProjectCommand, place_in_root
+
+SECRETS = SecretScanner(["the-key-of-the-gateway"])
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        ProjectCommand(("pytest", "-k", "not slow", "")),
+        ProjectCommand(("sh", "-c", "make && echo 'it''s \"done\"'"), "my web", (("CI", "true"), ("NAME", "a b"))),
+    ],
+)
+def test_line_gives_its_command_back(command):
+    assert parse_command_lines([format_whole_command(command, SECRETS), " "], (), SECRETS) == (command,)
+
+
+def test_line_hides_a_secret_and_keeps_it_while_it_is_unchanged():
+    command = ProjectCommand(("check", "the-key-of-the-gateway"), variables=(("KEY", "the-key-of-the-gateway"),))
+    line = format_whole_command(command, SECRETS)
+
+    assert "gateway" not in line
+    assert parse_command_lines([line], [command], SECRETS) == (command,)
+    with pytest.raises(UserMistake, match="in place of a secret"):
+        parse_command_lines([f"{line} -v"], [command], SECRETS)
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["npm ci && npm test", "cd web", "cd web &&", "CI=true", "cd ../x && make", "cd /x && make", "a 'b", "a\x1b"],
+)
+def test_line_that_is_not_one_command_in_the_repository_is_refused(line):
+    with pytest.raises(UserMistake):
+        parse_command_lines([line], (), SECRETS)
+
+
+def test_backslash_is_an_ordinary_character_on_windows():
+    line = r""".venv\Scripts\python A='it''s' "b c" ''"""
+
+    assert split_for_powershell(line) == [r".venv\Scripts\python", "A=it's", "b c", ""]
+    with pytest.raises(ValueError, match="quote"):
+        split_for_powershell("a 'b")
+
+
+def test_list_that_the_profile_has_is_not_saved_but_the_other_is(tmp_path):
+    environment = dict.fromkeys(("HOME", "APPDATA", "LOCALAPPDATA", "XDG_CONFIG_HOME"), str(tmp_path))
+    file = tmp_path / "ecos/profiles.yml"
+    file.parent.mkdir()
+    file.write_text("kilo: {setup: [uv, sync]}")
+    profile = load_profile("kilo", None, environment)
+
+    with pytest.raises(UserMistake, match=r"Change or remove them in .*profiles\.yml"):
+        save_typed_commands(profile, "Acme/API", environment, setup=["make"], test=["pytest"])
+    assert not file.with_name("tests.yml").exists()
+    save_typed_commands(profile, "Acme/API", environment, setup=["uv sync"], test=["pytest"])
+
+    assert load_profile("kilo", None, environment).test_commands_for("acme/api") == place_in_root(("pytest",))

@@ -1,0 +1,123 @@
+"""The user's agent finds a repository's commands within its limits, and only a person accepts them."""
+
+import json
+import os
+import shlex
+from dataclasses import dataclass
+
+import pytest
+
+from bot.cli.agents.repository_commands.base_results import fetch_default_branch
+from bot.errors import UserMistake
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import SET, TAKE_READING
+from bot.features.runs.reading_arguments import TakeReading
+from bot.lab.runs.lab import PROFILE, TOKEN
+from bot.runner.command_finder.job import find_commands
+from tests.end_to_end.process import ecos, spawn_ecos
+from tests.runner.planning_harness import Planner, open_planner
+
+pytestmark = pytest.mark.anyio
+
+ANSWER = json.dumps({"test": [{"run": ["sh", "check.sh"], "folder": "web"}], "note": "Only web has a check."})
+ASK = ("run", "tests", "shop/api", "--ask-agent")
+
+
+@dataclass
+class Finder:
+    planner: Planner
+
+    @property
+    def accepted_file(self):
+        return self.planner.lab.folder / "config/ecos/tests.yml"
+
+    def build_environment(self):
+        """Write the scripted agent into the user's profiles, and return the variables for ``ecos``."""
+        folder = self.planner.lab.folder
+        self.accepted_file.parent.mkdir(parents=True, exist_ok=True)
+        profile = {"command": self.planner.machine.parts.profile.command}
+        self.accepted_file.with_name("profiles.yml").write_text(json.dumps({PROFILE: profile}))
+        homes = {"XDG_CONFIG_HOME": str(folder / "config"), "XDG_STATE_HOME": str(folder / "state")}
+        return self.planner.lab.environment() | homes
+
+    async def find(self):
+        parts = self.planner.machine.parts
+        return await find_commands(parts, await fetch_default_branch(parts, "shop/api"), ())
+
+
+@pytest.fixture
+async def finder(tmp_path):
+    async with open_planner(tmp_path, "") as planner:
+        planner.write_file("api", "web/check.sh", 'test "$CI" = true\n')
+        yield Finder(planner)
+
+
+async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_limit(finder):
+    planner = finder.planner
+    bot = planner.machine.parts.bot
+    await bot.call(SET, runs.Set(PROFILE, runs.ProfileLimits(daily_attempts=1)))
+    planner.script(ANSWER.replace('"web"', '"elsewhere"'), ANSWER)
+    planner.machine.configure(wrapper=("env", "WRAPPED=yes"), test=(("missing-program",),))
+
+    found = await finder.find()
+
+    assert [command.folder for command in found.steps.test] == ["web"]
+    assert "> $.test[0] has a folder that git does not track" in planner.prompts[1]
+    variables = (planner.records / "env").read_text("utf-8")
+    assert "WRAPPED=yes" in variables
+    assert "ECOS_TOKEN" not in variables
+    assert TOKEN not in variables
+    assert (planner.account.today.attempts, planner.account.reading, planner.board.readings) == (1, None, [])
+    assert planner.account.today.time > 0
+    with pytest.raises(UserMistake, match="has reached a daily limit"):
+        await finder.find()
+    assert (len(planner.prompts), planner.board.readings) == (2, [])
+
+
+async def test_no_option_accepts_a_models_commands(finder):
+    finder.planner.script(ANSWER)
+    environment = finder.build_environment()
+
+    assert "never accepts a model's commands" in (await ecos(environment, *ASK, "--accept"))[2]
+    assert not finder.planner.prompts
+    code, output, errors = await ecos(environment, *ASK)
+
+    assert code == 1
+    assert "cd web && CI=true sh check.sh" in output
+    assert not finder.accepted_file.exists()
+    assert shlex.split(errors.splitlines()[-1])[-4:] == ["--test", "cd web && CI=true sh check.sh", "--setup", "none"]
+
+
+@pytest.mark.long
+async def test_agent_learns_the_failure_and_accepted_commands_are_tried_on_the_base(finder):
+    finder.planner.script(ANSWER)
+    environment = finder.build_environment()
+    code, output, _ = await ecos(environment, *ASK[:3], "--setup", "sh -c 'echo no $0; exit 1' luck", "--test", "true")
+    assert code == 1
+    assert "| no luck" in output
+
+    keyboard, terminal = os.openpty()
+    os.write(keyboard, b"y\n")
+    process = await spawn_ecos(environment, *ASK, stdin=terminal)
+    shown, _ = await process.communicate()
+    os.close(keyboard)
+    os.close(terminal)
+
+    assert "> no luck" in finder.planner.prompts[0]
+    assert process.returncode == 0
+    assert "shop/api passes on main" in shown.decode()
+    assert "luck" not in finder.accepted_file.read_text()
+
+
+@pytest.mark.long
+async def test_search_of_a_lost_runner_keeps_its_profile_busy_only_for_a_while(finder):
+    planner = finder.planner
+    planner.script(ANSWER)
+    await planner.machine.parts.bot.call(TAKE_READING, TakeReading("lost", runs.ProfileLimits(), own_profile=PROFILE))
+    with pytest.raises(UserMistake, match="for another job"):
+        await finder.find()
+
+    for _ in range(3):
+        planner.board.end_silent_own_readings()
+
+    assert (await finder.find()).steps.test
