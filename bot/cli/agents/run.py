@@ -1,6 +1,6 @@
 """The command ``ecos run``, which starts the runner or shows what it would start.
 
-Its subcommands are in ``run_control.py``.
+Its subcommands are in ``run_control.py`` and ``run_tests.py``.
 """
 
 import asyncio
@@ -15,9 +15,10 @@ from typing import Any, NotRequired, TypedDict, cast
 
 import click
 
-from bot.cli.agents.run_control import SUBCOMMANDS, folder_option, locate_runner_folder
+from bot.cli.agents.run_control import CONTROL_COMMANDS, folder_option, locate_runner_folder
 from bot.cli.agents.run_request import describe_questions, request_work
 from bot.cli.agents.run_screen import NO_SANDBOX_WARNING, show_slot_table
+from bot.cli.agents.run_tests import tests_command
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.client.checkout import complete_item
@@ -38,6 +39,7 @@ from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 
+SUBCOMMANDS = (*CONTROL_COMMANDS, tests_command)
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
 EXIT_OK = 0
 EXIT_FAILED = 1

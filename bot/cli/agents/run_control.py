@@ -12,7 +12,6 @@ from urllib.parse import urlsplit
 import click
 
 from bot.cli.agents.run_check import check_command
-from bot.cli.agents.run_tests import tests_command
 from bot.cli.client import remote
 from bot.cli.client.loopback import send_operator_request
 from bot.cli.client.running_demo import DEMO_RUNNER_FOLDER, is_demo
@@ -328,7 +327,7 @@ def _find_logged_issue(folder: Folder, item: str) -> str:
     return matches[0]
 
 
-SUBCOMMANDS = (
+CONTROL_COMMANDS = (
     status_command,
     check_command,
     logs_command,
@@ -337,5 +336,4 @@ SUBCOMMANDS = (
     resume_command,
     retry_command,
     stop_command,
-    tests_command,
 )
