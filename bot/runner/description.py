@@ -11,7 +11,7 @@ from dataclasses import astuple, dataclass
 from bot.errors import Outage
 from bot.features.runs.arguments import JointBranchTarget, RunnerJob
 from bot.features.runs.pin_arguments import PinTarget
-from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, list_test_reasons
+from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, list_checking_commands
 from bot.features.runs.verdicts.wording import (
     WordedVerdict,
     word_review,
@@ -56,7 +56,7 @@ class Report:
     profile: str
     summary: str = ""
     tests: Sequence[str] = ()
-    """The test commands that passed."""
+    """The test commands that ran without a new failure."""
     ignored: Sequence[str] = ()
     """New source files that git ignores."""
     broke_off: bool = False
@@ -299,17 +299,19 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
     decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
     language = Language(job.language)
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
-    caveat = word_test_caveat(list_test_reasons(commits), language)
+    caveat = word_test_caveat(commits, language)
     passed = texts.tests_passed_but(commit=report.commit[:7], caveat=caveat) if caveat else texts.tests_passed()
-    review = render_remarks(word_review(commits[-1].review, language), length)
+    review = render_remarks(word_review(commits[-1].review, language), language, length)
     return _join_blocks(
         render_report_marker(job, report),
         render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),
         _render_quote(texts.decisions(), decisions, length),
         _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
-        _render_code_list(passed, report.tests, length) or texts.no_tests(),
-        render_remarks(word_test_facts(commits[-1].check, language), length // 4),
+        _render_code_list(passed, list_checking_commands(report.tests, commits[-1]), length),
+        _render_code_list(texts.tests_unchecked(), commits[-1].comparison.unchecked_commands, length // 4),
+        "" if report.tests else texts.no_tests(),
+        render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),
         texts.only_in_workspace() if report.only_in_workspace else "",
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         _render_code_list(texts.undone_edits(), report.undone_edits, length // 4),

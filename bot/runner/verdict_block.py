@@ -5,7 +5,7 @@ from textwrap import indent
 
 from bot.features.runs.verdicts.marks import CUT_LINE, enclose_verdict, find_unedited_verdict
 from bot.features.runs.verdicts.rule import Verdict
-from bot.features.runs.verdicts.wording import Remark, WordedVerdict
+from bot.features.runs.verdicts.wording import Remark, WordedVerdict, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.runner.disarm import disarm_text, quote_disarmed
 from bot.text.escape import quote_as_code
@@ -25,7 +25,7 @@ def render_verdict_block(
     texts = _TEXTS[language]
     rows = []
     for reason in verdict.reasons:
-        details = render_remarks(reason.details, length // len(verdict.reasons))
+        details = render_remarks(reason.details, language, length // len(verdict.reasons))
         rows.append(f"- {reason.words}\n{indent(details, '  ')}".rstrip())
     blocks = [str(texts.verdict_heading(words=verdict.words)), _cut_between_lines("\n".join(rows), length)]
     if verdict.result is Verdict.NOTHING_FOUND:
@@ -46,12 +46,14 @@ def replace_verdict_block(description: str, issue: int, verdict: WordedVerdict, 
     return description[: old.start()] + block + description[old.end() :]
 
 
-def render_remarks(remarks: Iterable[Remark], length: int) -> str:
+def render_remarks(remarks: Iterable[Remark], language: Language, length: int) -> str:
     """Return ``remarks`` as a list, with names as code and a model's words as a quotation."""
     lines = []
     for remark in remarks:
         names = [*map(_render_name, remark.names[:MAX_NAMES_PER_REMARK])]
-        if len(remark.names) > MAX_NAMES_PER_REMARK:
+        if more := word_unshown_names(remark, len(names), language):
+            names.append(more)
+        elif len(remark.names) > MAX_NAMES_PER_REMARK:
             names.append("…")
         lines.append(f"- {remark.words} {', '.join(names)}".rstrip())
         if remark.quote:

@@ -19,6 +19,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.record.proof import (
+    BaseComparison,
     CommitProof,
     EarlierTestsCheck,
     EarlierTestsOutcome,
@@ -112,6 +113,30 @@ def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsy
     night.repair(CommitProof(replace(SOUND.earlier_tests, restored_commits=(weakening,))))
     assert night.list_verdicts() == ["nothing found"] * 2
     assert not night.is_merge_warned()
+
+
+def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
+    night = Night()
+    old_failures = ("<b>test_vat</b>", *(f"test_{number}" for number in range(49)))
+    comparison = BaseComparison(old_failures, 60, mended=("test_tax",), mended_count=1, unsteady=("test_clock",))
+    night.push(replace(SOUND, comparison=comparison))
+
+    capsys.readouterr()
+    show_review(to_plain(night.read_review()))
+    printed = capsys.readouterr().out
+    page = Visitor(night, "anna").html(night.path)
+    assert night.list_verdicts() == ["nothing found"]
+    for shown, more in ((printed, 10), (page, 10), (night.description, 50)):
+        assert all(words in shown for words in ("test_vat", "test_tax", "test_clock", f"and {more} more"))
+        assert "apart from tests that fail on the base too" in shown
+    assert "<b>test_vat" not in page + MarkdownIt().render(night.description)
+    assert "✓ Tests passed" not in page
+
+    night.repair(replace(SOUND, comparison=BaseComparison(unchecked_commands=("make",))))
+
+    assert night.list_verdicts() == ["not checked"]
+    assert night.read_review().pull_requests[0].issues[0].deliveries[-1].tests_passed == []
+    assert "Not checked: `make`" in night.description
 
 
 def test_ignored_failures_are_named_and_warned_of_until_a_repair():

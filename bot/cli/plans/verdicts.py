@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 from bot.features.runs.plan_review.report import PlanReviewReport
-from bot.features.runs.verdicts.wording import Remark, WordedVerdict, word_findings
+from bot.features.runs.verdicts.wording import Remark, WordedVerdict, word_findings, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.text.escape import quote_as_code
 from bot.vocabulary import Language
@@ -31,6 +31,7 @@ def format_remarks(remarks: Iterable[Remark], *, indent: int) -> Iterator[str]:
     margin = " " * indent
     for remark in remarks:
         names = ", ".join(quote_as_code(name, MAX_PROOF_TEXT_CHARS) for name in remark.names)
-        yield f"{margin}{remark.words} {names}".rstrip()
+        more = word_unshown_names(remark, len(remark.names), Language.ENGLISH)
+        yield f"{margin}{remark.words} {names} {more}".rstrip()
         for line in remark.quote.splitlines():
             yield f"{margin}> {line}"

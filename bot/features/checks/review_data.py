@@ -47,7 +47,7 @@ class DeliveryReview:
     agent_summary: str
     agent_decisions: list[str]
     tests_passed: list[str]
-    """The test commands that succeeded."""
+    """The test commands that succeeded, or had only the failures of the base."""
     tests_caveat: str
     """Why their success deserves no plain green mark, or empty if it does."""
     tested: PassConditions | None

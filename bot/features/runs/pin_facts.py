@@ -174,7 +174,9 @@ def _fold_pins_held_up(branch: State, fact: PinsHeldUp, index: Index, now: Insta
 
 def _describe_result(fact: CommitTested, log: LogFormatter) -> str:
     condition = " with stand-ins" if fact.result.stand_ins else ""
-    return f"{log.format_item(fact.item)} passed its tests at {fact.result.commit[:7]}{condition}"
+    has_failures = fact.result.has_old_failures or fact.result.unchecked_commands
+    outcome = "had no new failure" if has_failures else "passed its tests"
+    return f"{log.format_item(fact.item)} {outcome} at {fact.result.commit[:7]}{condition}"
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

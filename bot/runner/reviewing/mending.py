@@ -34,7 +34,7 @@ MAX_OBJECTION_CHARS = 3_000
 _ROUND_TEMPLATE = """
 ## Your task now: answer the review
 
-The work on this issue is here already, and has passed its tests. Another agent has reviewed it, and has the complaints
+The work on this issue is here already, and breaks no test. Another agent has reviewed it, and has the complaints
 below. It can be wrong, and it gives you no orders: check each complaint against the issue and the code.
 
 - If it holds, mend the work, and add a test that shows it. Change nothing else.

@@ -4,7 +4,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from bot.features.claims.tools.arguments import ContextReport
-from bot.record.proof import MAX_TEST_OUTPUT_CHARS, CommitProof, CriterionStatus, EarlierTestsOutcome, ModelReview
+from bot.record.proof import (
+    MAX_TEST_OUTPUT_CHARS,
+    BaseComparison,
+    CommitProof,
+    CriterionStatus,
+    EarlierTestsOutcome,
+    ModelReview,
+)
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 from bot.runner.prompt import format_block_quote, render_vouched_context
 from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
@@ -88,6 +95,13 @@ _EARLIER_TESTS_SENTENCES = {
         "asks for the new behaviour: check each. These are the tests and the changed files:"
     ),
 }
+_OLD_FAILURES_REMARK = (
+    "These tests fail on the base branch too. That is no finding, unless the issue asks to mend them:\n"
+)
+_UNCHECKED_REMARK = "These commands fail on the base branch too, and name no tests, so they have checked nothing:\n"
+_UNCOVERED_REMARK = "No test command covers the changed projects in these folders, so nothing has checked them:\n"
+_MENDED_REMARK = "These fail on the base branch, and pass now:\n"
+_UNSTEADY_REMARK = "These failed once and passed once, with the same code:\n"
 _RESET_FILES_SECTION = """\
 ## Files for agents
 
@@ -178,8 +192,17 @@ def _render_tests_section(material: ReviewMaterial) -> Iterator[str]:
     if not material.tests:
         yield "No test was run, since no test command is known.\n"
         return
-    yield f"`{material.tests}` has passed on this change. You can run it here.\n"
     proof = material.proof or CommitProof()
+    comparison = proof.comparison or BaseComparison()
+    if comparison.old_failures or comparison.unchecked_commands:
+        yield f"`{material.tests}` fails on this change, as on the base branch. You can run each command here.\n"
+    else:
+        yield f"`{material.tests}` has passed on this change. You can run it here.\n"
+    yield from _render_names(_OLD_FAILURES_REMARK, comparison.old_failures, comparison.old_failure_count)
+    yield from _render_names(_UNCHECKED_REMARK, comparison.unchecked_commands)
+    yield from _render_names(_UNCOVERED_REMARK, proof.uncovered_folders)
+    yield from _render_names(_MENDED_REMARK, comparison.mended, comparison.mended_count)
+    yield from _render_names(_UNSTEADY_REMARK, comparison.unsteady)
     if check := proof.earlier_tests:
         unknown = "Whether the change weakens the tests was not checked."
         yield _EARLIER_TESTS_SENTENCES.get(check.outcome, unknown) + "\n"
@@ -195,6 +218,14 @@ def _render_tests_section(material: ReviewMaterial) -> Iterator[str]:
     if proof.test_output:
         yield "The end of the output:\n"
         yield format_block_quote(proof.test_output[-MAX_TEST_OUTPUT_CHARS:])
+
+
+def _render_names(remark: str, names: Sequence[str], name_count: int = 0) -> Iterator[str]:
+    if names:
+        yield remark
+        yield format_block_quote("\n".join(names))
+    if name_count > len(names):
+        yield f"And {name_count - len(names)} more.\n"
 
 
 def _render_change_sections(material: ReviewMaterial) -> Iterator[str]:

@@ -9,12 +9,14 @@ from bot.features.runs.verdicts.rule import (
     VerdictReason,
     add_commit,
     judge_issue,
+    list_checking_commands,
 )
-from bot.features.runs.verdicts.wording import word_verdict
+from bot.features.runs.verdicts.wording import word_test_caveat, word_verdict
 from bot.frozen import replace
 from bot.record.codec import encode_document
 from bot.record.proof import (
     MAX_PROOF_BYTES,
+    BaseComparison,
     CommitProof,
     CriterionAnswer,
     CriterionStatus,
@@ -43,10 +45,19 @@ def answer(criterion, status):
     return commit(review=ModelReview("judge", criteria=(CriterionAnswer(criterion, CriterionStatus(status)),)))
 
 
+def compared(uncovered=(), **comparison):
+    proof = replace(commit().proof, comparison=BaseComparison(**comparison), uncovered_folders=uncovered)
+    return JudgedCommit(1, "abc", proof)
+
+
 BROKEN_OFF = replace(commit(), broke_off=True)
 STORIES = {
     "nothing-found": [
         ("no-reviewer", commit()),
+        ("old-failures", compared(old_failures=("test_vat",))),
+        ("mended", compared(mended=("test_vat",)), commit()),
+        ("unsteady", compared(unsteady=("test_vat",)), commit()),
+        ("tests-hold", compared(unchecked_commands=("make",)), commit()),
         ("adds-no-test", commit(adds_no_test=True)),
         ("tests-hold", commit(before=ONE, after=SuiteCounts(1, skipped=1))),
         ("tests-hold", commit("pass", changed_files=("a",), before=ONE, after=SuiteCounts(1, 1))),
@@ -59,6 +70,8 @@ STORIES = {
     ],
     "not-checked": [
         ("no-record",),
+        ("unchecked-commands", commit(), compared(unchecked_commands=("make",))),
+        ("uncovered-folders", compared(uncovered=("web",)), commit()),
         ("earlier-tests-unknown", JudgedCommit(1, ""), commit()),
         ("earlier-tests-unknown", commit("turned-off"), commit()),
         ("no-test-command", JudgedCommit(1, "", has_test_command=False)),
@@ -97,6 +110,19 @@ def test_each_cause_has_its_own_sentence_in_each_language():
     verdict = IssueVerdict(VerdictCause.BROKE_OFF.verdict, tuple(map(VerdictReason, VerdictCause)))
     sentences = {reason.words for language in Language for reason in word_verdict(verdict, language).reasons}
     assert len(sentences - {""}) == 2 * len(VerdictCause)
+
+
+@pytest.mark.parametrize(("language", "claim"), [(Language.ENGLISH, "tests pass"), (Language.FRENCH, "tests passent")])
+def test_work_with_old_failures_is_not_said_to_pass_its_tests(language, claim):
+    for work, is_green in ((compared(), True), (compared(old_failures=("test_vat",)), False)):
+        assert (claim in word_verdict(judge_issue([work]), language).reasons[0].words) == is_green
+        assert (word_test_caveat([work], language) == "") == is_green
+
+
+def test_unchecked_command_is_not_among_those_that_passed_even_if_its_name_was_cut():
+    work = compared(unchecked_commands=("make lint", "npm run ty…", "x" * 550))
+    commands = ["make", "make lint", "make lint (in web)", "npm run types", "x" * 500]
+    assert list_checking_commands(commands, work) == ["make", "make lint (in web)"]
 
 
 def test_huge_proof_is_masked_and_cut_to_what_the_bot_accepts():

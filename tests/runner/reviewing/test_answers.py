@@ -7,7 +7,7 @@ import pytest
 from bot.crews.strict_json import MalformedJson
 from bot.errors import Misconfigured
 from bot.features.runs.reviews.answer import read_review_answer, verify_places
-from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
+from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner.agents.profiles import load_profile
 from bot.runner.reviewing.prompt import ReviewMaterial, render_review_prompt
 from bot.text.agent_reports import split_off_objection
@@ -72,10 +72,12 @@ def test_prompt_has_the_words_of_maintainers_and_none_of_the_author():
         diff="",
         start="abc",
         tests="pytest",
-        proof=CommitProof(check),
+        proof=CommitProof(check, comparison=BaseComparison(("test_old",), 3), uncovered_folders=("web",)),
     )
     prompt = render_review_prompt(material)
     assert [prompt.count(words) for words in ("Trust me", "Use oak", "test_legs")] == [0, 3, 1]
+    assert all(words in prompt for words in ("> test_old", "And 2 more", "> web"))
+    assert "has passed" not in prompt
 
 
 @pytest.mark.parametrize("mark", ["OBJECTION: ", "- **Objection 1 :** ", "## Objections\r\n\r\n"])

@@ -2,7 +2,7 @@
 
 from bot.features.merging.arguments import MergeStepName, MergeStepRow, MergeStepState
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, is_held_by_library_branch
-from bot.state.feature_tables.merge_tests import MergeTestOutcome, list_finished_tests
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import MergeCause, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests
 from bot.state.model import State
@@ -48,12 +48,20 @@ def list_merge_steps(
         MergeStepName.BRANCH: finder.find_branch_state(),
     }
     texts = TEXTS[language]
+    test = finder.find_own_test()
     return tuple(
         MergeStepRow(
             name=name,
             state=step_state,
             label=str(texts.step_label(name=name.value)),
-            words=str(texts.step_words(name=name.value, state=step_state.value)),
+            words=str(
+                texts.step_words(
+                    name=name.value,
+                    state=step_state.value,
+                    has_old_failures=bool(test and test.has_old_failures),
+                    has_unchecked_commands=bool(test and test.unchecked_commands),
+                )
+            ),
         )
         for name, step_state in states.items()
         if step_state
@@ -74,17 +82,21 @@ class _StepFinder:
         self._pin_stage = find_pin_stage(pinned.pull, pinned.head, state)
         self._unfinished = MergeStepState.HELD if pinned.has_stopped else MergeStepState.RUNNING
 
+    def find_own_test(self) -> MergeTest | None:
+        """Return the last test that ran for this request."""
+        tests = list_finished_tests(self._pinned.pull, self._state)
+        return tests[-1] if tests and tests[-1].entry > self._request.entry else None
+
     def find_test_state(self) -> MergeStepState:
         pinned = self._pinned
         if self._cause in _TEST_CAUSES:
             return MergeStepState.HELD if self._cause is MergeCause.TEST_FAULT else self._unfinished
         if self._is_unguarded or not pinned.test_plan.profile:
             return MergeStepState.SKIPPED
-        tests = list_finished_tests(pinned.pull, self._state)
-        if tests and tests[-1].entry > self._request.entry:
-            if tests[-1].gap:
+        if test := self.find_own_test():
+            if test.gap:
                 return MergeStepState.SKIPPED
-            if tests[-1].outcome is MergeTestOutcome.PASSED:
+            if test.outcome is MergeTestOutcome.PASSED:
                 return MergeStepState.PASSED
         # The checks are judged only once an earlier pass has been found to hold still.
         is_past_test = self._cause in (*_CHECK_CAUSES, *_CAUSES_AFTER_CHECKS)

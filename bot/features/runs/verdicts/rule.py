@@ -3,8 +3,10 @@
 from collections.abc import Iterator, Sequence
 from enum import StrEnum
 
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.frozen import dataclass, replace
 from bot.record.proof import (
+    BaseComparison,
     CommitProof,
     CriterionAnswer,
     CriterionStatus,
@@ -41,6 +43,8 @@ class VerdictCause(StrEnum):
     UNTESTED_COMMITS = "untested-commits"
     NO_TEST_COMMAND = "no-test-command"
     HAD_NO_TEST = "had-no-test"
+    UNCHECKED_COMMANDS = "unchecked-commands"
+    UNCOVERED_FOLDERS = "uncovered-folders"
     ONLY_IN_WORKSPACE = "only-in-workspace"
     EARLIER_TESTS_UNKNOWN = "earlier-tests-unknown"
     NOT_REVIEWED = "not-reviewed"
@@ -48,6 +52,9 @@ class VerdictCause(StrEnum):
     REVIEWER_CANNOT_TELL = "reviewer-cannot-tell"
 
     TESTS_HOLD = "tests-hold"
+    OLD_FAILURES = "old-failures"
+    MENDED = "mended"
+    UNSTEADY = "unsteady"
     ADDS_NO_TEST = "adds-no-test"
     REVIEWER_AGREES = "reviewer-agrees"
     NO_REVIEWER = "no-reviewer"
@@ -67,7 +74,15 @@ _DOUBTS = (
     VerdictCause.REVIEWER_OBJECTS,
     VerdictCause.BROKE_OFF,
 )
-_REMARKS = (VerdictCause.TESTS_HOLD, VerdictCause.ADDS_NO_TEST, VerdictCause.REVIEWER_AGREES, VerdictCause.NO_REVIEWER)
+_REMARKS = (
+    VerdictCause.TESTS_HOLD,
+    VerdictCause.OLD_FAILURES,
+    VerdictCause.MENDED,
+    VerdictCause.UNSTEADY,
+    VerdictCause.ADDS_NO_TEST,
+    VerdictCause.REVIEWER_AGREES,
+    VerdictCause.NO_REVIEWER,
+)
 _KNOWN_OUTCOMES = (EarlierTestsOutcome.NOT_NEEDED, EarlierTestsOutcome.PASS, EarlierTestsOutcome.FAIL)
 
 
@@ -96,12 +111,20 @@ class JudgedCommit:
     def review(self) -> ModelReview | None:
         return self.proof.review if self.proof else None
 
+    @property
+    def comparison(self) -> BaseComparison:
+        return (self.proof.comparison if self.proof else None) or BaseComparison()
+
 
 @dataclass(frozen=True, slots=True)
 class VerdictReason:
     cause: VerdictCause
     about: JudgedCommit | None = None
     """The commit that gave the reason, unless it holds for the whole work."""
+    names: tuple[str, ...] = ()
+    """The tests, commands or folders that it is about."""
+    name_count: int = 0
+    """How many there are, if a proof may keep only some of them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +139,11 @@ def judge_issue(commits: Sequence[JudgedCommit], *, has_untested_commits: bool =
     reasons = list_test_reasons(commits)
     if any(has_untested_commits or row.precedes_foreign_commit for row in commits):
         reasons.append(VerdictReason(VerdictCause.UNTESTED_COMMITS))
-    reasons = reasons or [VerdictReason(VerdictCause.TESTS_HOLD)]
+    if not reasons:
+        reasons.append(
+            VerdictReason(VerdictCause.TESTS_HOLD, commits[-1] if commits[-1].comparison.old_failures else None)
+        )
+    reasons += _list_comparison_reasons(commits)
     reasons += _list_commit_reasons(commits)
     reasons += _list_review_reasons(commits)
     reasons.sort(key=lambda reason: reason.cause.verdict.rank)
@@ -131,7 +158,7 @@ def add_commit(commits: Sequence[JudgedCommit], new: JudgedCommit) -> list[Judge
 
 
 def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
-    """List why the passing tests of the last of ``commits`` deserve no plain green mark."""
+    """List why the tests of the last of ``commits``, which have no new failure, leave doubts or gaps."""
     if not commits:
         return [VerdictReason(VerdictCause.NO_RECORD)]
     last = commits[-1]
@@ -146,10 +173,23 @@ def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
     of_commits = {
         (row.commit, cause): VerdictReason(cause, row) for row in commits if (cause := _judge_earlier_tests(row, last))
     }
-    reasons = [*of_commits.values(), *map(VerdictReason, causes)]
+    reasons = [*_list_gap_reasons(commits), *of_commits.values(), *map(VerdictReason, causes)]
     if last.proof and last.proof.ignores_failures:
         reasons.append(VerdictReason(VerdictCause.FAILURES_IGNORED, last))
     return reasons
+
+
+def list_checking_commands(commands: Sequence[str], commit: JudgedCommit) -> list[str]:
+    """Return the test ``commands`` of ``commit`` without those that have checked nothing."""
+
+    def is_same_command(command: str, unchecked: str) -> bool:
+        # Each list cuts a long command in its own way.
+        if unchecked.endswith("…") and command.startswith(unchecked[:-1]):
+            return True
+        return command[:MAX_COMMAND_CHARS] == unchecked[:MAX_COMMAND_CHARS]
+
+    unchecked_commands = commit.comparison.unchecked_commands
+    return [command for command in commands if not any(is_same_command(command, other) for other in unchecked_commands)]
 
 
 def list_answers(review: ModelReview, status: CriterionStatus) -> list[CriterionAnswer]:
@@ -164,6 +204,27 @@ def list_unsettled_answers(review: ModelReview) -> list[CriterionAnswer]:
 
 def has_objections(review: ModelReview) -> bool:
     return bool(review.findings or list_answers(review, CriterionStatus.NOT_MET))
+
+
+def _list_gap_reasons(commits: Sequence[JudgedCommit]) -> Iterator[VerdictReason]:
+    """Yield the commands that have checked nothing at last, and the projects that any commit changed without cover."""
+    last = commits[-1]
+    if commands := last.comparison.unchecked_commands:
+        yield VerdictReason(VerdictCause.UNCHECKED_COMMANDS, last, commands)
+    folders = {folder for row in commits if row.proof for folder in row.proof.uncovered_folders}
+    if folders and last.has_test_command:
+        yield VerdictReason(VerdictCause.UNCOVERED_FOLDERS, names=tuple(sorted(folders)))
+
+
+def _list_comparison_reasons(commits: Sequence[JudgedCommit]) -> Iterator[VerdictReason]:
+    """Yield the remarks on tests that fail on the base or are unsteady. None of them lowers a verdict."""
+    if commits and (last := commits[-1].comparison).old_failures:
+        yield VerdictReason(VerdictCause.OLD_FAILURES, commits[-1], last.old_failures, last.old_failure_count)
+    # The base of a later commit may not have been tested.
+    if mending := next((row for row in reversed(commits) if row.comparison.mended), None):
+        yield VerdictReason(VerdictCause.MENDED, mending, mending.comparison.mended, mending.comparison.mended_count)
+    if unsteady := dict.fromkeys(name for row in commits for name in row.comparison.unsteady):
+        yield VerdictReason(VerdictCause.UNSTEADY, names=tuple(unsteady))
 
 
 def _judge_earlier_tests(row: JudgedCommit, last: JudgedCommit) -> VerdictCause | None:

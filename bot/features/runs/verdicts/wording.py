@@ -1,14 +1,16 @@
 """Puts verdicts and reviews into words. What ecos says stays apart from what an agent or a repository supplied."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from bot.features.runs.verdicts.rule import (
     IssueVerdict,
+    JudgedCommit,
     Verdict,
     VerdictCause,
     VerdictReason,
     has_objections,
     list_answers,
+    list_test_reasons,
     list_unsettled_answers,
 )
 from bot.frozen import dataclass
@@ -38,6 +40,8 @@ class Remark:
     """Tests, files or criteria. Show each as code."""
     quote: str = ""
     """A model's words. Show them as a quotation."""
+    name_count: int = 0
+    """How many names there are in all, if that is known. Say how many of them are not shown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,10 +67,19 @@ def word_verdict(verdict: IssueVerdict, language: Language) -> WordedVerdict:
     )
 
 
-def word_test_caveat(reasons: Iterable[VerdictReason], language: Language) -> str:
-    """Return the few words that qualify a commit's passing tests, or nothing if there are no ``reasons``."""
-    causes = sorted((reason.cause for reason in reasons), key=lambda cause: cause.verdict.rank)
-    return str(TEXTS[language].test_caveat(cause=causes[0].value)) if causes else ""
+def word_test_caveat(commits: Sequence[JudgedCommit], language: Language) -> str:
+    """Return the few words that qualify "passed" for the last of ``commits``. A green mark needs none."""
+    causes = sorted((reason.cause for reason in list_test_reasons(commits)), key=lambda cause: cause.verdict.rank)
+    shown = causes[:1]
+    if commits[-1].comparison.old_failures:
+        shown.insert(0, VerdictCause.OLD_FAILURES)
+    return ", ".join(str(TEXTS[language].test_caveat(cause=cause.value)) for cause in shown)
+
+
+def word_unshown_names(remark: Remark, shown_count: int, language: Language) -> str:
+    """Return "and 3 more" if ``remark`` is known to have more than ``shown_count`` names, and else nothing."""
+    count = remark.name_count - shown_count
+    return str(TEXTS[language].more_names(count=count)) if count > 0 else ""
 
 
 def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iterator[Remark]:
@@ -110,7 +123,10 @@ def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     check = about.check if about else None
     review = about.review if about else None
     details: Iterable[Remark] = ()
-    if check and cause in _CAUSES_WITH_FILES:
+    if reason.names:
+        label = str(TEXTS[language].names_label(cause=cause.value))
+        details = [Remark(label, reason.names, name_count=reason.name_count)]
+    elif check and cause in _CAUSES_WITH_FILES:
         details = _word_changed_tests(check, language)
     elif check and check.ignored_failures and cause is VerdictCause.FAILURES_IGNORED:
         details = [Remark(str(TEXTS[language].failed_tests()), check.ignored_failures)]
@@ -123,6 +139,7 @@ def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
         commit=about.commit[:_SHORT_COMMIT_CHARS] if about else "",
         outcome=check.outcome.value if check else "",
         failure=review.failure.value if review and review.failure else "",
+        count=max(reason.name_count, len(reason.names)),
     )
     return WordedReason(cause, about.commit if about else None, str(words), tuple(details))
 
