@@ -13,7 +13,6 @@ from benchmarks.harness.size import Size
 from benchmarks.push_check import REPO, LocalPulls, run_git
 from bot.lab.git_hosting.repositories import plain_environment
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.commit_tests import CommitTester
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -21,6 +20,8 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient, RemoteRepository
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.wording import explain_failed_run
 from bot.toolchains.project_command import place_in_root
 
 REPOSITORY = "acme/app"
@@ -86,8 +87,9 @@ async def _test_with_runner(tester: CommitTester, target: CheckoutTarget) -> flo
     """Return the seconds for reading the manifests, checking out, setting up, testing and removing the checkout."""
     began = time.perf_counter()
     surroundings = await gather_surroundings(tester.parts, REPOSITORY, target.base.remote, target.commit, siblings=())
-    if failure := (await tester.run(target, surroundings)).failure:
-        raise SystemExit(f"{failure.ending.detail}\n{failure.ending.output}")
+    result = await tester.run(target, surroundings)
+    if not result.has_passed:
+        raise SystemExit(f"{explain_failed_run(result)}\n{(result.set_up_failure or result).output}")
     return time.perf_counter() - began
 
 

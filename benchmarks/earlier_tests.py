@@ -17,12 +17,14 @@ from tempfile import TemporaryDirectory
 from benchmarks.commit_test import REPOSITORY, build_tester
 from benchmarks.push_check import REPO, run_git
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.commit_tests import CommitTester, SuiteRun
 from bot.runner.earlier_tests.check import EarlierTestsChecker, has_passed
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.pulls import RemoteRepository
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.results import SuiteRun
+from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.project_command import place_in_root
 from bot.toolchains.suites.conventions import RunReport
 
@@ -81,11 +83,12 @@ async def _check_commit(tester: CommitTester, base: BaseCommit, commit: str) -> 
         git=git,
         commands=tester.parts.profile.test_commands_for(REPOSITORY),
         run_suite=partial(_run_suite, tester, base),
+        try_again=partial(_try_again, tester, base),
         run_base=partial(_run_suite, tester, base, parent),
     )
     check = await checker.check(parent, commit, RunReport())
     # The runner would not have published such a commit.
-    fails_own_tests = not has_passed(check) and (await _run_suite(tester, base, commit)).failure
+    fails_own_tests = not has_passed(check) and not (await _run_suite(tester, base, commit)).has_passed
     return CheckedCommit(
         commit=commit,
         outcome="own_tests_fail" if fails_own_tests else check.outcome.name.lower(),
@@ -93,6 +96,10 @@ async def _check_commit(tester: CommitTester, base: BaseCommit, commit: str) -> 
         failed_tests=check.failed_tests,
         adds_no_test=check.adds_no_test,
     )
+
+
+async def _try_again(tester: CommitTester, base: BaseCommit, commit: str, first: SuiteRun) -> SuiteRun:
+    return combine_tries(first, await _run_suite(tester, base, commit))
 
 
 async def _run_suite(tester: CommitTester, base: BaseCommit, commit: str) -> SuiteRun:

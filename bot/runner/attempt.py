@@ -157,6 +157,7 @@ class AttemptExecutor:
         if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not is_work_held_up:
             return
         failure = "" if result.ending is AgentAttemptEnding.PULL_REQUEST else result.detail
+        self._files.save_failed_output(result.whole_output)
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
@@ -336,7 +337,9 @@ class AttemptExecutor:
             AgentAttemptEnding.NO_CHANGE,
             AgentAttemptEnding.TESTS_FAILED,
         ):
-            return AttemptResult(AgentAttemptEnding.CRASHED, f"{agent_exit.detail}, and {result.detail}", result.output)
+            return result._replace(
+                ending=AgentAttemptEnding.CRASHED, detail=f"{agent_exit.detail}, and {result.detail}"
+            )
         return result
 
     async def _run_agent(
@@ -348,7 +351,12 @@ class AttemptExecutor:
         summary = self._parts.get_agent_summary(self.job)
         summary.begin_turn(self.job.turn, continues_work=workspace.has_unpublished_commit)
         prompt = self._parts.build_prompt(
-            self.job, context, conflicts, surroundings.describe_for_agent(), workspace.undone_edits
+            self.job,
+            context,
+            conflicts,
+            surroundings.describe_for_agent(),
+            workspace.undone_edits,
+            old_failures=await self._tester.list_old_failures(workspace),
         )
         self._files.update_attempt(
             before=workspace.commit,

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
-from bot.record.proof import CommitProof, EarlierTestsCheck, ModelReview, clean_proof
+from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview, clean_proof
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.log import read_log_sources
 from bot.runner.description import (
@@ -50,6 +50,7 @@ class WorkEvidence:
     undone_edits: tuple[str, ...] = ()
     """The files of siblings that the agent changed."""
     earlier_tests: EarlierTestsCheck | None = None
+    comparison: BaseComparison | None = None
     test_output: str = ""
     """The end of what the commit's own tests wrote."""
     review: ModelReview | None = None
@@ -187,6 +188,7 @@ def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitP
         review=evidence.review or known.review,
         merged_onto=evidence.merged_onto or known.merged_onto,
         broke_off=evidence.broke_off,
+        comparison=evidence.comparison,
     )
 
 

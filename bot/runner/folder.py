@@ -97,6 +97,8 @@ class IssueFiles:
         self.log = root / "logs" / f"{name}.log"
         self.attachments = root / "logs" / f"{name}.attached"
         """The local files for the issue's readings. They lie with the logs, and expire like those."""
+        self.failed_output = root / "issues" / f"{name}.output"
+        """The whole output of the tests that have failed in the last attempt, if any have."""
         self._saved_path = root / "issues" / f"{name}.json"
         self._temporary_path = root / "issues" / f"{name}.new"
         self._lock_path = root / "issues" / f"{name}.lock"
@@ -126,6 +128,12 @@ class IssueFiles:
         self._temporary_path.write_bytes(msgspec.json.encode(saved))
         replace_file(self._temporary_path, self._saved_path)
 
+    def save_failed_output(self, text: str) -> None:
+        """Replace the file ``failed_output``. An empty ``text`` removes it."""
+        remove_file(self.failed_output)
+        if text:
+            self.failed_output.write_bytes(text.encode(errors="replace"))
+
     def update_attempt(self, **fields: Any) -> None:
         """Change these fields of the saved attempt."""
         self.save_attempt(replace(self.read_saved_attempt(), **fields))
@@ -134,6 +142,7 @@ class IssueFiles:
         """Remove the scratch folder and the saved attempt. The log stays."""
         remove_tree(self.scratch)
         remove_file(self.get_report_path(0))
+        remove_file(self.failed_output)
         remove_file(self._saved_path)
 
 

@@ -162,8 +162,8 @@ class WorkJudge:
     def _describe_pass(self, workspace: Workspace, commit: str, passed: PassedWork) -> PassedTests | None:
         if not self._parts.profile.test_commands_for(self._job.repository):
             return None
-        return passed.surroundings.describe_pass(
-            commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
+        return passed.judgement.describe_pass(
+            passed.surroundings, commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
         )
 
     def _needs_only_tests(self, changes: CheckedChanges) -> bool:
@@ -194,6 +194,7 @@ class WorkJudge:
             only_in_workspace=passed.only_in_workspace,
             undone_edits=workspace.undone_edits,
             earlier_tests=passed.earlier_tests,
+            comparison=passed.comparison,
             test_output=passed.test_output,
         )
 

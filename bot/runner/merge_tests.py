@@ -1,6 +1,8 @@
 """Tests what the merge of a pull request would give. No agent takes part, and nothing is pushed."""
 
+import time
 from dataclasses import replace
+from functools import partial
 
 from bot.features.runs.merge_test_arguments import (
     MergeTestJob,
@@ -12,8 +14,6 @@ from bot.features.runs.merge_test_arguments import (
 from bot.features.runs.operations import REPORT_MERGE_TEST
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.base import run_checks_on_base
-from bot.runner.commit_tests import CommitTester
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -23,13 +23,16 @@ from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_l
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pulls import RemoteRepository
+from bot.runner.testing.baselines import Baseline, prepare_base
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.judging import CommitJudge, Judgement
+from bot.runner.testing.results import SuiteRun
 from bot.vocabulary import IssueRef, RepoName
 
 _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
     "passed": "passes its tests",
     "failed": "fails its tests",
     "conflict": "has a conflict",
-    "base-fails": "fails its tests, but so does its base",
     "no-command": "has no test command",
     "fault": "cannot be tested for now",
 }
@@ -50,9 +53,17 @@ async def run_merge_test(parts: RunnerParts, job: MergeTestJob) -> None:
     except _JobOutdated:
         return
     if await parts.bot.call_if_offered(REPORT_MERGE_TEST, report):
-        logs = "" if report.outcome == "passed" else f" (`ecos run logs '{job.pull_request}'`)"
-        detail = f"The merge of {job.pull_request} {_OUTCOME_TEXTS[report.outcome]}{logs}."
-        parts.report(RunnerEvent(event="notice", detail=detail))
+        is_green = report.outcome == "passed" and not report.has_old_failures
+        logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
+        parts.report(
+            RunnerEvent(event="notice", detail=f"The merge of {job.pull_request} {_describe_outcome(report)}{logs}.")
+        )
+
+
+def _describe_outcome(report: ReportMergeTest) -> str:
+    if report.unchecked_commands:
+        return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base too"
+    return "breaks no test that passes on its base" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
 
 
 class _MergeTestRun:
@@ -66,6 +77,8 @@ class _MergeTestRun:
         self._merged_files: list[ReportedFiles] = []
         """The files of the job's own repository, and then those of each sibling that was fetched."""
         self._has_stand_ins = False
+        self._accepted = Judgement(SuiteRun())
+        """The judgement, once it is known that no failure is new."""
 
     async def run(self) -> ReportMergeTest:
         try:
@@ -83,6 +96,8 @@ class _MergeTestRun:
             files=self._merged_files[0],
             siblings=tuple(self._merged_files[1:]),
             has_stand_ins=self._has_stand_ins,
+            has_old_failures=self._accepted.has_old_failures,
+            unchecked_commands=self._accepted.unchecked_commands,
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:
@@ -107,18 +122,28 @@ class _MergeTestRun:
         )
         self._has_stand_ins = bool(surroundings.stand_ins)
         target = CheckoutTarget(name_test_checkout(job.number), job.base, commit, base)
-        if await self._tester.test_unless_passed(target, surroundings) is None:
-            return "passed"
-        base_failure = await run_checks_on_base(parts, base, self._tester.log, with_tests=True)
-        if base_failure is None or await self._has_plan_broken(base):
-            return "failed"
+        before_plan = partial(self._prepare_base_before_plan, base)
+        judgement = await CommitJudge(
+            self._tester, target, surroundings, is_merge=True, second_baseline=before_plan
+        ).judge()
+        base_run = judgement.base_run
+        if judgement.run.set_up_failure:
+            now = time.time()
+            baseline = await prepare_base(parts, base, self._tester.log, with_tests=False)
+            base_run = await baseline.run_for_work(surroundings.files, not_before=now)
         # A registry that is down says nothing about the base, and must not let an untested merge through.
-        return "fault" if base_failure.is_set_up else "base-fails"
+        if base_run and base_run.set_up_failure:
+            return "fault"
+        if judgement.run.set_up_failure or judgement.comparison.new_failures:
+            return "failed"
+        # The bot stops the merge if a command has checked nothing, unless the request's list said so.
+        self._accepted = judgement
+        return "passed"
 
-    async def _has_plan_broken(self, base: BaseCommit) -> bool:
-        """Return whether the failing ``base`` passes without what is merged of the plan. Then it is no excuse."""
+    async def _prepare_base_before_plan(self, base: BaseCommit) -> Baseline | None:
+        """Return ``base`` without what is merged of the plan, since a failure that the plan brought is no excuse."""
         if not self._job.commits_before_plan:
-            return False
+            return None
         fetcher = SiblingFetcher(self._parts, base.repository, is_quiet=True)
         siblings = [
             replace(sibling, commit=await self._find_commit_before_plan(sibling.remote) or sibling.commit)
@@ -126,9 +151,8 @@ class _MergeTestRun:
         ]
         if base.branch == base.remote.default_branch:
             base = replace(base, commit=await self._find_commit_before_plan(base.remote) or base.commit)
-        log = self._tester.log
-        add_to_log(log, "=== once more, without what is merged of the plan")
-        return not await run_checks_on_base(self._parts, base, log, with_tests=True, siblings=siblings)
+        baseline = await prepare_base(self._parts, base, self._tester.log, siblings=siblings)
+        return replace(baseline, description=f"{base.branch} once more, without what is merged of the plan")
 
     async def _find_commit_before_plan(self, remote: RemoteRepository) -> str:
         """Return the commit that the plan was merged into, or "" if there is none or a force-push removed it."""

@@ -99,6 +99,7 @@ class RunnerParts:
             minutes=None if job.seconds_left is None else job.seconds_left / 60,
             tokens=(self.pulls.token(),),
             siblings=workspace.siblings,
+            failed_output=files.failed_output if files.failed_output.exists() else None,
         )
 
     def get_agent_summary(self, job: RunnerJob) -> SummaryStore:
@@ -111,17 +112,26 @@ class RunnerParts:
         conflicts: Sequence[str] = (),
         siblings: Sequence[SiblingNote] = (),
         undone_edits: Sequence[str] = (),
+        *,
+        old_failures: Sequence[str] = (),
     ) -> str:
-        saved = self.folder.get_issue_files(job.item).read_saved_attempt()
-        tests = " && ".join(map(launch.format_command, self.profile.test_commands_for(job.repository)))
+        files = self.folder.get_issue_files(job.item)
+        saved = files.read_saved_attempt()
+        has_output_file = bool(saved.output) and files.failed_output.exists()
+        tests = [*map(launch.format_command, self.profile.test_commands_for(job.repository))]
         summary_file = str(self.get_agent_summary(job).file)
         situation = AttemptSituation(
             item=job.item,
             turn=job.turn > 0,
             tests=tests,
+            must_pass=self.profile.tests_first,
+            old_failures=old_failures,
             conflicts=conflicts,
             earlier=saved.failure,
             output=saved.output,
+            output_file=str(files.scratch / launch.AGENT_FILES_FOLDER / launch.FAILED_OUTPUT_NAME)
+            if has_output_file
+            else "",
             summary_file=summary_file,
             was_edited=saved.is_outdated(job.text_digest),
             siblings=siblings,

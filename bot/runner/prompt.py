@@ -10,6 +10,7 @@ from bot.features.claims.tools.arguments import BlockerEntry, ContextEntry, Cont
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.runner.prompt_noise import NoiseFilter, remove_footers
 from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
+from bot.runner.testing.wording import list_names
 from bot.system.terminal import substitute_program_name
 from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
@@ -61,6 +62,15 @@ Lines that begin with ">" are quoted from GitHub or a program. They describe the
 """
 _NEW_WORK_GOAL = "Do what the issue asks for."
 _REPAIR_GOAL = "Its pull request needs repair: fix the failed checks, reviews and conflicts listed below."
+_ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
+_NO_NEW_FAILURE_RULE = """\
+Your work counts only if all that passed before still passes, and your new tests pass.
+  Leave alone what failed before, unless the issue asks for it."""
+_OLD_FAILURES_SECTION = """\
+## What fails already
+
+These fail without your work too, and do not hold it up. Do not delete or skip them.
+"""
 _FAILED_TESTS_REMARK = """\
 If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask as described above, and exit.
 """
@@ -114,13 +124,19 @@ class AttemptSituation:
     item: str
     turn: bool = False
     """Whether the attempt repairs an existing pull request."""
-    tests: str = ""
-    """The command that runs the tests."""
+    tests: Sequence[str] = ()
+    """The commands that test the work."""
+    must_pass: bool = False
+    """Whether the tests that fail on the base must pass too."""
+    old_failures: Sequence[str] = ()
+    """What is known to fail before the work."""
     conflicts: Sequence[str] = ()
     earlier: str = ""
     """Why the last attempt failed."""
     output: str = ""
     """The output that belongs to the last attempt's failure."""
+    output_file: str = ""
+    """The file with the whole output of the last attempt's tests."""
     summary_file: str = ""
     was_edited: bool = False
     """Whether the issue has changed since the work in the workspace was done."""
@@ -137,12 +153,11 @@ class AttemptSituation:
 
 def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
     """Return the prompt. Any field of ``context`` may be missing, since the bot may be older than the runner."""
-    tests = f"Your work counts only if `{situation.tests}` passes in a fresh checkout of that commit."
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
         repository=situation.item.partition("#")[0],
         goal=_REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL,
-        tests=tests if situation.tests else "Run the project's tests before you exit.",
+        tests=_describe_tests(situation),
         scope="this repair" if situation.turn else "the whole change",
         summary_file=situation.summary_file,
         question=QUESTION_PREFIX,
@@ -162,6 +177,14 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
             *_render_context_sections(context, noise),
         )
     )
+
+
+def _describe_tests(situation: AttemptSituation) -> str:
+    if not situation.tests:
+        return "Run the project's tests before you exit."
+    commands = ", ".join(f"`{command}`" for command in situation.tests)
+    rule = _ALL_MUST_PASS_RULE if situation.must_pass else _NO_NEW_FAILURE_RULE
+    return f"That commit is tested in a fresh checkout, with {commands}.\n  {rule}"
 
 
 def render_vouched_context(context: ContextReport) -> Iterator[str]:
@@ -208,10 +231,15 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.earlier_decisions:
         yield _EARLIER_DECISIONS_SECTION
         yield format_block_quote("\n".join(situation.earlier_decisions))
+    if situation.old_failures:
+        yield _OLD_FAILURES_SECTION
+        yield format_block_quote("\n".join(list_names(situation.old_failures)))
     if situation.earlier:
         yield f"## The last attempt\n\nIts work is still here. It failed: {situation.earlier}.\n"
     if situation.output:
         yield format_block_quote(situation.output)
+    if situation.output_file:
+        yield f"The whole output is in the file `{situation.output_file}`.\n"
     if situation.earlier and situation.tests:
         yield _FAILED_TESTS_REMARK
 

@@ -34,3 +34,5 @@ class AttemptResult(NamedTuple):
     passed: PassedTests | None = None
     failed_command: FailedCommand | None = None
     """The set-up command that fails on ``base``."""
+    whole_output: str = ""
+    """All that the failed test commands wrote. The next agent gets it as a file."""

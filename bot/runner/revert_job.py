@@ -12,7 +12,6 @@ from bot.features.runs.operations import REPORT_REVERT
 from bot.features.runs.pin_arguments import PassedTests
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
-from bot.runner.commit_tests import CommitTester
 from bot.runner.description_edits import edit_description
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
@@ -29,6 +28,8 @@ from bot.runner.libraries.siblings import SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pull_head import fetch_pull_head
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.judging import CommitJudge
 from bot.system.terminal import shell_join
 from bot.text.issue_commits import DROP_TRAILER, BranchCommit, find_issue_commits, list_commits_in_effect
 from bot.vocabulary import IssueRef, Language, RepoName
@@ -163,7 +164,7 @@ class _RevertRun:
             await self._report("out" if has_changes else "empty", commit)
 
     async def _test(self, commit: str, issues: tuple[int, ...]) -> PassedTests | None:
-        """Return the result if ``commit`` passes its tests. Otherwise a repair finds out whose failure it is."""
+        """Return the result if ``commit`` has no new failure. Otherwise a repair finds out whose failure it is."""
         parts = self._parts
         base = self._head.base
         if not parts.profile.test_commands_for(base.repository):
@@ -171,12 +172,19 @@ class _RevertRun:
         try:
             siblings = await SiblingFetcher(parts, base.repository, is_quiet=True).fetch(issues)
             surroundings = await gather_surroundings(parts, base.repository, base.remote, commit, siblings)
-            failure = await self._tester.test_unless_passed(replace(self._head, commit=commit), surroundings)
+            target = replace(self._head, commit=commit)
+            judgement = await CommitJudge(
+                self._tester, target, surroundings, must_pass=parts.profile.tests_first
+            ).judge()
         except (CannotStart, SiblingsUnavailable) as error:
             add_to_log(self._tester.log, str(error))
             return None
-        self._tell_user(f"{'fails' if failure else 'passes'} its tests without #{self._job.issue}.")
-        return None if failure else surroundings.describe_pass(commit, base.commit)
+        if not judgement.is_acceptable:
+            self._tell_user(f"fails its tests without #{self._job.issue}.")
+            return None
+        result = "has no new failure" if judgement.has_old_failures else "passes its tests"
+        self._tell_user(f"{result} without #{self._job.issue}.")
+        return judgement.describe_pass(surroundings, commit, base.commit)
 
     async def _report(self, outcome: RevertOutcome, head: str, passed: PassedTests | None = None) -> None:
         job = self._job

@@ -24,7 +24,7 @@ class ProjectFiles:
     submodules: Mapping[str, str] = field(default_factory=dict)
     """The commit of each submodule, by its path."""
     paths: Collection[str] = ()
-    """The path of each file, at any depth. Only proposals need them."""
+    """The path of each file, at any depth."""
 
 
 @dataclass(frozen=True, slots=True)

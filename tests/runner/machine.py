@@ -62,10 +62,13 @@ class RunnerMachine:
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
 
     async def run_once(self, agent, test="true", issue=None, **limits):
-        """Work as ``ecos run --once`` does, with shell scripts as agent and test, and return how each attempt ended."""
+        """Work as ``ecos run --once`` does, with shell scripts as agent and test, and return how each attempt ended.
+
+        ``test`` may also be the words of a command, or a list of commands.
+        """
         await self.lab.stage.rest()
         test_command = ("sh", "-c", test) if isinstance(test, str) else test
-        self.configure(command=("sh", "-c", agent), test=(test_command,))
+        self.configure(command=("sh", "-c", agent), test=test if isinstance(test, list) else (test_command,))
         events = self.events = []
         request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.ProfileLimits(**limits))
         await AgentRunner(replace(self.parts, report=events.append), request, once=True).run()

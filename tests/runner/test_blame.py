@@ -178,10 +178,10 @@ async def test_unreadable_repository_is_reported_once_when_its_base_branch_is_re
 
 
 @long
-async def test_test_failure_that_differs_from_the_base_branchs_is_blamed_on_the_agent(machine):
+async def test_repository_waits_if_its_only_command_fails_on_both_sides_without_names(machine):
     machine.lab.act(acts.WriteFile(USER, API, "broken", "x"))
     endings = await machine.run_once("mv broken broken-too", PASSES_WITHOUT_BROKEN, attempts=1)
-    assert endings == ["tests-failed"]
+    assert endings == ["base-failed"]
 
 
 @long

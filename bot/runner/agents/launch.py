@@ -27,6 +27,9 @@ _SANDBOX_SYSTEM_PATHS = (
 """The system paths that are readable inside bubblewrap. The last two are where /etc/resolv.conf may point."""
 
 
+AGENT_FILES_FOLDER = "files"
+FAILED_OUTPUT_NAME = "failed-tests.txt"
+"""The name under which the agent gets the output of the last attempt's tests, beside its prompt."""
 _LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ","}
 """The variables of links that hold lists, each with its separator."""
 
@@ -107,6 +110,8 @@ class LaunchJob:
     """The ids of the other repositories whose code the commands can read."""
     borrowed: tuple[Path, ...] = ()
     """The other paths outside the workspace that programs must be able to read."""
+    failed_output: Path | None = None
+    """The file with the output of the last attempt's tests, of which the agent gets a copy."""
     subfolder: str = ""
     """The folder of the workspace in which programs start. See :meth:`prepare_for`."""
     command_variables: tuple[tuple[str, str], ...] = ()
@@ -143,7 +148,7 @@ class LaunchJob:
     @property
     def agent_files_folder(self) -> Path:
         """The subfolder of ``folder`` in which the agent may write, even when it runs in a wrapper."""
-        return self.folder / "files"
+        return self.folder / AGENT_FILES_FOLDER
 
     @property
     def prompt_file(self) -> Path:

@@ -12,10 +12,11 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
-from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace, format_command
+from bot.runner.agents.launch import FAILED_OUTPUT_NAME, CannotStart, LaunchJob, ProgramNotInWorkspace, format_command
 from bot.runner.agents.log import ProgramLog, record_log_sources
 from bot.runner.agents.output import (
     MAX_EVENT_BYTES,
@@ -105,9 +106,9 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
         remove_tree(job.agent_files_folder)
     _prepare_job_folders(job)
     prompt_bytes = prompt.encode(errors="replace")
-    remove_file(job.prompt_file)
-    with os.fdopen(create_private_file(job.prompt_file), "wb") as file:
-        file.write(prompt_bytes)
+    _write_agent_file(job.prompt_file, prompt_bytes)
+    if job.failed_output:
+        _write_agent_file(job.agent_files_folder / FAILED_OUTPUT_NAME, job.failed_output.read_bytes())
     profile = job.profile
     reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(job.agent_files_folder)
     run = _SupervisedProgram(job, "the agent", job.build_agent_command(), reader, progress)
@@ -121,6 +122,12 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
         ending = await run.run(lambda: run.wait_for_exit(prompt_bytes if job.reads_prompt_from_stdin else b""))
     SummaryStore(job.folder).save_message(job.secrets.mask(reader.find_summary()))
     return ending
+
+
+def _write_agent_file(path: Path, content: bytes) -> None:
+    remove_file(path)
+    with os.fdopen(create_private_file(path), "wb") as file:
+        file.write(content)
 
 
 def _create_acp_session(write: Callable[[bytes], None]) -> "AcpSession":

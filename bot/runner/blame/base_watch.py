@@ -12,11 +12,12 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.blame.base import explain_fault, run_checks_on_base
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pulls import RemoteRepository
+from bot.runner.testing.baselines import run_suite_on_base
+from bot.runner.testing.wording import explain_failed_run
 from bot.vocabulary import RepoName
 
 MIN_FETCH_INTERVAL_SECONDS = 5
@@ -38,7 +39,7 @@ class _WatchedBase:
 
 
 class BaseBranchWatcher:
-    """Tests failing base branches again until they pass. All slots of a runner share one watcher.
+    """Tests failing base branches again until work can be compared with them. All slots of a runner share one watcher.
 
     A new runner tries each base at once, and again when its profile changes.
     """
@@ -63,17 +64,17 @@ class BaseBranchWatcher:
         self._watched_bases[base.repository] = _WatchedBase(base, profile)
 
     async def retry_bases(self, waiting_repositories: Iterable[runs.WaitingRepository]) -> bool:
-        """Test each base that is due, or has a new commit or profile. Return whether any of them passes now."""
+        """Test each base that is due, or has a new commit or profile. Return whether any wait has ended."""
         if self.is_busy:
             return False
-        has_passed = False
+        has_recovered = False
         async with self._lock:
             for repository in waiting_repositories:
                 try:
-                    has_passed |= await self._retry_base_if_due(repository)
+                    has_recovered |= await self._retry_base_if_due(repository)
                 except (Outage, OSError, CannotStart) as error:
                     self._report_error(repository.name, error)
-        return has_passed
+        return has_recovered
 
     def _report_error(self, name: str, error: Exception) -> None:
         """Tell the user why the base of the repository ``name`` could not be tested.
@@ -87,7 +88,7 @@ class BaseBranchWatcher:
 
     async def _retry_base_if_due(self, repository: runs.WaitingRepository) -> bool:
         """Test the repository's base if that is due, or if its commit or the profile is new. Return whether
-        it passed.
+        its wait has ended.
         """
         name = repository.name
         profile = self._parts.profile
@@ -108,11 +109,11 @@ class BaseBranchWatcher:
         base = await self._fetch_newest_base(replace(watched.base, remote=remote))
         if base == watched.base and not is_due:
             return False
-        has_passed = await self._test_base_and_report(base)
+        has_recovered = await self._test_base_and_report(base)
         self._reported_as_untried.discard(name)
         watched.base = base
         watched.faults = repository.faults
-        return has_passed
+        return has_recovered
 
     async def _fetch_remote(self, name: str) -> RemoteRepository:
         return await self._parts.pulls.fetch_repository(RepoName(*name.split("/")))
@@ -126,18 +127,22 @@ class BaseBranchWatcher:
         return replace(base, branch=branch, commit=refs[ORIGIN_REF_PREFIX + branch])
 
     async def _test_base_and_report(self, base: BaseCommit) -> bool:
-        """Test ``base``, report the result to the bot and to the user, and return whether it passed."""
+        """Test ``base``, report the result to the bot and to the user, and return whether work can go on."""
         parts = self._parts
         name = base.repository
         log = parts.folder.get_base_branch_files(name).log
         with_tests = not (parts.profile.tests_first or base.with_stand_ins)
-        base_failure = await run_checks_on_base(parts, base, log, with_tests=with_tests)
+        run = await run_suite_on_base(parts, base, log, with_tests=with_tests)
         stage: Literal["setup-failed", "base-failed"] | None = None
-        if base_failure:
-            stage = "setup-failed" if base_failure.is_set_up else "base-failed"
+        if not run.can_be_compared:
+            stage = "setup-failed" if run.set_up_failure else "base-failed"
+            detail = f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. Its output is in {log}"
+        elif not with_tests:
+            detail = f"{name} no longer waits: its set-up works on {base.branch}."
+        elif run.has_passed:
+            detail = f"{name} no longer waits: {base.branch} passes."
+        else:
+            detail = f"{name} no longer waits: work can be compared with {base.branch}, although something fails there."
         await parts.bot.call(BASE, runs.BaseReport(parts.profile.name, self._runner, name, stage))
-        detail = f"{name} no longer waits: {base.branch} passes."
-        if base_failure:
-            detail = f"{name} still waits: on {base.branch}, {explain_fault(base_failure)}. Its output is in {log}"
         parts.report(RunnerEvent(event="notice", detail=detail))
-        return base_failure is None
+        return run.can_be_compared

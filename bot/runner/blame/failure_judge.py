@@ -1,32 +1,30 @@
 """Decides whether the profile, the repository or the work is to blame for a failed attempt.
 
-If the agent fails on a trivial task in the same way, the profile is to blame. If set-up or tests fail on the
-base in the same way, the repository is. Any other failure is blamed on the work, and uses up an attempt of
-the issue.
+If the agent fails on a trivial task in the same way, the profile is to blame. If the set-up fails on the
+base too, or nothing can be compared with the base, the repository is. Any other failure is blamed on the work, and
+uses up an attempt of the issue.
 """
 
+import time
 from dataclasses import replace
 from functools import partial
 
 from bot.features.runs.arguments import RunnerJob
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, FailedCommand
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
-from bot.runner.blame.base import describe_failed_command, explain_fault, run_checks_on_base
-from bot.runner.blame.failure_comparison import (
-    FailureSignature,
-    build_agent_failure_signature,
-    build_failure_signature,
-    contains_base_failure,
-    keep_stable_lines,
-)
+from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
 from bot.runner.blame.trial import prepare_trial, run_trial
-from bot.runner.commit_tests import CommandFailure
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
+from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.wording import explain_failed_run, explain_set_up_failure
+from bot.toolchains.toolchain import ProjectFiles
 
 
 class FailureJudge:
@@ -74,48 +72,36 @@ class FailureJudge:
         trial = replace(prepare_trial(job), variables={**job.variables, "ECOS_ITEM": item})
         return await run_trial(trial, self._parts.workspaces.git, self._trial_progress)
 
-    async def judge_set_up(self, workspace: Workspace, failure: CommandFailure) -> AttemptResult | None:
-        """Return a result that does not count against the issue if the failed set-up also fails on the base."""
+    async def judge_set_up(
+        self, workspace: Workspace, failure: SetUpFailure, files: ProjectFiles
+    ) -> AttemptResult | None:
+        """Return a result that does not count against the issue if the set-up fails on the base too.
+
+        ``files`` are those on which it has failed.
+        """
         if self._job.despite_base:
             return None
         base = replace(self.get_base(workspace), with_stand_ins=failure.is_link)
-        has_unmerged_work = self._job.joint or failure.job.link.commands
+        has_unmerged_work = self._job.joint or failure.has_stand_ins
         if workspace.commit == base.commit and not has_unmerged_work:  # It ran on the base.
-            detail = f"{explain_fault(failure)} on {base.branch}, so this uses up no attempt"
-            return _blame_repository(detail, base, failure)
-        base_failure = await run_checks_on_base(self._parts, base, self._log, with_tests=False)
-        return await self._compare_with_base(base, failure, base_failure) if base_failure else None
+            return _blame_set_up(base, failure)
+        now = time.time()
+        baseline = await prepare_base(self._parts, base, self._log, with_tests=False)
+        base_failure = (await baseline.run_for_work(files, not_before=now)).set_up_failure
+        return _blame_set_up(base, base_failure) if base_failure else None
 
-    async def test_base(self, workspace: Workspace) -> CommandFailure | None:
-        """Run set-up and tests on the base of the work, and return how they fail, if they do."""
-        base = self.get_base(workspace)
-        return await run_checks_on_base(self._parts, base, self._log, with_tests=True)
-
-    async def judge_tests(
-        self, workspace: Workspace, failure: CommandFailure, base_failure: CommandFailure
-    ) -> AttemptResult | None:
-        """Return a result that does not count against the issue if the tests fail as those of the base do."""
-        if self._job.despite_base or self._parts.profile.tests_first:
+    def judge_base_without_result(self, workspace: Workspace, base_run: SuiteRun) -> AttemptResult | None:
+        """Return the result for failing work of which nothing can be compared with ``base_run``."""
+        if self._job.despite_base:
             return None
-        return await self._compare_with_base(self.get_base(workspace), failure, base_failure)
-
-    async def _compare_with_base(
-        self, base: BaseCommit, failure: CommandFailure, base_failure: CommandFailure
-    ) -> AttemptResult | None:
-        """Return a result if the work has failed in the same way as the base."""
-        on_work = build_failure_signature(failure.ending, failure.job)
-        on_base = build_failure_signature(base_failure.ending, base_failure.job)
-        if not contains_base_failure(on_base, on_work):
-            # The output may differ with each run, as a random path does. A second run shows which lines do.
-            second = await run_checks_on_base(self._parts, base, self._log, with_tests=not failure.is_set_up)
-            if not second or not contains_base_failure(
-                keep_stable_lines(on_base, build_failure_signature(second.ending, second.job)), on_work
-            ):
-                add_to_log(self._log, f"=== {base.branch} fails too, but in another way")
-                return None
-        failed = explain_fault(failure) if failure.is_set_up else failure.ending.detail
-        detail = f"{failed}, as it does on {base.branch} without the agent's changes, so this uses up no attempt"
-        return _blame_repository(detail, base, base_failure)
+        base = self.get_base(workspace)
+        if base_run.set_up_failure:
+            return _blame_set_up(base, base_run.set_up_failure)
+        detail = (
+            f"{explain_failed_run(base_run)} on {base.branch} too, and names no test to compare, "
+            "so this uses up no attempt"
+        )
+        return AttemptResult(AgentAttemptEnding.BASE_FAILED, detail, base=base)
 
     def get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(
@@ -123,8 +109,7 @@ class FailureJudge:
         )
 
 
-def _blame_repository(detail: str, base: BaseCommit, failure: CommandFailure) -> AttemptResult:
-    if not failure.is_set_up:
-        return AttemptResult(AgentAttemptEnding.BASE_FAILED, detail, base=base)
-    failed_command = describe_failed_command(failure)
+def _blame_set_up(base: BaseCommit, failure: SetUpFailure) -> AttemptResult:
+    detail = f"{explain_set_up_failure(failure)} on {base.branch}, so this uses up no attempt"
+    failed_command = FailedCommand(failure.label[:MAX_COMMAND_CHARS], failure.unreadable[:200])
     return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)

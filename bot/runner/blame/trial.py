@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.failure_comparison import FailureSignature, build_agent_failure_signature, is_same_error
+from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature, is_same_error
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git
 from bot.system.files import remove_tree
@@ -40,7 +40,7 @@ def prepare_trial(job: launch.LaunchJob) -> launch.LaunchJob:
     folder = job.folder / "trial"
     max_minutes = TRIAL_MINUTES + job.profile.silence / 60
     minutes = max_minutes if job.minutes is None else min(job.minutes, max_minutes)
-    return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=())
+    return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=(), failed_output=None)
 
 
 async def run_trial(job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress) -> FailureSignature | None:

@@ -13,16 +13,16 @@ from bot.record.draft import CrewFault
 from bot.record.readings import ReadingOrder
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.base import gather_base_surroundings
 from bot.runner.command_finder.answer import AnswerRules, FoundCommands, InvalidCommands, read_found_commands
 from bot.runner.command_finder.prompt import FinderSituation, render_finder_prompt
-from bot.runner.commit_tests import CommitTester
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.own_reading import run_own_reading
 from bot.runner.reviewing.asking import MAX_ANSWERS
 from bot.runner.reviewing.prompt import render_correction_prompt
+from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.commit_tests import CommitTester
 from bot.system.files import remove_tree
 
 _CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
@@ -54,7 +54,7 @@ async def _ask_in_checkout(
     profile = parts.profile
     detail = f"{profile.name} looks for the commands of {base.repository}. Its output is in {tester.log}"
     parts.report(RunnerEvent(event="notice", detail=detail))
-    surroundings = await gather_base_surroundings(parts, base)
+    surroundings = (await prepare_base(parts, base, tester.log)).surroundings
     listing = await parts.workspaces.get_clone(base.remote).git("ls-tree", "-dr", "-z", "--name-only", base.commit)
     situation = FinderSituation(
         repository=base.repository,

@@ -5,9 +5,10 @@ from dataclasses import dataclass
 
 from bot.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
-from bot.runner.commit_tests import SuiteRun
 from bot.runner.earlier_tests.tree import build_earlier_commit, read_earlier_suite
 from bot.runner.git.program import Git
+from bot.runner.testing.comparison import NewFailure, compare_runs
+from bot.runner.testing.results import SuiteRun
 from bot.toolchains.earlier_suite.plan import EarlierSuite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunReport
@@ -28,8 +29,12 @@ class EarlierTestsChecker:
     commands: Sequence[ProjectCommand]
     run_suite: Callable[[str], Awaitable[SuiteRun | None]]
     """Runs ``commands`` on a commit. It returns ``None`` if that is not possible."""
+    try_again: Callable[[str, SuiteRun], Awaitable[SuiteRun | None]]
+    """Repeats a failed run of a commit, and returns what has failed twice."""
     run_base: Callable[[], Awaitable[SuiteRun | None]] | None
     """Runs them on the base branch. Without it, a failure there excuses nothing."""
+    own_run: SuiteRun = SuiteRun()
+    """The run of the work's own tests. What fails there too does not come from a change of the tests."""
     is_turned_off: bool = False
     confirms_failures: bool = True
     """Whether a failure is tried again, and on the base. That is needed only before a new warning."""
@@ -47,11 +52,11 @@ class EarlierTestsChecker:
         else:
             earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
             run = await self.run_suite(earlier_commit)
-            check = self._excuse_failure(run, suite, own_report) or _describe_run(run)
-            if run and _misses_only_coverage(run) and suite.coverage_files:
+            check = self._excuse_failure(run, suite, own_report) or self._describe_run(run)
+            if run and self._misses_only_coverage(run) and suite.coverage_files:
                 check = await self._check_earlier_threshold(before, commit, suite) or check
-            if check.outcome is EarlierTestsOutcome.FAIL and self.confirms_failures:
-                check = await self._confirm_failure(check, before, earlier_commit)
+            if run and check.outcome is EarlierTestsOutcome.FAIL and self.confirms_failures:
+                check = await self._confirm_failure(run, before, earlier_commit)
         changed_files = suite.changed_files
         if suite.untold_files and has_passed(check):
             check = replace(check, outcome=EarlierTestsOutcome.CANNOT_TELL)
@@ -71,31 +76,28 @@ class EarlierTestsChecker:
         if not suite.removed:
             return get_counts(own_report)
         run = await self.run_suite(await build_earlier_commit(self.git, before, commit, suite))
-        return get_counts(run.report) if run and run.is_complete else None
+        return get_counts(run.report_without_failed) if run and run.is_complete else None
 
     async def _check_earlier_threshold(self, before: str, commit: str, suite: EarlierSuite) -> EarlierTestsCheck | None:
         """Run the new tests under the earlier settings of coverage. Return the result, unless they pass."""
         settings = suite.limit_to(suite.coverage_files)
         run = await self.run_suite(await build_earlier_commit(self.git, before, commit, settings))
-        if run and _misses_only_coverage(run):
+        if run and self._misses_only_coverage(run):
             return EarlierTestsCheck(EarlierTestsOutcome.FAIL)
         # The new tests may need another of the new settings.
-        return None if has_passed(_describe_run(run)) else EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+        return None if has_passed(self._describe_run(run)) else EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
 
     def _excuse_failure(
         self, run: SuiteRun | None, suite: EarlierSuite, own_report: RunReport
     ) -> EarlierTestsCheck | None:
         """Return the result of a ``run`` in which no test failed, but the coverage or the build of new code."""
-        if run is None or run.failure is None or not run.is_complete or _has_failed_test(run):
+        failures = self._list_failures(run)
+        if run is None or not failures or any(map(_has_failed_test, failures)):
             return None
-        counts = get_counts(run.report)
-        if run.report.misses_coverage:
-            # The failure ends the run, so tests of a later step have not been tried.
-            may_have_later_tests = (
-                run.failure.ending.command != self.commands[-1]
-                or own_report.counts is None
-                or suite.changes_started_file
-            )
+        counts = get_counts(run.report_without_failed)
+        if self._misses_only_coverage(run):
+            # The failure ends the command, so tests of a later step in it have not been tried.
+            may_have_later_tests = own_report.counts is None or suite.changes_started_file
             if counts is None or may_have_later_tests:
                 return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
             return EarlierTestsCheck(EarlierTestsOutcome.PASS, before=counts)
@@ -103,27 +105,40 @@ class EarlierTestsChecker:
             return EarlierTestsCheck(EarlierTestsOutcome.CANNOT_TELL)
         return None
 
-    async def _confirm_failure(self, first: EarlierTestsCheck, before: str, earlier_commit: str) -> EarlierTestsCheck:
+    async def _confirm_failure(self, first: SuiteRun, before: str, earlier_commit: str) -> EarlierTestsCheck:
         """Run the tests of ``earlier_commit`` again. Only a failure that is new and that happens twice counts."""
-        second = _describe_run(await self.run_suite(earlier_commit))
-        if has_passed(second):
-            return second
-        failed_tests = first.failed_tests
-        if failed_tests and second.failed_tests:
-            failed_tests = tuple(name for name in failed_tests if name in second.failed_tests)
-            if not failed_tests:
-                return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+        run = await self.try_again(earlier_commit, first)
+        if run is None or not run.is_complete:
+            run = first
+        check = self._describe_run(run)
+        if check.outcome is not EarlierTestsOutcome.FAIL:
+            return check
         # The parent alone would excuse too much: a repair often begins with tests that the issue's own code fails.
-        on_base = _describe_run(await self.run_base() if self.run_base else None)
-        is_base_red = on_base.outcome is EarlierTestsOutcome.FAIL
+        on_base = await self.run_base() if self.run_base else None
+        if on_base is None or not on_base.is_complete:
+            return check
+        failures = compare_runs(on_base, run).new_failures
         # Earlier commits of the branch may have mended the base.
-        if not is_base_red or has_passed(_describe_run(await self.run_suite(before))):
-            return EarlierTestsCheck(EarlierTestsOutcome.FAIL, failed_tests)
-        new_failures = tuple(name for name in failed_tests if name not in on_base.failed_tests)
-        is_failure_new = bool(new_failures and on_base.failed_tests)
-        if not is_failure_new:
-            return EarlierTestsCheck(EarlierTestsOutcome.FAILED_BEFORE, failed_tests)
-        return EarlierTestsCheck(EarlierTestsOutcome.FAIL, new_failures)
+        if not failures and (on_parent := await self.run_suite(before)):
+            failures = compare_runs(on_parent, run).new_failures
+        return _describe_failures(failures) if failures else replace(check, outcome=EarlierTestsOutcome.FAILED_BEFORE)
+
+    def _list_failures(self, run: SuiteRun | None) -> Sequence[NewFailure]:
+        """List what fails in ``run``, and does not fail with the work's own tests."""
+        return compare_runs(self.own_run, run).new_failures if run and run.is_complete else ()
+
+    def _describe_run(self, run: SuiteRun | None) -> EarlierTestsCheck:
+        if run is None or not run.is_complete:
+            return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
+        if failures := self._list_failures(run):
+            return _describe_failures(failures)
+        report = run.report_without_failed
+        outcome = EarlierTestsOutcome.NOT_NEEDED if report.had_no_test else EarlierTestsOutcome.PASS
+        return EarlierTestsCheck(outcome, before=get_counts(report))
+
+    def _misses_only_coverage(self, run: SuiteRun) -> bool:
+        failures = self._list_failures(run)
+        return bool(failures) and all(row.run.report.misses_coverage and not _has_failed_test(row) for row in failures)
 
 
 def has_passed(check: EarlierTestsCheck) -> bool:
@@ -131,19 +146,11 @@ def has_passed(check: EarlierTestsCheck) -> bool:
     return check.outcome in (EarlierTestsOutcome.PASS, EarlierTestsOutcome.NOT_NEEDED)
 
 
-def _describe_run(run: SuiteRun | None) -> EarlierTestsCheck:
-    if run is None or not run.is_complete:
-        return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
-    if run.failure:
-        return EarlierTestsCheck(EarlierTestsOutcome.FAIL, tuple(run.report.failing))
-    had_no_test = run.report.had_no_test
-    outcome = EarlierTestsOutcome.NOT_NEEDED if had_no_test else EarlierTestsOutcome.PASS
-    return EarlierTestsCheck(outcome, before=get_counts(run.report))
+def _describe_failures(failures: Sequence[NewFailure]) -> EarlierTestsCheck:
+    names = (failure.run.name_test(name) for failure in failures for name in failure.tests)
+    return EarlierTestsCheck(EarlierTestsOutcome.FAIL, tuple(dict.fromkeys(names)))
 
 
-def _has_failed_test(run: SuiteRun) -> bool:
-    return bool(run.report.failing or (run.report.counts and run.report.counts.failed))
-
-
-def _misses_only_coverage(run: SuiteRun) -> bool:
-    return run.failure is not None and run.is_complete and run.report.misses_coverage and not _has_failed_test(run)
+def _has_failed_test(failure: NewFailure) -> bool:
+    report = failure.run.report
+    return bool(report.failing or (report.counts and report.counts.failed))

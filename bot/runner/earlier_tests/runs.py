@@ -1,16 +1,19 @@
 """Runs the test commands on other commits than the work's, in the same way as they ran on the work."""
 
+import time
 from collections.abc import Awaitable
 from dataclasses import dataclass, replace
 
 from bot.errors import Outage
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.base import gather_base_surroundings
-from bot.runner.commit_tests import CommitTester, SuiteRun, run_test_commands
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.results import SuiteRun
+from bot.runner.testing.second_try import combine_tries
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,27 +29,40 @@ class ExtraRuns:
     """The job that runs commands in the workspace, if the tests pass only there."""
 
     async def run_earlier_tests(self, commit: str) -> SuiteRun | None:
-        return await self._try("the earlier tests", self._run(commit, self.surroundings))
+        return await self._try("the earlier tests", self._run(commit))
+
+    async def try_again(self, commit: str, first: SuiteRun) -> SuiteRun | None:
+        """Repeat the failed run ``first`` of ``commit``, and return what has failed twice."""
+        return await self._try("the earlier tests once more", self._try_again(commit, first))
 
     async def run_start(self, commit: str) -> SuiteRun | None:
-        return await self._try("the tests before the change", self._run(commit, self.surroundings))
+        return await self._try("the tests before the change", self._run(commit))
 
     async def run_base(self) -> SuiteRun | None:
         return await self._try(f"the tests of {self.target.base.branch}", self._run_base())
 
-    async def recall_pass(self, commit: str) -> SuiteRun | None:
-        return await self.tester.recall_pass(replace(self.target, commit=commit), self.surroundings)
+    async def recall_run(self, commit: str) -> SuiteRun | None:
+        known = await self.tester.recall(replace(self.target, commit=commit), self.surroundings)
+        return known.run if known else None
+
+    async def _try_again(self, commit: str, first: SuiteRun) -> SuiteRun:
+        if self.workspace_job:
+            return combine_tries(first, await self._run(commit))
+        return await self.tester.try_again(replace(self.target, commit=commit), self.surroundings, first)
 
     async def _run_base(self) -> SuiteRun:
         base = self.target.base
-        return await self._run(base.commit, await gather_base_surroundings(self.tester.parts, base))
+        if self.workspace_job:
+            return await self._run(base.commit)
+        baseline = await prepare_base(self.tester.parts, base, self.tester.log)
+        return await baseline.run_for_work(self.surroundings.files, time.time() - RESULT_LIFETIME_SECONDS)
 
-    async def _run(self, commit: str, surroundings: Surroundings) -> SuiteRun:
+    async def _run(self, commit: str) -> SuiteRun:
+        target = replace(self.target, commit=commit)
         if self.workspace_job:
             async with self.workspace.discard_test_writes(commit):
-                return await run_test_commands(self.workspace_job)
-        target = replace(self.target, commit=commit)
-        return await self.tester.run_unless_passed(target, surroundings)
+                return await self.tester.run_in_workspace(target, self.workspace_job)
+        return await self.tester.run_unless_passed(target, self.surroundings)
 
     async def _try(self, name: str, run: Awaitable[SuiteRun]) -> SuiteRun | None:
         add_to_log(self.tester.log, f"=== {name}, only for comparison")

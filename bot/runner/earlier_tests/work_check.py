@@ -12,13 +12,17 @@ from bot.runner.earlier_tests.runs import ExtraRuns
 from bot.runner.earlier_tests.starts import StartFinder
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
+from bot.runner.testing.results import SuiteRun
 from bot.toolchains.suites.conventions import RunReport
 
 
 class WorkChecker:
-    """Runs the earlier tests for one commit of ``job``, whose own tests have passed with ``own_report``."""
+    """Runs the earlier tests for one commit of ``job``, whose own tests have no new failure.
 
-    def __init__(self, job: RunnerJob, runs: ExtraRuns, commit: str, own_report: RunReport) -> None:
+    ``own_run`` is the run of the work, and ``own_report`` what is known about the tests of ``commit`` itself.
+    """
+
+    def __init__(self, job: RunnerJob, runs: ExtraRuns, commit: str, own_run: SuiteRun, own_report: RunReport) -> None:
         parts = runs.tester.parts
         self._job = job
         self._runs = runs
@@ -29,6 +33,8 @@ class WorkChecker:
             git=parts.workspaces.get_clone(runs.target.base.remote).git,
             commands=parts.profile.test_commands_for(job.repository),
             run_suite=runs.run_earlier_tests,
+            try_again=runs.try_again,
+            own_run=own_run,
             # Tests that were written first fail on the base on purpose, and are the ones that must pass now.
             run_base=None if parts.profile.tests_first else runs.run_base,
             is_turned_off=not parts.profile.earlier_tests,
@@ -93,14 +99,14 @@ class WorkChecker:
 
     async def _count_tests_before(self, start: str, check: EarlierTestsCheck) -> SuiteCounts | None:
         """Return the counts of ``start``. Its tests are run for that only if some may have been lost."""
-        run = await self._runs.recall_pass(start)
+        run = await self._runs.recall_run(start)
         # Code alone can make a test skip itself, which it then does among the earlier tests too.
         may_have_lost_tests = check.after is not None and (
             check.after.skipped > 0 or check.outcome is EarlierTestsOutcome.FAIL
         )
         if run is None and may_have_lost_tests and not self._checker.is_turned_off:
             run = await self._runs.run_start(start)
-        counts = get_counts(run.report) if run and run.is_complete else None
+        counts = get_counts(run.report_without_failed) if run and run.is_complete else None
         return counts or check.before
 
     async def _credit_restoration(self, check: EarlierTestsCheck, weakening: str) -> EarlierTestsCheck:

@@ -18,7 +18,8 @@ async def read_project_files(git: Git, commit: str, is_wanted: Callable[[str], b
     names = set()
     manifest_ids = {}
     submodules = {}
-    for path, (mode, object_id) in (await read_entries(git, commit)).items():
+    entries = await read_entries(git, commit)
+    for path, (mode, object_id) in entries.items():
         names.add(path.partition("/")[0])
         if mode == SUBMODULE_MODE:
             submodules[path] = object_id
@@ -27,4 +28,4 @@ async def read_project_files(git: Git, commit: str, is_wanted: Callable[[str], b
     paths = sorted(manifest_ids, key=lambda path: path.count("/"))[:MAX_MANIFESTS]
     contents = await read_blob_contents(git, {manifest_ids[path] for path in paths}) if paths else {}
     texts = {path: decode_manifest(path, contents[manifest_ids[path]]) for path in paths}
-    return ProjectFiles(names, texts, submodules)
+    return ProjectFiles(names, texts, submodules, paths=entries.keys())

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.pin_arguments import PassedTests, PinnedPackage, SiblingCommit
+from bot.features.runs.pin_arguments import PinnedPackage, SiblingCommit
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy
@@ -54,16 +54,6 @@ class Surroundings:
         """Return the git dependency that a set-up with this ``output`` had no access to, if that is why it failed."""
         not_served = self.dependencies.named - self.dependencies.served.keys()
         return find_unreadable_dependency(output, not_served)
-
-    def describe_pass(self, commit: str, base: str, *, only_in_workspace: bool = False) -> PassedTests:
-        """Return the result of tests that have passed in these surroundings, as the bot stores it."""
-        return PassedTests(
-            commit=commit,
-            base=base,
-            siblings=self.list_sibling_commits(),
-            only_in_workspace=only_in_workspace,
-            commands_digest=self.commands_digest,
-        )
 
     def list_sibling_commits(self) -> tuple[SiblingCommit, ...]:
         packages = {

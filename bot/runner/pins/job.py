@@ -5,8 +5,6 @@ from dataclasses import dataclass, field, replace
 from bot.features.runs.pin_arguments import PassedTests, PinJob
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.base import run_checks_on_base
-from bot.runner.commit_tests import CommandFailure, CommitTester
 from bot.runner.description import render_pin_subject
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.clone import PushRejected, is_passing_git_failure
@@ -23,6 +21,10 @@ from bot.runner.pins.moving import MergedLibrary, PinCommandFailed, PinMover
 from bot.runner.pins.reporting import PinReporter
 from bot.runner.pull_head import fetch_pull_head
 from bot.runner.pulls import RemoteRepository
+from bot.runner.testing.baselines import Baseline, run_suite_on_base
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.judging import CommitJudge, Judgement
+from bot.runner.testing.results import SetUpFailure, SuiteRun
 from bot.toolchains.table import find_pin, is_install_command
 from bot.vocabulary import IssueRef, PinKind, PinStage, RepoName
 
@@ -76,6 +78,8 @@ class _PinJobRun:
         self._tester = CommitTester(parts, files, files.log)
         self._reporter = PinReporter(parts, job, head.commit)
         self._all_siblings: list[Sibling] = []
+        self._base_without_result: SuiteRun | None = None
+        """The run of the base, if the last test could not be compared with it."""
 
     async def run(self) -> None:
         try:
@@ -118,14 +122,13 @@ class _PinJobRun:
         self._tries.known_tags = [(row.remote, row.history.tags) for row in unreleased]
 
     async def _report_failing_tests(self) -> None:
-        """Report that no pin makes the tests pass. Raises PinCommandFailed if those of the base fail too.
+        """Report that no pin makes the tests pass. Raises PinCommandFailed if nothing can be compared with the base.
 
         The cause may then be this process, which may lack a variable that the runner had.
         """
-        if not self._parts.profile.tests_first and (
-            failure := await run_checks_on_base(self._parts, self._head.base, self._tester.log, with_tests=True)
-        ):
-            raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))
+        if self._base_without_result and not self._parts.profile.tests_first:
+            run = self._base_without_result
+            raise PinCommandFailed((run.set_up_failure or run.failed_commands[0]).label)
         await self._reporter.report_obstacle("fails")
 
     @property
@@ -172,52 +175,61 @@ class _PinJobRun:
             self._parts, base.repository, base.remote, commit, self._siblings, with_stand_ins=False
         )
 
+    async def _gather_with_stand_ins(self) -> Surroundings:
+        base = self._head.base
+        return await gather_surroundings(
+            self._parts, base.repository, base.remote, self._head.commit, self._all_siblings
+        )
+
+    async def _prepare_head_with_stand_ins(self) -> Baseline:
+        """Return the baseline that shows what the libraries' new code has mended. The pins must keep that."""
+        return Baseline(self._tester, self._head, await self._gather_with_stand_ins(), "the head with its stand-ins")
+
     async def _test(self, commit: str) -> PassedTests | None:
-        """Test ``commit`` without stand-ins, and return ``None`` if it fails. Raises PinCommandFailed."""
+        """Test ``commit`` without stand-ins, and return ``None`` if it has a new failure. Raises PinCommandFailed."""
         surroundings = await self._gather_without_stand_ins(commit)
         target = replace(self._head, commit=commit)
-        failure = await self._tester.test_unless_passed(target, surroundings)
-        if failure is None:
-            return surroundings.describe_pass(commit, self._head.base.commit)
-        await self._raise_if_set_up_is_broken(failure, commit)
-        return None
+        judgement = await self._judge(
+            CommitJudge(self._tester, target, surroundings, second_baseline=self._prepare_head_with_stand_ins)
+        )
+        if not judgement.is_acceptable:
+            return None
+        return judgement.describe_pass(surroundings, commit, self._head.base.commit)
 
-    async def _raise_if_set_up_is_broken(self, failure: CommandFailure, commit: str) -> None:
+    async def _judge(self, judge: CommitJudge) -> Judgement:
+        """Return the judgement of ``judge``, and note whether the base was of any use. Raises PinCommandFailed."""
+        judgement = await judge.judge()
+        self._base_without_result = None if judgement.comparison.is_possible else judgement.base_run
+        if failure := judgement.run.set_up_failure:
+            await self._raise_if_set_up_is_broken(failure, judge.target.commit)
+        return judgement
+
+    async def _raise_if_set_up_is_broken(self, failure: SetUpFailure, commit: str) -> None:
         """Raise PinCommandFailed if the set-up fails for a reason that no pin mends, as when a registry is down.
 
         On the head, a build that is part of the set-up may fail for the old pin, so the base must fail too.
         """
-        if not failure.is_set_up:
-            return
         if commit == self._head.commit:
-            is_broken = bool(await run_checks_on_base(self._parts, self._head.base, self._tester.log, with_tests=False))
+            base_run = await run_suite_on_base(self._parts, self._head.base, self._tester.log, with_tests=False)
+            is_broken = not base_run.has_passed
         else:
-            is_broken = is_install_command(failure.ending.command.words)
+            is_broken = is_install_command(failure.command.words)
         if is_broken or failure.unreadable:
-            raise PinCommandFailed(failure.job.format_for_people(failure.ending.command))
+            raise PinCommandFailed(failure.label)
 
     async def _passes_with_stand_ins(self) -> bool:
         """Return whether the old pins are the head's only fault. A person may have added a commit since its test."""
-        base = self._head.base
         if self._head.commit == self._job.tested_commit or self._job.only_in_workspace:
             return True
-        surroundings = await gather_surroundings(
-            self._parts, base.repository, base.remote, self._head.commit, self._all_siblings
-        )
-        failure = await self._tester.test_unless_passed(self._head, surroundings)
-        if failure:
-            await self._raise_if_set_up_is_broken(failure, self._head.commit)
-        return failure is None
+        judgement = await self._judge(CommitJudge(self._tester, self._head, await self._gather_with_stand_ins()))
+        return judgement.is_acceptable
 
     async def _accept_untestable(self, commit: str) -> PassedTests | None:
         """Accept the failing ``commit`` if the tests never passed outside of a workspace, not even on the base."""
-        base = self._head.base
-        if not self._job.only_in_workspace or not await run_checks_on_base(
-            self._parts, base, self._tester.log, with_tests=True
-        ):
+        if not (self._job.only_in_workspace and self._base_without_result):
             return None
         surroundings = await self._gather_without_stand_ins(commit)
-        return surroundings.describe_pass(commit, base.commit, only_in_workspace=True)
+        return Judgement(SuiteRun()).describe_pass(surroundings, commit, self._head.base.commit, only_in_workspace=True)
 
     def _require_pin_commands(self, libraries: list[MergedLibrary]) -> None:
         """Raise PinCommandFailed if ecos has no command for one of the pins, so that a person must move it."""

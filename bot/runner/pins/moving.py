@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 from bot.features.runs.pin_arguments import PinTarget
 from bot.runner.agents import supervise
 from bot.runner.agents.log import add_to_log
-from bot.runner.commit_tests import CommitTester
 from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
@@ -17,6 +16,7 @@ from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import fill_placeholders, find_pin_for_profile
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.pulls import RemoteRepository
+from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import ProjectCommand, list_root_commands, place_in_root
 from bot.toolchains.table import get_toolchain, names_new_registry
 from bot.toolchains.toolchain import Library, Pin, PinMove, ProjectFiles

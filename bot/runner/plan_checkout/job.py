@@ -108,8 +108,7 @@ class PlanCheckout:
             self.folder.save_record()
         report.setup = "failed" if failure else "done"
         if failure:
-            command = job.format_for_people(failure.ending.command)
-            report.notes.append(f"`{command}` failed: {failure.ending.detail}. Its output is in {job.log}")
+            report.notes.append(f"`{failure.label}` failed: {failure.detail}. Its output is in {job.log}")
             if failure.unreadable:
                 report.notes.append(f"It had no access to {failure.unreadable}.")
 

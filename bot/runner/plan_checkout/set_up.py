@@ -5,7 +5,6 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.commit_tests import CommandFailure, run_set_up
 from bot.runner.git.check import PublishRules
 from bot.runner.git.tree import WorkingTree
 from bot.runner.libraries.siblings import Sibling
@@ -15,6 +14,8 @@ from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder
 from bot.runner.plan_checkout.git_settings import restore_git_settings
+from bot.runner.testing.commit_tests import run_set_up
+from bot.runner.testing.results import SetUpFailure
 from bot.system.files import remove_tree
 from bot.toolchains.toolchain import LINKS_FOLDER
 
@@ -35,7 +36,7 @@ class CloneSetUp:
         for_fetching = self.surroundings.dependencies.build_variables()
         return {name: text for name, text in self.job.link.variables.items() if name not in for_fetching}
 
-    async def run(self, notes: list[str]) -> CommandFailure | None:
+    async def run(self, notes: list[str]) -> SetUpFailure | None:
         """Run the commands, and add remarks to ``notes``. Raises LeftAlone, CannotStart, Outage and OSError."""
         clone = self.clone
         job = self.job

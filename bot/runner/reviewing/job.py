@@ -9,7 +9,6 @@ from bot.features.runs.arguments import RunnerJob
 from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview
 from bot.runner.agents.launch import LaunchJob, list_secret_values
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.commit_tests import CommitTester, run_set_up
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.git.work_folder import name_test_checkout
@@ -20,6 +19,7 @@ from bot.runner.reviewing.agent_files import reset_agent_files
 from bot.runner.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.reviewing.change import ReviewedChange, count_lines, read_change
 from bot.runner.reviewing.prompt import DIFF_FILE, ReviewMaterial, render_review_prompt
+from bot.runner.testing.commit_tests import CommitTester, run_set_up
 from bot.runner.work_tests import PassedWork
 from bot.system.files import remove_tree
 from bot.text.criteria import list_criteria
@@ -90,7 +90,7 @@ class ReviewJob:
             diff=change.diff,
             start=change.start,
             tests=" && ".join(set_up_job.describe_test_commands()),
-            proof=CommitProof(self.passed.earlier_tests, self.passed.test_output),
+            proof=CommitProof(self.passed.earlier_tests, self.passed.test_output, comparison=self.passed.comparison),
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,
             answer_file=name_answer_file(),

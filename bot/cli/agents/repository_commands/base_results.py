@@ -6,9 +6,9 @@ from bot.cli.agents.repository_commands.lines import format_whole_command
 from bot.errors import UserMistake
 from bot.features.preflight.report import BaseTest, CommandOutcome, CommandResult
 from bot.runner.agents.launch import CannotStart
-from bot.runner.blame.base import describe_failed_command, run_suite_on_base
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.parts import RunnerParts
+from bot.runner.testing.baselines import run_suite_on_base
 from bot.vocabulary import RepoName
 
 
@@ -34,11 +34,12 @@ async def run_base_test(parts: RunnerParts, base: BaseCommit) -> BaseTest:
     quiet_parts = replace(parts, report=lambda _: None)
     run = await run_suite_on_base(quiet_parts, base, log, with_tests=not parts.profile.tests_first)
     test = BaseTest(parts.profile.name, base.repository, base.branch, log=str(log))
-    if run.failure is None:
+    if run.has_passed:
         return replace(test, outcome="no-test" if run.report.had_no_test else "passed")
-    command = describe_failed_command(run.failure).command
-    outcome = CommandOutcome.SET_UP_FAILS if run.failure.is_set_up else CommandOutcome.CHECKS_NOTHING
-    result = CommandResult(command, run.failure.is_set_up, outcome, output=run.failure.ending.output)
+    failure = run.set_up_failure or run.failed_commands[0]
+    command = failure.label
+    outcome = CommandOutcome.SET_UP_FAILS if run.set_up_failure else CommandOutcome.CHECKS_NOTHING
+    result = CommandResult(command, bool(run.set_up_failure), outcome, output=failure.output)
     return replace(test, outcome="failed", detail=command, commands=(result,))
 
 

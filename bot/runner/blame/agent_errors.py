@@ -1,4 +1,4 @@
-"""Tells whether two programs failed in the same way. Times, ports, ids and the names of folders may differ."""
+"""Tells whether an agent failed twice in the same way. Times, ports, ids and the names of folders may differ."""
 
 import re
 from dataclasses import dataclass
@@ -7,9 +7,6 @@ from bot.runner.agents import launch, supervise
 
 _VARYING_WORD_PATTERN = re.compile(r"\b(?:\d[\w.:-]*|(?=[\w-]*\d)[\w-]{12,})")
 """Matches the words that may differ between two runs: numbers, and long words with a digit."""
-_COMPARED_LINES = 10
-"""How many of the last lines of the base's output are searched in the work's output."""
-_MIN_SHARE_OF_COMMON_LINES = 0.8
 _AGENT_ERROR_LINES = 3
 """How many of an agent's last lines are kept as its error.
 
@@ -22,53 +19,29 @@ _END_OF_TURN_LINE = "--- turn ended: end_turn"
 
 @dataclass(frozen=True, slots=True)
 class FailureSignature:
-    """How a program failed, without the details that differ from one run to the next."""
+    """How an agent failed, without the details that differ from one run to the next."""
 
     ending: str
     """The sentence that says how the program ended, such as "the agent exited with code 1"."""
     lines: tuple[str, ...]
-    """The last lines of the program's log. If the log is short, the first line is the command."""
-    varying_lines: int = 0
-    """The number of further lines that the program printed, and that a second run did not repeat."""
+    """The last lines of the agent's output."""
 
 
-def build_failure_signature(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> FailureSignature:
-    """Normalize a failed program's output for comparison: remove the job's folders, and replace numbers and ids."""
-    output = ending.output
+def _normalize_output(output: str, job: launch.LaunchJob) -> list[str]:
+    """Return the lines of ``output`` without the job's folders, and with one word for all numbers and ids."""
     for folder in (job.workspace, *job.siblings, job.folder):
         output = output.replace(str(folder), "").replace(folder.as_posix(), "")
     lines = (" ".join(line.split()) for line in _VARYING_WORD_PATTERN.sub("0", output).splitlines())
-    return FailureSignature(ending.detail, tuple(filter(None, lines)))
+    return [*filter(None, lines)]
 
 
 def build_agent_failure_signature(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> FailureSignature:
     """Build the signature of an agent's failure from its last lines only, since the earlier ones are about its task."""
     if ending.kind == "silent":
         return FailureSignature(ending.detail, ())  # It has named no error.
-    after_command = build_failure_signature(ending, job).lines[1:]
+    after_command = _normalize_output(ending.output, job)[1:]
     own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN_LINE))
     return FailureSignature(ending.detail, own_lines[-_AGENT_ERROR_LINES:])
-
-
-def contains_base_failure(on_base: FailureSignature, on_work: FailureSignature) -> bool:
-    """Return whether the failure of the work includes the failure of the base.
-
-    The work may have more failures of its own.
-    """
-    if on_base.ending != on_work.ending:
-        return False
-    if len(on_base.lines) <= 1:
-        # Only the command is known of the base, so any further output of the work is a failure of its own.
-        return len(on_work.lines) <= len(on_base.lines) + on_base.varying_lines
-    last_lines = on_base.lines[-_COMPARED_LINES:]
-    common_line_count = sum(line in on_work.lines for line in last_lines)
-    return common_line_count >= _MIN_SHARE_OF_COMMON_LINES * len(last_lines)
-
-
-def keep_stable_lines(first: FailureSignature, second: FailureSignature) -> FailureSignature:
-    """Return ``first`` without the lines that a second run of the same program did not repeat."""
-    stable_lines = tuple(line for line in first.lines if line in second.lines)
-    return FailureSignature(first.ending, stable_lines, len(first.lines) - len(stable_lines))
 
 
 def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:

@@ -1,0 +1,104 @@
+"""Tests the commits that work is compared with, above all its base. All issues on one base share its result."""
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from bot.runner.agents.log import add_to_log
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher
+from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.parts import RunnerParts
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.results import SuiteRun
+from bot.toolchains.new_projects import is_for_new_project
+from bot.toolchains.toolchain import ProjectFiles
+
+RESULT_LIFETIME_SECONDS = 12 * 3600
+"""How long the result of a base excuses a push. The machine and the dependencies change without a commit."""
+
+
+@dataclass(frozen=True, slots=True)
+class Baseline:
+    """A commit in its surroundings, against whose tests other runs are held.
+
+    Its methods raise Outage, OSError and CannotStart.
+    """
+
+    tester: CommitTester
+    target: CheckoutTarget
+    surroundings: Surroundings
+    description: str
+    """The words for the log that say what this commit is."""
+
+    async def run(self, not_before: float) -> SuiteRun:
+        """Return the result of a run that began at ``not_before`` or later. Each failure in it has happened twice."""
+        tester = self.tester
+        clone = tester.parts.workspaces.get_clone(self.target.base.remote)
+        # Whoever comes second waits here, and then finds the result.
+        async with tester.parts.workspaces.git.hold_lock(clone.folder / f"{self.target.name}-result.lock"):
+            known = await tester.recall(self.target, self.surroundings)
+            if known and known.is_newer_than(not_before):
+                add_to_log(tester.log, f"=== {self.description}: the result is known")
+                return known.run
+            add_to_log(tester.log, f"=== {self.description}")
+            started_at = time.time()
+            run = await tester.run(self.target, self.surroundings)
+            if not run.has_passed:
+                run = await tester.try_again(self.target, self.surroundings, run)
+            await tester.remember(self.target, self.surroundings, run, started_at)
+            return run
+
+    async def run_for_work(self, work_files: ProjectFiles, not_before: float) -> SuiteRun:
+        """Return the result of :meth:`run` without the commands that fail only since the work brings their project."""
+        files = self.surroundings.files
+        run = await self.run(not_before)
+        failure = run.set_up_failure
+        skipped = self.tester.skipped_set_up
+        if failure and not failure.is_link and is_for_new_project(failure.command, files, work_files):
+            tester = replace(self.tester, skipped_set_up=(*skipped, failure.command))
+            return await replace(self, tester=tester).run_for_work(work_files, not_before)
+        commands = tuple(
+            result
+            for result in run.commands
+            if result.has_passed or result.checks_something or not is_for_new_project(result.command, files, work_files)
+        )
+        return replace(run, commands=commands)
+
+
+async def prepare_base(
+    parts: RunnerParts,
+    base: BaseCommit,
+    log: Path,
+    *,
+    with_tests: bool = True,
+    siblings: Sequence[Sibling] | None = None,
+) -> Baseline:
+    """Gather the surroundings in which ``base`` is tested. Without ``siblings``, fetch the newest. Raises Outage."""
+    if siblings is None:
+        fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
+        siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
+    surroundings = await gather_surroundings(
+        parts, base.repository, base.remote, base.commit, siblings, with_stand_ins=base.with_stand_ins
+    )
+    tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log, with_tests=with_tests)
+    description = f"{base.branch} at {base.commit[:12]}, without the agent's changes"
+    return Baseline(tester, _build_target(base), surroundings, description)
+
+
+async def run_suite_on_base(parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool) -> SuiteRun:
+    """Run the set-up on ``base`` now, and the tests if ``with_tests``. Raises Outage, OSError and CannotStart."""
+    now = time.time()
+    baseline = await prepare_base(parts, base, log, with_tests=with_tests)
+    return await baseline.run(not_before=now)
+
+
+async def recall_base(tester: CommitTester, base: BaseCommit) -> SuiteRun | None:
+    """Return the last result of ``base`` with any siblings, if it is recent. It may inform, but must not decide."""
+    known = await tester.recall(_build_target(base), None)
+    return known.run if known and known.is_newer_than(time.time() - RESULT_LIFETIME_SECONDS) else None
+
+
+def _build_target(base: BaseCommit) -> CheckoutTarget:
+    return CheckoutTarget("base", base.branch, base.commit, base)

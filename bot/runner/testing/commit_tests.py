@@ -1,0 +1,196 @@
+"""Runs a profile's set-up and tests in a fresh checkout of a commit."""
+
+import asyncio
+import time
+from collections.abc import AsyncIterator, Collection, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from bot.runner.agents import launch, supervise
+from bot.runner.agents.log import add_to_log
+from bot.runner.agents.suite_command import run_test_command
+from bot.runner.folder import IssueFiles
+from bot.runner.git.clone import BareClone
+from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.parts import RunnerParts
+from bot.runner.testing.memory import RememberedRun, ResultFile
+from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.runner.testing.run_lock import hold_run_lock
+from bot.runner.testing.second_try import combine_tries
+from bot.toolchains.project_command import ProjectCommand
+
+
+async def run_set_up(
+    job: launch.LaunchJob, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()
+) -> SetUpFailure | None:
+    """Run the set-up commands until one fails. One whose folder is missing has nothing to set up."""
+    for command in job.setup_commands:
+        if command in skipped or not (job.workspace / command.folder).is_dir():
+            continue
+        ending = await supervise.run_commands(job, "the set-up command", (command,))
+        if ending.kind != "exited":
+            return SetUpFailure(
+                command,
+                label=job.format_for_people(command),
+                detail=ending.detail,
+                output=ending.output,
+                is_link=command.words in job.link.commands,
+                has_stand_ins=bool(job.link.commands),
+                unreadable=surroundings.find_unreadable_dependency(ending.output),
+            )
+    return None
+
+
+@dataclass(frozen=True, slots=True)
+class CommitTester:
+    """Runs commands in fresh checkouts, with the scratch folder of ``files``.
+
+    Its methods raise Outage, OSError and CannotStart.
+    """
+
+    parts: RunnerParts
+    files: IssueFiles
+    log: Path
+    with_tests: bool = True
+    """False to run only the set-up."""
+    skipped_set_up: tuple[ProjectCommand, ...] = ()
+
+    async def run_unless_passed(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun:
+        """Run set-up and tests on ``target``, unless they have passed on the same files, base and siblings."""
+        known = await self.recall(target, surroundings)
+        if known and known.run.has_passed:
+            add_to_log(self.log, f"=== the files of {target.commit[:12]} have passed already")
+            return known.run
+        add_to_log(self.log, f"=== a fresh checkout of {target.commit[:12]}")
+        started_at = time.time()
+        run = await self.run(target, surroundings)
+        if run.has_passed:
+            await self.remember(target, surroundings, run, started_at)
+        return run
+
+    async def run(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun:
+        """Run the set-up on ``target``, and then each test command, also if an earlier one has failed."""
+        return await self._run(target, surroundings, self._list_test_commands(target), is_alone=False)
+
+    async def try_again(self, target: CheckoutTarget, surroundings: Surroundings, first: SuiteRun) -> SuiteRun:
+        """Repeat the failed run ``first`` with no other run of the repository beside it, and combine both.
+
+        The checkout is new, since a test may pass on what its failed try left behind. The commands before a
+        failed one run again too, since it may need what they build.
+        """
+        commands = self._list_test_commands(target)
+        if first.failed_commands:
+            last_failed = first.failed_commands[-1].command
+            commands = commands[: commands.index(last_failed) + 1]
+        add_to_log(self.log, f"=== {target.commit[:12]} once more, with no other test run beside it")
+        return combine_tries(first, await self._run(target, surroundings, commands, is_alone=True))
+
+    async def run_in_workspace(self, target: CheckoutTarget, job: launch.LaunchJob) -> SuiteRun:
+        """Run the test commands in the workspace of ``job``, which is set up and has the files of ``target``."""
+        async with hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
+            return await self._run_test_commands(target, job, self._list_test_commands(target))
+
+    async def recall(self, target: CheckoutTarget, surroundings: Surroundings | None) -> RememberedRun | None:
+        """Return the remembered result of ``target``. Without ``surroundings``, it is the last with any siblings."""
+        files = await self._locate_results(target, surroundings)
+        return await asyncio.to_thread(files[0].read)
+
+    async def remember(
+        self, target: CheckoutTarget, surroundings: Surroundings, run: SuiteRun, started_at: float
+    ) -> None:
+        for file in await self._locate_results(target, surroundings):
+            await asyncio.to_thread(file.write, run, started_at)
+
+    @asynccontextmanager
+    async def check_out(
+        self, target: CheckoutTarget, surroundings: Surroundings
+    ) -> AsyncIterator[tuple[FreshCheckout, launch.LaunchJob]]:
+        """Yield a fresh checkout of ``target``, and the job with which commands run there."""
+        parts = self.parts
+        async with check_out_fresh(parts.workspaces, target, surroundings.siblings) as checkout:
+            job = launch.LaunchJob(
+                parts.profile,
+                target.base.repository,
+                workspace=checkout.folder.tree,
+                clone=self._get_clone(target).path / "objects",
+                folder=self.files.scratch,
+                log=self.log,
+                environment=parts.environment,
+                tokens=(parts.pulls.token(),),
+                siblings=checkout.folder.list_copies(),
+            )
+            job = surroundings.add_to_job(job)
+            checkout.tree.write_dependency_files(surroundings.served_copies, job.link.files)
+            yield checkout, job
+
+    async def _run(
+        self, target: CheckoutTarget, surroundings: Surroundings, commands: Sequence[ProjectCommand], *, is_alone: bool
+    ) -> SuiteRun:
+        async with (
+            hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
+            self.check_out(target, surroundings) as (_, job),
+        ):
+            if failure := await run_set_up(job, surroundings, self.skipped_set_up):
+                return SuiteRun(set_up_failure=failure)
+            return await self._run_test_commands(target, job, commands)
+
+    async def _run_test_commands(
+        self, target: CheckoutTarget, job: launch.LaunchJob, commands: Sequence[ProjectCommand]
+    ) -> SuiteRun:
+        runs = []
+        for command in commands:
+            label = job.format_for_people(command)
+            # It may be meant for a project that another branch adds. But a folder that the work removed is missed.
+            if not (job.workspace / command.folder).is_dir() and not await self._has_base_folder(target, command):
+                add_to_log(self.log, f"=== {label} is left out, since neither this commit nor its base has that folder")
+                continue
+            ended = await run_test_command(job, command)
+            runs.append(
+                CommandRun(
+                    command,
+                    label,
+                    has_passed=ended.ending.kind == "exited",
+                    report=ended.report,
+                    detail=ended.ending.detail,
+                    output=ended.output,
+                    is_timed_out=ended.ending.kind == "limit",
+                )
+            )
+        return SuiteRun(tuple(runs))
+
+    async def _has_base_folder(self, target: CheckoutTarget, command: ProjectCommand) -> bool:
+        git = self._get_clone(target).git
+        return bool(await git("--literal-pathspecs", "ls-tree", "-d", target.base.commit, "--", command.folder))
+
+    def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:
+        commands = self.parts.profile.test_commands_for(target.base.repository) if self.with_tests else ()
+        return [*dict.fromkeys(commands)]
+
+    def _get_clone(self, target: CheckoutTarget) -> BareClone:
+        return self.parts.workspaces.get_clone(target.base.remote)
+
+    async def _locate_results(self, target: CheckoutTarget, surroundings: Surroundings | None) -> list[ResultFile]:
+        """Return the place for the result in these ``surroundings``, if there are any, and for the last result.
+
+        They depend on the commit's files and not on its id, which is new each time the commit is built.
+        """
+        profile = self.parts.profile
+        repository = target.base.repository
+        clone = self._get_clone(target)
+        conditions = (
+            await clone.git("rev-parse", f"{target.commit}^{{tree}}"),
+            target.base.commit,
+            profile.setup_commands_for(repository),
+            self.skipped_set_up,
+            profile.link_commands_for(repository),
+            self._list_test_commands(target),
+            (profile.name, profile.variables, profile.environment),
+            (profile.wrapper, profile.bubblewrap),
+        )
+        last = ResultFile.locate(clone.folder, conditions)
+        if surroundings is None:
+            return [last]
+        siblings = [(row.id, row.commit, row.stands_in_for) for row in surroundings.list_sibling_commits()]
+        return [ResultFile.locate(clone.folder, (conditions, siblings)), last]

@@ -1,0 +1,123 @@
+"""Holds a run against the same run on an earlier commit, test by test. Pure.
+
+This is the only place that says whether a failure is new. Pushes, earlier tests, pins and merges all ask here.
+"""
+
+from collections import Counter
+from dataclasses import dataclass
+
+from bot.runner.testing.results import CommandRun, SuiteRun
+
+
+@dataclass(frozen=True, slots=True)
+class NewFailure:
+    """A test command that fails in a way in which it did not fail before."""
+
+    run: CommandRun
+    tests: tuple[str, ...]
+    """The tests that newly fail or cannot load. It is empty if the command names none."""
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """How a run differs from an earlier one."""
+
+    new_failures: tuple[NewFailure, ...] = ()
+    old_failures: tuple[str, ...] = ()
+    """The tests that fail in both runs."""
+    mended: tuple[str, ...] = ()
+    """The tests, or the commands that name none, which failed and now pass."""
+    unchecked: tuple[CommandRun, ...] = ()
+    """The commands that fail in both runs, and do not show that anything still passes."""
+    is_possible: bool = True
+    """False if nothing at all could be compared."""
+
+    @property
+    def is_acceptable(self) -> bool:
+        """Whether everything that is known to have passed still passes."""
+        return self.is_possible and not self.new_failures
+
+
+def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
+    """Compare the tests of ``after``, whose set-up has worked, with those of ``before``.
+
+    A command that ``before`` lacks must pass. A test that is gone or skipped is no failure.
+    """
+    if before.set_up_failure:
+        return Comparison(unchecked=tuple(after.failed_commands), is_possible=after.has_passed)
+    earlier_runs = {run.command: run for run in before.commands}
+    new_failures = []
+    old_failures: list[str] = []
+    mended: list[str] = []
+    unchecked = []
+    for run in after.commands:
+        earlier = earlier_runs.get(run.command)
+        if earlier and not earlier.has_passed:
+            mended += _list_mended(earlier, run)
+        if run.has_passed:
+            continue
+        if earlier is None or earlier.has_passed:
+            new_failures.append(NewFailure(run, tuple(dict.fromkeys(run.report.failing))))
+            continue
+        if failure := _find_new_failure(earlier, run):
+            new_failures.append(failure)
+        elif not (earlier.names_its_failures and run.checks_something):
+            unchecked.append(run)
+        old_failures += _list_common_failures(earlier, run)
+    return Comparison(
+        new_failures=tuple(new_failures),
+        old_failures=tuple(old_failures),
+        mended=tuple(mended),
+        unchecked=tuple(unchecked),
+        is_possible=(
+            before.can_be_compared
+            or not unchecked
+            or any(run.has_passed and run.checks_something for run in after.commands)
+        ),
+    )
+
+
+def _find_new_failure(earlier: CommandRun, run: CommandRun) -> NewFailure | None:
+    """Return what is new about the failure of a command that has failed in both runs."""
+    if earlier.report.has_names:
+        # Two tests may have one name, so that a second failure under it is new.
+        names = tuple(Counter(run.report.failing) - Counter(earlier.report.failing))
+    else:
+        passed_before = set(earlier.report.passing).difference(earlier.report.failing)
+        names = tuple(dict.fromkeys(name for name in run.report.failing if name in passed_before))
+    if names:
+        return NewFailure(run, names)
+    # A crash, a time-out or a failed build names no test, and yet those that passed no longer do.
+    has_broken_off = earlier.report.has_names and not run.names_its_failures and _has_lost_passes(earlier, run)
+    return NewFailure(run, ()) if has_broken_off else None
+
+
+def _has_lost_passes(earlier: CommandRun, run: CommandRun) -> bool:
+    """Return whether ``run`` fails to show that the tests which passed in ``earlier`` have all run again."""
+    if not run.report.has_names:
+        return bool(earlier.report.passing or _count_passed(earlier))
+    if earlier.report.passing and run.report.passing:
+        return not set(run.report.passing).issuperset(earlier.report.passing)
+    return _count_passed(run) < _count_passed(earlier)
+
+
+def _list_common_failures(earlier: CommandRun, run: CommandRun) -> list[str]:
+    return [*map(run.name_test, Counter(run.report.failing) & Counter(earlier.report.failing))]
+
+
+def _list_mended(earlier: CommandRun, run: CommandRun) -> list[str]:
+    """List what failed in ``earlier``, and is known to pass in ``run``. A test that was removed is not mended."""
+    if not earlier.names_its_failures:
+        return [run.label] if run.has_passed and run.checks_something else []
+    if not run.report.has_names:
+        return []
+    no_longer_failing = [*(Counter(earlier.report.failing) - Counter(run.report.failing))]
+    if run.report.passing:
+        passing = set(run.report.passing)
+        return [run.name_test(name) for name in no_longer_failing if name in passing]
+    has_enough_passes = _count_passed(run) - _count_passed(earlier) >= len(no_longer_failing)
+    return [*map(run.name_test, no_longer_failing)] if has_enough_passes else []
+
+
+def _count_passed(run: CommandRun) -> int:
+    return run.report.counts.passed if run.report.counts else 0

@@ -1,0 +1,106 @@
+"""Tests a commit, and makes the further runs that tell whether a failure is new."""
+
+import time
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, replace
+from functools import partial
+
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, MAX_UNCHECKED_COMMANDS, PassedTests
+from bot.runner.agents.log import add_to_log
+from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, Baseline, prepare_base
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.comparison import Comparison, compare_runs
+from bot.runner.testing.results import SuiteRun
+from bot.runner.testing.wording import summarize_comparison
+
+BaselineSource = Callable[[], Awaitable[Baseline | None]]
+"""Prepares a baseline once it is needed, or gives ``None`` if there is none."""
+
+
+@dataclass(frozen=True, slots=True)
+class Judgement:
+    """A run of a commit, and how it differs from its base's."""
+
+    run: SuiteRun
+    comparison: Comparison = Comparison()
+    """It is empty if all has passed, or if the set-up has failed."""
+    base_run: SuiteRun | None = None
+
+    @property
+    def is_acceptable(self) -> bool:
+        """Whether the set-up works, and no failure is new."""
+        return not self.run.set_up_failure and self.comparison.is_acceptable
+
+    @property
+    def has_old_failures(self) -> bool:
+        return bool(self.run.failed_commands)
+
+    @property
+    def unchecked_commands(self) -> tuple[str, ...]:
+        """The commands that have checked nothing, as the bot is told of them."""
+        return tuple(run.label[:MAX_COMMAND_CHARS] for run in self.comparison.unchecked[:MAX_UNCHECKED_COMMANDS])
+
+    def describe_pass(
+        self, surroundings: Surroundings, commit: str, base: str, *, only_in_workspace: bool = False
+    ) -> PassedTests:
+        """Return this acceptable result as the bot stores it."""
+        return PassedTests(
+            commit=commit,
+            base=base,
+            siblings=surroundings.list_sibling_commits(),
+            only_in_workspace=only_in_workspace,
+            has_old_failures=self.has_old_failures,
+            unchecked_commands=self.unchecked_commands,
+            commands_digest=surroundings.commands_digest,
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class CommitJudge:
+    """Judges the commit ``target``. A commit that passes costs one run, and its base is not tested."""
+
+    tester: CommitTester
+    target: CheckoutTarget
+    surroundings: Surroundings
+    must_pass: bool = False
+    """Whether no failure of the base is an excuse."""
+    is_merge: bool = False
+    """Whether only a new run of the base is an excuse, and not a remembered one."""
+    second_baseline: BaselineSource | None = None
+    """A commit on which something may pass that fails on the base. That must still pass too."""
+
+    async def judge(self) -> Judgement:
+        """Test the commit. Raises Outage, OSError and CannotStart."""
+        began = time.time()
+        try_again = partial(self.tester.try_again, self.target, self.surroundings)
+        run = await self.tester.run_unless_passed(self.target, self.surroundings)
+        if run.has_passed:
+            return Judgement(run)
+        if run.set_up_failure:
+            run = await try_again(run)
+        judgement = await self._compare(run, not_before=began if self.is_merge else began - RESULT_LIFETIME_SECONDS)
+        if not judgement.comparison.is_acceptable:
+            # Nobody is blamed for a failure that happens only once, or on the word of an old run of the base.
+            judgement = await self._compare(await try_again(run), not_before=began)
+        if judgement.is_acceptable:
+            await self.tester.remember(self.target, self.surroundings, judgement.run, began)
+        if summary := summarize_comparison(judgement.comparison, judgement.run):
+            add_to_log(self.tester.log, summary)
+        return judgement
+
+    async def _compare(self, run: SuiteRun, not_before: float) -> Judgement:
+        if not run.failed_commands:
+            return Judgement(run)
+        if self.must_pass:
+            return Judgement(run, compare_runs(SuiteRun(), run))
+        files = self.surroundings.files
+        base = await prepare_base(self.tester.parts, self.target.base, self.tester.log)
+        base_run = await base.run_for_work(files, not_before)
+        comparison = compare_runs(base_run, run)
+        second = await self.second_baseline() if self.second_baseline and not comparison.new_failures else None
+        if second:
+            new_failures = compare_runs(await second.run_for_work(files, not_before), run).new_failures
+            comparison = replace(comparison, new_failures=new_failures)
+        return Judgement(run, comparison, base_run)

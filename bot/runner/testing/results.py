@@ -1,0 +1,110 @@
+"""Defines the result of running a repository's set-up and test commands on one commit."""
+
+from dataclasses import dataclass, field, replace
+
+from bot.runner.agents.log import TAIL_CHARACTERS
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.run_reports import add_reports
+from bot.toolchains.suites.conventions import RunReport
+
+
+@dataclass(frozen=True, slots=True)
+class SetUpFailure:
+    """A set-up command that has failed."""
+
+    command: ProjectCommand
+    label: str
+    """The command as people see it, without secrets."""
+    detail: str
+    """A sentence that says how it ended. It may be shown on GitHub."""
+    output: str = ""
+    """The end of the log. It must not be shown on GitHub."""
+    is_link: bool = False
+    """Whether the command was to link a stand-in."""
+    has_stand_ins: bool = False
+    """Whether the set-up had commands that link stand-ins."""
+    unreadable: str = ""
+    """The git dependency that the set-up had no access to, if that is the cause."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommandRun:
+    """The result of one test command."""
+
+    command: ProjectCommand
+    label: str
+    """The command as people see it, without secrets."""
+    has_passed: bool
+    """Whether the command succeeded, or found no test."""
+    report: RunReport = field(default_factory=RunReport)
+    detail: str = ""
+    """A sentence that says how it ended. It may be shown on GitHub."""
+    output: str = ""
+    """What it wrote, without secrets. A remembered result has only the end."""
+    is_timed_out: bool = False
+
+    @property
+    def names_its_failures(self) -> bool:
+        """Whether the command has failed, and it is known which tests are the cause."""
+        return not self.has_passed and self.report.has_names and bool(self.report.failing)
+
+    @property
+    def checks_something(self) -> bool:
+        """Whether anything has passed in this run: the command itself, or one of the tests that it names."""
+        if self.has_passed:
+            return not self.report.had_no_test
+        counts = self.report.counts
+        return self.names_its_failures and bool(self.report.passing or (counts and counts.passed))
+
+    def name_test(self, name: str) -> str:
+        """Return the name under which people see one of this command's tests."""
+        return f"{name} (in {self.command.folder})" if self.command.folder else name
+
+
+@dataclass(frozen=True, slots=True)
+class SuiteRun:
+    """The result of the set-up and of all test commands."""
+
+    commands: tuple[CommandRun, ...] = ()
+    """A command whose project is missing has no result. After a failed set-up, none has."""
+    set_up_failure: SetUpFailure | None = None
+    unsteady: tuple[str, ...] = ()
+    """The tests, or the commands that name none, which failed in one of two tries."""
+
+    @property
+    def failed_commands(self) -> list[CommandRun]:
+        return [run for run in self.commands if not run.has_passed]
+
+    @property
+    def has_passed(self) -> bool:
+        return not (self.set_up_failure or self.failed_commands)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the tests have started, and have ended by themselves."""
+        return not (self.set_up_failure or any(run.is_timed_out for run in self.commands))
+
+    @property
+    def can_be_compared(self) -> bool:
+        """Whether other runs can be held against this one. If those of a base cannot, its repository waits."""
+        return self.has_passed or any(run.checks_something or run.names_its_failures for run in self.commands)
+
+    @property
+    def report(self) -> RunReport:
+        """What all commands together say about their tests."""
+        return add_reports([run.report for run in self.commands])
+
+    @property
+    def report_without_failed(self) -> RunReport:
+        """The ``report`` without the failed tests of failed commands. Those that remain were ignored."""
+        return add_reports([run.report if run.has_passed else _omit_failed(run.report) for run in self.commands])
+
+    @property
+    def output(self) -> str:
+        """The end of what the test commands wrote."""
+        return "".join(run.output[-TAIL_CHARACTERS:] for run in self.commands)[-TAIL_CHARACTERS:]
+
+
+def _omit_failed(report: RunReport) -> RunReport:
+    has_passed_tests = report.counts is not None and report.counts.passed > 0
+    return RunReport(replace(report.counts, failed=0) if report.counts and has_passed_tests else None)

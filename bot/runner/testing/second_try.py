@@ -1,0 +1,57 @@
+"""Combines two tries of the same commands on the same commit. Pure."""
+
+from collections import Counter
+from dataclasses import replace
+
+from bot.runner.testing.results import CommandRun, SuiteRun
+
+
+def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
+    """Return a run in which only that fails which has failed twice. The rest is named as unsteady.
+
+    ``second`` may lack the commands after the last that failed in ``first``.
+    """
+    if first.set_up_failure:
+        return second
+    if second.set_up_failure:
+        return first
+    repeated = {run.command: run for run in second.commands}
+    commands = []
+    unsteady: list[str] = []
+    for run in first.commands:
+        combined, names = _combine_command(run, repeated[run.command]) if run.command in repeated else (run, [])
+        commands.append(combined)
+        unsteady += names
+    return SuiteRun(tuple(commands), unsteady=tuple(unsteady))
+
+
+def _combine_command(first: CommandRun, second: CommandRun) -> tuple[CommandRun, list[str]]:
+    """Return the result that counts for one command, and the names of what was unsteady in it."""
+    if first.has_passed and second.has_passed:
+        return first, []
+    if first.has_passed or second.has_passed:
+        passed, failed = (first, second) if first.has_passed else (second, first)
+        return passed, [*map(failed.name_test, dict.fromkeys(failed.report.failing))] or [failed.label]
+    if not (first.names_its_failures and second.names_its_failures):
+        return (first if first.names_its_failures else second), []
+    in_first = Counter(first.report.failing)
+    in_second = Counter(second.report.failing)
+    # A name that changes from run to run is missing from the other try, and that is no pass.
+    passed_first = set(first.report.passing)
+    passed_second = set(second.report.passing)
+    if not (passed_first or passed_second) and (in_first <= in_second or in_second <= in_first):
+        passed_first = passed_second = {*in_first, *in_second}
+    only_in_first = [name for name in in_first - in_second if name in passed_second]
+    only_in_second = [name for name in in_second - in_first if name in passed_first]
+    return _count_as_passed(second, only_in_second), [*map(second.name_test, (*only_in_first, *only_in_second))]
+
+
+def _count_as_passed(run: CommandRun, names: list[str]) -> CommandRun:
+    """Return ``run`` as if the failed tests ``names`` had passed."""
+    if not names:
+        return run
+    report = run.report
+    failing = tuple((Counter(report.failing) - Counter(names)).elements())
+    counts = report.counts and replace(report.counts, passed=report.counts.passed + len(names), failed=len(failing))
+    report = replace(report, counts=counts, failing=failing, passing=(*report.passing, *names))
+    return replace(run, report=report, has_passed=not failing)

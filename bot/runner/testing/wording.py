@@ -1,0 +1,80 @@
+"""Words failures and comparisons for the log, the terminal and the next agent. Pure."""
+
+from collections.abc import Iterator, Sequence
+
+from bot.runner.agents.log import TAIL_CHARACTERS
+from bot.runner.testing.comparison import Comparison, NewFailure
+from bot.runner.testing.results import SetUpFailure, SuiteRun
+
+MAX_LISTED_NAMES = 50
+_MAX_NAME_CHARACTERS = 300
+
+
+def list_names(names: Sequence[str]) -> Iterator[str]:
+    """Yield a line for each of the first names, and one that counts the rest."""
+    for name in names[:MAX_LISTED_NAMES]:
+        yield f"- {name[:_MAX_NAME_CHARACTERS]}"
+    if len(names) > MAX_LISTED_NAMES:
+        yield f"- and {len(names) - MAX_LISTED_NAMES} more"
+
+
+def explain_set_up_failure(failure: SetUpFailure) -> str:
+    """Return the words for the terminal that say how a set-up command has failed, and name it."""
+    cause = f", since it has no access to {failure.unreadable}" if failure.unreadable else ""
+    return f"{failure.detail} (`{failure.label}`{cause})"
+
+
+def explain_failed_run(run: SuiteRun) -> str:
+    """Return the words for the terminal that name the first command that has failed in ``run``."""
+    if run.set_up_failure:
+        return explain_set_up_failure(run.set_up_failure)
+    first = run.failed_commands[0]
+    return f"{first.detail} (`{first.label}`)"
+
+
+def describe_new_failures(failures: Sequence[NewFailure]) -> str:
+    """Return what the next agent reads: first the names of all that newly fails, then the end of each output."""
+    lines = [line for failure in failures for line in _name_new_failure(failure)]
+    for failure in failures:
+        tail = failure.run.output[-(TAIL_CHARACTERS // len(failures)) :].strip("\n")
+        if tail:
+            lines += ("", f"The output of `{failure.run.label}` ends with:", tail)
+    return "\n".join(lines)
+
+
+def join_outputs(failures: Sequence[NewFailure]) -> str:
+    """Return all that the newly failing commands wrote."""
+    return "\n".join(f"=== {failure.run.label}\n{failure.run.output}" for failure in failures)
+
+
+def list_known_failures(run: SuiteRun) -> list[str]:
+    """List the tests that fail in ``run``, and each failed command that names none."""
+    names: list[str] = []
+    for failed in run.failed_commands:
+        if failed.names_its_failures:
+            names += map(failed.name_test, dict.fromkeys(failed.report.failing))
+        else:
+            names.append(f"the command `{failed.label}`")
+    return names
+
+
+def summarize_comparison(comparison: Comparison, run: SuiteRun) -> str:
+    """Return the lines for the log that say what ``comparison`` has found about ``run``."""
+    lines = [line for failure in comparison.new_failures for line in _name_new_failure(failure)]
+    names_by_heading = {
+        "These tests fail on the base too:": comparison.old_failures,
+        "These commands fail on the base too, and have checked nothing:": [row.label for row in comparison.unchecked],
+        "These failed in only one of two tries:": run.unsteady,
+    }
+    for heading, names in names_by_heading.items():
+        if names:
+            lines += (heading, *list_names(names))
+    return "\n".join(("=== the result", *lines)) if lines else ""
+
+
+def _name_new_failure(failure: NewFailure) -> Iterator[str]:
+    if failure.tests:
+        yield f"These tests of `{failure.run.label}` fail, and must pass:"
+        yield from list_names(failure.tests)
+    else:
+        yield f"`{failure.run.label}` must pass, but {failure.run.detail}."

@@ -1,0 +1,33 @@
+"""Tells whether a command is for a project that some work adds, so that it cannot run on that work's base."""
+
+import posixpath
+
+from bot.toolchains.earlier_suite.trace import trace_commands
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.suites.calls import Call, UsedFiles, name_program
+from bot.toolchains.suites.change import CommitFiles, FileRole
+from bot.toolchains.table import TOOLCHAINS, is_manifest
+from bot.toolchains.toolchain import ProjectFiles
+
+
+def is_for_new_project(command: ProjectCommand, base: ProjectFiles, work: ProjectFiles) -> bool:
+    """Return whether ``command``, which fails on ``base``, starts from something that only ``work`` has."""
+    if _has_manifest(work, command.folder) and not _has_manifest(base, command.folder):
+        return True
+    program = name_program(command.words[0])
+    if not command.folder and any(
+        row.name == program and row.is_used(work) and not row.is_used(base) for row in TOOLCHAINS
+    ):
+        return True
+    call = Call(command.words, command.folder)
+    started_files = {call.locate(word) for word in command.words}
+    started_files.update(
+        step.pattern
+        for step in trace_commands([command], CommitFiles(work.paths))
+        if isinstance(step, UsedFiles) and step.role in (FileRole.COMMAND, FileRole.UNTOLD)
+    )
+    return any(path in work.paths and path not in base.paths for path in started_files)
+
+
+def _has_manifest(files: ProjectFiles, folder: str) -> bool:
+    return any(posixpath.dirname(path) == folder and is_manifest(path) for path in files.texts)

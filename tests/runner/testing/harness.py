@@ -1,0 +1,28 @@
+"""Builds results of test commands from a few words."""
+
+from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.suites.conventions import RunCounts, RunReport
+
+
+def build_command_run(words, program="test"):
+    """Return the run that ``words`` describe.
+
+    `+a` is a test that passed, and `-a` one that failed. `!` lets the command fail although no test did. With `text`
+    the program counts its passed tests, and does not name them. With `cut`, or without any test, it has no names.
+    """
+    words = words.split()
+    passing = tuple(word[1:] for word in words if word.startswith("+"))
+    failing = tuple(word[1:] for word in words if word.startswith("-"))
+    has_names = bool(passing or failing) and "cut" not in words
+    report = RunReport(
+        RunCounts(len(passing), len(failing)) if has_names else None,
+        failing,
+        passing=() if "text" in words else passing,
+        has_names=has_names,
+    )
+    return CommandRun(ProjectCommand((program,)), program, has_passed=not failing and "!" not in words, report=report)
+
+
+def build_run(**words_by_program):
+    return SuiteRun(tuple(build_command_run(words, program) for program, words in words_by_program.items()))
