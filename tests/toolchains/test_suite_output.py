@@ -4,18 +4,18 @@ from pathlib import Path
 
 import pytest
 
-from bot.toolchains.run_reports import add_reports, read_test_output
+from bot.toolchains.run_reports import add_reports, read_test_output, tidy_names
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 
 FAILING = {
     "pytest": ("test_a.py::Cart::test_total",),
-    "unittest": ("test_total",),
-    "node-tap": ("total", "cart"),
-    "node-spec": ("total", "cart"),
-    "jest": ("cart \u203a total",),
+    "unittest": ("test_a.Cart.test_total",),
+    "node-tap": ("/cart/a.test.js > cart > total",),
+    "node-spec": ("a.test.js > cart > total",),
+    "jest": ("a.test.js \u203a cart \u203a total",),
     "vitest": ("a.test.js > cart > total",),
     "mocha": ("cart total",),
-    "go": ("TestTotal",),
+    "go": ("cart.TestTotal",),
     "cargo": ("total",),
 }
 COUNTS = RunCounts(passed=2, failed=1, skipped=1)
@@ -28,8 +28,9 @@ def read_recording(program: str) -> str:
 @pytest.mark.parametrize("program", FAILING)
 def test_recorded_output_gives_counts_and_names_with_either_line_end(program: str) -> None:
     output = read_recording(program)
-    assert read_test_output(output) == RunReport(COUNTS, FAILING[program], has_names=True)
-    assert read_test_output(output.replace("\n", "\r\n")) == RunReport(COUNTS, FAILING[program], has_names=True)
+    for text in (output, output.replace("\n", "\r\n")):
+        report = tidy_names(read_test_output(text), "", str)
+        assert (report.counts, report.failing, report.has_names) == (COUNTS, FAILING[program], True)
 
 
 @pytest.mark.parametrize(
@@ -67,7 +68,7 @@ def test_run_without_a_test_is_known(output: str) -> None:
 
 
 def test_go_has_no_counts_without_its_whole_verbose_output() -> None:
-    assert read_test_output("?   \tcart\t[no test files]\nok  \tcart/tax\t0.002s") == RunReport()
+    assert read_test_output("?   \tcart\t[no test files]\nok  \tcart/tax\t0.002s").counts is None
     assert read_test_output(read_recording("go"), is_complete=False).counts is None
 
 

@@ -18,10 +18,7 @@ _CERTIFICATE_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS"
 _GIT_SETTINGS_VARIABLE = "GIT_CONFIG_PARAMETERS"
 FIXED_VARIABLES = {
     IN_AGENT_RUN_VARIABLE: "1",
-    "TERM": "dumb",
-    "NO_COLOR": "1",
     "PYTHONUNBUFFERED": "1",  # output is the sign of life
-    "PYTHONIOENCODING": "utf-8",
     "NoDefaultCurrentDirectoryInExePath": "1",  # for batch files, which would run a repository's node.exe
     "GIT_TERMINAL_PROMPT": "0",
     "GIT_SSH_COMMAND": "false",
@@ -30,6 +27,17 @@ FIXED_VARIABLES = {
     _GIT_SETTINGS_VARIABLE: "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
 }
 """The variables that are always set to the same values, so that programs run without a terminal or git credentials."""
+AGENT_OUTPUT_VARIABLES = {"TERM": "dumb", "NO_COLOR": "1", "PYTHONIOENCODING": "utf-8"}
+"""The settings for colours and encodings that an agent gets. Other programs get the person's own."""
+_OUTPUT_VARIABLES = (
+    *("TERM", "COLORTERM", "NO_COLOR", "FORCE_COLOR", "CLICOLOR", "CLICOLOR_FORCE"),
+    *("PY_COLORS", "PYTHON_COLORS", "NODE_DISABLE_COLORS", "CARGO_TERM_COLOR"),
+    *("PYTHONUTF8", "PYTHONIOENCODING", "PYTHONLEGACYWINDOWSSTDIO", "PYTHONCOERCECLOCALE"),
+)
+_LOCALE_VARIABLES = (
+    *("LANGUAGE", "LC_COLLATE", "LC_MESSAGES", "LC_MONETARY", "LC_NUMERIC", "LC_TIME"),
+    *("LC_ADDRESS", "LC_IDENTIFICATION", "LC_MEASUREMENT", "LC_NAME", "LC_PAPER", "LC_TELEPHONE"),
+)
 
 
 def build_git_variables(settings: Iterable[tuple[str, str]]) -> dict[str, str]:
@@ -49,6 +57,16 @@ def select_base_variables(environment: Mapping[str, str]) -> dict[str, str]:
     folders = [*environment.get("PATH", os.defpath).split(os.pathsep), sysconfig.get_path("scripts")]
     absolute = [folder for folder in dict.fromkeys(folders) if os.path.isabs(folder.strip('"'))]  # noqa: PTH117
     return selected | proxies | {"PATH": os.pathsep.join(absolute)}
+
+
+def select_output_variables(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the person's own settings for colours and encodings."""
+    return {name: environment[name] for name in _OUTPUT_VARIABLES if name in environment}
+
+
+def select_locale_variables(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the parts of the person's locale that are not among the base variables."""
+    return {name: environment[name] for name in _LOCALE_VARIABLES if name in environment}
 
 
 def select_named_variables(names: Iterable[str], environment: Mapping[str, str]) -> dict[str, str]:

@@ -116,6 +116,8 @@ class LaunchJob:
     """The folder of the workspace in which programs start. See :meth:`prepare_for`."""
     command_variables: tuple[tuple[str, str], ...] = ()
     """The environment variables of a single command."""
+    added_options: tuple[tuple[str, str], ...] = ()
+    """Variables that hold options, such as ``PYTEST_ADDOPTS``, each with the options that follow its own value."""
 
     @property
     def working_folder(self) -> Path:
@@ -249,6 +251,8 @@ class LaunchJob:
         machine_variables = environment.select_base_variables(self.environment) | {
             "GH_CONFIG_DIR": str(self.agent_files_folder)
         }
+        if not agent:
+            machine_variables |= environment.select_locale_variables(self.environment)
         if self.siblings:  # They have no `.git`, and a folder above them may be a repository.
             machine_variables["GIT_CEILING_DIRECTORIES"] = str(self.workspace.parent.parent)
         return machine_variables | self._build_portable_variables(agent=agent)
@@ -260,8 +264,9 @@ class LaunchJob:
         except Misconfigured as error:
             raise CannotStart(str(error)) from None
         from_profile = {name: self._expand_placeholders(text) for name, text in self.profile.environment.items()}
-        return (
-            environment.FIXED_VARIABLES
+        variables = (
+            (environment.AGENT_OUTPUT_VARIABLES if agent else environment.select_output_variables(self.environment))
+            | environment.FIXED_VARIABLES
             | environment.build_git_variables(self.git_settings)
             | dict(self.command_variables)
             | passed_through
@@ -269,6 +274,9 @@ class LaunchJob:
             | self._add_to_profile_variables(passed_through | from_profile)
             | dict(self.variables if agent else {})
         )
+        return variables | {
+            name: f"{variables.get(name, '')} {options}".lstrip() for name, options in self.added_options
+        }
 
     def _add_to_profile_variables(self, variables: Mapping[str, str]) -> dict[str, str]:
         """Return the variables of ``link``. A list among them continues with the profile's own value."""

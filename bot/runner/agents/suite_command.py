@@ -2,13 +2,15 @@
 
 import asyncio
 from dataclasses import dataclass, replace
+from functools import partial
 
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.log import TAIL_CHARACTERS
-from bot.runner.agents.suite_output import SuiteOutput
+from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
+from bot.runner.agents.names_request import NamesRequest, plan_request
+from bot.runner.agents.suite_output import SuiteOutput, hide_secrets_and_folder
 from bot.runner.agents.supervise import ProgramEnding, run_commands
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.run_reports import ask_for_counts, read_test_output, shorten_output
+from bot.toolchains.run_reports import read_test_output, tidy_names
 from bot.toolchains.suites.conventions import RunReport
 
 _NO_TEST_EXIT_CODE = 5
@@ -28,14 +30,45 @@ class SuiteCommandEnding:
 
 async def run_test_command(job: LaunchJob, command: ProjectCommand) -> SuiteCommandEnding:
     """Run ``command`` with the options that make it report its tests. Raises CannotStart and OSError."""
+    request = await asyncio.to_thread(plan_request, job, command)
+    ended = await _run_request(job, command, request)
+    if ended.ending.kind == "crashed" and request.may_have_caused(ended.output, ended.report):
+        ended = await _run_request(job, command, NamesRequest(command.words))
+    return ended
+
+
+async def _run_request(job: LaunchJob, command: ProjectCommand, request: NamesRequest) -> SuiteCommandEnding:
     output = SuiteOutput()
-    counting_command = replace(command, words=ask_for_counts(command.words))
-    ending = await run_commands(job, "the test command", (counting_command,), output)
-    text = await asyncio.to_thread(output.read_text, job)
-    report = await asyncio.to_thread(read_test_output, text, command.words, is_complete=output.is_complete)
-    if counting_command != command:
-        text = await asyncio.to_thread(shorten_output, text, command.words)
-        ending = replace(ending, command=command, output=text[-TAIL_CHARACTERS:] or ending.output)
+    asking_job = replace(job, added_options=request.added_options)
+    try:
+        ending = await run_commands(asking_job, "the test command", (replace(command, words=request.words),), output)
+        return await asyncio.to_thread(_read_ending, job, replace(ending, command=command), output, request)
+    finally:
+        request.remove_report()
+
+
+def _read_ending(
+    job: LaunchJob, ending: ProgramEnding, output: SuiteOutput, request: NamesRequest
+) -> SuiteCommandEnding:
+    command = ending.command
+    text = output.read_text(job)
+    report = read_test_output(text, command.words, is_complete=output.is_complete, written=request.read_report())
+    report = tidy_names(report, command.folder, partial(_clean_names, job))
+    if _was_killed(ending):
+        report = replace(report, has_names=False)
+    if (shortened := request.shorten_output(text)) != text:
+        ending = replace(ending, output=shortened[-TAIL_CHARACTERS:] or ending.output)
     if ending.kind == "crashed" and ending.exit_code == _NO_TEST_EXIT_CODE and report.had_no_test:
         ending = replace(ending, kind="exited")
-    return SuiteCommandEnding(ending, report, text)
+    return SuiteCommandEnding(ending, report, shortened)
+
+
+def _clean_names(job: LaunchJob, names: str) -> str:
+    """Clean names that NUL separates as the output is cleaned."""
+    printable = (name if name.isprintable() else strip_control_characters(name) for name in names.split("\0"))
+    return hide_secrets_and_folder(job, "\0".join(printable))
+
+
+def _was_killed(ending: ProgramEnding) -> bool:
+    """Return whether a limit, a signal or an exception of Windows has ended the command."""
+    return ending.kind not in ("exited", "crashed") or not 0 <= (ending.exit_code or 0) <= 128

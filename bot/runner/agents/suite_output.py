@@ -27,5 +27,17 @@ class SuiteOutput:
 
     def read_text(self, job: LaunchJob) -> str:
         """Return the output without the secrets and the folder of ``job``."""
-        text = strip_control_characters("".join(f"{line}\n" for line in self._lines))
-        return job.secrets.mask(text).replace(str(job.workspace), ".")
+        return hide_secrets_and_folder(job, strip_control_characters("".join(f"{line}\n" for line in self._lines)))
+
+
+def hide_secrets_and_folder(job: LaunchJob, text: str) -> str:
+    """Return ``text`` with the secrets of ``job`` masked, and with a dot for the path of its workspace."""
+    spellings = set[str]()
+    for folder in (job.workspace.absolute(), job.workspace.resolve()):
+        # TAP and the ids of pytest's parameters escape a path.
+        escaped = str(folder).replace("\\", "\\\\"), str(folder).encode("unicode_escape").decode()
+        spellings |= {str(folder), folder.as_posix(), folder.as_uri(), *escaped}
+    text = job.secrets.mask(text)
+    for spelling in sorted(spellings, key=len, reverse=True):
+        text = text.replace(spelling, ".")
+    return text

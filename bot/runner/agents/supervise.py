@@ -28,6 +28,7 @@ from bot.runner.agents.output import (
 )
 from bot.runner.agents.suite_output import SuiteOutput
 from bot.runner.agents.summary import SummaryStore
+from bot.system.code_pages import decode_program_output
 from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
@@ -398,10 +399,13 @@ class _SupervisedProgram:
             buffer += data
             if b"\n" in data or len(buffer) > MAX_EVENT_BYTES:
                 end = buffer.rfind(b"\n") if b"\n" in data else len(buffer)
-                handle_lines(buffer[:end].decode(errors="replace").split("\n"), False)
+                handle_lines(self._decode(buffer[:end]).split("\n"), False)
                 del buffer[: end + 1]
             await asyncio.sleep(0)  # a flood must not keep other slots from renewing their claims
-        handle_lines([buffer.decode(errors="replace")] if buffer else [], True)
+        handle_lines([self._decode(buffer)] if buffer else [], True)
+
+    def _decode(self, data: bytearray) -> str:
+        return data.decode(errors="replace") if self._is_agent else decode_program_output(data)
 
     def _handle_stdout(self, lines: list[str], is_last: bool) -> None:
         self._has_printed |= bool(lines)

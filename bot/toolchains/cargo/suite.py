@@ -1,26 +1,19 @@
-"""How Rust projects keep their tests, and what ``cargo test`` prints."""
+"""How Rust projects keep their tests."""
 
 import re
 import tomllib
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 
 import tomli_w
 
+from bot.toolchains.cargo.suite_output import READERS
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import Change, FileRole
-from bot.toolchains.suites.conventions import OutputReader, RunCounts, SuiteConventions
+from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.suites.settings import Keys, graft_settings
-from bot.toolchains.suites.summaries import count_outcomes
 
 _INLINE_TEST = re.compile(r"#!?\[[^\]\n]{0,80}test\b|//[/!] *```")
 _SETTING_KEYS = ("test", "doctest", "harness", "autotests", "default-members")
-
-
-def _list_summaries(output: str) -> Iterator[RunCounts | None]:
-    results = re.findall(r"^test result: .*", output, re.MULTILINE)
-    starts = re.findall(r"^running \d+ tests?$", output, re.MULTILINE)
-    if starts:
-        yield count_outcomes(" ".join(results)) if len(results) == len(starts) else None
 
 
 def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str | None:
@@ -44,6 +37,6 @@ RUST_SUITE = SuiteConventions(
     configuration_patterns=("nextest.toml", ".cargo/config.toml", ".cargo/config"),
     mixed_files={"Cargo.toml": _restore_manifest},
     test_call_patterns=("cargo test",),
-    readers={"cargo": OutputReader(_list_summaries, r"^test (.+) \.\.\. FAILED$", needs_whole_output=True)},
+    readers=READERS,
     refine_role=_refine_role,
 )

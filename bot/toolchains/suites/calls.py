@@ -90,6 +90,12 @@ def name_program(word: str) -> str:
     return _PROGRAM_ENDING.sub("", re.split(r"[/\\]", word)[-1].lower())
 
 
+def add_options(arguments: tuple[str, ...], *options: str) -> tuple[str, ...]:
+    """Return ``arguments`` with ``options`` after their own options, which ``--`` may end."""
+    end = arguments.index("--") if "--" in arguments else len(arguments)
+    return (*arguments[:end], *options, *arguments[end:])
+
+
 def split_calls(script: str, folder: str) -> Iterator[Call]:
     """Yield the calls in a text for sh, cmd or PowerShell. Conditions are not evaluated."""
     script = _CONTINUATION.sub(" ", _COMMENT.sub("", script))

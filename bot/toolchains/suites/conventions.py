@@ -1,8 +1,10 @@
 """Defines what a row of the table of toolchains knows about tests."""
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import BinaryIO
 
+from bot.toolchains.project_command import Command
 from bot.toolchains.suites.calls import Call, Step
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 
@@ -24,7 +26,7 @@ class RunReport:
     counts: RunCounts | None = None
     """It is ``None`` if the output does not say, or says it in more than one way."""
     failing: tuple[str, ...] = ()
-    """The names of the failed tests, as the repository's code printed them."""
+    """The names of the failed tests, as far as they are known. A file or package that cannot load is one name."""
     misses_coverage: bool = False
     """Whether the tests cover less of the code than the project demands."""
     passing: tuple[str, ...] = ()
@@ -42,18 +44,50 @@ class RunReport:
 
 
 @dataclass(frozen=True, slots=True)
+class PrintedResults:
+    """What the output of a command says about the runs of one test program."""
+
+    summaries: Sequence[RunCounts | None] = ()
+    """The numbers of each run, or ``None`` for a run without numbers."""
+    failing: Sequence[str] = ()
+    passing: Sequence[str] = ()
+    names_each_failure: bool = False
+    """Whether ``failing`` has all that failed in the first run, as far as that run went."""
+    is_aborted: bool = False
+    """Whether the program has stopped before its last test."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReportFormat:
+    """The file in which a test program can report each test."""
+
+    suffix: str
+    read: Callable[[BinaryIO], RunReport]
+    """It raises ValueError for a malformed file."""
+    settings_files: tuple[str, ...]
+    own_report_pattern: str
+    """A regular expression for the arguments or settings with which a project decides on that file itself."""
+
+
+@dataclass(frozen=True, slots=True)
 class OutputReader:
     """Reads the output of one test program, which has no colours and Unix line ends."""
 
-    list_summaries: Callable[[str], Iterable[RunCounts | None]]
-    """It gives ``None`` for a run without numbers."""
-    failure_pattern: str
-    """A regular expression for lines. The group that matches is the name of a failed test."""
+    read_output: Callable[[str], PrintedResults]
     needs_whole_output: bool = False
-    ask_for_counts: Callable[[tuple[str, ...]], tuple[str, ...]] = tuple
-    """Returns a command of this program with the option that it needs to print numbers."""
+    """Whether the numbers are wrong if the output's start is missing."""
+    subcommand: str = ""
+    """The first argument, if the program needs one to run tests."""
+    ask_for_names: Callable[[Command, str], Command] = lambda arguments, _report_path: arguments
+    """Returns the program's arguments with those that make it run all tests and name them.
+
+    It also takes the path for the file of ``report``, which is empty if no file is wanted.
+    """
     shorten_output: Callable[[str], str] = str
-    """Removes what that option adds to the output."""
+    """Removes what those arguments add to the output."""
+    report: ReportFormat | None = None
+    options_variable: str = ""
+    """The environment variable from which the program takes more arguments."""
 
 
 CallFollower = Callable[[Call, CommitFiles], Iterable[Step]]

@@ -5,6 +5,8 @@ from collections.abc import Collection, Iterator
 from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program
 from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
+from bot.toolchains.suites.pester_output import PESTER_READER
+from bot.toolchains.suites.tap import TAP_READER
 
 _SUFFIXES = (
     *(".java", ".kt", ".scala", ".groovy", ".cs", ".fs", ".vb", ".swift", ".m", ".dart", ".php", ".rb", ".pl", ".lua"),
@@ -47,4 +49,5 @@ OTHER_SUITES = SuiteConventions(
         **dict.fromkeys(_BUILD_FILES, _follow_build),
         **dict.fromkeys(("ruby", "perl", "php", "lua"), _follow_interpreter),
     },
+    readers={"bats": TAP_READER, "invoke-pester": PESTER_READER},
 )

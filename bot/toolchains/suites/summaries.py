@@ -2,12 +2,13 @@
 
 import re
 from collections import Counter
+from collections.abc import Sequence
 
 from bot.toolchains.suites.conventions import RunCounts
 
-_PASSED = ("passed", "passing", "xpassed")
-_FAILED = ("failed", "failing", "error", "errors")
-_SKIPPED = ("skipped", "pending", "todo", "xfailed", "deselected", "ignored", "filtered")
+_PASSED = ("passed", "passing", "pass", "xpassed")
+_FAILED = ("failed", "failing", "fail", "error", "errors")
+_SKIPPED = ("skipped", "skip", "pending", "todo", "xfailed", "deselected", "ignored", "filtered")
 
 
 def count_outcomes(summary: str) -> RunCounts:
@@ -24,3 +25,8 @@ def count_outcomes(summary: str) -> RunCounts:
 def find_summaries(pattern: str, output: str) -> list[RunCounts]:
     """Return the numbers in each run of lines that the regular expression ``pattern`` matches."""
     return [count_outcomes(match[0]) for match in re.finditer(pattern, output, re.MULTILINE)]
+
+
+def names_each_failure(summaries: Sequence[RunCounts | None], failing: Sequence[str]) -> bool:
+    """Return whether ``failing`` has as many names as the first summary has failures."""
+    return bool(summaries) and summaries[0] is not None and summaries[0].failed <= len(failing)
