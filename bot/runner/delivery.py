@@ -51,6 +51,7 @@ class WorkEvidence:
     """The files of siblings that the agent changed."""
     earlier_tests: EarlierTestsCheck | None = None
     comparison: BaseComparison | None = None
+    uncovered_folders: tuple[str, ...] = ()
     test_output: str = ""
     """The end of what the commit's own tests wrote."""
     review: ModelReview | None = None
@@ -189,6 +190,7 @@ def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitP
         merged_onto=evidence.merged_onto or known.merged_onto,
         broke_off=evidence.broke_off,
         comparison=evidence.comparison,
+        uncovered_folders=evidence.uncovered_folders if evidence.earlier_tests else known.uncovered_folders,
     )
 
 

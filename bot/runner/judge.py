@@ -195,6 +195,7 @@ class WorkJudge:
             undone_edits=workspace.undone_edits,
             earlier_tests=passed.earlier_tests,
             comparison=passed.comparison,
+            uncovered_folders=passed.uncovered_folders,
             test_output=passed.test_output,
         )
 

@@ -24,6 +24,7 @@ from bot.runner.testing.commit_tests import CommitTester, run_set_up
 from bot.runner.testing.comparison import NewFailure, compare_runs
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.uncovered_folders import read_uncovered_folders
 from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 
@@ -38,6 +39,7 @@ class PassedWork:
     earlier_tests: EarlierTestsCheck | None = None
     """``None`` without a test command, and if a repair has no commit to publish."""
     comparison: BaseComparison | None = None
+    uncovered_folders: tuple[str, ...] = ()
 
     @property
     def test_output(self) -> str:
@@ -185,6 +187,16 @@ class WorkTester:
             only_in_workspace=only_in_workspace,
             earlier_tests=check,
             comparison=_summarize_for_review(judgement, start),
+            uncovered_folders=await self._find_uncovered_folders(extra_runs) if check else (),
+        )
+
+    async def _find_uncovered_folders(self, extra_runs: ExtraRuns) -> tuple[str, ...]:
+        workspace = extra_runs.workspace
+        is_built = extra_runs.target.commit != workspace.commit
+        return await read_uncovered_folders(
+            git=self._parts.workspaces.get_clone(workspace.remote).git,
+            commit=extra_runs.target.commit if is_built else workspace.published_commit,
+            commands=self._parts.profile.test_commands_for(self._job.repository),
         )
 
     async def _check_earlier_tests(self, run: SuiteRun, extra_runs: ExtraRuns) -> EarlierTestsCheck | None:

@@ -38,6 +38,19 @@ async def test_description_follows_repairs_that_weaken_and_restore_a_test(tmp_pa
         assert verdicts == ["nothing found", "worth a look", "nothing found"]
 
 
+async def test_project_that_the_work_adds_and_no_command_covers_is_named_as_not_checked(tmp_path):
+    async with open_machine(tmp_path, shop("api")) as machine:
+        machine.lab.person.merges = False
+        issue = machine.lab.open("api", "Add two sites")
+        agent = "for site in admin web; do mkdir $site; echo {} > $site/package.json; done"
+
+        await machine.run_once(agent, "test -d web")
+
+        body = get_pull(machine.lab, issue).body
+        assert "## Verdict: not checked" in body
+        assert "Folders: `admin`\n" in body
+
+
 @pytest.mark.parametrize("is_joint", [pytest.param(False, marks=pytest.mark.long), True])
 async def test_description_says_not_checked_after_a_push_of_a_person(tmp_path, is_joint):
     async with open_machine(tmp_path, shop("api")) as machine:

@@ -1,19 +1,17 @@
 """Builds a scratch commit that has new code and the earlier tests. No ref names it, so it is never pushed."""
 
 import asyncio
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.runner.git.diff import read_blob_contents, read_blob_sizes, read_diff
+from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
-from bot.runner.git.tree_entries import TreeEntry, read_entries
+from bot.runner.git.tree_entries import TreeEntry, read_contents, read_entries
 from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import Change, CommitFiles
 
-MAX_READ_BYTES = 2_000_000
-"""The size above which a file is judged by its path alone."""
 _SCRATCH_AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
 
 
@@ -34,8 +32,8 @@ async def read_earlier_suite(git: Git, before: str, commit: str, commands: Seque
         unread = await asyncio.to_thread(list_unread_files, change)
         if not unread:
             return await asyncio.to_thread(plan_earlier_suite, change)
-        old_contents |= await _read_contents(git, old_entries, unread)
-        new_contents |= await _read_contents(git, new_entries, unread)
+        old_contents |= await read_contents(git, old_entries, unread)
+        new_contents |= await read_contents(git, new_entries, unread)
 
 
 async def build_earlier_commit(git: Git, before: str, commit: str, suite: EarlierSuite) -> str:
@@ -62,12 +60,3 @@ async def replace_entries(git: Git, commit: str, entries: Mapping[str, TreeEntry
         tree = (await index_git("write-tree")).strip()
     options = ("--no-gpg-sign", "-p", commit, "-m", "The earlier tests")
     return (await git.with_settings(_SCRATCH_AUTHOR)("commit-tree", *options, tree)).strip()
-
-
-async def _read_contents(git: Git, entries: Mapping[str, TreeEntry], paths: Collection[str]) -> dict[str, bytes]:
-    """Read ``paths``. One that is absent or huge is empty."""
-    ids = {path: entries[path].object_id for path in paths if path in entries}
-    sizes = await read_blob_sizes(git, ids.values())
-    small_ids = [object_id for object_id, size in sizes.items() if size <= MAX_READ_BYTES]
-    contents = await read_blob_contents(git, small_ids) if small_ids else {}
-    return {path: contents.get(ids.get(path, ""), b"") for path in paths}

@@ -1,8 +1,13 @@
-"""Lists the files of a commit."""
+"""Lists and reads the files of a commit."""
 
+from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
+from bot.runner.git.diff import read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, split_nul_separated
+
+MAX_READ_BYTES = 2_000_000
+"""The size above which a file is judged by its path alone."""
 
 
 class TreeEntry(NamedTuple):
@@ -20,3 +25,12 @@ async def read_entries(git: Git, commit: str) -> dict[str, TreeEntry]:
         mode, _, object_id = header.split(" ")
         entries[path] = TreeEntry(mode, object_id)
     return entries
+
+
+async def read_contents(git: Git, entries: Mapping[str, TreeEntry], paths: Collection[str]) -> dict[str, bytes]:
+    """Read ``paths``. One that is absent or huge is empty."""
+    ids = {path: entries[path].object_id for path in paths if path in entries}
+    sizes = await read_blob_sizes(git, ids.values())
+    small_ids = [object_id for object_id, size in sizes.items() if size <= MAX_READ_BYTES]
+    contents = await read_blob_contents(git, small_ids) if small_ids else {}
+    return {path: contents.get(ids.get(path, ""), b"") for path in paths}

@@ -90,7 +90,12 @@ class ReviewJob:
             diff=change.diff,
             start=change.start,
             tests=" && ".join(set_up_job.describe_test_commands()),
-            proof=CommitProof(self.passed.earlier_tests, self.passed.test_output, comparison=self.passed.comparison),
+            proof=CommitProof(
+                self.passed.earlier_tests,
+                self.passed.test_output,
+                comparison=self.passed.comparison,
+                uncovered_folders=self.passed.uncovered_folders,
+            ),
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,
             answer_file=name_answer_file(),

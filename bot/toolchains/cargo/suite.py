@@ -6,6 +6,7 @@ from collections.abc import Collection
 
 import tomli_w
 
+from bot.toolchains.cargo.reach import list_cargo_reach
 from bot.toolchains.cargo.suite_output import READERS
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import Change, FileRole
@@ -36,6 +37,9 @@ RUST_SUITE = SuiteConventions(
     source_suffixes=(".rs",),
     configuration_patterns=("nextest.toml", ".cargo/config.toml", ".cargo/config"),
     mixed_files={"Cargo.toml": _restore_manifest},
+    package_manifests=("Cargo.toml",),
+    tools=("cargo",),
+    reach={"cargo": list_cargo_reach},
     test_call_patterns=("cargo test",),
     readers=READERS,
     refine_role=_refine_role,

@@ -47,6 +47,11 @@ class Layout:
             return FileRole.CODE
         return FileRole.TEST if any(map(self._is_data_folder, folders)) else FileRole.NEITHER
 
+    def belongs_to_tests(self, folder: str) -> bool:
+        """Return whether ``folder`` holds tests or their data, or lies in a folder that does."""
+        path = PurePosixPath(folder)
+        return any(self._is_test_folder(part) or self._is_data_folder(part) for part in (path, *path.parents))
+
     def _is_data_folder(self, folder: PurePosixPath) -> bool:
         return folder.name.lower() in _TOP_DATA_FOLDERS and self._is_at_top(folder)
 

@@ -47,14 +47,15 @@ def trace_commands(commands: Sequence[ProjectCommand], files: CommitFiles) -> li
             continue
         steps[step] = None
         if isinstance(step, Call) and step.words:
-            pending.extend(_follow_call(step, files))
+            pending.extend(follow_call(step, files))
         elif isinstance(step, StartedFile):
             path = step.path if step.path in files.paths else spellings.get(step.path.lower(), step.path)
-            pending.extend(_follow_script(path, step.folder, files))
+            pending.extend(follow_script(path, step.folder, files))
     return list(steps)
 
 
-def _follow_call(call: Call, files: CommitFiles) -> Iterator[Step]:
+def follow_call(call: Call, files: CommitFiles) -> Iterator[Step]:
+    """Yield the steps that ``call`` takes itself."""
     # Windows looks for a program in the current folder first, so a new `npm.cmd` takes the place of npm.
     for suffix in ("", *_WINDOWS_SUFFIXES):
         yield StartedFile(call.locate(call.words[0] + suffix), call.folder)
@@ -92,7 +93,8 @@ def _follow_shell(call: Call, _files: CommitFiles) -> Iterator[Step]:
         yield StartedFile(call.locate(script), call.folder)
 
 
-def _follow_script(path: str, folder: str, files: CommitFiles) -> Iterator[Step]:
+def follow_script(path: str, folder: str, files: CommitFiles) -> Iterator[Step]:
+    """Yield the steps that the script ``path`` takes when it is started in ``folder``."""
     if path not in files.paths:
         # A word such as the `*` of a shell's `case` is no pattern of programs.
         if not set(path) & set("*?["):

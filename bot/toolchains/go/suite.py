@@ -35,6 +35,8 @@ def _list_ignored(manifest: str) -> list[str]:
 GO_SUITE = SuiteConventions(
     source_suffixes=(".go",),
     test_patterns=("*_test.go",),
+    package_manifests=("go.mod",),
+    tools=("go", "gofmt", "golangci-lint"),
     test_call_patterns=("go test",),
     readers=READERS,
     refine_role=_refine_role,

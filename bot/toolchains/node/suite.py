@@ -10,6 +10,7 @@ from itertools import takewhile
 import yaml
 
 from bot.toolchains.node.package_json import MANIFEST
+from bot.toolchains.node.reach import FOLDER_OPTIONS, is_for_workspace, list_collected_tests, list_manager_reach
 from bot.toolchains.node.suite_output import READERS
 from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
@@ -21,20 +22,7 @@ _SUFFIXES = (".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx")
 _TEST_PROGRAMS = ("jest", "vitest", "mocha", "ava", "tap", "tape", "jasmine")
 _SETTING_KEYS = (*_TEST_PROGRAMS, "c8", "nyc", "config", "scriptShell", "nodeOptions")
 _NPMRC_SETTING = re.compile(r"\s*(?:script.shell|node.options|ignore.scripts|if.present|workspaces?|bail|filter)\b")
-_FOLDER_OPTIONS = ("--prefix", "-C", "--dir", "--cwd")
-_MEMBER_OPTIONS = ("-w", "--workspace", "--filter", "-F", "workspace")
-_WORKSPACE_WORDS = {
-    *_MEMBER_OPTIONS,
-    "--workspaces",
-    "-ws",
-    "--ws",
-    "-r",
-    "--recursive",
-    "workspaces",
-    "turbo",
-    "lerna",
-    "nx",
-}
+_MANAGERS = ("npm", "pnpm", "yarn", "bun", "npm-run-all", "run-s", "run-p", "turbo", "lerna", "nx")
 _SETUP_OPTIONS = (
     "-r",
     "--require",
@@ -91,11 +79,11 @@ def _restore_npmrc(earlier: str, new: str, _scripts: Collection[str]) -> str | N
 
 
 def _follow_manager(call: Call, files: CommitFiles) -> Iterator[Step]:
-    call = call.enter_folder(_FOLDER_OPTIONS)
-    operands = call.list_operands((*_FOLDER_OPTIONS, "--filter", "-F"))
+    call = call.enter_folder(FOLDER_OPTIONS)
+    operands = call.list_operands((*FOLDER_OPTIONS, "--filter", "-F"))
     names = ["test" if operand in ("t", "tst") else operand for operand in operands]
     manifests = [call.locate(MANIFEST)]
-    if _WORKSPACE_WORDS & {word.partition("=")[0] for word in call.words}:
+    if is_for_workspace(call):
         manifests = sorted(path for path in files.paths if posixpath.basename(path) == MANIFEST)
     for manifest in manifests:
         yield from _follow_scripts(manifest, names, files)
@@ -225,14 +213,17 @@ NODE_SUITE = SuiteConventions(
         ".yarnrc": _restore_npmrc,
     },
     programs={
-        **dict.fromkeys(
-            ("npm", "pnpm", "yarn", "bun", "npm-run-all", "run-s", "run-p", "turbo", "lerna", "nx"), _follow_manager
-        ),
+        **dict.fromkeys(_MANAGERS, _follow_manager),
         **dict.fromkeys(("node", "tsx", "ts-node"), _follow_node),
         **dict.fromkeys(_TEST_PROGRAMS, _follow_test_program),
         "concurrently": _follow_concurrently,
     },
     package_manifests=(MANIFEST,),
+    tools=(*_MANAGERS, *_TEST_PROGRAMS, "node", "npx", "tsx", "tsc", "vite", "next", "eslint", "prettier", "biome"),
+    reach={
+        **dict.fromkeys(_MANAGERS, list_manager_reach),
+        **dict.fromkeys(("node", "jest", "vitest"), list_collected_tests),
+    },
     test_call_patterns=("jest", "vitest", "mocha", "(?:npm|pnpm|yarn) test", "--test"),
     low_coverage_patterns=(
         "coverage threshold for .* not met",  # Jest

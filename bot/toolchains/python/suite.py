@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator
 import tomli_w
 
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
+from bot.toolchains.python.reach import list_pytest_reach
 from bot.toolchains.python.suite_output import READERS
 from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
@@ -171,7 +172,23 @@ PYTHON_SUITE = SuiteConventions(
         "unittest": _follow_unittest,
         "tox": _follow_tox,
     },
-    package_manifests=("pyproject.toml",),
+    package_manifests=("pyproject.toml", "setup.py", "requirements.txt"),
+    tools=(
+        "python",
+        "py",
+        "pypy",
+        "pytest",
+        "unittest",
+        "tox",
+        "uv",
+        "poetry",
+        "pip",
+        "ruff",
+        "mypy",
+        "black",
+        "flake",
+    ),
+    reach={"pytest": list_pytest_reach},
     test_call_patterns=("pytest", "unittest", "tox"),
     low_coverage_patterns=(r"Required test coverage of \S+ not reached", "Coverage failure: total of"),
     readers=READERS,

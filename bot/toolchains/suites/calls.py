@@ -23,6 +23,8 @@ class Call:
 
     words: tuple[str, ...]
     folder: str = ""
+    is_guess: bool = False
+    """Whether the script has entered another folder, and has at most returned from that unnoticed."""
 
     def locate(self, word: str) -> str:
         """Return the path that ``word`` names, from the repository's root. That of the root is empty."""
@@ -107,12 +109,14 @@ def split_calls(script: str, folder: str) -> Iterator[Call]:
             words.append(word if words else word.lstrip("@+-"))
         elif words:
             call = Call(tuple(words), entered_folder)
-            if words[0].lower() in ("cd", "pushd", "set-location", "push-location"):
+            if words[0].lower() in ("popd", "pop-location") or words == ["cd", "-"]:
+                entered_folder = folder
+            elif words[0].lower() in ("cd", "pushd", "set-location", "push-location"):
                 entered_folder = call.locate(words[-1])
             else:
                 yield call
                 # The subshell that changed the folder may have ended.
-                yield Call(call.words, folder)
+                yield Call(call.words, folder, is_guess=entered_folder != folder)
             if token == ")":
                 entered_folder = folder
             words = []

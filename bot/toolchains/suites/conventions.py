@@ -110,6 +110,10 @@ class SuiteConventions:
     configuration_patterns: tuple[str, ...] = ()
     package_manifests: tuple[str, ...] = ()
     """The names of the files that mark the root of a package, which has its own folders of tests."""
+    tools: tuple[str, ...] = ()
+    """The programs that check only projects of this language."""
+    reach: Mapping[str, Callable[[Call, CommitFiles], Iterable[Call | str]]] = field(default_factory=dict)
+    """For a program that may work on several packages, what finds the paths or the calls with which it does."""
     test_call_patterns: tuple[str, ...] = ()
     """Regular expressions for the words with which a script starts tests."""
     low_coverage_patterns: tuple[str, ...] = ()

@@ -1,5 +1,7 @@
 """The usual names of tests in languages that have no row in the table of toolchains."""
 
+import fnmatch
+import posixpath
 from collections.abc import Collection, Iterator
 
 from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program
@@ -32,6 +34,14 @@ def _follow_build(call: Call, _files: CommitFiles) -> Iterator[Step]:
         yield UsedFiles(call.locate(pattern), FileRole.UNTOLD)
 
 
+def _list_modules(call: Call, files: CommitFiles) -> Iterator[str]:
+    """Yield the build files at and below the folder of a build that takes its modules along."""
+    call = call.enter_folder(("-p", "--project-dir", "-f", "--file"))
+    folder = posixpath.dirname(call.folder) if call.folder in files.paths else call.folder
+    for pattern in _BUILD_FILES[name_program(call.words[0])]:
+        yield from fnmatch.filter(files.paths, posixpath.join(folder, pattern))
+
+
 def _follow_interpreter(call: Call, _files: CommitFiles) -> Iterator[Step]:
     if not {"-c", "-l"} & set(call.words):
         for script in call.list_operands()[:1]:
@@ -45,6 +55,8 @@ OTHER_SUITES = SuiteConventions(
         *("*.bats", "*.feature", "*.golden", "*.snap"),
     ),
     configuration_patterns=(".rspec", "spec_helper.rb", "phpunit.xml*", "*.runsettings", "testng.xml"),
+    package_manifests=("pom.xml", "build.gradle*", "*.csproj", "composer.json", "Gemfile", "mix.exs", "pubspec.yaml"),
+    reach=dict.fromkeys(("mvn", "mvnw", "gradle", "gradlew", "dotnet"), _list_modules),
     programs={
         **dict.fromkeys(_BUILD_FILES, _follow_build),
         **dict.fromkeys(("ruby", "perl", "php", "lua"), _follow_interpreter),
