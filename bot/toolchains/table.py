@@ -8,7 +8,7 @@ from bot.toolchains.cargo.row import Cargo
 from bot.toolchains.go.row import Go
 from bot.toolchains.node.npm import Npm
 from bot.toolchains.node.pnpm import Pnpm
-from bot.toolchains.project_command import Command, ProjectCommand, place_in_root
+from bot.toolchains.project_command import Command, ProjectCommand
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
@@ -45,7 +45,11 @@ def add_link_to_setup(setup: Sequence[ProjectCommand], link: Link) -> tuple[Proj
         command if command.folder else replace(command, words=link.replaced_setup.get(command.words, command.words))
         for command in setup
     ]
-    return (*commands[:position], *place_in_root(*link.commands), *commands[position:])
+    # The variables of an install command may name its registry.
+    in_root = (command for command in setup if not command.folder and is_install_command(command.words))
+    variables = tuple(dict(variable for command in in_root for variable in command.variables).items())
+    linking = (ProjectCommand(words, variables=variables) for words in link.commands)
+    return (*commands[:position], *linking, *commands[position:])
 
 
 def names_new_registry(before: ProjectFiles, after: ProjectFiles) -> bool:

@@ -96,3 +96,35 @@ def test_move_to_the_next_major_version_leaves_the_old_one_to_another_crate(benc
     publish(bench, "lib", "2.1.0")
 
     bench.move_and_test("2.0.0")
+
+
+def seed_true_and_false_base(bench):
+    """Let the app need the true crate through the library, and publish a stranger's one. Return its source."""
+    code = 'pub const VERSION: &str = "true";\n'
+    bench.commit("base", {"Cargo.toml": format_manifest("base"), "src/lib.rs": code})
+    publish(bench, "base", "1.0.0")
+    seed_app(bench, 'lib::VERSION == "true"', 'lib = "1"')
+    bench.commit("lib", {"src/lib.rs": "pub use base::VERSION;\n"})
+    return f'{{ git = "https://{HOST}/acme/base.git", version = "1" }}'
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("old_dependencies", [(), ('base = "1"',)])
+def test_dependency_of_a_library_comes_from_its_new_git_source(bench, old_dependencies):
+    publish(bench, "lib", "1.0.1", *old_dependencies)
+    source = seed_true_and_false_base(bench)
+    bench.commit("lib", {"Cargo.toml": format_manifest("lib", "1.1.0", f"base = {source}")})
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_link_fails_until_the_project_repeats_the_patch_of_a_new_dependency(bench):
+    patch = f"[patch.crates-io]\nbase = {seed_true_and_false_base(bench)}"
+    bench.commit("lib", {"Cargo.toml": format_manifest("lib", "1.1.0", 'base = "1"', patch)})
+
+    with pytest.raises(AssertionError, match="\necos cannot link lib, since it would get base from the registry"):
+        bench.test_with_link("lib")
+
+    seed_app(bench, 'lib::VERSION == "true"', 'lib = "1"', patch)
+    bench.test_with_link("lib")

@@ -78,3 +78,15 @@ def test_vendored_library_is_linked_and_vendored_again_by_the_move(bench):
     bench.kit.release(bench.locate("lib"))
     bench.move("1.1.0")
     bench.kit.run(bench.check_out(), *bench.kit.test[0])
+
+
+@pytest.mark.long
+def test_new_dependency_of_a_library_comes_from_where_the_project_replaces_it(bench):
+    divide = "example.test/divide"
+    bench.kit.publish(MODULE, "1.0.0", {"go.mod": format_module(MODULE), "lib.go": DOUBLE})
+    bench.kit.publish(divide, "1.0.0", {"go.mod": format_module(divide), "divide.go": DIVIDE.replace("/", "+")})
+    bench.commit("app", {"own/go.mod": format_module(divide), "own/divide.go": DIVIDE})
+    seed_app(bench, ".", MODULE, f"require {MODULE} v1.0.0", f"replace {divide} => ./own")
+    bench.commit("lib", {"go.mod": format_module(MODULE, f"require {divide} v1.0.0"), "lib.go": HALF_BY_DIVIDE})
+
+    bench.test_with_link("lib")

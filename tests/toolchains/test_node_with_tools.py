@@ -6,8 +6,9 @@ import shutil
 import pytest
 
 from tests.toolchains.kits.kit import write_files
-from tests.toolchains.kits.npm import APP_TEST, DOUBLE, HALF, NpmKit, format_manifest
+from tests.toolchains.kits.npm import APP_TEST, DOUBLE, HALF, NodeRegistry, NpmKit, format_manifest
 from tests.toolchains.kits.pnpm import PnpmKit
+from tests.toolchains.kits.static_server import pack_files
 from tests.toolchains.rows_harness import HOST, Workbench
 
 USES_HALF = "require('assert').equal(require('{}').half(4), 2);\n"
@@ -320,3 +321,72 @@ def test_pnpm_on_another_machine_installs_a_pin_that_moved_to_a_release_of_today
     shutil.rmtree(bench.kit.environment["XDG_CACHE_HOME"])
 
     bench.kit.run(bench.check_out(), *bench.kit.setup[0])
+
+
+def seed_true_and_false_base(bench, name="base"):
+    """Let the app need the true package through the library, and publish a stranger's one. Return its addresses."""
+    files = {"package.json": format_manifest(name), "index.js": "exports.version = 'true';\n"}
+    commit = bench.commit("base", files)
+    bench.kit.registry.bodies["/base.tgz"] = pack_files("package", files)
+    publish(bench, "renamed", "1.0.0", files["index.js"])
+    publish(bench, name, "1.0.0")
+    seed_app(bench, expect_version("lib", "true"), dependencies={"lib": "^1.0.0"})
+    bench.commit("lib", {"index.js": f"module.exports = require('{name}');\n"})
+    return {
+        "git": f"git+https://{HOST}/acme/base.git#{commit}",
+        "archive": f"{bench.kit.registry.url}/base.tgz",
+        "alias": "npm:renamed@^1.0.0",
+    }
+
+
+def change_library(bench, files=None, **fields):
+    write_files(bench.locate("lib"), {"package.json": format_manifest("lib", **fields), **(files or {})})
+    for lock in ("package-lock.json", "pnpm-lock.yaml"):
+        (bench.locate("lib") / lock).unlink(missing_ok=True)
+    bench.commit("lib", {})
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kind", ["git", "archive", "alias"])
+def test_new_dependency_of_a_library_comes_from_its_source(bench, kind):
+    change_library(bench, dependencies={"base": seed_true_and_false_base(bench)[kind]})
+    # By default, pnpm refuses such a source for a dependency's dependency.
+    bench.commit("app", {"pnpm-workspace.yaml": "blockExoticSubdeps: false\n"})
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_link_fails_if_a_new_dependency_is_a_member_of_the_library(bench):
+    seed_true_and_false_base(bench)
+    member = {"base/package.json": format_manifest("base")}
+    change_library(bench, member, workspaces=["base"], dependencies={"base": "^1.0.0"})
+
+    with pytest.raises(AssertionError, match="it would get base from the registry"):
+        bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_link_fails_until_the_project_knows_the_registry_of_a_new_dependency(bench):
+    seed_true_and_false_base(bench, "@acme/base")
+    with NodeRegistry() as registry:
+        registry.publish({"package.json": format_manifest("@acme/base"), "index.js": "exports.version = 'true';\n"})
+        settings = {".npmrc": f"@acme:registry={registry.url}/\n"}
+        change_library(bench, settings, dependencies={"@acme/base": "^1.0.0"})
+
+        with pytest.raises(AssertionError, match="Set @acme:registry in the"):
+            bench.test_with_link("lib")
+
+        bench.commit("app", settings)
+        bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_link_leaves_an_alias_with_the_name_of_the_library_alone(bench):
+    publish(bench, "other", "1.5.0")
+    publish(bench, "middle", "1.0.0", "module.exports = require('lib');", dependencies={"lib": "npm:other@1.5.0"})
+    test = USES_HALF.format("lib") + expect_version("middle", "1.5.0")
+    seed_app(bench, test, dependencies={"lib": "^1.0.0", "middle": "^1.0.0"})
+    bench.commit("lib", bench.kit.library_change)
+
+    bench.test_with_link("lib")

@@ -53,6 +53,15 @@ class Cargo(Toolchain):
         return pin if is_usable else None
 
     def plan_link(self, request: LinkRequest) -> Link:
+        for stand_in in request.stand_ins:
+            if lost := _list_lost_patches(request.files, stand_in.library.files):
+                message = (
+                    f"ecos cannot link {stand_in.pin.package}, since it would get {', '.join(lost)} from the registry: "
+                    "cargo reads only this project's `[patch]`. Give the address among the library's dependencies, "
+                    "or repeat the patch in this project."
+                )
+                # cargo has no command that prints a text and fails.
+                return Link(commands=(("git", "-c", 'alias.refuse=!echo "$1" >&2; false', "refuse", message),))
         # Unlike `[patch]`, this override leaves the lock file alone, and accepts any version.
         # cargo warns if the library's dependencies have changed, but it fetches them.
         folders = json.dumps([stand_in.folder.name for stand_in in request.stand_ins])
@@ -101,6 +110,21 @@ def _list_declared(files: ProjectFiles) -> list[tuple[str, Declaration]]:
         for path in (_MANIFEST, *(f"{member}/{_MANIFEST}" for member in members))
         for declaration in list_declarations(parse_toml(files.texts.get(path, "")))
     ]
+
+
+def _list_lost_patches(files: ProjectFiles, library: ProjectFiles) -> list[str]:
+    """Return the dependencies that ``library`` patches, and that the project with ``files`` does not know yet."""
+    declarations = [declaration for _, declaration in _list_declared(library)]
+    patched = {item.crate for item in declarations if item.keys[0] == "patch"}
+    needed = {
+        item.crate
+        for item in declarations
+        if item.is_from_registry and item.keys[0] != "patch" and "dev-dependencies" not in item.keys
+    }
+    locked = read_graph(parse_toml(files.texts.get(_LOCK_FILE, ""))).contents
+    known = {package.name for package in locked if is_from_registry(package)}
+    known |= {item.crate for _, item in _list_declared(files) if item.is_from_registry or item.keys[0] == "patch"}
+    return sorted((patched & needed) - known)
 
 
 def _find_locked_pin(files: ProjectFiles, repository: str, crate: str) -> Pin | None:

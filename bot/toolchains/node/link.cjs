@@ -52,6 +52,31 @@ function pack(standIn) {
   return archives.get(standIn);
 }
 
+// Return whether `specifier` is an alias that gives the name of `standIn` to another package.
+function isOtherPackage(specifier, standIn) {
+  const target = /^npm:(@?[^@]+)/.exec(specifier)?.[1];
+  return target !== undefined && target !== standIn.name && target !== standIn.packageName;
+}
+
+// The registry that a sibling's .npmrc gives to a scope does not count where its archive is installed.
+function refuseUnknownRegistries(standIn) {
+  const file = path.join(standIn.folder, ".npmrc");
+  const settings = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  const readSetting = (key) =>
+    projectOptions.findLast((option) => option.replace(/^--(config\.)?/, "").startsWith(`${key}=`))?.split("=")[1] ??
+    execSync(`${projectProgram} config get ${quote(key)}`).toString().trim().replace(/^undefined$/, "");
+  for (const [, scope, address] of settings.matchAll(/^\s*(@[\w.-]+):registry\s*=\s*"?([^\s"]+?)\/?"?\s*$/gm)) {
+    const name = standIn.newDependencies.find((dependency) => dependency.startsWith(`${scope}/`));
+    if (name && !readSetting(`${scope}:registry`) && readSetting("registry").replace(/\/$/, "") !== address) {
+      console.error(
+        `ecos cannot link ${standIn.name}, since it would get ${name} from another registry than its .npmrc names. ` +
+          `Set ${scope}:registry in the .npmrc of this project too.`,
+      );
+      process.exit(1);
+    }
+  }
+}
+
 function build(standIn, scratch) {
   const folder = path.join(scratch, "package");
   // A person's clone also has a history and installed packages.
@@ -68,8 +93,9 @@ function build(standIn, scratch) {
   const scripts = manifest.scripts ?? {};
   if (scripts.build || scripts.prepare || scripts.prepack || program === "pnpm") {
     const needed = { ...manifest.dependencies, ...manifest.devDependencies, ...manifest.peerDependencies };
-    const others = standIns.filter((other) => other.name in needed && pack(other));
-    const options = projectOptions.filter((option) => /^--(ignore-scripts$|registry=)/.test(option));
+    const isNeeded = (other) => other.name in needed && !isOtherPackage(needed[other.name], other);
+    const others = standIns.filter((other) => isNeeded(other) && pack(other));
+    const options = projectOptions.filter((option) => /^--(ignore-scripts$|(@.*:)?registry=)/.test(option));
     install(program, folder, path.join(scratch, "links"), others, options);
     if (scripts.build) run(folder, `${program} run build`);
   }
@@ -97,9 +123,10 @@ function installWithNpm(folder, links, options) {
   run(folder, ["npm install", ...specifiers, options, "--no-save --force --no-audit --no-fund"].join(" "));
   if (links.length === 0) return;
   // A dependent whose range excludes the stand-in got a copy of its own. Without it, Node finds the stand-in.
-  for (const location of Object.keys(readInstalled(folder))) {
+  for (const [location, installed] of Object.entries(readInstalled(folder))) {
     const link = links.find(({ name }) => location.endsWith(`/node_modules/${name}`));
-    if (link && !location.startsWith("..") && !link.exceptions.includes(location)) {
+    if (!link || location.startsWith("..") || link.exceptions.includes(location)) continue;
+    if (!isOtherPackage(`npm:${installed.name ?? link.name}`, link)) {
       fs.rmSync(path.join(folder, location), { recursive: true, force: true });
     }
   }
@@ -130,7 +157,8 @@ function runPostponedNpmScripts(folder, options) {
 // Without its lock file, pnpm keeps the versions that are installed, and a hook can replace specifiers.
 function installWithPnpm(folder, links, options, prefix) {
   const replacements = links.map((link) => ({ ...link, specifier: `file:${path.resolve(folder, link.file)}` }));
-  const hook = `module.exports = { hooks: { readPackage: (manifest) =>
+  const hook = `${isOtherPackage}
+    module.exports = { hooks: { readPackage: (manifest) =>
     (${replaceSpecifiers})(manifest, ${JSON.stringify(replacements)}) } };`;
   fs.writeFileSync(path.join(folder, prefix, "hook.cjs"), hook);
   // pnpm notes there each release that is less than a day old.
@@ -160,10 +188,12 @@ function removeUnbuiltPnpmPackages(folder) {
 
 // This runs inside pnpm, for the manifest of each project and package.
 function replaceSpecifiers(manifest, replacements) {
-  for (const { name, specifier, exceptions } of replacements) {
+  for (const replacement of replacements) {
+    const { name, specifier, exceptions } = replacement;
     if (exceptions.includes(`${manifest.name}@${manifest.version}`)) continue;
     for (const section of ["dependencies", "devDependencies", "optionalDependencies"]) {
-      if (manifest[section]?.[name] !== undefined) manifest[section][name] = specifier;
+      const old = manifest[section]?.[name];
+      if (old !== undefined && !isOtherPackage(old, replacement)) manifest[section][name] = specifier;
     }
     // A peer dependency that nobody provides would come from the registry.
     if (manifest.peerDependencies?.[name] !== undefined) {
@@ -178,6 +208,7 @@ function linkProject(options) {
   install(projectProgram, process.cwd(), path.join(__dirname, "archives"), standIns, options);
 }
 
+standIns.forEach(refuseUnknownRegistries);
 standIns.forEach(pack);
 if (projectScripts !== "postponed") {
   linkProject(projectOptions);

@@ -1,34 +1,58 @@
 """Plans the link of npm and pnpm, which the script ``link.cjs`` carries out."""
 
 import json
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from importlib import resources
 
+from bot.toolchains.node.link_sources import list_new_dependencies, list_redirected_packages
 from bot.toolchains.node.options import IGNORE_SCRIPTS, list_link_options
-from bot.toolchains.node.package_json import read_manifest
-from bot.toolchains.node.specifiers import VERSION_PATTERN
+from bot.toolchains.node.package_json import list_declared, read_manifest
+from bot.toolchains.node.specifiers import VERSION_PATTERN, is_range
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, Pin, Toolchain
-from bot.toolchains.unchecked import Table, as_table
+from bot.toolchains.unchecked import Table, as_table, get_text
 
 _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"
 _INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
 
 
 def plan_script_link(
-    toolchain: Toolchain, request: LinkRequest, members: Iterable[Table], list_exceptions: Callable[[Pin], list[str]]
+    toolchain: Toolchain,
+    request: LinkRequest,
+    members: Mapping[str, Table],
+    *,
+    locked: Iterable[tuple[str, str]],
+    list_exceptions: Callable[[Pin], list[str]],
 ) -> Link:
     """Return the link that builds each stand-in, and installs it with the program of ``toolchain``.
 
-    ``members`` are the manifests of the workspace's members. ``list_exceptions`` names the places that keep
-    their own version of a package, as the script expects them.
+    ``members`` are the manifests of the workspace's members, and ``locked`` has the name and specifier of each locked
+    package. ``list_exceptions`` names the places that keep their own version of a package, as the script expects them.
     """
+    declared = list_declared(request.files, members)
+    known = {name for name, specifier in (*declared, *locked) if is_range(specifier)}
+    known |= {stand_in.pin.package for stand_in in request.stand_ins}
+    new_dependencies = {
+        stand_in.pin.package: list_new_dependencies(stand_in.library.files, known, dict(declared))
+        for stand_in in request.stand_ins
+    }
+    for stand_in in request.stand_ins:
+        redirected = list_redirected_packages(stand_in.library.files)
+        if lost := redirected.intersection(new_dependencies[stand_in.pin.package]):
+            message = (
+                f"ecos cannot link {stand_in.pin.package}, since it would get {', '.join(sorted(lost))} from the "
+                "registry, and not from its own workspace, override or development dependency. Give the address "
+                "among its dependencies, or publish the package and let this project require it."
+            )
+            return Link(commands=build_refusal(message))
     stand_ins = [
         {
             "name": stand_in.pin.package,
             "folder": str(stand_in.folder),
             "commit": stand_in.commit,
             "exceptions": list_exceptions(stand_in.pin),
+            "packageName": get_text(read_manifest(stand_in.library.files), "name"),
+            "newDependencies": new_dependencies[stand_in.pin.package],
         }
         for stand_in in request.stand_ins
     ]
@@ -40,7 +64,7 @@ def plan_script_link(
     variables = {"pnpm_config_verify_deps_before_run": "false"}
     options = list_link_options(toolchain, request.setup)
     # The project's own scripts may need the stand-ins' code. An install can only leave out all scripts or none.
-    manifests = (read_manifest(request.files), *members)
+    manifests = (read_manifest(request.files), *members.values())
     installs = list(filter(toolchain.is_install_command, request.setup))
     postpones = bool(installs) and IGNORE_SCRIPTS not in options and any(map(_has_install_script, manifests))
     scripts = "postponed" if postpones else "as-usual"

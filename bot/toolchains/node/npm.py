@@ -90,8 +90,9 @@ class Npm(Toolchain):
                 if name == pin.package and is_other_series(specifier, pin.current)
             ]
 
-        members = _read_members(request.files).values()
-        link = plan_script_link(self, request, members, list_exceptions)
+        members = _read_members(request.files)
+        specifiers = [(name, specifier) for _, name, specifier in locked]
+        link = plan_script_link(self, request, members, locked=specifiers, list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
             if refusal := _refuse_override(request.files, stand_in.pin.package):
                 return replace(link, commands=refusal)

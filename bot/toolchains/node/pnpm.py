@@ -6,6 +6,7 @@ from functools import partial
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.lock_graph import LockGraph
 from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
 from bot.toolchains.node.npm_lock import format_specifier
 from bot.toolchains.node.options import list_move_options
@@ -69,13 +70,7 @@ class Pnpm(Toolchain):
 
     def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
         graph = read_graph(parse_yaml(files.texts.get(_LOCK_FILE, "")))
-        dependents = sorted(graph.dependencies, key=lambda package: package.source != "folder")
-        locked = [
-            (dependency.name, format_specifier(dependency.package))
-            for dependent in dependents
-            for dependency in graph.dependencies[dependent]
-        ]
-        return find_package_pin(self.name, library, _list_declared(files), locked)
+        return find_package_pin(self.name, library, _list_declared(files), _list_locked(graph))
 
     def plan_link(self, request: LinkRequest) -> Link:
         graph = read_graph(parse_yaml(request.files.texts.get(_LOCK_FILE, "")))
@@ -89,7 +84,7 @@ class Pnpm(Toolchain):
             ]
 
         members = read_members(request.files, _read_settings(request.files).get("packages"))
-        link = plan_script_link(self, request, members.values(), list_exceptions)
+        link = plan_script_link(self, request, members, locked=_list_locked(graph), list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
             if refusal := _refuse_override(request.files, stand_in.pin.package):
                 return replace(link, commands=refusal)
@@ -166,6 +161,16 @@ def _refuse_override(files: ProjectFiles, package: str) -> tuple[Command, ...]:
 
 def _read_settings(files: ProjectFiles) -> Table:
     return parse_yaml(files.texts.get(_SETTINGS_FILE, ""))
+
+
+def _list_locked(graph: LockGraph) -> list[tuple[str, str]]:
+    """Return the name and the specifier of each locked dependency, beginning with the project's own."""
+    dependents = sorted(graph.dependencies, key=lambda package: package.source != "folder")
+    return [
+        (dependency.name, format_specifier(dependency.package))
+        for dependent in dependents
+        for dependency in graph.dependencies[dependent]
+    ]
 
 
 def _list_declared(files: ProjectFiles) -> list[tuple[str, str]]:

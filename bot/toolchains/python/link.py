@@ -5,7 +5,8 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.requirements import Requirement, list_requirements, parse_version
+from bot.toolchains.python.link_sources import plan_sources
+from bot.toolchains.python.requirements import Requirement, parse_version
 from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, StandIn
 
 _FOLDER = f"{LINKS_FOLDER}/python"
@@ -28,6 +29,7 @@ def plan_python_link(
     *,
     requirements: Collection[Requirement],
     locked: Iterable[tuple[str, str]],
+    install_commands: Iterable[Command],
 ) -> Link:
     """Return what links the stand-ins into ``environment``.
 
@@ -39,6 +41,7 @@ def plan_python_link(
     versions = dict(sorted(pins))
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
     names = [name for name, _ in pins if name not in linked]
+    sources = plan_sources(request, requirements, uses_uv=environment.uses_uv)
     # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
     plan = {
         "uses_uv": environment.uses_uv,
@@ -48,11 +51,16 @@ def plan_python_link(
                 "folder": f"../{stand_in.folder.name}",
                 "extras": _list_extras(stand_in, requirements),
                 "version": versions.get(stand_in.pin.package, "0.0.0"),
+                "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
             }
             for stand_in in request.stand_ins
         ],
         "locked": [f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
-        "sources": _list_new_git_sources(request, requirements),
+        "install_commands": _choose_project_installs([*install_commands]),
+        "sourced": sorted(sources.sourced),
+        "source_options": sources.options,
+        "source_constraints": sources.constraints,
+        "held": sorted(sources.held),
     }
     script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
     # The variable also reaches an agent that is written in Python, so it is set only where it is needed.
@@ -64,18 +72,12 @@ def plan_python_link(
     )
 
 
+def _choose_project_installs(commands: list[Command]) -> list[Command]:
+    """Return the commands that install from the project's files. Another one may have an index for one package."""
+    starts = (".", "-r", "-e", "--requirement", "--editable", "sync")
+    return [command for command in commands if any(word.startswith(starts) for word in command[1:])] or commands
+
+
 def _list_extras(stand_in: StandIn, requirements: Iterable[Requirement]) -> list[str]:
     of_stand_in = (item for item in requirements if item.package == stand_in.pin.package)
     return sorted({extra for requirement in of_stand_in for extra in requirement.extras})
-
-
-def _list_new_git_sources(request: LinkRequest, requirements: Iterable[Requirement]) -> list[str]:
-    """Return the libraries' git sources that the project lacks. A wheel has only the names of such packages."""
-    known = {(item.name, item.wanted) for item in requirements if item.address}
-    sources = {
-        source.name: f"{source.name} @ git+{source.address}@{source.wanted}".removesuffix("@")
-        for stand_in in request.stand_ins
-        for source in list_requirements("pyproject.toml", stand_in.library.files.texts.get("pyproject.toml", ""))
-        if source.name and source.address and (source.name, source.wanted) not in known
-    }
-    return [line for line in sources.values() if len(line.split()) == 3]

@@ -3,6 +3,9 @@
 It installs the siblings, and those of their dependencies that the environment lacks, into a folder that comes first
 on the import path. The environment keeps its packages, so an installer finds nothing to undo.
 
+A package's source is never taken from text that is meant for people. If the installer cannot use a source, the link
+fails: a registry's package of the same name may be a stranger's.
+
 It must run on Python 3.8, with the standard library alone.
 """
 
@@ -11,6 +14,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -24,6 +28,7 @@ from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
 PACKAGES_FOLDER = FOLDER / "packages"
+PLACEHOLDER_FILE = "ECOS_PLACEHOLDER"
 PIP = (sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet")
 VERSION_VARIABLES = (
     "SETUPTOOLS_SCM_PRETEND_VERSION",
@@ -33,6 +38,21 @@ VERSION_VARIABLES = (
     "PBR_VERSION",
 )
 """The variables that give a version to the build tools that would read it from git tags."""
+SINGLE_INDEX_OPTIONS = (
+    *("--index-url", "--default-index", "--no-index"),
+    *("--index-strategy", "--keyring-provider", "--config-file"),
+)
+INDEX_OPTIONS = (
+    *SINGLE_INDEX_OPTIONS,
+    *("--extra-index-url", "--index", "--find-links", "--trusted-host", "--allow-insecure-host"),
+)
+"""The options that say where pip or uv looks for packages."""
+SHORT_OPTIONS = {"-i": "--index-url", "-f": "--find-links"}
+FILE_OPTIONS = ("-r", "--requirement", "--requirements", "-c", "--constraint", "--constraints")
+
+
+class LinkError(Exception):
+    """An installer has failed."""
 
 
 @dataclass(frozen=True)
@@ -42,6 +62,8 @@ class Sibling:
     """The extras that the project asks for."""
     version: str
     """The version to give it if it takes its version from git tags."""
+    has_new_sources: bool
+    """Whether uv must read its ``[tool.uv.sources]``, which a wheel lacks."""
 
 
 @dataclass(frozen=True)
@@ -52,10 +74,31 @@ class LinkPlan:
     is_in_tree: bool
     """Whether the environment must be in the working tree, since no variable puts the siblings on the import path."""
     siblings: list[Sibling]
+    install_commands: list[list[str]]
+    """The commands of the set-up that install the project's requirements."""
     locked: list[str]
     """The project's exact requirements, which are kept if the siblings allow it."""
-    sources: list[str]
-    """The git requirements that replace the siblings' plain ones of the same name."""
+    sourced: list[str]
+    """The packages that the installer takes from where a sibling's ``[tool.uv.sources]`` says."""
+    source_options: list[str]
+    """What uv needs for that, besides the siblings' manifests."""
+    source_constraints: list[str]
+    """What pip needs for that."""
+    held: list[str]
+    """The packages with a source that the installer does not get. Only their installed versions may be used."""
+
+
+@dataclass(frozen=True)
+class Wheel:
+    """A sibling that has been built."""
+
+    sibling: Sibling
+    source: Path
+    """The copy from which it was built."""
+    file: Path
+    name: str
+    requirements: list[str]
+    provided_extras: list[str]
 
 
 def link_siblings(plan: LinkPlan, scratch: Path) -> None:
@@ -66,29 +109,68 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
             "Let the set-up install into `.venv`, or name its environment with `uv pip install --python`."
         )
     shutil.rmtree(PACKAGES_FOLDER, ignore_errors=True)
-    wheels = [build_wheel(plan, sibling, scratch) for sibling in plan.siblings]
-    names = {read_name(wheel.name.split("-")[0]) for wheel in wheels}
-    requirements = [
-        requirement
-        for index, wheel in enumerate(wheels)
-        for requirement in read_requirements(wheel, plan.siblings[index].extras)
-        if read_name(requirement) not in names
-    ]
-    missing = find_missing_packages(plan, requirements, scratch) if requirements else []
-    replaced_modules = [module for name in names for module in list_installed_modules(name)]
-    installer = ("uv", "pip", "install", "--python", sys.executable)
-    run(
-        *(installer if plan.uses_uv else (*PIP, "install", "--no-user", "--no-compile")),
-        *("--no-deps", "--target", str(PACKAGES_FOLDER), "--"),
-        *map(str, wheels),
-        *(requirement for requirement in missing if read_name(requirement) not in names),
-    )
+    options = gather_index_options(plan.install_commands)
+    wheels = [build_wheel(plan, sibling, options, scratch) for sibling in plan.siblings]
+    replaced_modules = [module for wheel in wheels for module in list_installed_modules(wheel.name)]
+    if plan.uses_uv:
+        install_with_uv(plan, wheels, options, scratch)
+    else:
+        install_with_pip(plan, wheels, options, scratch)
     hide_removed_modules(replaced_modules)
     if is_in_tree:
         extend_import_path()
 
 
-def build_wheel(plan: LinkPlan, sibling: Sibling, scratch: Path) -> Path:
+def gather_index_options(commands: list[list[str]]) -> list[str]:
+    """Return the options with which ``commands`` choose indexes. Of one that uv takes only once, the last counts."""
+    options = {}
+    for command in commands:
+        for option in list_index_options(command, Path()):
+            name = option.partition("=")[0]
+            options[name if name in SINGLE_INDEX_OPTIONS else option] = option
+    return list(options.values())
+
+
+def list_index_options(words: list[str], folder: Path) -> list[str]:
+    """Return the options among ``words`` that choose indexes, with those of the files of requirements that they name.
+
+    ``words`` are a command, or a line of such a file in ``folder``.
+    """
+    options = []
+    for position, word in enumerate(words):
+        option = re.fullmatch(r"(--[\w-]+|-\w)=?(.*)", word)
+        if option is None:
+            continue
+        name = SHORT_OPTIONS.get(option[1], option[1])
+        value = option[2] or "".join(words[position + 1 : position + 2])
+        if name == "--no-index":
+            options.append(name)
+        elif name == "--find-links" and os.path.exists(folder / value):  # noqa: PTH110 it may be no path
+            options.append(f"{name}={folder / value}")
+        elif name in INDEX_OPTIONS:
+            options.append(f"{name}={value}")
+        elif name in FILE_OPTIONS and os.path.isfile(folder / value):  # noqa: PTH113 it may be no path
+            options += read_index_options(folder / value)
+    return options
+
+
+def read_index_options(file: Path) -> list[str]:
+    """Return the options that choose indexes in a file of requirements."""
+    content = file.read_bytes()
+    # Windows PowerShell writes UTF-16.
+    encoding = "utf-16" if content.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig"
+    text = re.sub(r"(?m)(^|\s)#.*", "", content.decode(encoding, "replace"))
+    options = []
+    for line in re.sub(r"\\\r?\n", "", text).splitlines():
+        if line.lstrip().startswith("-") and not line.lstrip().startswith(("-e", "--editable")):
+            # The variables are expanded, and the backslashes of a path stay.
+            expanded = re.sub(r"\$\{\w+\}", lambda variable: os.path.expandvars(variable[0]), line)
+            words = shlex.split(expanded.replace("\\", "\\\\"))
+            options += list_index_options(words, file.parent)
+    return options
+
+
+def build_wheel(plan: LinkPlan, sibling: Sibling, options: list[str], scratch: Path) -> Wheel:
     """Build a wheel from a copy of ``sibling``, since a build leaves files in the folder that it builds."""
     name = Path(sibling.folder).name
     source = shutil.copytree(sibling.folder, scratch / "sources" / name, symlinks=True, ignore=list_local_folders)
@@ -98,8 +180,20 @@ def build_wheel(plan: LinkPlan, sibling: Sibling, scratch: Path) -> Path:
     else:
         command = [*PIP, "wheel", "--no-deps", "--wheel-dir"]
     variables = dict.fromkeys(VERSION_VARIABLES, sibling.version)
-    run(*command, str(output), str(source), variables=variables)
-    return next(output.glob("*.whl"))
+    run(f"{name} cannot be built", [*command, str(output), *options, str(source)], variables)
+    file = next(output.glob("*.whl"))
+    with zipfile.ZipFile(file) as archive:
+        paths = (path for path in archive.namelist() if path.count("/") == 1)
+        path = next(path for path in paths if path.endswith(".dist-info/METADATA"))
+        headers = message_from_bytes(archive.read(path))
+    return Wheel(
+        sibling=sibling,
+        source=source,
+        file=file,
+        name=read_name(headers["Name"]),
+        requirements=headers.get_all("Requires-Dist", []),
+        provided_extras=[read_name(extra) for extra in headers.get_all("Provides-Extra", [])],
+    )
 
 
 def list_local_folders(folder: str, names: list[str]) -> list[str]:
@@ -113,58 +207,143 @@ def read_name(requirement: str) -> str:
     return re.sub(r"[-_.]+", "-", re.split(r"[^\w.-]", requirement)[0]).lower()
 
 
-def read_requirements(wheel: Path, extras: list[str]) -> list[str]:
+def has_address(requirement: str) -> bool:
+    return "@" in requirement.partition(";")[0]
+
+
+def choose_requirements(wheel: Wheel, extras: set[str]) -> list[str]:
     """Return what ``wheel`` requires with ``extras``, in a form that an installer takes without the wheel."""
-    with zipfile.ZipFile(wheel) as archive:
-        paths = (path for path in archive.namelist() if path.count("/") == 1)
-        path = next(path for path in paths if path.endswith(".dist-info/METADATA"))
-        headers = message_from_bytes(archive.read(path))
 
     def decide_extra(marker: re.Match[str]) -> str:
         return "python_version > '0'" if read_name(marker[1]) in extras else "python_version < '0'"
 
-    requirements = [
-        re.sub(r"""extra\s*==\s*["']([^"']*)["']""", decide_extra, requirement)
-        for requirement in headers.get_all("Requires-Dist", [])
-    ]
-    # An extra may include others, by requiring its own package with them.
-    own_name = read_name(headers["Name"])
-    included = {
-        read_name(extra)
-        for requirement in requirements
-        if read_name(requirement) == own_name and "python_version < '0'" not in requirement
-        for listed in re.findall(r"\[(.*?)\]", requirement)
-        for extra in listed.replace(",", " ").split()
+    return [re.sub(r"""extra\s*==\s*["']([^"']*)["']""", decide_extra, line) for line in wheel.requirements]
+
+
+def find_extras(wheels: list[Wheel]) -> dict[str, set[str]]:
+    """Return the extras of each sibling that the project, another sibling, or one of its own extras asks for."""
+    extras = {wheel.name: set(wheel.sibling.extras) for wheel in wheels}
+    while True:
+        asked = {
+            (read_name(requirement), read_name(extra))
+            for wheel in wheels
+            for requirement in choose_requirements(wheel, extras[wheel.name])
+            if read_name(requirement) in extras and "python_version < '0'" not in requirement
+            for listed in re.findall(r"^[\w. -]+\[(.*?)\]", requirement)
+            for extra in listed.replace(",", " ").split()
+        }
+        if all(extra in extras[name] for name, extra in asked):
+            return extras
+        for name, extra in asked:
+            extras[name].add(extra)
+
+
+def find_installed_packages() -> dict[str, metadata.Distribution]:
+    """Return the environment's packages by their names. Of two with one name, Python imports the first."""
+    packages = reversed(list(metadata.distributions()))
+    return {read_name(package.metadata["Name"]): package for package in packages if package.metadata["Name"]}
+
+
+def hold_packages(plan: LinkPlan, wheels: list[Wheel]) -> dict[str, str]:
+    """Return by name the constraints that keep a registry's package from replacing one with another source."""
+    installed = find_installed_packages()
+    # If a sibling gives a package its address, now or in its pinned version, the sibling may also change it.
+    free = {*plan.sourced, *(read_name(line) for wheel in wheels for line in wheel.requirements if has_address(line))}
+    dependents = [*free, *(wheel.name for wheel in wheels)]
+    while dependents:
+        package = installed.get(dependents.pop())
+        requirements = (package.requires or []) if package else []
+        addressed = {read_name(line) for line in requirements if has_address(line)}
+        dependents += addressed - free
+        free |= addressed
+    from_address = {name for name, package in installed.items() if package.read_text("direct_url.json")}
+    return {
+        name: f"{name}=={installed[name].version}" if name in installed else f"{name}<0"
+        for name in sorted({*plan.held, *(from_address - free)})
     }
-    if included <= set(extras):
-        return requirements
-    return read_requirements(wheel, [*extras, *included])
 
 
-def find_missing_packages(plan: LinkPlan, requirements: list[str], scratch: Path) -> list[str]:
-    """Return the exact packages that the environment needs in addition, or in another version, for ``requirements``."""
-    wanted = scratch / "wanted.txt"
-    wanted.write_text("\n".join(requirements), "utf-8")
-    constraints = scratch / "constraints.txt"
-    installer = ("uv", "pip", "install", "--python", sys.executable, "--color", "never")
-    command = (
-        *(installer if plan.uses_uv else (*PIP, "install", "--report", str(scratch / "report.json"))),
-        *("--dry-run", "--requirement", str(wanted), "--constraint", str(constraints)),
-    )
-    # A dry run changes nothing, so it may look at a Python that the system manages.
+def resolve(plan: LinkPlan, command: list[str], held: dict[str, str], scratch: Path) -> None:
+    """Run an installer's ``command`` with the locked versions, or without them if a sibling needs others."""
+    file = scratch / "constraints.txt"
+    command = [*command, "--constraint", str(file)]
+    constraints = [*held.values(), *plan.source_constraints]
+    problem = "their dependencies cannot be installed"
+    if held:
+        problem += (
+            ". These packages have a source of their own, so ecos takes none of them from a registry: "
+            f"{', '.join(held)}. If a sibling needs one of them, or another version of it, "
+            "let the project itself require that"
+        )
+    # Nothing is installed into the environment, so it may be a Python that the system manages.
     variables = {"PIP_BREAK_SYSTEM_PACKAGES": "1", "UV_BREAK_SYSTEM_PACKAGES": "1"}
     try:
-        constraints.write_text("\n".join((*plan.locked, *plan.sources)), "utf-8")
-        output = run(*command, variables=variables)
-    except subprocess.CalledProcessError:  # A sibling needs another version than the locked one.
-        constraints.write_text("\n".join(plan.sources), "utf-8")
-        output = run(*command, *(["--refresh"] if plan.uses_uv else []), variables=variables)
-    if plan.uses_uv:
-        return re.findall(r"^ \+ (\S+(?: @ \S+)?)", output, re.MULTILINE)
-    return read_pip_report(scratch / "report.json")
+        file.write_text("\n".join((*plan.locked, *constraints)), "utf-8")
+        run(problem, command, variables)
+    except LinkError:
+        file.write_text("\n".join(constraints), "utf-8")
+        run(problem, [*command, *(["--refresh"] if plan.uses_uv else [])], variables)
+
+
+def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
+    """Let uv resolve and install in one step, so that nothing stands between a requirement and its package."""
+    extras = find_extras(wheels)
+    # As overrides, the siblings count wherever they are required, in whichever version and from whichever address.
+    siblings = scratch / "siblings.txt"
+    lines = (f"{wheel.name}[{','.join(sorted(extras[wheel.name]))}] @ {wheel.file.as_uri()}" for wheel in wheels)
+    siblings.write_text("\n".join(lines), "utf-8")
+    command = [
+        *("uv", "pip", "install", "--python", sys.executable, "--target", str(PACKAGES_FOLDER)),
+        *("--requirement", str(siblings), "--override", str(siblings), *options, *plan.source_options),
+    ]
+    for wheel in wheels:
+        if wheel.sibling.has_new_sources:
+            command += ["--requirement", str(wheel.source / "pyproject.toml")]
+            command += [f"--extra={extra}" for extra in wheel.provided_extras if extra in extras[wheel.name]]
+    held = {name: constraint for name, constraint in hold_packages(plan, wheels).items() if name not in extras}
+    for name, package in find_installed_packages().items():
+        if name not in extras:
+            write_placeholder(name, package)
+    try:
+        resolve(plan, command, held, scratch)
+    finally:
+        for marker in list(PACKAGES_FOLDER.glob(f"*.dist-info/{PLACEHOLDER_FILE}")):
+            shutil.rmtree(marker.parent)
+
+
+def write_placeholder(name: str, package: metadata.Distribution) -> None:
+    """Let uv see a package of the environment in the folder of packages, where alone it looks for what is installed."""
+    folder = PACKAGES_FOLDER / f"{name.replace('-', '_')}-{package.version}.dist-info"
+    headers = [f"Name: {name}", f"Version: {package.version}"]
+    headers += [f"Requires-Dist: {requirement}" for requirement in package.requires or []]
+    headers += [f"Provides-Extra: {extra}" for extra in package.metadata.get_all("Provides-Extra", [])]
+    files = {"METADATA": "\n".join(["Metadata-Version: 2.1", *headers, ""]), PLACEHOLDER_FILE: ""}
+    for file in ("WHEEL", "direct_url.json"):
+        if text := package.read_text(file):
+            files[file] = text
+    files["RECORD"] = "".join(f"{folder.name}/{file},,\n" for file in (*files, "RECORD"))
+    folder.mkdir(parents=True)
+    for file, text in files.items():
+        (folder / file).write_text(text, "utf-8")
+
+
+def install_with_pip(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
+    """Let pip report what the environment lacks, and install that. With ``--target`` alone, it would install all."""
+    extras = find_extras(wheels)
+    requirements = [line for wheel in wheels for line in choose_requirements(wheel, extras[wheel.name])]
+    requirements = [line for line in requirements if read_name(line) not in extras]
+    missing = []
+    if requirements:
+        report = scratch / "report.json"
+        command = [*PIP, "install", "--dry-run", "--report", str(report), *options, *requirements]
+        resolve(plan, command, hold_packages(plan, wheels), scratch)
+        missing = [line for line in read_pip_report(report) if read_name(line) not in extras]
+    install = [*PIP, "install", "--no-user", "--no-compile", "--no-deps", "--target", str(PACKAGES_FOLDER), *options]
+    run("they cannot be installed", [*install, "--", *(str(wheel.file) for wheel in wheels), *missing])
 
 
 def read_pip_report(report: Path) -> list[str]:
+    """Return an exact requirement for each package of pip's report, with its address unless an index has it."""
     requirements = []
     for item in json.loads(report.read_text("utf-8"))["install"]:
         name = item["metadata"]["name"]
@@ -175,7 +354,8 @@ def read_pip_report(report: Path) -> list[str]:
         if subfolder := download.get("subdirectory"):
             address += f"#subdirectory={subfolder}"
         version = item["metadata"]["version"]
-        requirements.append(f"{name} @ {address}" if item["is_direct"] else f"{name}=={version}")
+        is_direct = item["is_direct"] or "archive_info" not in download
+        requirements.append(f"{name} @ {address}" if is_direct else f"{name}=={version}")
     return requirements
 
 
@@ -213,17 +393,19 @@ def extend_import_path() -> None:
     )
 
 
-def run(*command: str, variables: dict[str, str] | None = None) -> str:
-    """Run ``command`` and return its output. Raises CalledProcessError."""
-    return subprocess.run(  # noqa: S603 the program is uv or pip
+def run(problem: str, command: list[str], variables: dict[str, str] | None = None) -> None:
+    """Run ``command``. Raises LinkError with its output and ``problem``. Its words may have a password."""
+    result = subprocess.run(  # noqa: S603 the program is uv or pip
         command,
         env={**os.environ, **(variables or {})},  # noqa: TID251 this is a program of its own
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         encoding="utf-8",
         errors="replace",
-        check=True,
-    ).stdout
+        check=False,
+    )
+    if result.returncode:
+        raise LinkError(f"{result.stdout}\nThe siblings cannot be linked, since {problem}.")
 
 
 def main() -> None:
@@ -232,8 +414,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as scratch:
         try:
             link_siblings(LinkPlan(**fields), Path(scratch))
-        except subprocess.CalledProcessError as error:
-            sys.exit(f"{error.output}\nThe siblings cannot be linked, since this failed: {' '.join(error.cmd)}")
+        except LinkError as error:
+            sys.exit(str(error))
 
 
 if __name__ == "__main__":

@@ -106,11 +106,13 @@ class Pip(Toolchain):
     def plan_link(self, request: LinkRequest) -> Link:
         manifests = _read_requirements(request.files)
         requirements = [item for items in manifests.values() for item in items]
+        install_commands = [*filter(self.is_install_command, request.setup)]
         return plan_python_link(
             request,
-            _find_environment([*filter(self.is_install_command, request.setup)]),
+            _find_environment(install_commands),
             requirements=requirements,
             locked=[(item.name, get_exact_version(item)) for item in requirements],
+            install_commands=install_commands,
         )
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:

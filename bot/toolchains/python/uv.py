@@ -78,6 +78,7 @@ class Uv(Toolchain):
             PythonEnvironment(python, uses_uv=True, is_in_tree=is_synced),
             requirements=[*_list_locked_requirements(packages)],
             locked=[(package.name, package.version) for package in packages if package.is_pinned],
+            install_commands=filter(self.is_install_command, request.setup),
         )
 
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
