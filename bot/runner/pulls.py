@@ -62,6 +62,11 @@ class _SinglePullResponse(_PullResponse):
     head: _BranchResponse | None = None
 
 
+class _ListedPullResponse(GitHubShape):
+    base: _BranchResponse
+    head: _BranchResponse
+
+
 @dataclass(frozen=True, slots=True)
 class PullRequest:
     number: int
@@ -233,6 +238,17 @@ class PullRequestClient:
         if pull.state == "open":
             return PullRequest(pull.number, "open", base=pull.base.ref)
         return PullRequest(pull.number, "merged" if pull.merged_at else "closed", base=pull.base.ref)
+
+
+async def list_open_heads(github: GitHub, repo: RepoName, prefix: str) -> list[str]:
+    """Return the head commits of the newest open pull requests from its own branches that begin with ``prefix``."""
+    call = Call(None, "GET", f"{build_repository_path(repo)}/pulls", (("state", "open"), ("per_page", "100")))
+    pulls = parse_if_present(await github.send(call), list[_ListedPullResponse], f"the pull requests of {repo}")
+    return [
+        pull.head.sha
+        for pull in pulls or ()
+        if pull.head.ref.startswith(prefix) and pull.head.repo is not None and pull.head.repo == pull.base.repo
+    ]
 
 
 def _extract_error_message(answer: GitHubAnswer) -> str:

@@ -2,8 +2,9 @@
 
 from collections.abc import Mapping
 
+from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.errors import Misconfigured
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile
 from bot.runner.folder import Folder
 
 
@@ -21,6 +22,14 @@ def load_recorded_profile(name: str, folder: Folder, environment: Mapping[str, s
     if source.has_wrapper and not profile.has_wrapper:
         raise Misconfigured(f"{name} has lost its wrapper: restore it, or restart its runner to run without one")
     return profile
+
+
+def list_likely_profile_names(folder: Folder, environment: Mapping[str, str]) -> list[str]:
+    """List the profile that the set-up chose, or else those that have run in ``folder``, or else the user's own."""
+    chosen = environment.get(AGENT_VARIABLE, "").strip()
+    if chosen not in ("", NO_AGENT):
+        return [chosen]
+    return folder.list_recorded_profiles() or list_user_profile_names(environment)
 
 
 def load_local_profile(name: str, folder: Folder, environment: Mapping[str, str]) -> AgentLaunchProfile:

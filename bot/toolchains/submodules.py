@@ -4,9 +4,10 @@ import re
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
+from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
 from bot.vocabulary import PinKind
 
 _MANIFEST = ".gitmodules"

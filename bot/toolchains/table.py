@@ -6,17 +6,28 @@ from fnmatch import fnmatchcase
 
 from bot.toolchains.cargo.row import Cargo
 from bot.toolchains.go.row import Go
+from bot.toolchains.node.bun import Bun
 from bot.toolchains.node.npm import Npm
 from bot.toolchains.node.pnpm import Pnpm
+from bot.toolchains.node.yarn import Yarn
+from bot.toolchains.pester import Pester
 from bot.toolchains.project_command import Command, ProjectCommand
 from bot.toolchains.python.pip import Pip
+from bot.toolchains.python.poetry import Poetry
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
 from bot.toolchains.suites.other_languages import OTHER_SUITES
-from bot.toolchains.toolchain import Library, Link, Pin, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import BasicToolchain, Library, Link, Pin, ProjectFiles, Toolchain
 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
-"""The toolchains, in the order in which they are asked for a proposal or a pin."""
+"""The toolchains that know pins, in the order in which they are asked for one."""
+
+ALL_TOOLCHAINS: tuple[BasicToolchain, ...] = (
+    *(Submodules(), Cargo(), Go(), Pester()),
+    *(Uv(), Poetry(), Pip()),
+    *(Pnpm(), Npm(), Yarn(), Bun()),
+)
+"""All toolchains. Of those with the same ``suite``, the first that has a proposal for a folder counts."""
 
 SUITES = (OTHER_SUITES, *dict.fromkeys(toolchain.suite for toolchain in TOOLCHAINS))
 """The conventions for tests, once for each language. If two know one program, the later counts."""
@@ -26,7 +37,7 @@ def get_toolchain(name: str) -> Toolchain | None:
     return next((toolchain for toolchain in TOOLCHAINS if toolchain.name == name), None)
 
 
-def is_manifest(path: str, toolchains: Iterable[Toolchain] = TOOLCHAINS) -> bool:
+def is_manifest(path: str, toolchains: Iterable[BasicToolchain] = TOOLCHAINS) -> bool:
     """Return whether the file ``path``, in any folder, is a manifest or lock file of one of ``toolchains``."""
     patterns = (pattern for toolchain in toolchains for pattern in toolchain.manifests)
     return any(fnmatchcase(f"/{path}", f"*/{pattern}") for pattern in patterns)
@@ -34,7 +45,7 @@ def is_manifest(path: str, toolchains: Iterable[Toolchain] = TOOLCHAINS) -> bool
 
 def is_install_command(command: Command) -> bool:
     """Return whether a set-up command installs the pinned packages of any toolchain."""
-    return any(toolchain.is_install_command(command) for toolchain in TOOLCHAINS)
+    return any(toolchain.is_install_command(command) for toolchain in ALL_TOOLCHAINS)
 
 
 def add_link_to_setup(setup: Sequence[ProjectCommand], link: Link) -> tuple[ProjectCommand, ...]:

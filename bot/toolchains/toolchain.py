@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
 
+from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.vocabulary import PinKind
@@ -98,24 +99,12 @@ class PinMove:
     """Why the pin cannot move, and what a person must do. If it is set, there are no edits and no commands."""
 
 
-@dataclass(frozen=True, slots=True)
-class Proposal:
-    """The commands that ecos proposes for a repository."""
-
-    setup: tuple[Command, ...] = ()
-    test: tuple[Command, ...] = ()
-
-
-class Toolchain(ABC):
-    """One package manager. No method raises for a malformed file: it finds nothing there."""
+class BasicToolchain(ABC):
+    """A tool that sets projects up and tests them. No method raises for a malformed file: it finds nothing there."""
 
     name: str
     manifests: tuple[str, ...]
     """The names of its manifests and lock files, as patterns for ``fnmatch``."""
-    lock_files: tuple[str, ...] = ()
-    """Those of ``manifests`` that only a program writes. A review folds their diffs."""
-    installed_folders: tuple[str, ...] = ()
-    """The folders into which it installs packages, at any depth. New files there are never published."""
     probes: Mapping[str, tuple[str, ...]] = {}
     """For a program that may be on the PATH and yet be useless, the arguments with which it must succeed."""
     suite = SuiteConventions()
@@ -127,11 +116,24 @@ class Toolchain(ABC):
 
     @abstractmethod
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
-        """Return commands that can work in a fresh checkout with the installed programs, if there are any."""
+        """Return the project's set-up and checks, or ``None`` if the installed programs cannot set it up.
+
+        ``files`` are those of the project's folder. A set-up that fails stops all work in the repository, so it
+        must also work with an outdated lock file.
+        """
 
     @abstractmethod
     def is_install_command(self, command: Command) -> bool:
         """Return whether the set-up command ``command`` installs pinned packages, so that a link must follow it."""
+
+
+class Toolchain(BasicToolchain):
+    """A package manager with which ecos also links siblings, and moves pins."""
+
+    lock_files: tuple[str, ...] = ()
+    """Those of ``manifests`` that only a program writes. A review folds their diffs."""
+    installed_folders: tuple[str, ...] = ()
+    """The folders into which it installs packages, at any depth. New files there are never published."""
 
     @abstractmethod
     def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:

@@ -3,6 +3,11 @@
 import tomllib
 from collections.abc import Collection, Mapping
 
+import yaml
+
+_LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
+_MAX_DEPTH = 20
+
 Table = Mapping[str, object]
 """An object or table whose values have not been checked."""
 
@@ -13,6 +18,28 @@ def parse_toml(text: str) -> Table:
         return tomllib.loads(text.removeprefix("\ufeff"))
     except (ValueError, RecursionError):
         return {}
+
+
+def parse_documents(text: str) -> list[Table]:
+    """Return the documents of a YAML file, with texts for all plain values. A malformed file has none.
+
+    A file with aliases or deep nesting counts as malformed, since reading it could take all memory.
+    """
+    try:
+        depth = 0
+        for event in yaml.parse(text, _LOADER):
+            depth += isinstance(event, yaml.CollectionStartEvent)
+            depth -= isinstance(event, yaml.CollectionEndEvent)
+            if depth > _MAX_DEPTH or isinstance(event, yaml.AliasEvent):
+                return []
+        return [as_table(document) for document in yaml.load_all(text, _LOADER)]
+    except (yaml.YAMLError, ValueError):
+        return []
+
+
+def parse_yaml(text: str) -> Table:
+    """Return the last document of a YAML file. In pnpm's lock file, an earlier one locks pnpm itself."""
+    return next(reversed(parse_documents(text)), {})
 
 
 def as_table(value: object, *keys: str) -> Table:

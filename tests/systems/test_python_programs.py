@@ -4,7 +4,7 @@ import os
 import sys
 from pathlib import Path
 
-from bot.runner.agents.proposed_tests import is_program_usable
+from bot.runner.agents.usable_programs import is_program_usable
 from bot.system.terminal import WINDOWS
 
 

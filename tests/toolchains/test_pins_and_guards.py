@@ -81,25 +81,6 @@ def test_submodules_are_listed_despite_quotes_comments_and_other_sections():
 
 
 @pytest.mark.parametrize(
-    ("texts", "expected"),
-    [
-        ({"package-lock.json": "{}"}, ("npm", "ci")),
-        ({"package-lock.json": "{}", "pnpm-workspace.yaml": ""}, ("npm", "ci")),
-        ({}, ("npm", "install", "--no-package-lock")),
-        ({"pnpm-lock.yaml": ""}, ("pnpm", "install", "--frozen-lockfile")),
-        ({"bun.lock": ""}, None),
-        ({"package.json": '{"packageManager": "yarn@4.0.0", "scripts": {"test": "jest"}}'}, None),
-        ({"package.json": '{"scripts": {"test": "echo Error: no test specified && exit 1"}}'}, None),
-    ],
-)
-def test_node_project_gets_a_proposal_only_from_its_own_tool_and_with_a_test_script(texts, expected):
-    files = build_files({"package.json": '{"scripts": {"test": "jest"}}'} | texts)
-    rows = [row for row in map(get_toolchain, ("npm", "pnpm")) if row.is_used(files)]
-    proposals = filter(None, (row.propose_commands(files, lambda _: True) for row in rows))
-    assert [proposal.setup[0] for proposal in proposals] == ([expected] if expected else [])
-
-
-@pytest.mark.parametrize(
     ("old", "new"),
     [
         ("^1.0.0", "^2.1.0"),

@@ -138,7 +138,7 @@ POETRY_GROUP = f"{POETRY}[tool.poetry.group.dev.dependencies]\n"
 @pytest.mark.parametrize(
     ("texts", "is_proposed"),
     [
-        ({"backend/requirements.txt": "flask"}, False),
+        ({"backend/requirements.txt": "flask"}, True),
         ({"requirements/production.txt": "flask"}, False),
         ({"Pipfile": ""}, False),
         ({"pyproject.toml": f'{POETRY_GROUP}pytest-asyncio = "*"'}, False),

@@ -17,7 +17,7 @@ from bot.cli.up.agent import (
 from bot.config.settings import read_settings
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.errors import Outage
-from bot.runner.agents.profiles import load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.vocabulary import RepoName
 
 MAX_TEST_PROPOSALS = 20
@@ -43,7 +43,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     name = requested or _ask_for_agent(terminal, candidates)
     if may_ask and name != NO_AGENT:
         profile = load_profile(name, None, settings)
-        _offer_test_commands(terminal, [repo for repo in repositories if profile.lacks_tests(str(repo))])
+        _offer_test_commands(terminal, repositories, profile)
     return name
 
 
@@ -75,14 +75,15 @@ def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
     )
 
 
-def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> None:
+def _offer_test_commands(terminal: Terminal, repositories: list[RepoName], profile: AgentLaunchProfile) -> None:
     """Propose test commands for ``repositories``, and ask the user to confirm them.
 
     An outage is only reported, so that the answers so far are not lost. A proposal's page offers the
     same later.
     """
+    wanting = [repo for repo in repositories if profile.takes_accepted_tests(str(repo))]
     try:
-        proposals = fetch_test_proposals(terminal, terminal.load_settings(), repositories[:MAX_TEST_PROPOSALS])
+        proposals = fetch_test_proposals(terminal, terminal.load_settings(), wanting[:MAX_TEST_PROPOSALS], profile)
     except Outage as outage:
         print_safe_text(f"No test commands are proposed: {outage}")
         return
@@ -90,4 +91,4 @@ def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> No
         print_safe_text("\n".join(("", *gaps)))
     if proposals.steps:
         print_safe_text("")
-        confirm_test_proposals(proposals.steps, terminal.environment)
+        confirm_test_proposals(proposals, terminal.environment)

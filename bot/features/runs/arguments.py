@@ -16,6 +16,8 @@ from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
 MAX_ATTEMPTS_GIVEN_BACK = 100
+JOINT_BRANCH_PREFIX = "ecos/plan-"
+"""How the name of the shared branch of a plan begins."""
 MAX_NAMED_SIBLINGS = 50
 MAX_CONTEXT_CHARS = 40_000
 """The maximum number of characters of context in an agent's prompt."""

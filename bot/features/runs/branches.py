@@ -6,6 +6,7 @@ The state has only digests of branch names, so the name is fetched from GitHub.
 import re
 from hashlib import sha256
 
+from bot.features.runs.arguments import JOINT_BRANCH_PREFIX
 from bot.github.feedback import MergeablePull
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.model import State
@@ -28,7 +29,7 @@ def build_joint_branch_name(plan: IssueId) -> str:
     A digest stands for the plan's repository, which may be private.
     """
     digest = sha256(f"{plan.repo}/{plan.number}".encode()).hexdigest()
-    return f"ecos/plan-{plan.number}-{digest[:6]}"
+    return f"{JOINT_BRANCH_PREFIX}{plan.number}-{digest[:6]}"
 
 
 def is_runner_branch(branch: str, item: IssueId, state: State) -> bool:

@@ -165,6 +165,10 @@ class AgentLaunchProfile:
         steps = (self.setup_commands_for(repository), self.test_commands_for(repository))
         return hash_text(json.dumps([[astuple(command) for command in commands] for commands in steps]))
 
+    def takes_accepted_tests(self, repository: str) -> bool:
+        """Return whether accepted commands apply to ``repository``, because the profile has no ``test`` for it."""
+        return replace(self, accepted={}).lacks_tests(repository)
+
     def list_test_patterns(self) -> tuple[RepositoryPattern, ...]:
         """Describe which repositories have a test command, for a bot that must not learn the commands."""
         names = [key for key in (*self.repositories, *self.accepted) if glob.escape(key) == key]

@@ -9,10 +9,12 @@ from bot.toolchains.cargo.lock import draft_entry, is_from_registry, is_from_rep
 from bot.toolchains.cargo.manifest import Declaration, list_declarations, move_declaration, moves_only_in_manifest
 from bot.toolchains.cargo.suite import RUST_SUITE
 from bot.toolchains.changed_files import accepts_each_change
+from bot.toolchains.checks import Check, CheckKind, Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.lock_graph import LockedPackage
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
+from bot.toolchains.suites.task_files import PRE_COMMIT_FILE
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 from bot.toolchains.workspaces import list_members
 from bot.vocabulary import PinKind
@@ -36,8 +38,20 @@ class Cargo(Toolchain):
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         if not has_program("cargo"):
             return None
-        setup = (("cargo", "fetch", "--locked"),) if _LOCK_FILE in files.texts else ()
-        return Proposal(setup=setup, test=(("cargo", "test"),))
+        manifest = parse_toml(files.texts[_MANIFEST])
+        setup: tuple[Command, ...] = ()
+        if _LOCK_FILE in files.texts:
+            setup = (("cargo", "fetch", *(["--locked"] if _is_lock_current(files) else [])),)
+        # In a workspace whose root is a package too, cargo would take only that one.
+        scope = ("--workspace",) if {"workspace", "package"} <= manifest.keys() else ()
+        checks = [Check(CheckKind.TESTS, ("cargo", "test", *scope), is_default=True)]
+        mentions = " ".join((*files.names, files.texts[_MANIFEST], files.texts.get(PRE_COMMIT_FILE, "")))
+        if "clippy" in mentions:
+            checks.append(Check(CheckKind.LINT, ("cargo", "clippy", *scope, "--all-targets"), is_default=True))
+        if re.search(r"rustfmt|cargo.fmt|id: fmt", mentions):
+            checks.append(Check(CheckKind.FORMAT, ("cargo", "fmt", "--all", "--check"), is_default=True))
+        members = _list_members(files) if "workspace" in manifest else []
+        return Proposal(setup=setup, checks=tuple(checks), members=tuple(members))
 
     def is_install_command(self, command: Command) -> bool:
         return command[:2] == ("cargo", "fetch")
@@ -99,15 +113,29 @@ def _moves_only_in_file(crates: Collection[str], path: str, before: str, after: 
     return f"/{path}".endswith(f"/{_MANIFEST}") and moves_only_in_manifest(before, after, crates)
 
 
-def _list_declared(files: ProjectFiles) -> list[tuple[str, Declaration]]:
-    """Return each dependency of the project and its members, with the path of its manifest."""
+def _is_lock_current(files: ProjectFiles) -> bool:
+    """Return whether the lock file has each crate that is declared, and each of the project's own in its version."""
+    packages = [as_table(entry) for entry in as_list(parse_toml(files.texts[_LOCK_FILE]).get("package"))]
+    locked = {(get_text(package, "name"), get_text(package, "version")) for package in packages}
+    paths = (_MANIFEST, *(f"{member}/{_MANIFEST}" for member in _list_members(files)))
+    own = [as_table(parse_toml(files.texts[path]), "package") for path in paths]
+    versions = {(get_text(package, "name"), version) for package in own if (version := get_text(package, "version"))}
+    declared = {declaration.crate for _, declaration in _list_declared(files)}
+    return versions <= locked and declared <= {name for name, _ in locked}
+
+
+def _list_members(files: ProjectFiles) -> list[str]:
     root = parse_toml(files.texts.get(_MANIFEST, ""))
     patterns = as_list(as_table(root.get("workspace")).get("members"))
     folders = [get_text(declaration.settings, "path") for declaration in list_declarations(root)]
-    members = list_members(files, _MANIFEST, patterns + list(folders))
+    return list_members(files, _MANIFEST, patterns + list(folders))
+
+
+def _list_declared(files: ProjectFiles) -> list[tuple[str, Declaration]]:
+    """Return each dependency of the project and its members, with the path of its manifest."""
     return [
         (path, declaration)
-        for path in (_MANIFEST, *(f"{member}/{_MANIFEST}" for member in members))
+        for path in (_MANIFEST, *(f"{member}/{_MANIFEST}" for member in _list_members(files)))
         for declaration in list_declarations(parse_toml(files.texts.get(path, "")))
     ]
 

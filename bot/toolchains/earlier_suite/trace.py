@@ -9,7 +9,7 @@ from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.suites.conventions import CallFollower
-from bot.toolchains.suites.task_files import expand_variables, follow_just, follow_make
+from bot.toolchains.suites.task_files import expand_variables, follow_just, follow_make, follow_pre_commit, follow_task
 from bot.toolchains.table import SUITES
 
 MAX_STEPS = 20_000
@@ -35,7 +35,7 @@ _ARGUMENT = re.compile(r"""(["'`])(.*?)\1|sys\.executable|process\.execPath""")
 _OWN_INTERPRETERS = {"sys.executable": "python", "process.execPath": "node"}
 
 
-def trace_commands(commands: Sequence[ProjectCommand], files: CommitFiles) -> list[Step]:
+def trace_commands(commands: Sequence[ProjectCommand], files: CommitFiles, *, with_guesses: bool = True) -> list[Step]:
     """Return each step that ``commands`` can take in a commit, the nearest first."""
     # Windows finds a script however its name is capitalised.
     spellings = {path.lower(): path for path in files.paths}
@@ -43,7 +43,7 @@ def trace_commands(commands: Sequence[ProjectCommand], files: CommitFiles) -> li
     steps: dict[Step, None] = {}
     while pending and len(steps) < MAX_STEPS:
         step = pending.popleft()
-        if step in steps:
+        if step in steps or (isinstance(step, Call) and step.is_guess and not with_guesses):
             continue
         steps[step] = None
         if isinstance(step, Call) and step.words:
@@ -123,5 +123,7 @@ _PROGRAMS: dict[str, CallFollower] = {
     **dict.fromkeys(("sh", "bash", "dash", "zsh", "source", ".", "cmd", "powershell", "pwsh"), _follow_shell),
     **dict.fromkeys(("make", "gmake", "mingw32-make", "nmake"), follow_make),
     "just": follow_just,
+    "task": follow_task,
+    "pre-commit": follow_pre_commit,
     **{name: follow for suite in SUITES for name, follow in suite.programs.items()},
 }

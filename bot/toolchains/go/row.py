@@ -7,6 +7,7 @@ from functools import partial
 from pathlib import PurePath
 
 from bot.toolchains.changed_files import accepts_each_change
+from bot.toolchains.checks import Check, CheckKind, Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.go.module_file import (
     ModuleFile,
@@ -26,7 +27,6 @@ from bot.toolchains.toolchain import (
     Pin,
     PinMove,
     ProjectFiles,
-    Proposal,
     Toolchain,
 )
 from bot.toolchains.workspaces import list_members
@@ -56,7 +56,14 @@ class Go(Toolchain):
         if not (has_program("go") and patterns):
             return None
         setup = () if "vendor" in files.names else (("go", "mod", "download"),)
-        return Proposal(setup=setup, test=(("go", "test", *patterns),))
+        checks = [
+            Check(CheckKind.TESTS, ("go", "test", *patterns), is_default=True),
+            Check(CheckKind.LINT, ("go", "vet", *patterns), is_default=True),
+        ]
+        if any(name.startswith(".golangci.") for name in files.names) and has_program("golangci-lint"):
+            checks.append(Check(CheckKind.LINT, ("golangci-lint", "run", *patterns), is_default=True))
+        members = tuple(folder.removeprefix("./") for folder in _read_modules(files) if folder != ".")
+        return Proposal(setup=setup, checks=tuple(checks), members=members)
 
     def is_install_command(self, command: Command) -> bool:
         return command[:3] == ("go", "mod", "download")

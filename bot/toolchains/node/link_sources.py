@@ -3,10 +3,9 @@
 from collections.abc import Collection
 
 from bot.toolchains.node.package_json import read_manifest, read_members
-from bot.toolchains.node.pnpm_files import parse_yaml
 from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.toolchain import ProjectFiles
-from bot.toolchains.unchecked import as_list, as_table, get_text
+from bot.toolchains.unchecked import as_list, as_table, get_text, parse_yaml
 
 
 def list_new_dependencies(library: ProjectFiles, known: Collection[str], provided: Collection[str]) -> list[str]:

@@ -5,12 +5,15 @@ from dataclasses import replace
 from functools import partial
 
 from bot.toolchains.changed_files import accepts_each_change
+from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.node.checks import propose_node_commands
 from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
 from bot.toolchains.node.npm_lock import (
     build_graph,
     get_installed_name,
     get_specifier,
+    is_lock_complete,
     moves_only_in_lock,
     read_entries,
 )
@@ -18,19 +21,18 @@ from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
     find_package_pin,
-    has_test_script,
     list_declared,
     list_dependencies,
     move_in_manifests,
     moves_only_in_manifest,
     parse_json,
     read_manifest,
-    read_members,
+    read_workspace_members,
 )
 from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.node.suite import NODE_SUITE
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
 from bot.toolchains.unchecked import Table, as_table, get_text
 
 _LOCK_FILES = ("npm-shrinkwrap.json", "package-lock.json")
@@ -60,10 +62,16 @@ class Npm(Toolchain):
         return _has_lock(files) or not any(name in files.names for name in _FILES_OF_OTHER_TOOLS)
 
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
-        if not (has_program("npm") and has_test_script(read_manifest(files))):
+        if not has_program("npm"):
             return None
-        install = ("npm", "ci") if _has_lock(files) else ("npm", "install", "--no-package-lock")
-        return Proposal(setup=(install,), test=(("npm", "test"),))
+        members = read_workspace_members(files)
+        install: Command = ("npm", "ci")
+        if not _has_lock(files):
+            install = ("npm", "install", "--no-package-lock")
+        elif not is_lock_complete(_read_lock(files), {"": read_manifest(files), **members}):
+            # This takes the locked versions that still fit, writes no file, and accepts peers that do not fit.
+            install = ("npm", "install", "--no-save", "--force")
+        return propose_node_commands(files, members, install=install, execute=("npm", "exec", "--no", "--"))
 
     def is_install_command(self, command: Command) -> bool:
         return (
@@ -73,7 +81,7 @@ class Npm(Toolchain):
         )
 
     def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
-        members = _read_members(files)
+        members = read_workspace_members(files)
         # npm takes a member of the workspace for a range, without asking the registry.
         local_names = {get_text(manifest, "name") for manifest in members.values()}
         declared = [pair for pair in list_declared(files, members) if pair[0] not in local_names]
@@ -90,7 +98,7 @@ class Npm(Toolchain):
                 if name == pin.package and is_other_series(specifier, pin.current)
             ]
 
-        members = _read_members(request.files)
+        members = read_workspace_members(request.files)
         specifiers = [(name, specifier) for _, name, specifier in locked]
         link = plan_script_link(self, request, members, locked=specifiers, list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
@@ -101,7 +109,7 @@ class Npm(Toolchain):
     def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
         if refusal := _refuse_override(files, pin.package):
             return PinMove(commands=refusal)
-        members = _read_members(files)
+        members = read_workspace_members(files)
         edits = move_in_manifests(files, members, pin.package, target)
         if not _has_lock(files):
             return PinMove(edits, (("npm", "install", *_MOVE_OPTIONS, "--no-package-lock", "--dry-run"),))
@@ -166,11 +174,6 @@ def _has_lock(files: ProjectFiles) -> bool:
 
 def _read_lock(files: ProjectFiles) -> Table:
     return parse_json(next((files.texts[name] for name in _LOCK_FILES if name in files.texts), ""))
-
-
-def _read_members(files: ProjectFiles) -> dict[str, Table]:
-    workspaces = read_manifest(files).get("workspaces")
-    return read_members(files, as_table(workspaces).get("packages", workspaces))
 
 
 def _list_locked(files: ProjectFiles) -> list[tuple[str, str, str]]:

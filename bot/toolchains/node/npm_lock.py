@@ -5,9 +5,9 @@ import re
 from collections.abc import Collection, Mapping
 
 from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, changes_only_needed
-from bot.toolchains.node.package_json import NAME_PATTERN, list_dependencies, moves_only_specifiers
+from bot.toolchains.node.package_json import NAME_PATTERN, SECTIONS, list_dependencies, moves_only_specifiers
 from bot.toolchains.node.specifiers import VERSION_PATTERN, parse_git_specifier
-from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys
 
 DEFAULT_REGISTRY = "registry "
 """The source of an entry without ``resolved``, which comes from the registry that the user has configured."""
@@ -50,6 +50,38 @@ def get_installed_name(location: str) -> str:
 
 def get_specifier(location: str, entry: Table) -> str:
     return format_specifier(_identify(location, entry))
+
+
+def is_lock_complete(lock: Table, manifests: Mapping[str, Table]) -> bool:
+    """Return whether ``npm ci`` accepts ``lock`` for ``manifests``, which are given by their folder."""
+    entries = read_entries(lock)
+    return all(
+        as_table(entries.get(folder), section) == as_table(manifest, section)
+        for folder, manifest in manifests.items()
+        for section in SECTIONS
+    ) and all(_has_dependencies(location, entries) for location in entries)
+
+
+def _has_dependencies(location: str, entries: Mapping[str, Table]) -> bool:
+    """Return whether all that the entry at ``location`` needs is locked, in a major version that it accepts."""
+    entry = entries[location]
+    folders = location.split("/")
+    parents = ["/".join([*folders[:depth], "node_modules"]).lstrip("/") for depth in range(len(folders), -1, -1)]
+    for name, specifier in list_dependencies(entry):
+        found = next((entries[path] for parent in parents if (path := f"{parent}/{name}") in entries), None)
+        if found is None:
+            is_bundled = name in as_list(entry.get("bundleDependencies"))
+            if not (is_bundled or as_table(entry, "peerDependenciesMeta", name).get("optional")):
+                return False
+        elif name in as_table(entry, "peerDependencies") and _excludes_major(specifier, get_text(found, "version")):
+            return False
+    return True
+
+
+def _excludes_major(specifier: str, version: str) -> bool:
+    """Return whether a range such as ``^17 || ^18.2`` has no room for ``version``. Any other form of range has."""
+    alternatives = [re.fullmatch(r"\s*[~^]?(\d+)[\w.-]*\s*", text) for text in specifier.split("||")]
+    return bool(version) and all(match and match[1] != version.partition(".")[0] for match in alternatives)
 
 
 def moves_only_in_lock(before: Table, after: Table, packages: Collection[str]) -> bool:

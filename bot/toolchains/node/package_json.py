@@ -50,16 +50,16 @@ def read_members(files: ProjectFiles, patterns: object) -> dict[str, Table]:
     return {member: read_manifest(files, f"{member}/{MANIFEST}") for member in members}
 
 
+def read_workspace_members(files: ProjectFiles) -> dict[str, Table]:
+    """Return the manifest of each member that the key ``workspaces`` names, by its folder."""
+    workspaces = read_manifest(files).get("workspaces")
+    return read_members(files, as_table(workspaces).get("packages", workspaces))
+
+
 def list_declared(files: ProjectFiles, members: Mapping[str, Table]) -> list[tuple[str, str]]:
     """Return the name and the specifier of each dependency of the project and its members."""
     manifests = (read_manifest(files), *members.values())
     return [dependency for manifest in manifests for dependency in list_dependencies(manifest)]
-
-
-def has_test_script(manifest: Table) -> bool:
-    """Return whether the manifest has a script ``test`` other than the one of ``npm init``, which fails."""
-    script = get_text(as_table(manifest.get("scripts")), "test").strip()
-    return bool(script) and "no test specified" not in script
 
 
 def find_package_pin(

@@ -1,20 +1,22 @@
 """The row of pnpm."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
 from bot.toolchains.changed_files import accepts_each_change
+from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.lock_graph import LockGraph
+from bot.toolchains.node.checks import propose_node_commands
 from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
 from bot.toolchains.node.npm_lock import format_specifier
 from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
     find_package_pin,
-    has_test_script,
     list_declared,
+    list_dependencies,
     move_in_manifests,
     moves_only_in_manifest,
     read_manifest,
@@ -24,20 +26,21 @@ from bot.toolchains.node.pnpm_files import (
     move_in_catalogs,
     moves_only_in_lock,
     moves_only_in_settings,
-    parse_yaml,
     read_catalogs,
     read_graph,
 )
 from bot.toolchains.node.specifiers import is_empty_range, move_specifier
 from bot.toolchains.node.suite import NODE_SUITE
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
-from bot.toolchains.unchecked import Table, as_table, get_text
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
+from bot.toolchains.unchecked import Table, as_table, get_text, parse_yaml
 
 _LOCK_FILE = "pnpm-lock.yaml"
 _SETTINGS_FILE = "pnpm-workspace.yaml"
 _INSTALL_VERBS = ("install", "i", "ci", "add", "update", "prune", "dedupe")
 _MOVE_OPTIONS = ("--lockfile-only", "--ignore-scripts")
+_TOLERANT_VARIABLES = (("pnpm_config_strict_dep_builds", "false"),)
+"""Without this, pnpm 11 and later fail if a package has a build script that the project has not decided on."""
 
 
 class Pnpm(Toolchain):
@@ -56,10 +59,12 @@ class Pnpm(Toolchain):
         return _LOCK_FILE in files.texts or (_SETTINGS_FILE in files.texts and not has_npm_lock)
 
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
-        if not (has_program("pnpm") and has_test_script(read_manifest(files))):
+        if not has_program("pnpm"):
             return None
-        option = "--frozen-lockfile" if _LOCK_FILE in files.texts else "--no-lockfile"
-        return Proposal(setup=(("pnpm", "install", option),), test=(("pnpm", "test"),))
+        members = read_members(files, _read_settings(files).get("packages"))
+        install = ("pnpm", "install", "--frozen-lockfile" if _is_lock_current(files, members) else "--no-lockfile")
+        proposal = propose_node_commands(files, members, install=install, execute=("pnpm", "exec"))
+        return replace(proposal, variables=_TOLERANT_VARIABLES)
 
     def is_install_command(self, command: Command) -> bool:
         return (
@@ -157,6 +162,24 @@ def _refuse_override(files: ProjectFiles, package: str) -> tuple[Command, ...]:
         f"ecos cannot link or move {package}, since an override in {_SETTINGS_FILE} or {MANIFEST} "
         "sets its version. Remove the override, or give the profile its own `link` and `pin`."
     )
+
+
+def _is_lock_current(files: ProjectFiles, members: Mapping[str, Table]) -> bool:
+    """Return whether the lock file has today's format, and the dependencies that the manifests have."""
+    lock = parse_yaml(files.texts.get(_LOCK_FILE, ""))
+    if not get_text(lock, "lockfileVersion").startswith("9."):
+        return False
+    for folder, manifest in {".": read_manifest(files), **members}.items():
+        locked = {
+            (name, get_text(as_table(entry), "specifier"))
+            for section in as_table(lock, "importers", folder).values()
+            for name, entry in as_table(section).items()
+        }
+        declared = dict(reversed(list_dependencies(manifest)))
+        may_differ = {*as_table(lock, "overrides"), *as_table(manifest, "peerDependencies")}
+        if {name for name, _ in locked ^ declared.items()} - may_differ:
+            return False
+    return True
 
 
 def _read_settings(files: ProjectFiles) -> Table:

@@ -10,35 +10,11 @@ from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, chan
 from bot.toolchains.node.npm_lock import DEFAULT_REGISTRY, identify_download
 from bot.toolchains.node.package_json import SECTIONS, moves_only_in_section
 from bot.toolchains.node.specifiers import VERSION_PATTERN, move_specifier
-from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys
+from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents, parse_yaml
 
-_LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
-_MAX_DEPTH = 20
 _YOUNG_RELEASES_KEY = "minimumReleaseAgeExclude"
 """The setting in which pnpm 11 and later note a release of the last day. Without it, they refuse the lock file."""
 _GITHUB_ARCHIVE_PATTERN = re.compile(r"https://codeload\.github\.com/([^/]+/[^/]+)/tar\.gz/(\w+)")
-
-
-def parse_documents(text: str) -> list[Table]:
-    """Return the documents of a YAML file, with texts for all plain values. A malformed file has none.
-
-    A file with aliases or deep nesting counts as malformed, since reading it could take all memory.
-    """
-    try:
-        depth = 0
-        for event in yaml.parse(text, _LOADER):
-            depth += isinstance(event, yaml.CollectionStartEvent)
-            depth -= isinstance(event, yaml.CollectionEndEvent)
-            if depth > _MAX_DEPTH or isinstance(event, yaml.AliasEvent):
-                return []
-        return [as_table(document) for document in yaml.load_all(text, _LOADER)]
-    except (yaml.YAMLError, ValueError):
-        return []
-
-
-def parse_yaml(text: str) -> Table:
-    """Return the last document of a YAML file. In a lock file, an earlier one locks pnpm itself."""
-    return next(reversed(parse_documents(text)), {})
 
 
 def read_catalogs(settings: Table) -> dict[str, Table]:

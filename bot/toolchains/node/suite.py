@@ -4,6 +4,7 @@ import json
 import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from itertools import takewhile
 
@@ -85,8 +86,11 @@ def _follow_manager(call: Call, files: CommitFiles) -> Iterator[Step]:
     manifests = [call.locate(MANIFEST)]
     if is_for_workspace(call):
         manifests = sorted(path for path in files.paths if posixpath.basename(path) == MANIFEST)
+    reached = {step if isinstance(step, str) else step.folder for step in list_manager_reach(call, files)}
     for manifest in manifests:
-        yield from _follow_scripts(manifest, names, files)
+        is_guess = bool(reached) and posixpath.dirname(manifest) not in reached
+        for step in _follow_scripts(manifest, names, files):
+            yield replace(step, is_guess=True) if is_guess and isinstance(step, Call) else step
     # `yarn jest` and `pnpm exec vitest` start a program, and no script.
     for position, word in enumerate(call.words):
         if word in (*_TEST_PROGRAMS, "node", "tsx", "tsc"):

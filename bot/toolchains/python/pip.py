@@ -7,10 +7,25 @@ from pathlib import Path
 
 from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS
+from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
+from bot.toolchains.project_folders import is_inside
+from bot.toolchains.python.checks import (
+    list_declared_packages,
+    list_linters,
+    list_poetry_groups,
+    list_python_checks,
+    list_test_packages,
+)
+from bot.toolchains.python.installable import is_installable
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
-from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES, build_pytest_arguments, has_python_tests
+from bot.toolchains.python.pytest_command import (
+    PYTEST_SETTINGS_FILES,
+    has_python_tests,
+    list_separate_projects,
+    list_subprojects,
+)
 from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
@@ -25,7 +40,7 @@ from bot.toolchains.python.requirements import (
     read_package_name,
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 from bot.vocabulary import PinKind
 
@@ -40,8 +55,6 @@ _PROJECT_MANIFEST = re.compile(
 """The manifests of the project in the root. Each such path is safe as an argument."""
 _OTHER_LOCK_FILES = ("poetry.lock", "pdm.lock", "Pipfile.lock")
 """The lock files that a moved pin would leave outdated."""
-_FOLDERS_WITHOUT_PACKAGE = re.compile(r"tests?|docs?|examples?|scripts|tools|utils?|bin|ci|build|dist|benchmarks?|_.*")
-"""The usual ones of the folders that setuptools skips when it looks for a project's package."""
 
 
 class Pip(Toolchain):
@@ -56,8 +69,6 @@ class Pip(Toolchain):
         return "uv.lock" not in files.names and (bool(_read_requirements(files)) or has_python_tests(files))
 
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
-        if not has_python_tests(files):
-            return None
         python: Command
         install: Command
         uses_uv = has_program("uv")
@@ -77,8 +88,17 @@ class Pip(Toolchain):
         setup = [create, *((*install, *arguments) for arguments in installations)]
         if not uses_uv and any("--group" in arguments for arguments in installations):
             setup.insert(1, (*install, "--upgrade", "pip"))  # An older one knows no groups.
-        arguments = build_pytest_arguments(files, is_installed=_is_installable(files))
-        return Proposal(setup=tuple(setup), test=((*python, *arguments),))
+        linters = list_linters(files)
+        members = {*list_subprojects(files)} - {*list_separate_projects(files)} if has_python_tests(files) else ()
+        return Proposal(
+            setup=tuple(setup),
+            checks=list_python_checks(
+                files, test_python=python, lint_python=python, is_installed=is_installable(files)
+            ),
+            members=tuple(sorted(members)),
+            tool_setup=((*install, *linters),) if linters else (),
+            task_prefix=python[:-1],
+        )
 
     def is_install_command(self, command: Command) -> bool:
         is_pip = re.fullmatch(r"pip[\d.]*", get_program_name(command)) or "pip" in command
@@ -189,9 +209,11 @@ def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] 
         extra_match = re.search(r"""\b(tests?|testing|dev)["']?\s*[:=][^\]]*?pytest""", setup_text)
         extra = extra_match[1] if extra_match else None
     requirement_files = _list_requirement_files(files)
+    if not requirement_files and not project and has_python_tests(files):
+        requirement_files = _list_requirements_of_subfolder(files)
     from_files = tuple(word for path in requirement_files for word in ("-r", path))
     from_project: Command = ()
-    if _is_installable(files):
+    if is_installable(files):
         from_project = ("-e", f".[{extra}]" if extra else ".")
     elif uses_uv and project and "dependencies" not in as_list(project.get("dynamic")):
         from_project = ("-r", "pyproject.toml", *(("--extra", extra) if extra else ()))
@@ -201,26 +223,25 @@ def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] 
         from_project += ("--group", group)
     if not from_files and _needs_other_packages(files, installs_project=bool(from_project)):
         return None
+    declared = list_declared_packages(files)
+    tools = [name for name in list_test_packages(files) if name == "pytest" or name not in declared]
     if any("--hash" in files.texts[path] for path in requirement_files):
         # With hashes, pip takes nothing else in the same command.
-        return [*(("-r", path) for path in requirement_files), (*from_project, "pytest")]
-    return [(*from_files, *from_project, "pytest")]
+        return [*(("-r", path) for path in requirement_files), (*from_project, *tools)]
+    return [(*from_files, *from_project, *tools)]
 
 
 def _needs_other_packages(files: ProjectFiles, *, installs_project: bool) -> bool:
     """Return whether the tests may need packages that are listed where the proposal does not look."""
-    poetry = as_table(_parse_pyproject(files), "tool", "poetry")
-    of_poetry = {
-        *as_table(poetry, "dev-dependencies"),
-        *(name for group in as_table(poetry, "group").values() for name in as_table(group, "dependencies")),
-        *(() if installs_project else as_table(poetry, "dependencies")),
-    }
+    groups = list_poetry_groups(files)
+    of_poetry = {name for group, names in groups.items() if group != "main" or not installs_project for name in names}
     if "Pipfile" in files.names or of_poetry - {"python", "pytest"}:
         return True
+    others = ("doc", "docs", "examples", *list_separate_projects(files))
     return not installs_project and any(
         requirement.package != "pytest"
         for path, text in files.texts.items()
-        if not path.startswith(("doc/", "docs/", "examples/"))
+        if not any(is_inside(path, folder) for folder in others)
         for requirement in list_requirements(path, text)
     )
 
@@ -234,7 +255,15 @@ def _choose_test_list(lists: Table) -> str | None:
 
     names = [name for name in lists if normalize_name(name)]
     for_tests = (name for name in names if name in ("test", "tests", "testing"))
-    return next(for_tests, None) or next(filter(has_pytest, names), None)
+    return next(for_tests, None) or next(filter(has_pytest, names), "dev" if "dev" in names else None)
+
+
+def _list_requirements_of_subfolder(files: ProjectFiles) -> list[str]:
+    """Return the requirements of the code in a folder such as ``backend``, whose tests are in the root."""
+    others = ("doc", "docs", *list_separate_projects(files))
+    paths = (f"{folder}/requirements.txt" for folder in list_subprojects(files) if folder not in others)
+    # The requirements of two folders may not fit together.
+    return [path for path in paths if path in files.texts][:1]
 
 
 def _list_requirement_files(files: ProjectFiles) -> list[str]:
@@ -247,24 +276,3 @@ def _list_requirement_files(files: ProjectFiles) -> list[str]:
 
     main = "requirements.txt" if "requirements.txt" in files.texts else find_file("base|main")
     return [*filter(None, (main, find_file("tests?|testing") or find_file("dev")))]
-
-
-def _is_installable(files: ProjectFiles) -> bool:
-    """Return whether ``pip install -e .`` can install the project, and tell which files are its package."""
-    pyproject = _parse_pyproject(files)
-    if "setup(" in files.texts.get("setup.py", ""):
-        return True
-    if not read_package_name(files.texts):
-        return False
-    if as_table(pyproject, "tool", "poetry").get("package-mode") is False:
-        return False
-    backend = str(as_table(pyproject, "build-system").get("build-backend", "setuptools"))
-    settings = as_table(pyproject, "tool", "setuptools")
-    if not backend.startswith("setuptools") or {"packages", "py-modules"} & settings.keys():
-        return True
-    if "src" in files.names or "packages" in files.texts.get("setup.cfg", ""):
-        return True
-    folders = {path.split("/")[0] for path in files.paths if "/" in path}
-    packages = [name for name in folders if name.isidentifier() and not _FOLDERS_WITHOUT_PACKAGE.fullmatch(name)]
-    modules = [name for name in files.names if name.endswith(".py") and name != "conftest.py"]
-    return len(packages or modules) == 1

@@ -1,19 +1,21 @@
 """The row for Python projects that have a ``uv.lock``."""
 
 import posixpath
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import replace
 
+from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
+from bot.toolchains.python.checks import list_linters, list_python_checks, list_test_packages
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
-from bot.toolchains.python.pytest_command import build_pytest_arguments, has_python_tests
 from bot.toolchains.python.requirements import (
     Requirement,
     changes_only_requirements,
     explain_refused_move,
     get_program_name,
     get_repository,
+    list_requirements,
     move_requirements,
     normalize_name,
     parse_version,
@@ -21,8 +23,8 @@ from bot.toolchains.python.requirements import (
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_pins, read_locked_packages
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Proposal, Toolchain
-from bot.toolchains.unchecked import as_list, as_table, parse_toml
+from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
+from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 from bot.vocabulary import PinKind
 
 _PROJECT_SOURCE_KINDS = ("editable", "virtual")
@@ -39,17 +41,31 @@ class Uv(Toolchain):
         return "uv.lock" in files.names and "pyproject.toml" in files.names
 
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
-        if not has_python_tests(files) or not has_program("uv"):
+        if not has_program("uv"):
             return None
         packages = _read_lock(files)
         project = next((package for package in packages if package.source == "."), None)
-        has_members = len(as_list(as_table(_parse_lock(files), "manifest").get("members"))) > 1
-        options = _find_options_for_pytest(files, project) if project else None
-        is_installed = project is not None and project.source_kind == "editable"
-        sync = ("uv", "sync", "--locked", *(["--all-packages"] if has_members else []))
-        run = ("uv", "run", *(("--with", "pytest") if options is None else ()))
-        arguments = build_pytest_arguments(files, is_installed=is_installed)
-        return Proposal(setup=((*sync, *(options or ())),), test=((*run, "python", *arguments),))
+        sources = (package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS)
+        has_members = len(as_list(as_table(_parse_lock(files), "manifest").get("members"))) > (project is not None)
+        members = tuple(source for source in sources if source != ".") if has_members else ()
+        pytest_options = _find_install_options(files, project, "pytest")
+        sync = (
+            *("uv", "sync"),
+            *(["--locked"] if project is None or _is_lock_current(files, project) else []),
+            *(["--all-packages"] if has_members else []),
+            *(pytest_options or ()),
+        )
+        installed = {package.name for package in packages} - ({"pytest"} if pytest_options is None else set())
+        test_run = _build_run(("--with", name) for name in list_test_packages(files) if name not in installed)
+        lint_run = _build_run(_find_run_options(files, project, linter) for linter in list_linters(files))
+        checks = list_python_checks(
+            files,
+            test_python=(*test_run, "python"),
+            lint_python=(*lint_run, "python"),
+            is_installed=project is not None and project.source_kind == "editable",
+            members=members,
+        )
+        return Proposal(setup=(sync,), checks=checks, members=members, task_prefix=lint_run)
 
     def is_install_command(self, command: Command) -> bool:
         return get_program_name(command) == "uv" and not {"sync", "install"}.isdisjoint(command)
@@ -141,25 +157,60 @@ def _list_locked_requirements(packages: list[LockedPackage]) -> Iterator[Require
                 yield replace(requirement, name=str(dependency.get("name")), extras=extras)
 
 
-def _find_options_for_pytest(files: ProjectFiles, project: LockedPackage) -> Command | None:
-    """Return the options with which ``uv sync`` installs pytest, or ``None`` if the project does not ask for it."""
+def _is_lock_current(files: ProjectFiles, project: LockedPackage) -> bool:
+    """Return whether the lock file has the project's version, and each requirement with its range."""
+    text = files.texts.get("pyproject.toml", "")
+    metadata = as_table(project.entry, "metadata")
+    manifest = as_table(_parse_lock(files), "manifest")
+    lists = (
+        *(metadata.get("requires-dist"), *as_table(metadata, "requires-dev").values()),
+        *(manifest.get("constraints"), manifest.get("overrides")),
+    )
+    entries = [as_table(entry) for listed in lists for entry in as_list(listed)]
+    locked = {(get_text(entry, "name"), _split_range(get_text(entry, "specifier"))) for entry in entries}
+    declared = {
+        (item.name, _split_range("" if item.address else item.wanted))
+        for item in list_requirements("pyproject.toml", text)
+    }
+    version = get_text(as_table(parse_toml(text), "project"), "version")
+    has_version = not version or parse_version(version) == parse_version(project.version)
+    return has_version and declared == locked
 
-    def has_pytest(dependencies: object) -> bool:
+
+def _split_range(text: str) -> frozenset[str]:
+    return frozenset(text.replace(" ", "").split(","))
+
+
+def _build_run(options: Iterable[Command]) -> Command:
+    return ("uv", "run", *(word for option in dict.fromkeys(options) for word in option))
+
+
+def _find_run_options(files: ProjectFiles, project: LockedPackage | None, tool: str) -> Command:
+    """Return the options with which ``uv run`` has ``tool``, in the locked version if there is one."""
+    options = _find_install_options(files, project, tool)
+    return ("--with", tool) if options is None else options
+
+
+def _find_install_options(files: ProjectFiles, project: LockedPackage | None, tool: str) -> Command | None:
+    """Return the options with which uv installs ``tool``, or ``None`` if the project does not ask for it."""
+    entry = project.entry if project else {}
+
+    def has_tool(dependencies: object) -> bool:
         names = (str(as_table(item).get("name")) for item in as_list(dependencies))
-        return any(name == "pytest" or name.startswith("pytest-") for name in names)
+        return any(name == tool or name.startswith(f"{tool}-") for name in names)
 
-    def list_with_pytest(key: str) -> list[str]:
-        table = as_table(project.entry, key)
-        names = [name for name in table if name == normalize_name(name) and has_pytest(table[name])]
+    def list_with_tool(key: str) -> list[str]:
+        table = as_table(entry, key)
+        names = [name for name in table if name == normalize_name(name) and has_tool(table[name])]
         return sorted(filter(None, names), key=lambda name: "test" not in name)
 
     settings = as_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
     default_groups = settings.get("default-groups", ["dev"])
-    groups = list_with_pytest("dev-dependencies")
+    groups = list_with_tool("dev-dependencies")
     if groups and (default_groups == "all" or groups[0] in as_list(default_groups)):
         return ()
     if groups:
         return "--group", groups[0]
-    if extras := list_with_pytest("optional-dependencies"):
+    if extras := list_with_tool("optional-dependencies"):
         return "--extra", extras[0]
-    return () if has_pytest(project.entry.get("dependencies")) else None
+    return () if has_tool(entry.get("dependencies")) else None

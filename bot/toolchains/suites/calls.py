@@ -24,7 +24,7 @@ class Call:
     words: tuple[str, ...]
     folder: str = ""
     is_guess: bool = False
-    """Whether the script has entered another folder, and has at most returned from that unnoticed."""
+    """Whether it is only possible, and not likely, that the call is made."""
 
     def locate(self, word: str) -> str:
         """Return the path that ``word`` names, from the repository's root. That of the root is empty."""
@@ -115,8 +115,9 @@ def split_calls(script: str, folder: str) -> Iterator[Call]:
                 entered_folder = call.locate(words[-1])
             else:
                 yield call
-                # The subshell that changed the folder may have ended.
-                yield Call(call.words, folder, is_guess=entered_folder != folder)
+                if entered_folder != folder:
+                    # The subshell that changed the folder may have ended.
+                    yield Call(call.words, folder, is_guess=True)
             if token == ")":
                 entered_folder = folder
             words = []

@@ -24,7 +24,6 @@ _BUILD_FILES: dict[str, Collection[str]] = {
     "deno": ("deno.json*",),
     "mix": ("mix.exs",),
     "rake": ("Rakefile",),
-    "task": ("Taskfile.y*ml",),
 }
 """The files of each program in which ecos cannot tell the settings of tests from the others."""
 

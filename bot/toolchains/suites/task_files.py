@@ -1,14 +1,18 @@
-"""Follows calls of make and just into the recipes that they run."""
+"""Lists the tasks of make, just, Task and pre-commit, and follows a call into the recipes that it runs."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from bot.toolchains.suites.calls import Call, Step, UsedFiles, split_calls
 from bot.toolchains.suites.change import CommitFiles, FileRole
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_yaml
 
 MAKEFILE_NAMES = ("GNUmakefile", "makefile", "Makefile")
 """The names of a Makefile, in the order in which make tries them."""
 _JUSTFILE_NAMES = ("justfile", "Justfile", "JUSTFILE", ".justfile")
+_TASKFILE_NAMES = ("Taskfile.yml", "taskfile.yml", "Taskfile.yaml", "taskfile.yaml")
+PRE_COMMIT_FILE = ".pre-commit-config.yaml"
+TASK_FILE_NAMES = (*MAKEFILE_NAMES, *_JUSTFILE_NAMES, *_TASKFILE_NAMES, PRE_COMMIT_FILE)
 _FILE_OPTIONS = ("-f", "--file", "--makefile", "--justfile")
 _FOLDER_OPTIONS = ("-C", "--directory", "--working-directory")
 _INCLUDE = re.compile(r"^(?:[-s]?include|import\??) +(.+)", re.MULTILINE)
@@ -16,7 +20,65 @@ _RULE = re.compile(
     r"^@?([^\s:#][^:\n]*)::?(?!:?=)(.*)((?:\n(?:[ \t#].*|ifn?(?:eq|def).*|else.*|endif|$))*)", re.MULTILINE
 )
 _ASSIGNMENT = re.compile(r"^[ \t]*(?:export |set \"?|\$)?(\w+) *[:?]*= *(.{1,300})$", re.MULTILINE)
-_VARIABLE = re.compile(r"\$[({](\w+)[)}]|\$(\w+)|\{\{ *(\w+) *\}\}|%(\w+)%")
+_VARIABLE = re.compile(r"\$[({](\w+)[)}]|\$(\w+)|\{\{ *\.?(\w+) *\}\}|%(\w+)%")
+
+
+def list_tasks(texts: Mapping[str, str]) -> dict[str, list[str]]:
+    """Return the names of the tasks that need no argument, by their program. ``texts`` has one folder's files."""
+
+    def read_first(names: Sequence[str]) -> str:
+        return next((texts[name] for name in names if name in texts), "").replace("\r\n", "\n")
+
+    targets = [head.split() for head, _, _ in _RULE.findall(read_first(MAKEFILE_NAMES)) if "=" not in head]
+    recipes = [head.split() for head, _, _ in _RULE.findall(read_first(_JUSTFILE_NAMES))]
+    tasks = as_table(parse_yaml(read_first(_TASKFILE_NAMES)), "tasks")
+    return {
+        "make": [name for names in targets for name in names],
+        "just": [name for name, *arguments in recipes if all("=" in word or word[0] == "*" for word in arguments)],
+        "task": [name for name, task in tasks.items() if not {"internal", "requires"} & as_table(task).keys()],
+        "pre-commit": [get_text(hook, "id") for hook in _list_local_hooks(read_first((PRE_COMMIT_FILE,)))],
+    }
+
+
+def follow_task(call: Call, files: CommitFiles) -> Iterator[Step]:
+    call = call.enter_folder(("-d", "--dir"))
+    # ecos cannot tell the settings of tests in this file from the others.
+    yield UsedFiles(call.locate("Taskfile.y*ml"), FileRole.UNTOLD)
+    document = parse_yaml(next(filter(None, (files.read_text(call.locate(name)) for name in _TASKFILE_NAMES)), ""))
+    for name in call.list_operands(("-d", "--dir")) or ["default"]:
+        written = as_table(document, "tasks").get(name)
+        task = as_table(written)
+        variables = {**as_table(document, "vars"), **as_table(task, "vars")}
+        assignments = [f"{key}={value}" for key, value in variables.items() if isinstance(value, str)]
+        lines = [f"task {_get_step_text(other, 'task')}" for other in as_list(task.get("deps"))]
+        for step in (written, *as_list(written), *as_list(task.get("cmds"))):
+            other = get_text(as_table(step), "task")
+            lines.append(f"task {other}" if other else _get_step_text(step, "cmd") or _get_step_text(step, "defer"))
+        for line in lines:
+            script = expand_variables("\n".join((*assignments, line)))
+            yield from split_calls(
+                script, call.folder if line.startswith("task ") else call.locate(get_text(task, "dir"))
+            )
+
+
+def _get_step_text(step: object, key: str) -> str:
+    """Return the text of a Taskfile's step, which is written alone or below ``key``."""
+    return step if isinstance(step, str) else get_text(as_table(step), key)
+
+
+def follow_pre_commit(call: Call, files: CommitFiles) -> Iterator[Step]:
+    path = call.locate(PRE_COMMIT_FILE)
+    yield UsedFiles(path, FileRole.COMMAND)
+    for hook in _list_local_hooks(files.read_text(path)):
+        if get_text(hook, "id") in call.words or call.list_operands() == ["run"]:
+            yield from split_calls(" ".join(map(str, (hook.get("entry"), *as_list(hook.get("args"))))), call.folder)
+
+
+def _list_local_hooks(text: str) -> list[Table]:
+    """Return the hooks of pre-commit that the repository defines itself, and that run before a commit."""
+    local = [entry for entry in map(as_table, as_list(parse_yaml(text).get("repos"))) if entry.get("repo") == "local"]
+    hooks = [as_table(hook) for entry in local for hook in as_list(entry.get("hooks"))]
+    return [hook for hook in hooks if {"commit", "pre-commit"} & {*map(str, as_list(hook.get("stages", ["commit"])))}]
 
 
 def follow_make(call: Call, files: CommitFiles) -> Iterator[Step]:

@@ -122,11 +122,11 @@ async def test_ecos_up_reports_each_setup_error_in_one_line_with_a_remedy(laptop
 async def test_repositories_without_a_proposal_do_not_hide_that_of_another(laptop):
     laptop.act(acts.WriteFile, "app", "checks/test_app.py", "")
     laptop.act(acts.WriteFile, "app", "requirements/dev.txt", "")
-    laptop.act(acts.WriteFile, "core", "Makefile", "build:\n")
+    laptop.act(acts.WriteFile, "core", "Makefile", "docs:\n")
     laptop.install("uv", "exit 0")
     saved = laptop.folder / "home/.config/ecos/tests.yml"
     saved.parent.mkdir(parents=True)
-    saved.write_text("noor/old: {test: [check]}\n")
+    saved.write_text("noor/old: {test: []}\n")
 
     names = ("noor/old", "noor/absent", "noor/core", "noor/app")
     code, output = await laptop.run("run", "tests", *names, "--accept")
@@ -134,7 +134,7 @@ async def test_repositories_without_a_proposal_do_not_hide_that_of_another(lapto
     assert code == 1
     assert "[uv, pip, install, -r, requirements/dev.txt, pytest]" in saved.read_text()
     assert "ecos also links unmerged libraries" in output
-    assert "noor/old has a test command already" in output
+    assert "noor/old is to run no tests" in output
     assert "noor/absent cannot be read" in output
     assert "No test command fits both the files of noor/core and" in output
 
@@ -148,7 +148,7 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
     code, output = await laptop.run("run", "tests", "noor/app")
     assert (code, "go test ./..." in output, saved.exists()) == (1, True, False)
     assert (await laptop.run("run", "tests", "noor/app", "--accept"))[0] == 0
-    assert saved.read_text() == "noor/app:\n  setup:\n    - [go, mod, download]\n  test:\n    - [go, test, ./...]\n"
+    assert "    - {run: [go, test, ./...], environment: {CI: 'true'}}\n" in saved.read_text()
     code, output = await laptop.run("run", "tests", "noor/core", "--accept")
     assert (code, "No test command fits" in output) == (1, True)
 

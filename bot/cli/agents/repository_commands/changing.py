@@ -20,20 +20,18 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
-from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.preflight.report import BaseTest
 from bot.features.preflight.texts import describe_base_test, describe_command_result
 from bot.runner.agents.launch import CannotStart, gather_secrets
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
-    list_user_profile_names,
     load_accepted_tests,
     locate_accepted_tests,
 )
 from bot.runner.command_finder.answer import FoundCommands
 from bot.runner.command_finder.job import find_commands
-from bot.runner.recorded_profiles import load_local_profile
+from bot.runner.recorded_profiles import list_likely_profile_names, load_local_profile
 from bot.system.terminal import format_command_line, has_terminal, shell_join, substitute_program_name
 
 SHOWN_OUTPUT_LINES = 15
@@ -111,13 +109,10 @@ def _read_option(values: Sequence[str]) -> list[str] | None:
 def _choose_profile(environment: Mapping[str, str], agent: str | None) -> AgentLaunchProfile | None:
     """Load the profile that was named, or that of the set-up, or the only one in use. Return None without any."""
     folder = locate_runner_folder(environment, None)
-    name = agent or environment.get(AGENT_VARIABLE, "").strip()
-    if name in ("", NO_AGENT):
-        names = folder.list_recorded_profiles() or list_user_profile_names(environment)
-        if len(names) > 1:
-            raise UserMistake(f"Say with --agent which profile you mean: {', '.join(names)}.")
-        name = "".join(names)
-    return load_local_profile(name, folder, environment) if name else None
+    names = [agent] if agent else list_likely_profile_names(folder, environment)
+    if len(names) > 1:
+        raise UserMistake(f"Say with --agent which profile you mean: {', '.join(names)}.")
+    return load_local_profile(names[0], folder, environment) if names else None
 
 
 async def _find_commands(environment: Mapping[str, str], profile: AgentLaunchProfile, repository: str) -> FoundCommands:

@@ -1,18 +1,16 @@
-"""Which commands are proposed for a repository, and whether they work in a fresh checkout."""
+"""Which commands are proposed for a Python project, and whether they work in a fresh checkout."""
 
 import os
 import subprocess
 import sys
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.proposed_tests import is_read_for_proposal, propose_tests
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.pip import VENV_PYTHON
 from tests.toolchains.kits.uv import find_uv
-from tests.toolchains.python_harness import build_files
+from tests.toolchains.proposals.harness import propose
 
 PROJECT = '[project]\nname = "shop"\nversion = "1"\nrequires-python = ">=3.11"\n'
 FLIT = '[build-system]\nrequires = ["flit-core<4"]\nbuild-backend = "flit_core.buildapi"\n'
@@ -56,18 +54,13 @@ SHAPES = {
 }
 
 
-def propose(texts, programs, submodules=()):
-    files = replace(
-        build_files(texts),
-        texts={path: text for path, text in texts.items() if is_read_for_proposal(path)},
-        submodules=dict.fromkeys(submodules, "a" * 40),
-    )
-    steps = propose_tests(files, programs.split().__contains__)
-    return [command.words for command in (*(steps.setup or ()), *steps.test)] if steps else []
+def list_words(texts, programs, submodules=()):
+    commands = propose(texts, programs=programs, submodules=submodules)
+    return [command.words for command in (*commands.setup, *commands.test)]
 
 
 def describe_proposal(*arguments):
-    return "; ".join(map(" ".join, propose(*arguments))).replace(VENV_PYTHON, "PYTHON")
+    return "; ".join(map(" ".join, list_words(*arguments))).replace(VENV_PYTHON, "PYTHON")
 
 
 @pytest.mark.parametrize(
@@ -92,8 +85,8 @@ def describe_proposal(*arguments):
         ({"pyproject.toml": PROJECT, "uv.lock": "", "shop.py": CODE}, "uv", ""),
         ({"tests/shop.test.js": "", "venv/lib/test_other.py": ""}, "uv python", ""),
         ({"package.json": "{}"}, "npm", ""),
-        ({"Makefile": "build:\n.PHONY: test\ntest := 1\nunit-test:\n"}, "make", ""),
-        ({"Makefile": "check test: build\n", "package.json": "{}"}, "make npm", "make test"),
+        ({"Makefile": "docs:\n.PHONY: test\ntest := 1\nmake-test:\n"}, "make", ""),
+        ({"Makefile": "check test: build\n\t./run\n", "package.json": "{}"}, "make npm", "make test"),
         ({"Makefile": "test:\n"}, "npm", ""),
     ],
 )
@@ -136,6 +129,6 @@ def test_proposed_commands_pass_in_a_fresh_checkout(shape, tool, tmp_path):
         run("uv", "lock")
         texts["uv.lock"] = (tmp_path / "uv.lock").read_text()
 
-    outputs = [run(*command) for command in propose(texts, "python" if tool == "pip" else "uv")]
+    outputs = [run(*command) for command in list_words(texts, "python" if tool == "pip" else "uv")]
 
     assert "1 passed" in outputs[-1]

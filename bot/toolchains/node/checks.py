@@ -1,0 +1,84 @@
+"""Lists the checks of a JavaScript project, whichever package manager installs it."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from graphlib import CycleError, TopologicalSorter
+
+from bot.toolchains.checks import Check, CheckKind, Proposal, list_named_checks
+from bot.toolchains.node.package_json import list_dependencies, read_manifest
+from bot.toolchains.project_command import Command
+from bot.toolchains.project_folders import is_project_folder
+from bot.toolchains.toolchain import ProjectFiles
+from bot.toolchains.unchecked import Table, as_table, get_text
+
+_INSTALL_HOOKS = ("preinstall", "install", "postinstall", "prepublish", "prepare")
+_TEST_FILE = re.compile(r"\.(?:test|spec)\.[cm]?[jt]sx?$|(?:^|/)__tests__/")
+_ESLINT_SETTINGS = re.compile(r"eslint\.config\.\w+|\.eslintrc(?:\.\w+)?")
+_OWN_TYPE_CHECKERS = {"vue", "nuxt", "svelte", "astro"}
+"""The frameworks whose files ``tsc`` cannot read."""
+
+
+def propose_node_commands(
+    files: ProjectFiles,
+    members: Mapping[str, Table],
+    *,
+    install: Command,
+    execute: Command,
+    no_hooks_option: str = "--ignore-scripts",
+) -> Proposal:
+    """Return the proposal of the manager that installs with ``install``, and starts a tool with ``execute``."""
+    manager = install[0]
+    manifest = read_manifest(files)
+    checks = [*_list_scripts(manager, manifest)]
+    for member in filter(is_project_folder, _sort_by_dependencies(members)):
+        checks += _list_scripts(manager, members[member], member)
+    if not members:
+        checks += _list_default_checks(files, execute)
+    return Proposal(
+        setup=(install,),
+        checks=tuple(checks),
+        members=tuple(members),
+        hooks=tuple((manager, "run", name) for name in _INSTALL_HOOKS if name in as_table(manifest, "scripts")),
+        setup_without_hooks=((*install, no_hooks_option),),
+    )
+
+
+def has_node_tests(files: ProjectFiles) -> bool:
+    return any(_TEST_FILE.search(path) and "node_modules/" not in path for path in files.paths)
+
+
+def _list_scripts(manager: str, manifest: Table, member: str = "") -> Iterator[Check]:
+    scripts = as_table(manifest, "scripts")
+    names = [name for name in scripts if get_text(scripts, name).strip()]
+    for check in list_named_checks((manager, "run"), names, member):
+        # `bun test` is bun's own test program.
+        has_short_form = check.words[-1] == "test" and manager != "bun"
+        yield replace(check, words=(manager, "test")) if has_short_form else check
+
+
+def _sort_by_dependencies(members: Mapping[str, Table]) -> list[str]:
+    """Return the folders of ``members``, each after those that it needs to be built first."""
+    folders = {get_text(manifest, "name"): folder for folder, manifest in members.items()}
+    needed = {
+        folder: [folders[name] for name, _ in list_dependencies(manifest) if name in folders]
+        for folder, manifest in members.items()
+    }
+    try:
+        return [*TopologicalSorter(needed).static_order()]
+    except CycleError:
+        return [*members]
+
+
+def _list_default_checks(files: ProjectFiles, execute: Command) -> Iterator[Check]:
+    """Yield the calls of the project's tools, for when it has no script for them, or one that watches or fixes."""
+    packages = {name for name, _ in list_dependencies(read_manifest(files))}
+    for words in (("vitest", "run"), ("jest",)):
+        if words[0] in packages and has_node_tests(files):
+            yield Check(CheckKind.TESTS, (*execute, *words), is_default=True)
+    if "typescript" in packages and "tsconfig.json" in files.names and not packages & _OWN_TYPE_CHECKERS:
+        # In Vite's templates, `tsconfig.json` itself names no files.
+        project = ("-p", "tsconfig.app.json") if "tsconfig.app.json" in files.names else ()
+        yield Check(CheckKind.TYPES, (*execute, "tsc", "--noEmit", *project), is_default=True)
+    if "eslint" in packages and any(map(_ESLINT_SETTINGS.fullmatch, files.names)):
+        yield Check(CheckKind.LINT, (*execute, "eslint", "."), is_default=True)

@@ -1,0 +1,248 @@
+"""Selects the commands to propose: each harmless check once, and the set-up that these need."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import filterfalse
+
+from bot.toolchains.checks import Check, CheckKind
+from bot.toolchains.earlier_suite.trace import trace_commands
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.proposals.harm import is_harmful
+from bot.toolchains.proposals.programs import FOLDER_OPTIONS, get_program
+from bot.toolchains.proposals.projects import Project, find_projects, list_task_checks
+from bot.toolchains.proposals.tool_runs import ToolRun, list_tool_runs
+from bot.toolchains.suites.calls import Call
+from bot.toolchains.suites.change import CommitFiles
+from bot.toolchains.toolchain import ProjectFiles
+
+_MANAGERS = {"npm", "pnpm", "yarn", "bun", "uv", "poetry", "pipenv", "pdm", "hatch", "go", "cargo", "just", "task"}
+"""The programs that no set-up installs, so that a script which calls one needs it on the PATH."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommandList:
+    """The set-up and test commands of a repository."""
+
+    setup: tuple[ProjectCommand, ...] = ()
+    test: tuple[ProjectCommand, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """What ecos proposes for a repository."""
+
+    commands: CommandList
+    unread_paths: frozenset[str]
+    """The scripts and other files that a check would use, and whose texts were not given. It is left out for that."""
+    missing_programs: tuple[str, ...]
+    """The programs that are not installed, and with which a further folder would get commands."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Candidate:
+    check: Check
+    command: ProjectCommand
+    calls: Sequence[Call]
+    runs: frozenset[ToolRun]
+    project: Project | None = None
+    """The project whose row has proposed it. A task has none."""
+    is_last_choice: bool = False
+
+
+class _Branches:
+    """The branches on which the commands would run. It follows commands into their scripts."""
+
+    def __init__(self, branches: Sequence[ProjectFiles]) -> None:
+        self._files = [
+            CommitFiles(
+                frozenset(files.paths),
+                {path: text.encode("utf-8", "replace") for path, text in files.texts.items()},
+            )
+            for files in branches
+        ]
+        self.unread_paths: set[str] = set()
+
+    def list_calls(self, command: ProjectCommand, branch: int) -> list[Call]:
+        steps = trace_commands((command,), self._files[branch], with_guesses=False)
+        return [step for step in steps if isinstance(step, Call) and step.words]
+
+    def is_harmless(self, command: ProjectCommand) -> bool:
+        """Return whether all that ``command`` can lead to is known and harmless, on each branch."""
+        for files in self._files:
+            files.requested.clear()
+            steps = trace_commands((command,), files)
+            if any(isinstance(step, Call) and step.words and is_harmful(step) for step in steps):
+                return False
+            if unread := files.requested - files.contents.keys():
+                self.unread_paths |= unread
+                return False
+        return True
+
+
+def select_commands(
+    branches: Sequence[ProjectFiles], has_program: Callable[[str], bool], accepted: CommandList
+) -> Selection:
+    """Return the commands that a repository should get besides those that are ``accepted``.
+
+    ``branches`` has the files of the default branch, and then those of each branch of a plan.
+    """
+    tracer = _Branches(branches)
+    projects: list[Project] = []
+    chosen: list[_Candidate] = []
+    for branch, files in enumerate(branches):
+        found = find_projects(files, has_program)
+        # The set-up must also work on the default branch, so that branch's own wins.
+        projects += [project for project in found if not any(_is_same(project, other) for other in projects)]
+        accepted_runs = {run for test in accepted.test for run in list_tool_runs(tracer.list_calls(test, branch))}
+        known = {(command.words, command.folder) for command in (*accepted.test, *(one.command for one in chosen))}
+        candidates = [
+            candidate
+            for candidate in _list_candidates(files, found, has_program, tracer, branch)
+            if (candidate.command.words, candidate.command.folder) not in known
+        ]
+        chosen = _choose(sorted(candidates, key=_rank), chosen, accepted_runs)
+    tests = [candidate.command for candidate in sorted(chosen, key=lambda candidate: candidate.check.kind.value)]
+    installed = [call for command in accepted.setup for call in tracer.list_calls(command, 0)]
+    setup = [
+        command
+        for project in projects
+        if _is_needed(project, chosen)
+        for command in _list_setup(project, installed, tracer)
+        if not any((command.words, command.folder) == (other.words, other.folder) for other in accepted.setup)
+    ]
+    missing = _list_missing_programs(branches[0], projects, has_program)
+    return Selection(CommandList(tuple(setup), tuple(tests)), frozenset(tracer.unread_paths), missing)
+
+
+def _list_missing_programs(
+    files: ProjectFiles, projects: Sequence[Project], has_program: Callable[[str], bool]
+) -> tuple[str, ...]:
+    programs = {
+        check.words[0]
+        for project in find_projects(files, lambda _: True)
+        if not any(_is_same(project, other) for other in projects)
+        for check in project.proposal.checks
+    }
+    return tuple(sorted(filterfalse(has_program, programs)))
+
+
+def _list_candidates(
+    files: ProjectFiles, projects: Sequence[Project], has_program: Callable[[str], bool], tracer: _Branches, branch: int
+) -> Iterator[_Candidate]:
+    """Yield the checks of ``projects`` and the tasks that are harmless, and can run on this machine."""
+    own = [
+        (check, project.place_command(check.words, check.member), project)
+        for project in projects
+        for check in project.proposal.checks
+    ]
+    tasks = [(check, command, None) for check, command in list_task_checks(files, has_program)]
+    for check, command, project in (*own, *tasks):
+        calls = tracer.list_calls(command, branch)
+        runs = list_tool_runs(calls)
+        if runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command):
+            candidate = _Candidate(check, command, calls, runs, project)
+            yield candidate if project else _add_python_environment(candidate, projects)
+
+
+def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
+    if any(word.removeprefix("./").startswith(("venv/", "env/")) for word in call.words[:2]):
+        return False
+    return get_program(call) not in _MANAGERS or has_program(get_program(call))
+
+
+def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _Candidate:
+    """Return ``task`` so that it finds the project's Python packages, if it needs them."""
+    folders = {run.folder for run in task.runs if run.needs_python_packages}
+    if not folders:
+        return task
+    for project in projects:
+        if project.proposal.task_prefix and folders == {project.folder} == {task.command.folder}:
+            command = project.place_command((*project.proposal.task_prefix, *task.command.words))
+            return replace(task, command=command, project=project)
+    return replace(task, is_last_choice=True)
+
+
+def _rank(candidate: _Candidate) -> tuple[int, int]:
+    """Return the key that puts first, of two candidates that do the same, the one that should be proposed."""
+    check = candidate.check
+    if candidate.is_last_choice:
+        group = 5
+    elif check.is_default:
+        # A task seldom finds the test program as surely, but it knows better which files to lint.
+        group = 1 if check.kind is CheckKind.TESTS else 4
+    elif check.kind is CheckKind.SEVERAL:
+        group = 3
+    else:
+        group = 0 if candidate.project and check in candidate.project.proposal.checks else 2
+    # Where a build and the tests are one script, it is known by the name of the tests.
+    return group, 0 if check.kind is CheckKind.TESTS else check.kind.value
+
+
+def _choose(
+    candidates: Sequence[_Candidate], earlier: Sequence[_Candidate], accepted_runs: Collection[ToolRun]
+) -> list[_Candidate]:
+    """Return ``earlier``, and each candidate that runs something new."""
+    chosen = [*earlier]
+    suites = [candidate for candidate in (*earlier, *candidates) if candidate.check.kind is CheckKind.TESTS]
+    test_runs = {run for suite in suites for run in suite.runs if not run.is_linter}
+    for candidate in candidates:
+        new_runs = [run for run in candidate.runs if not _is_covered(run, candidate, chosen, accepted_runs)]
+        repeats_tests = any(run in test_runs or run.is_test for run in candidate.runs.difference(new_runs))
+        if repeats_tests and (candidate.check.kind is CheckKind.SEVERAL or all(run.is_linter for run in new_runs)):
+            continue
+        if new_runs:
+            chosen = [*(other for other in chosen if not _replaces(candidate, other)), candidate]
+    return chosen
+
+
+def _is_covered(
+    run: ToolRun, candidate: _Candidate, chosen: Sequence[_Candidate], accepted_runs: Collection[ToolRun]
+) -> bool:
+    """Return whether an accepted or chosen command does ``run`` of ``candidate`` already."""
+    runs = [*accepted_runs, *(other for one in chosen for other in one.runs)]
+    is_alike = ToolRun.has_same_tool if candidate.check.is_default else ToolRun.includes
+    defaults = [other for one in chosen if one.check.is_default for other in one.runs]
+    return any(is_alike(other, run) for other in runs) or any(map(run.has_same_tool, defaults))
+
+
+def _replaces(candidate: _Candidate, other: _Candidate) -> bool:
+    """Return whether both run tests, and ``candidate`` runs all those of ``other``."""
+    is_alike = ToolRun.has_same_tool if other.check.is_default else ToolRun.includes
+    return candidate.check.kind is other.check.kind is CheckKind.TESTS and all(
+        any(is_alike(own, run) for own in candidate.runs) for run in other.runs
+    )
+
+
+def _is_same(project: Project, other: Project) -> bool:
+    return project.folder == other.folder and project.toolchain.suite is other.toolchain.suite
+
+
+def _is_needed(project: Project, chosen: Sequence[_Candidate]) -> bool:
+    """Return whether one of the ``chosen`` commands needs the set-up of ``project``."""
+    if project.toolchain.name == "submodules":
+        return bool(chosen)
+    programs = {project.toolchain.name, *project.toolchain.suite.programs}
+    return any(candidate.project and _is_same(candidate.project, project) for candidate in chosen) or any(
+        get_program(call).replace("npx", "npm") in programs and _locate_call(call) in project.folders
+        for candidate in chosen
+        for call in candidate.calls
+    )
+
+
+def _locate_call(call: Call) -> str:
+    return call.enter_folder(FOLDER_OPTIONS).folder
+
+
+def _list_setup(project: Project, accepted_calls: Sequence[Call], tracer: _Branches) -> list[ProjectCommand]:
+    """Return the set-up of ``project``, without its installation if the accepted set-up does that already."""
+    proposal = project.proposal
+    programs = {words[0] for words in proposal.setup}
+    is_installed = any(
+        _locate_call(call) == project.folder
+        and call.words[0] in programs
+        and project.toolchain.is_install_command(call.words)
+        for call in accepted_calls
+    )
+    has_harmless_hooks = all(tracer.is_harmless(project.place_command(hook)) for hook in proposal.hooks)
+    setup = proposal.setup if has_harmless_hooks else proposal.setup_without_hooks
+    return [*map(project.place_command, (*(() if is_installed else setup), *proposal.tool_setup))]
