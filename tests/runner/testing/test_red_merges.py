@@ -1,0 +1,84 @@
+"""Merges and pins are held against their base like any other work, with real git."""
+
+import sys
+
+import pytest
+
+from bot.lab.runs.scripts import Step
+from tests.runner.merge_tests_harness import open_morning
+from tests.runner.pins.harness import APP_ISSUE
+from tests.toolchains.kits.submodules import SubmoduleKit
+
+pytestmark = pytest.mark.anyio
+long = pytest.mark.long
+
+UNITTEST = (sys.executable, "-BS", "-m", "unittest")
+
+
+def write_test(name, condition, module="os"):
+    text = f"import unittest, {module}\nclass Case(unittest.TestCase):\n    def test(self): assert {condition}\n"
+    return {f"test_{name}.py": text}
+
+
+RED_BASE = write_test("old", "False") | write_test("fine", "True")
+
+
+@pytest.fixture
+async def morning(tmp_path):
+    async with open_morning(tmp_path) as opened:
+        opened.machine.configure(test=(UNITTEST,))
+        await opened.offer_tests()
+        yield opened
+
+
+@pytest.mark.parametrize("tests_first", [False, pytest.param(True, marks=long)])
+async def test_old_failure_lets_a_harmless_merge_through_and_no_other(morning, tests_first):
+    morning.machine.configure(tests_first=tests_first)
+    breaking = await morning.open_by_hand({"moved": ""})
+    harmless = await morning.open_by_hand({"notes": ""})
+    await morning.push("api", RED_BASE | write_test("place", "not os.path.exists('moved')"))
+
+    assert await morning.merge(breaking) == ["checks-failed"]
+    assert await morning.merge(harmless) == ["merged"]
+
+
+@long
+async def test_remembered_failure_of_the_base_excuses_no_merge(morning, tmp_path):
+    outage = tmp_path / "outage"
+    outage.touch()
+    condition = f"not os.path.exists('{outage}') and not os.path.exists('moved')"
+    await morning.push("api", write_test("fine", "True") | write_test("service", condition))
+    morning.lab.scripts.set("shop/api#2", Step(write={"moved": ""}))
+    assert (await morning.run_once(daily_attempts=1)) == ["pull-request"]
+    outage.unlink()
+
+    assert await morning.merge("shop/api#3") == ["checks-failed"]
+
+
+@long
+@pytest.mark.parametrize(("script", "stage"), [("true", "merged"), ("false", "checks-failed")])
+async def test_project_that_a_pull_request_adds_must_pass_although_its_set_up_fails_on_the_base(morning, script, stage):
+    morning.machine.configure(setup=(("sh", "install.sh"),), test=(UNITTEST, ("sh", "check.sh")))
+    await morning.offer_tests()
+    await morning.push("api", RED_BASE)
+    pull = await morning.open_by_hand({"install.sh": "true\n", "check.sh": f"{script}\n"})
+
+    assert await morning.merge(pull) == [stage]
+
+
+@long
+async def test_pin_moves_on_a_red_base_also_if_only_a_test_that_the_work_mends_needs_it(tmp_path):
+    async with open_morning(tmp_path, SubmoduleKit) as morning:
+        morning.machine.configure(test=(UNITTEST,))
+        await morning.offer_tests()
+        await morning.push("api", {"test.py": None, **RED_BASE})
+        needs_half = write_test("half", "lib.numbers_lib.half(4) == 2", "lib.numbers_lib")
+        await morning.push("web", RED_BASE | needs_half)
+        morning.lab.scripts.set(APP_ISSUE, Step(write={"notes": ""}))
+        assert await morning.run_once() == ["pull-request", "pull-request"]
+
+        assert await morning.merge() == ["merged", "merged"]
+
+        checkout = await morning.clone("web")
+        for command in (*morning.kit.setup, (*UNITTEST, "test_half")):
+            await morning.act_as_person(morning.kit.run, checkout, *command)
