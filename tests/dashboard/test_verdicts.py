@@ -14,6 +14,7 @@ from bot.features.awareness.needs import describe_entry
 from bot.features.checks.review import describe_review
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs import arguments as runs
+from bot.features.runs.pin_arguments import PassedTests
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -137,6 +138,20 @@ def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
     assert night.list_verdicts() == ["not checked"]
     assert night.read_review().pull_requests[0].issues[0].deliveries[-1].tests_passed == []
     assert "Not checked: `make`" in night.description
+
+
+def test_terminal_names_a_command_that_will_check_nothing_in_the_merge(capsys):
+    night = Night()
+    job = night.job()
+    pull = night.get_item_id(night.join(job, reports=False))
+    branch = night.world.store.issues[pull].branch
+    passed = PassedTests(commit=branch.head, base=branch.base, unchecked_commands=("make lint",))
+    night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, passed=passed)
+    night.settle()
+
+    show_review(to_plain(night.read_review()))
+
+    assert "make lint checked nothing" in capsys.readouterr().out
 
 
 def test_ignored_failures_are_named_and_warned_of_until_a_repair():

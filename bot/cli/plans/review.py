@@ -125,6 +125,8 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
     for issue in pull.issues:
         yield from _describe_issue(issue)
     yield from _describe_later_tests(pull)
+    if pull.test_gap:
+        yield f"  {pull.test_gap}"
 
 
 def _describe_issue(issue: IssueReview) -> Iterator[str]:

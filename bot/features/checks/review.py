@@ -21,8 +21,8 @@ from bot.features.merging.check_summary import summarize_stored_checks
 from bot.features.merging.harms import describe_harmful_landings
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import MergePreview, list_pulls_in_cycle, preview_merge
-from bot.features.merging.tested_texts import announce_test
-from bot.features.merging.testers import preview_merge_test
+from bot.features.merging.tested_texts import announce_gap, announce_test
+from bot.features.merging.testers import find_last_gap, preview_merge_test
 from bot.features.merging.texts import describe_stage, explain_cycle, explain_merging_alone
 from bot.features.runs.plan_review.report import describe_plan_review
 from bot.features.runs.turns.finder import TurnFinder
@@ -145,6 +145,7 @@ def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, l
         has_unread_push=any(head in commits and head != commits[-1] for commits in delivered),
         merge=_describe_merge_request(pull, audience, language),
         merge_test=strip_markdown(announce_test(preview_merge_test(pull, head, state), audience, language)),
+        test_gap=strip_markdown(announce_gap(find_last_gap(pull, head, state), audience, language)),
         pins=_describe_pins(pull, head, audience, language),
         pin_commits=[
             _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins

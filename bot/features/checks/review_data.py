@@ -117,6 +117,8 @@ class PullReview:
     has_unread_push: bool
     merge: MergeProgress | None
     merge_test: str
+    test_gap: str = ""
+    """The sentences that say what its last test has not compared, or empty."""
     pins: PinProgress | None
     pin_commits: list[PinCommit]
     side_branch: bool

@@ -20,10 +20,14 @@ def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -
     if not plan.profile:
         return Markdown("")
     announce = say.late_test_announced if plan.comes_late else say.test_announced
-    sentences = [announce(profile=plan.profile)]
-    if plan.gap:
-        sentences.append(say.gap_announced(gap=describe_gap(plan.gap, audience, language)))
-    return Markdown(" ").join(sentences)
+    return Markdown(" ").join(
+        filter(None, (announce(profile=plan.profile), announce_gap(plan.gap, audience, language)))
+    )
+
+
+def announce_gap(gap: MergeTestGap | None, audience: Audience, language: Language) -> Markdown:
+    """Return the sentences that say what the last test has not compared, if there is anything."""
+    return _TEXTS[language].gap_announced(gap=describe_gap(gap, audience, language)) if gap else Markdown("")
 
 
 def announce_update(pinned: PinnedPull, language: Language) -> Markdown:

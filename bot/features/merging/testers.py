@@ -41,7 +41,7 @@ def plan_merge_test(
             digest = _join_digests(offer.profile, repository, own_offers) or _join_digests(
                 offer.profile, repository, offers
             )
-            gap = _find_last_gap(pull, head, state)
+            gap = find_last_gap(pull, head, state)
             return MergeTestPlan(offer.profile, is_unwrapped=is_unwrapped, gap=gap, commands_digest=digest)
     reason = UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER
     return MergeTestPlan(untested=reason, is_unwrapped=is_unwrapped)
@@ -53,7 +53,7 @@ def _join_digests(profile: str, repository: str, offers: Sequence[MergeTestOffer
     return " ".join(sorted(filter(None, digests)))
 
 
-def _find_last_gap(pull: IssueId, head: str, state: State) -> MergeTestGap | None:
+def find_last_gap(pull: IssueId, head: str, state: State) -> MergeTestGap | None:
     """Return what the newest test of ``pull`` has not compared. That of a merge follows that of its commit."""
     stops = (MergeTestOutcome.FAILED, MergeTestOutcome.CONFLICT)
     tests = [test for test in list_finished_tests(pull, state) if test.outcome not in stops]
