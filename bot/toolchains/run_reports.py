@@ -16,19 +16,26 @@ _ADDRESS = re.compile(r"(?<= at 0x)[0-9a-fA-F]{6,}")
 
 
 def read_test_output(
-    output: str, command: Sequence[str] = (), *, is_complete: bool = True, written: RunReport | None = None
+    output: str,
+    command: Sequence[str] = (),
+    *,
+    is_complete: bool = True,
+    written: RunReport | None = None,
+    writer: OutputReader | None = None,
 ) -> RunReport:
     """Return what one test command says about its tests.
 
     Without ``is_complete``, ``output`` is only the output's end. ``written`` is what the report file says, if
-    there is one: a file that cannot be read has no names.
+    there is one: a file that cannot be read has no names. ``writer`` is the program that was asked for it, if
+    ``command`` does not show that.
     """
     lines = _COLOUR.sub("", output).removeprefix("\ufeff").splitlines()
     text = "".join(f"{line[:_MAX_LINE_LENGTH].rstrip()}\n" for line in lines)
     call = find_suite_call(tuple(command))
     readers = [call.reader] if call.runs_alone else READERS.values()
-    results = [_read_results(reader, text, is_complete) for reader in readers]
-    results = [result for result in results if result.summaries or result.failing or result.is_aborted]
+    by_reader = {reader: _read_results(reader, text, is_complete) for reader in readers}
+    seen = [reader for reader, result in by_reader.items() if result.summaries or result.failing or result.is_aborted]
+    results = [by_reader[reader] for reader in seen]
     summaries = [counts for result in results for counts in result.summaries]
     # A test can print a summary before the real one, or at exit after it. So of several, none is believed.
     counts = summaries[0] if len(summaries) == 1 else None
@@ -44,7 +51,8 @@ def read_test_output(
     if written is None:
         return printed
     # Each run of a program writes the file anew, so it may lack the failures of an earlier one.
-    is_only_report = call.runs_alone or (is_one_run and bool(written.failing or not printed.failing))
+    lacks_failures = printed.failing and not written.failing
+    is_only_report = call.runs_alone or (is_one_run and {*seen} <= {writer or call.reader} and not lacks_failures)
     if not written.has_names or not is_only_report:
         return replace(printed, failing=printed.failing or written.failing, has_names=False)
     return replace(_join_reports(written, printed), has_names=not is_aborted)

@@ -96,6 +96,21 @@ def test_only_a_whole_regular_file_is_a_report(job, fault):
     request.remove_report()
 
 
+@pytest.mark.parametrize(
+    ("folder", "arguments", "reported", "expected"),
+    [("api", (), "api/test_a.py", "test_a.py"), ("", ("api",), "test_a.py", "api/test_a.py")],
+)
+def test_paths_start_at_the_commands_folder_wherever_pytest_has_its_settings(
+    job, folder, arguments, reported, expected
+):
+    request = plan_request(job, ProjectCommand((*PYTEST, *arguments), folder))
+    module = reported.removesuffix(".py").replace("/", ".")
+    request.report_path.write_text(
+        f'<testsuite><testcase classname="{module}" name="b" file="{reported}"/></testsuite>'
+    )
+    assert request.read_report().passing == (f"{expected}::b",)
+
+
 async def test_command_that_a_signal_ends_has_no_names(job):
     script = r"import os; os.write(1, b'1..1\nnot ok 1 - caf\xe9\n'); os._exit(137)"
     report = (await run_test_command(job, ProjectCommand(tuple(build_python_command(script))))).report

@@ -117,6 +117,7 @@ def test_report_behind_a_script_counts_only_if_pytest_ran_once():
     assert read_names(quiet_run, "make", written=read_file("pytest")).has_names
     assert not read_names(quiet_run * 2, "make", written=read_file("pytest")).has_names
     assert not read_names(quiet_run, "make", written=green).has_names
+    assert not read_names(read_output("unittest"), "make", written=read_file("pytest")).has_names
 
 
 def test_faulty_report_takes_the_names_from_a_complete_output():
@@ -157,6 +158,12 @@ def test_malformed_report_is_refused(program, content):
 def test_tap_has_names_only_if_it_keeps_its_plan(output, has_names, failing):
     report = read_names(output)
     assert (report.has_names, report.failing) == (has_names, failing)
+
+
+def test_suite_that_node_does_not_count_is_a_failure():
+    summary = "# pass 1\n# fail 0\n# cancelled 0\n# skipped 0\n# todo 0\n"
+    report = read_names(f"ok 1 - one\nnot ok 2 - cart\n  ---\n  location: './a.js:2:1'\n  ...\n1..2\n{summary}")
+    assert (report.has_names, report.failing) == (True, ("a.js > cart",))
 
 
 def test_names_lose_what_changes_between_runs():

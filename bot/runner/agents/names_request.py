@@ -5,7 +5,7 @@ import re
 import secrets
 import shlex
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents.launch import LaunchJob
@@ -31,6 +31,8 @@ class NamesRequest:
     call: SuiteCall | None = None
     added_options: tuple[tuple[str, str], ...] = ()
     report_path: Path | None = None
+    folder: Path = Path()
+    """The folder in which the command runs."""
 
     def read_report(self) -> RunReport | None:
         """Return what the report file says, or ``None`` if there is none. A faulty one has no names."""
@@ -42,8 +44,29 @@ class NamesRequest:
             # A link could lead to a file that the wrapper hides, and a pipe would never end.
             if not is_link(path) and path.is_file() and path.stat().st_size <= MAX_REPORT_BYTES:
                 with path.open("rb") as file:
-                    return report_format.read(file)
+                    report = report_format.read(file)
+                return self._rebase_paths(report, report_format.path_end) if report_format.path_end else report
         return RunReport()
+
+    def _rebase_paths(self, report: RunReport, path_end: str) -> RunReport:
+        """Return ``report`` with paths that start at the command's folder, as those in the output do."""
+        paths = {name.partition(path_end)[0] for name in (*report.failing, *report.passing)}
+        # The settings are in a folder of the tests that the arguments name, or above it.
+        operands = [word.partition(path_end)[0] for word in self.call.arguments] if self.call else []
+        named = [self.folder / word for word in operands if not word.startswith("-")]
+        roots = dict.fromkeys(
+            (self.folder, *(root for path in (*named, self.folder) for root in (path, *path.parents)))
+        )
+        root = next((root for root in roots if any(os.path.isfile(root / path) for path in paths)), self.folder)  # noqa: PTH113 it raises nothing
+        if root == self.folder:
+            return report
+        rebased = {path: Path(os.path.relpath(root / path, self.folder)).as_posix() for path in paths}
+
+        def rebase(names: tuple[str, ...]) -> tuple[str, ...]:
+            parts = (name.partition(path_end) for name in names)
+            return tuple(rebased[path] + separator + test for path, separator, test in parts)
+
+        return replace(report, failing=rebase(report.failing), passing=rebase(report.passing))
 
     def remove_report(self) -> None:
         if self.report_path:
@@ -89,7 +112,7 @@ def plan_request(job: LaunchJob, command: ProjectCommand) -> NamesRequest:
         elif _can_write_to_files_folder(job):
             path = job.agent_files_folder / name
             given_path = str(path)
-    return NamesRequest(call.build_words(given_path), call, call.build_variables(given_path), path)
+    return NamesRequest(call.build_words(given_path), call, call.build_variables(given_path), path, folder)
 
 
 def _has_own_report(job: LaunchJob, command: ProjectCommand, call: SuiteCall, report_format: ReportFormat) -> bool:

@@ -52,7 +52,13 @@ def _read_ending(
 ) -> SuiteCommandEnding:
     command = ending.command
     text = output.read_text(job)
-    report = read_test_output(text, command.words, is_complete=output.is_complete, written=request.read_report())
+    report = read_test_output(
+        text,
+        command.words,
+        is_complete=output.is_complete,
+        written=request.read_report(),
+        writer=request.call.reader if request.call else None,
+    )
     report = tidy_names(report, command.folder, partial(_clean_names, job))
     if _was_killed(ending):
         report = replace(report, has_names=False)

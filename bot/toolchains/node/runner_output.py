@@ -3,6 +3,7 @@
 import re
 from collections import defaultdict, deque
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from bot.toolchains.suites.conventions import PrintedResults, RunCounts
 from bot.toolchains.suites.summaries import names_each_failure
@@ -32,6 +33,8 @@ def read_node_output(output: str) -> PrintedResults:
         failing = _name_listed_failures(failed_titles, failure_list)
     # The summary also counts a test that fails only because of its subtests.
     has_all_failures = names_each_failure(summaries, [titles[-1] for titles in failed_titles])
+    # It does not count a suite whose own code fails.
+    summaries = [replace(counts, failed=max(counts.failed, len(failing))) for counts in summaries]
     return PrintedResults(
         summaries, failing, names_each_failure=has_all_failures and bool(failing or not failed_titles)
     )

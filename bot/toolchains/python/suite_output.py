@@ -135,7 +135,9 @@ READERS = {
         _read_pytest_output,
         ask_for_names=_ask_pytest_for_names,
         shorten_output=lambda output: _PYTEST_ADDED_LINE.sub("", output),
-        report=ReportFormat(".xml", _read_pytest_report, (*PYTEST_SETTINGS_FILES, ".pytest.ini"), r"junit-?xml"),
+        report=ReportFormat(
+            ".xml", _read_pytest_report, (*PYTEST_SETTINGS_FILES, ".pytest.ini"), r"junit-?xml", path_end="::"
+        ),
         options_variable="PYTEST_ADDOPTS",
     ),
     "unittest": OutputReader(

@@ -67,6 +67,8 @@ class ReportFormat:
     settings_files: tuple[str, ...]
     own_report_pattern: str
     """A regular expression for the arguments or settings with which a project decides on that file itself."""
+    path_end: str = ""
+    """What follows the path in a name, if paths start at the folder of the settings and not at the command's."""
 
 
 @dataclass(frozen=True, slots=True)
