@@ -51,6 +51,14 @@ async def test_pytest_names_all_tests_without_secrets_and_leaves_no_report(job, 
 
 
 @pytest.mark.long
+@pytest.mark.skipif(os.name == "nt", reason="needs env and sh")
+async def test_pytest_writes_its_report_from_a_subfolder_inside_a_wrapper(job):
+    job = replace(job, profile=replace(job.profile, wrapper=("env",)))
+    report = (await run_test_command(job, ProjectCommand(PYTEST, "api"))).report
+    assert (report.has_names, report.passing) == (True, ("test_a.py::test_right",))
+
+
+@pytest.mark.long
 async def test_green_suite_that_refuses_the_options_stays_green(job):
     script = build_python_command(f"{BEHIND_SCRIPT[-1].replace('*sys.argv[1:]', repr('-pno:junitxml'))}")
     (job.workspace / "api" / "test_a.py").write_text("def test_right(): pass")

@@ -131,6 +131,7 @@ def test_faulty_report_takes_the_names_from_a_complete_output():
         b"",
         b"all passed",
         b"<html/>",
+        b'{"testResults": [{"assertionResults": [{"status": "Failed"}]}]}',
         b'<testsuite><testcase name="a"/>',
         b'<testsuite failures="1"><testcase name="a"/></testsuite>',
         b'<!DOCTYPE t [<!ENTITY a "b">]><testsuite><testcase name="&a;"/></testsuite>',

@@ -119,8 +119,10 @@ def _read_jest_report(file: BinaryIO) -> RunReport:
                 failing.append(name)
             elif test.get("status") == "passed":
                 passing.append(name)
-            else:
+            elif test.get("status") in ("pending", "skipped", "todo", "disabled"):
                 skipped += 1
+            else:
+                raise ValueError("the report has a test without a known outcome")
         if results.get("status") == "failed" and len(failing) == earlier_failures:
             failing.append(path)
     counts = RunCounts(passed=len(passing), failed=len(failing), skipped=skipped)
