@@ -65,6 +65,7 @@ from bot.dashboard.review.remarks.unsent import BOX_PREFIX, join_typed_remarks
 from bot.dashboard.runs import pages as run_pages
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
 from bot.dashboard.starting import preflight
+from bot.dashboard.starting.command_forms import join_edited_commands
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import ViewerFactory
@@ -86,7 +87,7 @@ MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
 """The limit for a plan or a proposal. It is more than they need, so that a text which is too long comes back."""
-_LONG_FORM_ROUTES = (TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *REMARK_BUTTONS)
+_LONG_FORM_ROUTES = ("/preflight", TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *REMARK_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
@@ -291,7 +292,8 @@ class Dashboard:
         form = await _read_form(http)
         is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if not is_cross_site:  # An error page gives it back, also if the sign-in has ended.
-            http.state.typed_text = form.get("text") or join_typed_remarks(form) or format_for_copying(form)
+            typed_text = form.get("text") or join_typed_remarks(form) or format_for_copying(form)
+            http.state.typed_text = typed_text or join_edited_commands(form)
         if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:
                 raise self._build_sign_in_error()

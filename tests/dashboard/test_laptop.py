@@ -11,6 +11,7 @@ from bot.cli.up.preflight import LazyMachine
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.dashboard_memory import DashboardMemory
 from bot.dashboard.web import Dashboard
+from bot.features.preflight.report import CommandAction, CommandLines
 from bot.lab.sandbox import acts
 from bot.record.action import WithdrawOwnComment
 from bot.record.inbound import ItemRefreshSweepDue
@@ -97,6 +98,27 @@ def test_only_the_operator_accepts_test_commands_and_only_those_that_were_shown(
     assert Visitor(harness, "anna", ritas).post("/preflight").status_code == 403
     assert "have changed" in Visitor(harness, "anna").post("/preflight", test_offer="old").text
     assert not [*tmp_path.rglob("tests.yml")]
+
+
+def test_only_the_operator_of_ecos_up_changes_a_command_and_only_with_the_forms_token(tmp_path):
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key")
+    key = ":gerivdb/WAZAA"
+    typed = {f"commands-version:{key}": CommandLines().compute_version(), f"test:{key}": "make check"}
+    form = typed | {"commands": f"save:{key}"}
+
+    for action in CommandAction:
+        assert anna.post("/preflight", **form | {"commands": f"{action}:{key}"}).status_code == 403
+    harness.preflight.machine = LazyMachine(Terminal({"HOME": str(tmp_path)}))
+    assert Visitor(harness, "anna", ritas).post("/preflight", **form).status_code == 403
+    assert anna.post("/preflight", **form, csrf="old").status_code == 403
+    assert anna.post("/preflight", commands=f"accept:{key}").status_code == 400
+    assert not [*tmp_path.rglob("tests.yml")]
+
+    assert anna.post("/preflight", **form).is_redirect
+    assert "have changed since" in anna.post("/preflight", **form | {f"test:{key}": "make other"}).text
+    assert "[make, check]" in next(tmp_path.rglob("tests.yml")).read_text()
 
 
 def test_adoption_by_the_button_needs_maintain_rights():

@@ -1,13 +1,18 @@
 """Makes the checks of an approval for all repositories in which work awaits agents."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
 
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.preflight.client import PreflightClient
-from bot.features.preflight.report import BaseTest, PreflightFinding, PreflightRequest, Problem
-from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
+from bot.features.preflight.report import BaseTest, CommandOutcome, PreflightFinding, PreflightRequest, Problem
+from bot.features.preflight.texts import (
+    describe_base_test,
+    describe_command_result,
+    describe_finding,
+    describe_settings,
+)
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
 
@@ -20,11 +25,11 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
         for finding in preflight.findings:
             if finding.problem is not Problem.PAUSED:  # `check_pauses` says more.
                 yield report_preflight_finding(finding)
-        yield from (_report_base_test(test) for test in preflight.base_tests if not test.is_running)
+        yield from _report_base_tests(test for test in preflight.base_tests if not test.is_running)
         try:
             if any(test.is_running for test in preflight.base_tests):
                 print_safe_text("Testing the default branches. Ctrl-C skips that.", err=True)
-            yield from map(_report_base_test, client.wait_for_base_tests(preflight))
+            yield from _report_base_tests(client.wait_for_base_tests(preflight))
         except KeyboardInterrupt:
             yield report_skipped("base", "not all tests of the default branches have ended")
 
@@ -36,6 +41,11 @@ def report_preflight_finding(finding: PreflightFinding) -> DoctorFinding:
     return make_finding(subject, describe_finding(finding))
 
 
-def _report_base_test(test: BaseTest) -> DoctorFinding:
-    make_finding = report_warning if test.has_problem else report_ok
-    return make_finding("base", describe_base_test(test))
+def _report_base_tests(tests: Iterable[BaseTest]) -> Iterator[DoctorFinding]:
+    for test in tests:
+        make_finding = report_warning if test.has_problem else report_ok
+        yield make_finding("base", describe_base_test(test))
+        for result in test.commands:
+            checks_something = result.outcome in (CommandOutcome.PASSES, CommandOutcome.OLD_FAILURES)
+            make_finding = report_ok if checks_something else report_skipped
+            yield make_finding("base", f"{test.repository}: {describe_command_result(result)}")

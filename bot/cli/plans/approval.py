@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 import click
 
+from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.remote import call_as_operator, with_long_deadline
@@ -19,7 +20,7 @@ from bot.features.drafts.needs import list_candidate_drafts
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
-from bot.features.preflight.texts import describe_base_test, describe_finding, describe_settings
+from bot.features.preflight.texts import describe_finding, describe_settings
 from bot.features.runs.arguments import Together
 from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service.requesting import preselect_together
@@ -131,8 +132,7 @@ def _show_preflight(preflight: Preflight) -> None:
 
 
 def _show_base_test(test: BaseTest) -> None:
-    prefix = "Warning: " if test.has_problem else ""
-    _print_line(prefix + describe_base_test(test))
+    print_safe_text("\n".join(format_base_test(test)), err=True)
 
 
 def _print_line(line: str) -> None:

@@ -10,25 +10,28 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bot.cli.agents.repository_commands.base_results import has_base_commands
+from bot.cli.agents.repository_commands.saving import describe_commands
 from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.preflight.base_tests import BaseTester
+from bot.cli.preflight.command_changes import CommandChanger
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage
 from bot.features.preflight.report import (
     BaseTest,
-    PlannedCommands,
+    CommandChange,
+    CommandSearch,
     PlannedReviewer,
     Preflight,
     PreflightFinding,
     Problem,
 )
 from bot.features.preflight.rights import check_token_scopes
+from bot.features.preflight.texts import describe_base_test
 from bot.features.preflight.tools.time_limit import run_quick_check
 from bot.github import reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
-from bot.runner.agents.launch import format_command, gather_secrets
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, load_profiles
 from bot.runner.folder import Folder
 from bot.runner.git.clone import BareClone
@@ -38,7 +41,6 @@ from bot.runner.parts import RunnerParts
 from bot.runner.pulls import UnreadableRepository
 from bot.runner.recorded_profiles import load_recorded_profile
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
-from bot.toolchains.project_command import ProjectCommand
 from bot.vocabulary import RepoName
 
 MAX_PARALLEL_REPOSITORIES = 8
@@ -47,17 +49,29 @@ _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", 
 
 
 class LocalMachine:
-    """Adds to the bot's preflight what only the runner's machine knows. ``on_result`` gets the slow results."""
+    """Adds to the bot's preflight what only the runner's machine knows. ``tell`` prints the slow results."""
 
-    def __init__(self, environment: Mapping[str, str], on_result: Callable[[BaseTest], None] = lambda _: None) -> None:
+    def __init__(self, environment: Mapping[str, str], tell: Callable[[str], None] = lambda _: None) -> None:
         self._environment = environment
-        self._tester = BaseTester(environment, on_result)
+        self._tester = BaseTester(environment, lambda test: tell(describe_base_test(test)))
+        self._changer = CommandChanger(environment, tell)
         self._git_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
 
     def list_base_tests(self) -> tuple[BaseTest, ...]:
         return self._tester.list_tests()
 
+    def list_searches(self) -> tuple[CommandSearch, ...]:
+        return self._changer.list_searches()
+
+    async def change_commands(self, change: CommandChange) -> None:
+        """Do what the operator has asked for. Raises CommandsRefused and Misconfigured."""
+        key = change.profile, change.repository
+        test = next((test for test in self.list_base_tests() if (test.profile, test.repository) == key), None)
+        await self._changer.change(change, test.commands if test else ())
+        await self._tester.follow_profiles()
+
     async def aclose(self) -> None:
+        await self._changer.aclose()
         await self._tester.aclose()
 
     async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight:
@@ -80,7 +94,9 @@ class LocalMachine:
         names = {profile.name for profile in profiles}
         return replace(
             preflight,
-            commands=tuple(self._describe_commands(profile, name) for profile in profiles for name in repositories),
+            commands=tuple(
+                describe_commands(profile, name, self._environment) for profile in profiles for name in repositories
+            ),
             findings=tuple(dict.fromkeys(findings)),
             base_tests=tuple(
                 test
@@ -99,25 +115,13 @@ class LocalMachine:
         A user without any gets a profile that has only the accepted commands.
         """
         environment = self._environment
-        if preflight.agents:
-            names = (agent.profile for agent in preflight.agents)
-            recorded = (load_recorded_profile(name, folder, environment) for name in names)
-            return [*filter(None, recorded)]
+        names = (agent.profile for agent in preflight.agents)
+        recorded = [*filter(None, (load_recorded_profile(name, folder, environment) for name in names))]
+        # The bot also knows a profile that has only planned, or looked for commands.
+        if recorded or any(agent.is_connected for agent in preflight.agents):
+            return recorded
         own = [profile for profile in load_profiles(None, environment).values() if not profile.is_shipped]
         return own or [AgentLaunchProfile("", accepted=load_accepted_tests(environment))]
-
-    def _describe_commands(self, profile: AgentLaunchProfile, repository: str) -> PlannedCommands:
-        secrets = gather_secrets(profile, self._environment, ())
-
-        def format_masked(command: ProjectCommand) -> str:
-            return format_command(replace(command, words=tuple(map(secrets.mask, command.words))))
-
-        return PlannedCommands(
-            profile=profile.name,
-            repository=repository,
-            setup=tuple(map(format_masked, profile.setup_commands_for(repository))),
-            test=tuple(map(format_masked, profile.test_commands_for(repository))),
-        )
 
     async def _check_profile(
         self, profile: AgentLaunchProfile, folder: Folder, repositories: Sequence[str], *, test_bases: bool
@@ -144,10 +148,10 @@ class LocalMachine:
         try:
             remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
             branch = remote.default_branch
-            if not has_base_commands(parts, name):
+            if not has_base_commands(profile, name):
                 self._tester.forget_test(profile.name, name)
             elif test_base and (commit := await _fetch_tip(parts, name, branch)):
-                self._tester.start_test(parts, BaseCommit(name, remote, branch, commit))
+                self._tester.start_test(profile, parts.folder, BaseCommit(name, remote, branch, commit))
             with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
                 clone = BareClone(Path(scratch), parts.workspaces.git, parts.pulls.token)
                 async with self._git_slots:

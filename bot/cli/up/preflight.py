@@ -6,8 +6,7 @@ from typing import TYPE_CHECKING
 
 from bot.cli.terminal import Terminal
 from bot.cli.up.needs import print_with_time
-from bot.features.preflight.report import BaseTest, CommandOffer, Preflight
-from bot.features.preflight.texts import describe_base_test
+from bot.features.preflight.report import BaseTest, CommandChange, CommandOffer, CommandSearch, Preflight
 
 if TYPE_CHECKING:
     from bot.cli.preflight.machine import LocalMachine
@@ -23,9 +22,16 @@ class LazyMachine:
         self._accepting = asyncio.Lock()
 
     async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight:
-        machine_type = await asyncio.to_thread(_import_machine)
-        self._machine = self._machine or machine_type(self._environment, self._print_result)
-        return await self._machine.add_checks(preflight, test_bases=test_bases)
+        machine = await self._load_machine()
+        return await machine.add_checks(preflight, test_bases=test_bases)
+
+    async def change_commands(self, change: CommandChange) -> None:
+        machine = await self._load_machine()
+        async with self._accepting:
+            await machine.change_commands(change)
+
+    def list_searches(self) -> tuple[CommandSearch, ...]:
+        return self._machine.list_searches() if self._machine else ()
 
     def list_base_tests(self) -> tuple[BaseTest, ...]:
         return self._machine.list_base_tests() if self._machine else ()
@@ -45,8 +51,13 @@ class LazyMachine:
         if self._machine:
             await self._machine.aclose()
 
-    def _print_result(self, test: BaseTest) -> None:
-        print_with_time(self._terminal.redaction(describe_base_test(test)))
+    async def _load_machine(self) -> "LocalMachine":
+        machine_type = await asyncio.to_thread(_import_machine)
+        self._machine = self._machine or machine_type(self._environment, self._print_line)
+        return self._machine
+
+    def _print_line(self, line: str) -> None:
+        print_with_time(self._terminal.redaction(line))
 
 
 def _import_machine() -> "type[LocalMachine]":

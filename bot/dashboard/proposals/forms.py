@@ -13,8 +13,9 @@ from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.page import DRAFT_PAGE, describe_draft, narrow_to_readers, read_draft_text
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
 from bot.dashboard.starting.adoption import handle_adoption
+from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
+from bot.dashboard.starting.command_rows import restore_edited_commands
 from bot.dashboard.starting.offers import get_together_choice, record_together_choice
-from bot.dashboard.starting.preflight import accept_test_commands
 from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
     PageOutdated,
@@ -128,10 +129,17 @@ async def _show_form_again(
     if page is None or page.text is None:
         error = problems[0].text if problems else _OUTAGE_MESSAGE
         return await build_ended_page(name, viewer, request.parts, typed, error)
+    if page.preflight and problems:
+        page.preflight["repositories"] = restore_edited_commands(page.preflight["repositories"], request.form)
     return FormPage(DRAFT_PAGE.template, DRAFT_PAGE.title, page, 200)
 
 
 async def _save_draft(form: _Submission) -> str | FormPage:
+    await save_edited_commands(form.viewer, form.request)
+    return await _save_proposal(form)
+
+
+async def _save_proposal(form: _Submission) -> str | FormPage:
     """Save the edits. What is typed or chosen, and is no part of the proposal, stays in the form."""
     await _store_edits(form)
     typed = form.typed
@@ -142,10 +150,10 @@ async def _save_draft(form: _Submission) -> str | FormPage:
     return replace(page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else SAVED_MESSAGE)
 
 
-async def _accept_tests(form: _Submission) -> str | FormPage:
-    """Accept the proposed test commands, and save the edits."""
-    await accept_test_commands(form.viewer, form.request)
-    outcome = await _save_draft(form)
+async def _change_commands(form: _Submission) -> str | FormPage:
+    """Do what a button beside the test commands says, and save the edits."""
+    await handle_command_buttons(form.viewer, form.request)
+    outcome = await _save_proposal(form)
     return f"{outcome}#preflight" if isinstance(outcome, str) else outcome
 
 
@@ -164,6 +172,7 @@ async def _approve_draft(form: _Submission) -> str:
                 "Ask for a revision, or empty those fields and approve."
             )
         )
+    await save_edited_commands(form.viewer, form.request)
     version = await _store_edits(form)
     parts = form.request.parts
     plan = form.draft.item
@@ -206,6 +215,7 @@ async def _revise_draft(form: _Submission) -> str:
         )
     if "<!--" in words:  # The planner would not get what follows.
         raise UserMistake(_HIDDEN_TEXT_MESSAGE)
+    await save_edited_commands(form.viewer, form.request)
     version = await _store_edits(form)
     plan = form.draft.item
     text = calls.build_text(words, plan)
@@ -303,6 +313,6 @@ DRAFT_BUTTONS = {
     "/actions/approve": partial(_handle_form, _approve_draft),
     "/actions/reject": partial(_handle_form, _reject_draft),
     "/actions/save-draft": partial(_handle_form, _save_draft),
-    "/actions/accept-tests": partial(_handle_form, _accept_tests),
+    "/actions/accept-tests": partial(_handle_form, _change_commands),
     "/actions/revise": partial(_handle_form, _revise_draft),
 }

@@ -1,16 +1,25 @@
 """Shows the operator a plan's preflight, above Approve or on a page of its own."""
 
+import asyncio
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TypedDict
 
 from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
+from bot.dashboard.starting.command_forms import handle_command_buttons, list_visible_repositories
+from bot.dashboard.starting.command_rows import RepositoryRow, list_repository_rows
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import Misconfigured, Outage
 from bot.features.checks.review_data import NamedItem
-from bot.features.preflight.report import CommandOffer, Preflight, PreflightRequest, Problem
-from bot.features.preflight.texts import describe_base_test, describe_command_offer, describe_finding, describe_settings
+from bot.features.preflight.report import CommandOffer, PreflightRequest, Problem
+from bot.features.preflight.texts import (
+    describe_base_test,
+    describe_command_offer,
+    describe_finding,
+    describe_search,
+    describe_settings,
+)
 from bot.features.preflight.tools.time_limit import QUICK_CHECK_SECONDS
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
@@ -25,6 +34,8 @@ class PreflightCard(TypedDict):
     """The tests of default branches that have no problem."""
     is_testing: bool
     test_offer: CommandOffer | None
+    repositories: list[RepositoryRow]
+    """The commands of each repository, which only ``ecos up`` knows."""
 
 
 class PreflightPage(TypedDict):
@@ -43,7 +54,13 @@ async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotPar
         return None
     language = parts.state.policy.language
     tests = preflight.base_tests
-    offer = await _offer_test_commands(preflight, parts)
+    searches = parts.preflight.machine.list_searches() if parts.preflight.machine else ()
+    untested = [finding.subject for finding in preflight.findings if finding.problem is Problem.NO_TESTS]
+    # An offer reads a repository's manifests, which is too much for all repositories with work.
+    tested = {planned.repository for planned in preflight.commands if plan and planned.test}.difference(untested)
+    offer, *additions = await asyncio.gather(
+        _fetch_offer(untested, parts), *(_fetch_offer([name], parts) for name in sorted(tested))
+    )
     return {
         "settings": describe_settings(preflight, language),
         "warnings": [
@@ -56,52 +73,45 @@ async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotPar
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),
         "test_offer": offer,
+        "repositories": list_repository_rows(preflight, searches, [*filter(None, additions)], language),
     }
 
 
-async def _offer_test_commands(preflight: Preflight, parts: BotParts) -> CommandOffer | None:
-    untested = [finding.subject for finding in preflight.findings if finding.problem is Problem.NO_TESTS]
-    if untested and parts.preflight and parts.preflight.machine:
+async def _fetch_offer(repositories: list[str], parts: BotParts) -> CommandOffer | None:
+    if repositories and parts.preflight and parts.preflight.machine:
         # Without an offer, the warning names the command that makes one.
         with suppress(Outage, Misconfigured, TimeoutError):
-            return await wait_for(parts.preflight.machine.offer_tests(untested), QUICK_CHECK_SECONDS)
+            return await wait_for(parts.preflight.machine.offer_tests(repositories), QUICK_CHECK_SECONDS)
     return None
-
-
-async def accept_test_commands(viewer: Viewer, request: Request) -> None:
-    """Save the test commands that the form has shown. They will run on the operator's machine."""
-    service = request.parts.preflight
-    if not (viewer.operates and service and service.machine):
-        raise Forbidden(message("Only the operator of ecos up may accept test commands."))
-    repositories = viewer.audience.state.repositories.values()
-    visible = {str(repository.snapshot.name) for repository in repositories}
-    names = sorted(visible.intersection(request.form.get("untested", "").split()))
-    try:
-        is_saved = await service.machine.accept_tests(names, request.form.get("test_offer", ""))
-    except Misconfigured as error:
-        raise UserMistake(str(error)) from None
-    if not is_saved:
-        raise UserMistake(message("The proposed test commands have changed. Read them again."))
 
 
 @dataclass(frozen=True)
 class BaseTestNotice:
-    """A sentence on the test of a default branch."""
+    """A sentence on the test of a default branch, or on an agent's search for its commands."""
 
     text: str
     has_problem: bool
 
 
 def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNotice]:
-    """List for an operator the tests of default branches that still run or have not passed. It starts none."""
+    """List for an operator the tests of default branches that run or have a problem, and the searches of agents."""
     if not (viewer.operates and parts.preflight and parts.preflight.machine):
         return []
-    state = viewer.audience.state
-    visible = {str(repository.snapshot.name) for repository in state.repositories.values()}
+    machine = parts.preflight.machine
+    language = parts.state.policy.language
+    visible = list_visible_repositories(viewer)
+    tests = (test for test in machine.list_base_tests() if test.has_problem or test.outcome is None)
     return [
-        BaseTestNotice(str(describe_base_test(test, parts.state.policy.language)), test.has_problem)
-        for test in parts.preflight.machine.list_base_tests()
-        if test.repository in visible and test.outcome != "passed"
+        *(
+            BaseTestNotice(describe_base_test(test, language), test.has_problem)
+            for test in tests
+            if test.repository in visible
+        ),
+        *(
+            BaseTestNotice(describe_search(search, language), has_problem=not search.is_running)
+            for search in machine.list_searches()
+            if search.repository in visible
+        ),
     ]
 
 
@@ -121,7 +131,7 @@ PAGES = tuple(
         message("Before agents start"),
         "preflight/page.html",
         _show_preflight,
-        action=accept_test_commands,
+        action=handle_command_buttons,
         live=False,
     )
     for path in ("/preflight", "/preflight/{owner}/{repo}/{number:int}")

@@ -1,6 +1,7 @@
 """Defines the request for a preflight and its result, whose commands and paths only the operator may see."""
 
 from enum import StrEnum
+from hashlib import sha256
 from typing import Literal
 
 from bot.api.arguments import Arguments
@@ -69,6 +70,17 @@ class PlannedReviewer:
 
 
 @dataclass(frozen=True, slots=True)
+class CommandLines:
+    """A repository's commands as a person reads and types them: each on one line, with its folder and variables."""
+
+    setup: tuple[str, ...] = ()
+    test: tuple[str, ...] = ()
+
+    def compute_version(self) -> str:
+        return sha256(ascii((self.setup, self.test)).encode()).hexdigest()
+
+
+@dataclass(frozen=True, slots=True)
 class PlannedCommands:
     """The commands with which a profile sets up and tests its work in a repository, without secrets."""
 
@@ -76,6 +88,46 @@ class PlannedCommands:
     repository: str
     setup: tuple[str, ...]
     test: tuple[str, ...]
+    lines: CommandLines = CommandLines()
+    profile_file: str = ""
+    """The file of the profile, if that has commands which count before the accepted ones."""
+
+
+class CommandAction(StrEnum):
+    """What the operator can do with a repository's commands."""
+
+    SAVE = "save"
+    ASK = "ask"
+    """Let the profile's agent search for commands."""
+    ACCEPT = "accept"
+    DISCARD = "discard"
+    """Forget the agent's answer, or stop its search."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommandChange:
+    """The operator's request about the commands of ``repository``."""
+
+    action: CommandAction
+    profile: str
+    repository: str
+    version: str
+    """The version of the lines that the operator saw: the current ones, or those that the agent has found."""
+    typed: CommandLines = CommandLines()
+
+
+@dataclass(frozen=True, slots=True)
+class CommandSearch:
+    """An agent's search for the commands of ``repository``, whose answer no person has accepted yet."""
+
+    profile: str
+    repository: str
+    is_running: bool = True
+    lines: CommandLines = CommandLines()
+    note: str = ""
+    """The agent's own words."""
+    fault: str = ""
+    """Why it has given no answer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,14 +181,16 @@ class BaseTest:
     """How the last run on this commit ended, if one has."""
     is_running: bool = False
     detail: str = ""
-    """The command that failed, or why nothing could be run."""
+    """The first command that failed, or why nothing could be run."""
     log: str = ""
     """The file with the commands' output."""
     commands: tuple[CommandResult, ...] = ()
+    can_be_compared: bool = False
+    """Whether work can be held against this run. Its failures then hold nothing up."""
 
     @property
     def has_problem(self) -> bool:
-        return self.outcome in ("failed", "not-run", "no-test")
+        return self.outcome in ("not-run", "no-test") or (self.outcome == "failed" and not self.can_be_compared)
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,3 +206,7 @@ class Preflight:
     is_machine_checked: bool = False
     """Whether profiles, tests and disk were looked at. A bot does that only under ``ecos up``."""
     reviewers: tuple[PlannedReviewer, ...] = ()
+
+    def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:
+        key = planned.profile, planned.repository
+        return next((test for test in self.base_tests if (test.profile, test.repository) == key), None)

@@ -1,9 +1,11 @@
 """Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
 
+from bot.errors import UserMistake
 from bot.features.preflight.report import (
     BaseTest,
     CommandOffer,
     CommandResult,
+    CommandSearch,
     PlannedAgent,
     Preflight,
     PreflightFinding,
@@ -20,6 +22,17 @@ def _render(macro: str, language: Language, **values: str) -> str:
     # These texts never go to GitHub, whose escapes would garble paths and commands.
     verbatim = {name: Markdown(value) for name, value in values.items()}
     return str(getattr(TEXTS[language], macro)(**verbatim))
+
+
+class CommandsRefused(UserMistake):
+    """Commands were not saved. ``reason`` chooses the sentence, which quotes ``subject`` and ``detail``."""
+
+    def __init__(self, reason: str, subject: str, detail: str = "") -> None:
+        self._values = {"reason": reason, "subject": subject, "detail": detail}
+        super().__init__(self.describe(Language.ENGLISH))
+
+    def describe(self, language: Language) -> str:
+        return _render("refusal", language, **self._values)
 
 
 def describe_finding(finding: PreflightFinding, language: Language = Language.ENGLISH) -> str:
@@ -45,7 +58,7 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     return _render(
         "base_test",
         language,
-        outcome=test.outcome or "",
+        outcome="old-failures" if test.outcome == "failed" and test.can_be_compared else test.outcome or "",
         repository=test.repository,
         branch=test.branch,
         detail=test.detail,
@@ -53,21 +66,37 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     )
 
 
-def describe_command_result(result: CommandResult, language: Language = Language.ENGLISH) -> str:
-    """Name a command, and say how it does on the default branch."""
+def describe_command_outcome(result: CommandResult, language: Language = Language.ENGLISH) -> str:
+    """Say how a command does on the default branch, such as "251 pass, 2 fail already"."""
     return _render(
-        "command_result",
+        "command_outcome",
         language,
-        command=result.command,
-        kind="setup" if result.is_set_up else "test",
         outcome=result.outcome.value,
-        passed=str(result.passed_count or ""),
+        passed=str(result.passed_count),
         failed=str(result.failed_count),
     )
 
 
+def describe_command_result(result: CommandResult) -> str:
+    """Name a command and its outcome on one line, for the terminal and for agents."""
+    return f"{'setup' if result.is_set_up else 'test':<5}  {result.command}: {describe_command_outcome(result)}"
+
+
+def describe_search(search: CommandSearch, language: Language = Language.ENGLISH) -> str:
+    """Say how far an agent's search for commands is."""
+    stage = "running" if search.is_running else "found" if search.lines.test else "nothing"
+    return _render(
+        "search",
+        language,
+        stage="failed" if search.fault else stage,
+        profile=search.profile,
+        repository=search.repository,
+        fault=search.fault,
+    )
+
+
 def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
-    """Return a line for each agent with its limits, and for each repository with its commands."""
+    """Return a line for each agent with its limits, and for each repository whose commands have no results yet."""
     connected = [agent for agent in preflight.agents if agent.is_connected]
     lines = [_describe_agent(agent, language) for agent in connected]
     lines += (
@@ -85,7 +114,7 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
             test=" && ".join(commands.test),
         )
         for commands in preflight.commands
-        if commands.setup or commands.test
+        if (commands.setup or commands.test) and not _has_results(preflight.find_base_test(commands))
     )
     lines += (
         _render("unseen_profile", language, profile=agent.profile)
@@ -93,6 +122,10 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
         if agent.profile not in profiles
     )
     return lines
+
+
+def _has_results(test: BaseTest | None) -> bool:
+    return test is not None and bool(test.commands)
 
 
 def _describe_agent(agent: PlannedAgent, language: Language) -> str:

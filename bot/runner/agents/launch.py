@@ -12,7 +12,13 @@ from pathlib import Path
 from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.runner.agents import environment
-from bot.runner.agents.profiles import PLACEHOLDER_PATTERN, AgentLaunchProfile, SharedPaths, is_relative_program
+from bot.runner.agents.profiles import (
+    PLACEHOLDER_PATTERN,
+    AgentLaunchProfile,
+    RepositorySteps,
+    SharedPaths,
+    is_relative_program,
+)
 from bot.system.places import find_command, find_unsafe_batch_argument
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
@@ -65,6 +71,9 @@ def list_secret_values(
     secret_values = [*tokens, *environment.read_credentials(runner_environment)]
     secret_values += extract_secrets_from_variables(profile_variables)
     secret_values += extract_secrets_from_variables(profile.environment)
+    for steps in (RepositorySteps(profile.setup, profile.test), *profile.repositories.values()):
+        for command in (*(steps.setup or ()), *(steps.test or ())):
+            secret_values += extract_secrets_from_variables(dict(command.variables))
     for previous_word, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
         is_option_value = re.fullmatch(r"--[\w-]+", previous_word) and not word.startswith("-")
         secret_values += extract_secrets_from_variables({previous_word if is_option_value else "": word})

@@ -110,6 +110,7 @@ _CURRENT_COMMANDS_SECTION = """\
 ## The commands so far
 
 Your lists replace these. Keep those that work as they are, mend those that do not, and add what is missing.
+A leading `cd FOLDER &&` and `NAME=value` show a command's folder and variables, and `***` hides a secret.
 """
 
 

@@ -5,6 +5,7 @@
 
 import asyncio
 import os
+import re
 import shutil
 import signal
 import sys
@@ -144,6 +145,21 @@ async def read_page(up, path):
     address = (await up.says("Dashboard: ")).replace("/?", f"{path}?")
     async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
         return (await browser.get(address)).raise_for_status().text
+
+
+@asynccontextmanager
+async def open_dashboard(up):
+    """Yield a client that is signed in, and a function that submits a form."""
+    address = await up.says("Dashboard: ")
+    async with httpx.AsyncClient(
+        base_url=address.partition("/?")[0], follow_redirects=True, trust_env=False, timeout=None
+    ) as browser:
+        csrf = re.findall('name="csrf" value="(.*?)"', (await browser.get(address)).text)[0]
+
+        async def submit(route, **form):
+            return (await browser.post(route, data={"csrf": csrf, **form})).text
+
+        yield browser, submit
 
 
 def make_world(names):

@@ -5,6 +5,7 @@ import re
 import shutil
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from html import unescape
 
 import pytest
 
@@ -12,7 +13,7 @@ from bot.cli.client.ledger import open_ledger_view
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from tests.end_to_end.process import spawn_ecos
-from tests.end_to_end.up.laptop import AGENT, read_page
+from tests.end_to_end.up.laptop import AGENT, open_dashboard, read_page
 from tests.end_to_end.up.tutorial_reader import run_to_its_end
 
 pytestmark = pytest.mark.anyio
@@ -155,3 +156,72 @@ async def test_base_without_any_test_is_a_warning(laptop):
     write_profile(laptop, test=["check"])
     async with propose_split(laptop):
         assert "No test ran for noor/app on main" in (await laptop.run("doctor"))[1]
+
+
+def read_form(page):
+    """Return the hidden fields and the text areas that a browser would send from ``page``."""
+    hidden = re.findall('type="hidden" name="(.*?)" value="(.*?)"', page)
+    areas = re.findall('<textarea name="((?:setup|test):.*?)".*?>(.*?)</textarea>', page, re.DOTALL)
+    return {name: unescape(value) for name, value in (*hidden, *areas)}
+
+
+@pytest.mark.long
+async def test_operator_mends_the_commands_above_approve_by_hand_and_with_the_agent(laptop):
+    key = f"{AGENT}:noor/app"
+    answer = json.dumps({"test": [{"run": ["check", "`<i>`"]}], "note": "<b>Easy."})
+    laptop.install(AGENT, f"{shutil.which('cat')} > {laptop.folder}/prompt; echo '{answer}' > ecos-answer.json")
+    laptop.install("prepare", "echo no luck with $API_KEY; exit 1")
+    laptop.install("check", "exit 0")
+    write_profile(laptop, environment={"API_KEY": KEY})
+    accepted = laptop.folder / "home/.config/ecos/tests.yml"
+    async with propose_split(laptop) as (up, draft), open_dashboard(up) as (browser, submit):
+
+        async def press(button, **typed):
+            form = read_form((await browser.get(f"/drafts/{draft}")).text)
+            return await submit("/actions/accept-tests", **form | typed, commands=f"{button}:{key}")
+
+        refused = await press("save", **{f"test:{key}": "check && check"})
+        assert "is not one command" in refused
+        assert read_form(refused)[f"test:{key}"] == "check && check"
+        await press("save", **{f"setup:{key}": "prepare\r\n", f"test:{key}": "check"})
+        await up.says("noor/app fails on main")
+        page = (await browser.get(f"/drafts/{draft}")).text
+        assert "no luck with ***" in page
+        assert f"Ask {AGENT} to find the commands" in page
+
+        await press("ask")
+        await up.says("proposes commands for noor/app")
+        assert "> no luck with ***" in (laptop.folder / "prompt").read_text()
+        assert "proposes commands for noor/app" in (await browser.get("/")).text
+        page = (await browser.get(f"/drafts/{draft}")).text
+        assert "<code>CI=true check &#39;`&lt;i&gt;`&#39;</code>" in page
+        assert "&lt;b&gt;Easy." in page
+        assert "have changed" in await press("accept", **{f"found-version:{key}": "old"})
+        assert "prepare" in accepted.read_text()
+
+        await press("accept")
+        assert "fails on main" not in (await browser.get("/")).text
+        await up.says("noor/app passes on main")
+        assert "prepare" not in accepted.read_text()
+
+        laptop.install("make", "exit 0")
+        assert "ecos finds further commands: <code>make test</code>" in (await browser.get(f"/drafts/{draft}")).text
+        assert "further commands" not in await press("add")
+        assert re.search(r"check.*make, test", accepted.read_text(), re.DOTALL)
+
+
+@pytest.mark.long
+async def test_warning_goes_when_the_base_is_mended_or_the_profile_has_changed(laptop):
+    laptop.install("check", "test -e mended")
+    write_profile(laptop, test=["check"], setup=["check"])
+    async with propose_split(laptop) as (up, draft), open_dashboard(up) as (browser, _):
+        assert "profiles.yml</code>" in (await browser.get(f"/drafts/{draft}")).text
+        await up.says("noor/app fails on main")
+        up.output = ""
+
+        write_profile(laptop, test=["check"])
+        await up.says("noor/app fails on main")
+        laptop.act(acts.WriteFile, "app", "mended", "")
+
+        await up.says("noor/app passes on main")
+        assert "fails on main" not in (await browser.get("/")).text

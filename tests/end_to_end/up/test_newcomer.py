@@ -1,32 +1,16 @@
 """Somebody whose account has no issue gets from ``ecos up`` to tested work without a second terminal."""
 
 import re
-from contextlib import asynccontextmanager
 
-import httpx
 import pytest
 
 from bot.config.policy import read_policy
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import parse_form_fields
+from tests.end_to_end.up.laptop import open_dashboard
 
 pytestmark = pytest.mark.anyio
 TWO_PHASES = "# Diary\n## Phase 1\n- [ ] core: Store harvests\n## Phase 2\n- [ ] app: Draw a chart"
-
-
-@asynccontextmanager
-async def open_dashboard(up):
-    """Yield a client that is signed in, and a function that submits a form."""
-    address = await up.says("Dashboard: ")
-    async with httpx.AsyncClient(
-        base_url=address.partition("/?")[0], follow_redirects=True, trust_env=False, timeout=None
-    ) as browser:
-        csrf = re.findall('name="csrf" value="(.*?)"', (await browser.get(address)).text)[0]
-
-        async def submit(route, **form):
-            return (await browser.post(route, data={"csrf": csrf, **form})).text
-
-        yield browser, submit
 
 
 @pytest.mark.long

@@ -6,9 +6,14 @@ from bot.cli.agents.repository_commands.lines import format_whole_command
 from bot.errors import UserMistake
 from bot.features.preflight.report import BaseTest, CommandOutcome, CommandResult
 from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import run_suite_on_base
+from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.text.secrets import SecretScanner
+from bot.toolchains.project_command import ProjectCommand
 from bot.vocabulary import RepoName
 
 
@@ -21,44 +26,88 @@ async def fetch_default_branch(parts: RunnerParts, repository: str) -> BaseCommi
     return BaseCommit(repository, remote, remote.default_branch, commit)
 
 
-def has_base_commands(parts: RunnerParts, repository: str) -> bool:
+def has_base_commands(profile: AgentLaunchProfile, repository: str) -> bool:
     """Return whether anything would run on the default branch of ``repository``."""
-    profile = parts.profile
     has_tests = bool(profile.test_commands_for(repository)) and not profile.tests_first
     return has_tests or bool(profile.setup_commands_for(repository))
 
 
 async def run_base_test(parts: RunnerParts, base: BaseCommit) -> BaseTest:
-    """Test ``base`` as the runner does. Raises Outage, OSError and CannotStart."""
+    """Test ``base`` as the runner does, which then knows the result too. Raises Outage and OSError."""
+    profile = parts.profile
     log = parts.folder.get_base_branch_files(base.repository).log
-    quiet_parts = replace(parts, report=lambda _: None)
-    run = await run_suite_on_base(quiet_parts, base, log, with_tests=not parts.profile.tests_first)
-    test = BaseTest(parts.profile.name, base.repository, base.branch, log=str(log))
-    if run.has_passed:
-        return replace(test, outcome="no-test" if run.report.had_no_test else "passed")
-    failure = run.set_up_failure or run.failed_commands[0]
-    command = failure.label
-    outcome = CommandOutcome.SET_UP_FAILS if run.set_up_failure else CommandOutcome.CHECKS_NOTHING
-    result = CommandResult(command, bool(run.set_up_failure), outcome, output=failure.output)
-    return replace(test, outcome="failed", detail=command, commands=(result,))
-
-
-async def list_current_results(parts: RunnerParts, base: BaseCommit) -> tuple[CommandResult, ...]:
-    """Run the commands that ``base`` has now, for the agent that looks for better ones. Raises Outage and OSError."""
-    if not has_base_commands(parts, base.repository):
-        return list_unrun_commands(parts, base.repository)
+    test = BaseTest(profile.name, base.repository, base.branch, log=str(log))
+    secrets = parts.gather_secrets()
     try:
-        return (await run_base_test(parts, base)).commands
+        run = await run_suite_on_base(
+            replace(parts, report=lambda _: None), base, log, with_tests=not profile.tests_first
+        )
     except CannotStart as error:
-        *others, last = list_unrun_commands(parts, base.repository)
-        return *others, replace(last, output=str(error))
+        return replace(test, outcome="not-run", detail=secrets.mask(str(error)))
+    return describe_suite_run(test, run, profile, secrets)
 
 
 def list_unrun_commands(parts: RunnerParts, repository: str) -> tuple[CommandResult, ...]:
     secrets = parts.gather_secrets()
-    setup = parts.profile.setup_commands_for(repository)
-    commands = (*setup, *parts.profile.test_commands_for(repository))
-    return tuple(
-        CommandResult(format_whole_command(command, secrets), position < len(setup), CommandOutcome.NOT_RUN)
-        for position, command in enumerate(commands)
+    return (
+        *(_describe_unrun(row, secrets, is_set_up=True) for row in parts.profile.setup_commands_for(repository)),
+        *(_describe_unrun(row, secrets, is_set_up=False) for row in parts.profile.test_commands_for(repository)),
     )
+
+
+def describe_suite_run(test: BaseTest, run: SuiteRun, profile: AgentLaunchProfile, secrets: SecretScanner) -> BaseTest:
+    """Return ``test`` with the outcome of ``run``, and with a result for each command of ``profile``."""
+    runs = {result.command: result for result in run.commands}
+    tests = (
+        _describe_test(runs[command], secrets)
+        if command in runs
+        else _describe_unrun(command, secrets, is_set_up=False)
+        for command in profile.test_commands_for(test.repository)
+    )
+    set_up = _describe_set_up(run, profile.setup_commands_for(test.repository), secrets)
+    test = replace(test, commands=(*set_up, *tests), can_be_compared=run.can_be_compared)
+    if run.has_passed:
+        return replace(test, outcome="no-test" if run.report.had_no_test else "passed")
+    return replace(test, outcome="failed", detail=(run.set_up_failure or run.failed_commands[0]).label)
+
+
+def _describe_set_up(
+    run: SuiteRun, commands: tuple[ProjectCommand, ...], secrets: SecretScanner
+) -> list[CommandResult]:
+    results = [_describe_unrun(command, secrets, is_set_up=True) for command in commands]
+    failure = run.set_up_failure
+    if failure is None:
+        return [replace(result, outcome=CommandOutcome.PASSES) for result in results]
+    failed = replace(
+        _describe_unrun(failure.command, secrets, is_set_up=True),
+        outcome=CommandOutcome.SET_UP_FAILS,
+        output=_format_output(failure.output, failure.detail, secrets),
+    )
+    if failure.command not in commands:  # A link has added or changed it.
+        return [*results, failed]
+    position = commands.index(failure.command)
+    passed = (replace(result, outcome=CommandOutcome.PASSES) for result in results[:position])
+    return [*passed, failed, *results[position + 1 :]]
+
+
+def _describe_test(run: CommandRun, secrets: SecretScanner) -> CommandResult:
+    counts = run.report.counts
+    result = replace(
+        _describe_unrun(run.command, secrets, is_set_up=False),
+        passed_count=counts.passed if counts else len(run.report.passing),
+    )
+    if run.has_passed and run.checks_something:
+        return replace(result, outcome=CommandOutcome.PASSES)
+    result = replace(result, output=_format_output(run.output, run.detail, secrets))
+    if run.names_its_failures:
+        return replace(result, outcome=CommandOutcome.OLD_FAILURES, failed_count=len(run.report.failing))
+    return replace(result, outcome=CommandOutcome.NO_TEST if run.has_passed else CommandOutcome.CHECKS_NOTHING)
+
+
+def _describe_unrun(command: ProjectCommand, secrets: SecretScanner, *, is_set_up: bool) -> CommandResult:
+    return CommandResult(format_whole_command(command, secrets), is_set_up, CommandOutcome.NOT_RUN)
+
+
+def _format_output(output: str, ending: str, secrets: SecretScanner) -> str:
+    tail = secrets.mask(strip_control_characters(output))[-TAIL_CHARACTERS:].rstrip()
+    return f"{tail}\n--- {ending}".lstrip("\n")

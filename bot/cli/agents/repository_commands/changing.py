@@ -2,39 +2,36 @@
 
 import asyncio
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 
 import click
 
-from bot.cli.agents.local_readings import open_reading_parts
 from bot.cli.agents.repository_commands.base_results import (
     fetch_default_branch,
     has_base_commands,
-    list_current_results,
     run_base_test,
 )
-from bot.cli.agents.repository_commands.lines import format_whole_command
+from bot.cli.agents.repository_commands.lines import format_command_lines
+from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.agents.repository_commands.saving import find_overriding_file, save_commands, save_typed_commands
+from bot.cli.agents.repository_commands.searching import search_commands
 from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.preflight.report import BaseTest
-from bot.features.preflight.texts import describe_base_test, describe_command_result
-from bot.runner.agents.launch import CannotStart, gather_secrets
+from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
     load_accepted_tests,
     locate_accepted_tests,
 )
 from bot.runner.command_finder.answer import FoundCommands
-from bot.runner.command_finder.job import find_commands
 from bot.runner.recorded_profiles import list_likely_profile_names, load_local_profile
-from bot.system.terminal import format_command_line, has_terminal, shell_join, substitute_program_name
+from bot.system.terminal import format_command_line, has_terminal, shell_join
 
-SHOWN_OUTPUT_LINES = 15
 _tell = partial(print_safe_text, err=True)
 
 
@@ -64,7 +61,8 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
         return _ask_agent(environment, repository, profile)
     profile = profile or AgentLaunchProfile("", accepted=load_accepted_tests(environment))
     setup = _read_option(request.setup)
-    save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
+    is_new = save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
+    print_safe_text(f"Saved in {locate_accepted_tests(environment)}" if is_new else "These are the current commands.")
     return _try_saved_commands(environment, profile.name, repository)
 
 
@@ -77,12 +75,8 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
         print_safe_text(f"{profile.name} says: {found.note}")
     if not found.steps.test:
         raise UserMistake(f"{profile.name} has found no command that checks {repository}. Nothing was saved.")
-    secrets = gather_secrets(profile, environment, ())
-    lines = [
-        (kind, format_whole_command(command, secrets))
-        for kind, commands in (("setup", found.steps.setup), ("test", found.steps.test))
-        for command in commands or ()
-    ]
+    shown = format_command_lines(found.steps, gather_secrets(profile, environment, ()))
+    lines = [*(("setup", line) for line in shown.setup), *(("test", line) for line in shown.test)]
     print_safe_text(f"{profile.name} proposes these commands for {repository}, in place of any that it has:")
     print_safe_text("\n".join(f"  {kind:<5}  {line}" for kind, line in lines))
     print_safe_text("A model wrote them after reading the repository, and they would run on this machine. Read each.")
@@ -99,6 +93,7 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
             f"Nothing was saved: only a person accepts a model's commands. To use them, changed or not, run:\n{command}"
         )
     save_commands(profile, repository, found.steps, environment)
+    print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
     return _try_saved_commands(environment, profile.name, repository)
 
 
@@ -116,45 +111,30 @@ def _choose_profile(environment: Mapping[str, str], agent: str | None) -> AgentL
 
 
 async def _find_commands(environment: Mapping[str, str], profile: AgentLaunchProfile, repository: str) -> FoundCommands:
-    """Try the current commands, if there are any, so that the agent learns how they fail. Then ask it."""
-    async with (
-        open_reading_parts(environment, profile.name, _tell) as reading_parts,
-        stay_awake_for_work(environment, has_attempt=lambda: True),
-    ):
-        parts = replace(reading_parts, profile=profile)
-        base = await fetch_default_branch(parts, repository)
-        if has_base_commands(parts, repository):
-            _tell(f"Trying the current commands on {base.branch} first.")
-        return await find_commands(parts, base, await list_current_results(parts, base))
+    async with stay_awake_for_work(environment, has_attempt=lambda: True):
+        return await search_commands(environment, profile, repository, _tell)
 
 
 def _try_saved_commands(environment: Mapping[str, str], profile_name: str, repository: str) -> int:
     """Run the commands on the default branch and show the result. The exit code is 1 if they check nothing there."""
-    print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
     if not profile_name:  # No code runs without a profile, which may have a wrapper.
         print_safe_text("To try them on the default branch, repeat this with --agent PROFILE.")
         return 0
     try:
         test = asyncio.run(_test_default_branch(environment, profile_name, repository))
-    except CannotStart:
-        raise
     except (Misconfigured, Outage, OSError) as error:
         print_safe_text(f"They were not tried on the default branch: {error}")
         return 0
     if test is None:
         return 0
-    print_safe_text(substitute_program_name(describe_base_test(test)))
-    for result in test.commands:
-        print_safe_text(f"  {describe_command_result(result)}")
-        for line in result.output.splitlines()[-SHOWN_OUTPUT_LINES:]:
-            print_safe_text(f"    | {line}")
+    print_safe_text("\n".join(format_base_test(test)))
     return int(test.has_problem)
 
 
 async def _test_default_branch(environment: Mapping[str, str], profile_name: str, repository: str) -> BaseTest | None:
     folder = locate_runner_folder(environment, None).create()
     async with open_runner_parts(environment, load_local_profile(profile_name, folder, environment), folder) as parts:
-        if not has_base_commands(parts, repository):
+        if not has_base_commands(parts.profile, repository):
             return None
         base = await fetch_default_branch(parts, repository)
         _tell(f"Trying them on {base.branch}. Ctrl-C ends that, and they stay saved.")

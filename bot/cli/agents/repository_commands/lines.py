@@ -4,7 +4,9 @@ import re
 from collections.abc import Iterable, Sequence
 
 from bot.config.values import quote_for_error
-from bot.errors import UserMistake
+from bot.features.preflight.report import CommandLines
+from bot.features.preflight.texts import CommandsRefused
+from bot.runner.agents.profiles import RepositorySteps
 from bot.system.terminal import shell_join, shell_quote, shell_split
 from bot.text.secrets import MASK, SecretScanner
 from bot.toolchains.project_command import SHELL_OPERATORS, ProjectCommand
@@ -16,13 +18,22 @@ def format_whole_command(command: ProjectCommand, secrets: SecretScanner) -> str
     """Return ``command`` without secrets, as in ``cd frontend && CI=true npm test``."""
     folder = f"cd {shell_quote(command.folder)} && " if command.folder else ""
     variables = "".join(f"{name}={shell_quote(secrets.mask(value))} " for name, value in command.variables)
-    return folder + variables + shell_join(map(secrets.mask, command.words))
+    line = folder + variables + shell_join(map(secrets.mask, command.words))
+    # A script of several lines in the user's file must come back from a form as it was shown.
+    return "".join(character if character.isprintable() else ascii(character)[1:-1] for character in line)
+
+
+def format_command_lines(steps: RepositorySteps, secrets: SecretScanner) -> CommandLines:
+    return CommandLines(
+        setup=tuple(format_whole_command(command, secrets) for command in steps.setup or ()),
+        test=tuple(format_whole_command(command, secrets) for command in steps.test or ()),
+    )
 
 
 def parse_command_lines(
     lines: Iterable[str], current: Sequence[ProjectCommand], secrets: SecretScanner
 ) -> tuple[ProjectCommand, ...]:
-    """Return the commands that a person has typed. Raises UserMistake.
+    """Return the commands that a person has typed. Raises CommandsRefused.
 
     The unchanged line of a ``current`` command stands for that command, with the secrets that it does not show.
     """
@@ -33,13 +44,13 @@ def parse_command_lines(
 def _parse_line(line: str) -> ProjectCommand:
     shown = quote_for_error(line)
     if not line.isprintable():
-        raise UserMistake(f"{shown} has a control character or an invisible character: type it again")
+        raise CommandsRefused("invisible", shown)
     if MASK in line:
-        raise UserMistake(f"{shown} has {MASK} in place of a secret: type the value again")
+        raise CommandsRefused("masked", shown, MASK)
     try:
         words = shell_split(line)
     except ValueError:
-        raise UserMistake(f"{shown} has a quote that is not closed") from None
+        raise CommandsRefused("open-quote", shown) from None
     folder = ""
     if words[0] == "cd" and words[2:3] == ["&&"]:
         folder = _parse_folder(words[1])
@@ -49,15 +60,12 @@ def _parse_line(line: str) -> ProjectCommand:
         variables[assignment[1]] = assignment[2]
         words = words[1:]
     if not words or words[0] in ("", "cd") or any(word in SHELL_OPERATORS for word in words):
-        raise UserMistake(
-            f"{shown} is not one command, and ecos uses no shell: give each command by itself, "
-            "such as `npm test` or `cd frontend && CI=true npm test`"
-        )
+        raise CommandsRefused("needs-shell", shown)
     return ProjectCommand(tuple(words), folder, tuple(variables.items()))
 
 
 def _parse_folder(path: str) -> str:
     names = re.split(r"[/\\]", path)
     if re.match(r"[~/\\]|[A-Za-z]:", path) or ".." in names:
-        raise UserMistake(f"{quote_for_error(path)} is no folder of the repository: write it from the root")
+        raise CommandsRefused("outside", quote_for_error(path))
     return "/".join(name for name in names if name not in ("", "."))

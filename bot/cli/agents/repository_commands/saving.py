@@ -1,15 +1,38 @@
-"""Saves the commands that a person has typed or accepted, unless their profile's own commands would hide them."""
+"""Says where a repository's commands come from, and saves new ones unless those of the profile would hide them."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from bot.cli.agents.repository_commands.lines import parse_command_lines
+from bot.cli.agents.repository_commands.lines import format_command_lines, parse_command_lines
 from bot.cli.agents.run_control import locate_runner_folder
-from bot.errors import UserMistake
+from bot.features.preflight.report import PlannedCommands
+from bot.features.preflight.texts import CommandsRefused
 from bot.runner.agents.accepted_tests import replace_accepted_commands
-from bot.runner.agents.launch import gather_secrets
+from bot.runner.agents.launch import format_command, gather_secrets
 from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, load_accepted_tests, locate_user_profiles
+from bot.toolchains.project_command import ProjectCommand
+
+
+def describe_commands(profile: AgentLaunchProfile, repository: str, environment: Mapping[str, str]) -> PlannedCommands:
+    """Return the commands that apply to ``repository`` without secrets, and whether the profile's file has some."""
+    secrets = gather_secrets(profile, environment, ())
+    setup = profile.setup_commands_for(repository)
+    test = profile.test_commands_for(repository)
+    own = replace(profile, accepted={})
+    has_own_commands = own.setup_commands_for(repository) or not own.lacks_tests(repository)
+
+    def format_masked(command: ProjectCommand) -> str:
+        return format_command(replace(command, words=tuple(map(secrets.mask, command.words))))
+
+    return PlannedCommands(
+        profile=profile.name,
+        repository=repository,
+        setup=tuple(map(format_masked, setup)),
+        test=tuple(map(format_masked, test)),
+        lines=format_command_lines(RepositorySteps(setup, test), secrets),
+        profile_file=str(_locate_profile_file(profile, environment) or "") if has_own_commands else "",
+    )
 
 
 def find_overriding_file(
@@ -19,10 +42,10 @@ def find_overriding_file(
     changed = replace(profile, accepted={repository.casefold(): steps})
     is_setup_used = steps.setup is None or changed.setup_commands_for(repository) == steps.setup
     is_test_used = steps.test is None or changed.test_commands_for(repository) == steps.test
-    return None if is_setup_used and is_test_used else locate_profile_file(profile, environment)
+    return None if is_setup_used and is_test_used else _locate_profile_file(profile, environment)
 
 
-def locate_profile_file(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Path | None:
+def _locate_profile_file(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Path | None:
     source = locate_runner_folder(environment, None).read_profile_source(profile.name)
     return (source and source.path) or locate_user_profiles(environment)
 
@@ -30,12 +53,9 @@ def locate_profile_file(profile: AgentLaunchProfile, environment: Mapping[str, s
 def save_commands(
     profile: AgentLaunchProfile, repository: str, changes: RepositorySteps, environment: Mapping[str, str]
 ) -> None:
-    """Replace those lists of accepted commands that ``changes`` has. Raises UserMistake and Misconfigured."""
+    """Replace those lists of accepted commands that ``changes`` has. Raises CommandsRefused and Misconfigured."""
     if file := find_overriding_file(profile, repository, changes, environment):
-        raise UserMistake(
-            f"Nothing was saved: the profile {profile.name} has its own commands for {repository}, which count first. "
-            f"Change or remove them in {file}"
-        )
+        raise CommandsRefused("in-profile", repository, str(file))
     accepted = load_accepted_tests(environment).get(repository.casefold(), RepositorySteps())
     steps = RepositorySteps(
         setup=accepted.setup if changes.setup is None else changes.setup,
@@ -51,8 +71,8 @@ def save_typed_commands(
     *,
     setup: Sequence[str] | None,
     test: Sequence[str] | None,
-) -> None:
-    """Replace the lists of commands for which there are lines. Raises UserMistake and Misconfigured."""
+) -> bool:
+    """Replace the lists for which there are lines, and return whether any differs. Raises as ``save_commands``."""
     secrets = gather_secrets(profile, environment, ())
     current_setup = profile.setup_commands_for(repository)
     current_test = profile.test_commands_for(repository)
@@ -61,5 +81,7 @@ def save_typed_commands(
         changes = replace(changes, setup=typed)
     if test is not None and (typed := parse_command_lines(test, current_test, secrets)) != current_test:
         changes = replace(changes, test=typed)
-    if changes != RepositorySteps():
-        save_commands(profile, repository, changes, environment)
+    if changes == RepositorySteps():
+        return False
+    save_commands(profile, repository, changes, environment)
+    return True

@@ -10,7 +10,9 @@ from bot.features.merging.remote_repository import find_remote_repository
 from bot.features.preflight.branch_rules import check_branch_rules
 from bot.features.preflight.report import (
     BaseTest,
+    CommandChange,
     CommandOffer,
+    CommandSearch,
     PlannedAgent,
     Preflight,
     PreflightFinding,
@@ -37,6 +39,11 @@ class RunnerMachine(Protocol):
 
     def list_base_tests(self) -> tuple[BaseTest, ...]: ...
 
+    def list_searches(self) -> tuple[CommandSearch, ...]: ...
+
+    async def change_commands(self, change: CommandChange) -> None:
+        """Do what the operator has asked for. Raises CommandsRefused and Misconfigured."""
+
     async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
         """Propose test commands by the files of ``repositories``. Raises Outage and Misconfigured."""
 
@@ -58,6 +65,8 @@ class PreflightService:
         listing = await self._run_service.list_runs(caller, runs.List())
         state = caller.state
         repos = list_work_repositories(caller, plan)
+        if plan is None:
+            repos = sorted({*repos, *self._list_searched_repositories(caller)})
         profiles = [row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}]
         connected_names = self._find_connected_profiles(caller, plan)
         connected = [row for row in profiles if row.name in connected_names]
@@ -82,6 +91,12 @@ class PreflightService:
 
     async def list_base_tests(self, _: Caller, __: Nothing) -> tuple[BaseTest, ...]:
         return self.machine.list_base_tests() if self.machine else ()
+
+    def _list_searched_repositories(self, caller: Caller) -> list[RepoId]:
+        """List the visible repositories for which an agent's commands await a person, also if their work has ended."""
+        names = {search.repository for search in self.machine.list_searches()} if self.machine else set()
+        repositories = caller.state.repositories.items()
+        return [repo for repo, known in repositories if repo in caller.sees and str(known.snapshot.name) in names]
 
     def _find_connected_profiles(self, caller: Caller, plan: IssueId | None) -> set[str]:
         """Return the profiles of the connected runners, without those that were started for other work."""

@@ -1,0 +1,18 @@
+"""Formats the test of a default branch for the terminal."""
+
+from bot.features.preflight.report import BaseTest, CommandOutcome
+from bot.features.preflight.texts import describe_base_test, describe_command_result
+from bot.system.terminal import substitute_program_name
+
+SHOWN_OUTPUT_LINES = 12
+
+
+def format_base_test(test: BaseTest) -> list[str]:
+    """Return a line for each command, with the last output of one that checks nothing, and then the outcome."""
+    lines = [f"The commands of {test.repository} on {test.branch}:"] if test.commands else []
+    for result in test.commands:
+        lines.append(f"  {describe_command_result(result)}")
+        if result.outcome is not CommandOutcome.OLD_FAILURES:
+            lines += (f"    | {line}" for line in result.output.splitlines()[-SHOWN_OUTPUT_LINES:])
+    prefix = "Warning: " if test.has_problem else ""
+    return [*lines, prefix + substitute_program_name(describe_base_test(test))]

@@ -1,0 +1,68 @@
+"""Each command is shown with its result on the default branch."""
+
+import pytest
+
+from bot.cli.agents.repository_commands.base_results import describe_suite_run
+from bot.cli.agents.repository_commands.printing import format_base_test
+from bot.cli.agents.repository_commands.saving import describe_commands
+from bot.features.preflight.report import BaseTest
+from bot.features.preflight.texts import describe_command_outcome
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.text.secrets import SecretScanner
+from bot.toolchains.project_command import ProjectCommand, place_in_root
+from bot.toolchains.suites.conventions import RunCounts, RunReport
+from bot.vocabulary import Language
+
+KEY = "the-key-of-the-gateway"
+SETUP = place_in_root(("uv", "sync"), ("npm", "ci"), ("generate",))
+PYTEST, LINT, BUILD = TESTS = place_in_root(("pytest",), ("lint",), ("build",))
+OLD_FAILURES = CommandRun(PYTEST, "pytest", False, RunReport(RunCounts(251, 2), ("a", "b"), has_names=True))
+RED_LINT = CommandRun(LINT, "lint", False, detail="it exited with code 1", output=f"\x1b[31mbad {KEY}\n")
+
+
+def describe(run):
+    profile = AgentLaunchProfile("kilo", setup=SETUP, test=TESTS)
+    return describe_suite_run(BaseTest("kilo", "acme/api", "main"), run, profile, SecretScanner([KEY]))
+
+
+def test_red_base_that_can_be_compared_is_no_warning():
+    test = describe(SuiteRun((OLD_FAILURES, RED_LINT, CommandRun(BUILD, "build", True))))
+
+    assert (test.outcome, test.has_problem) == ("failed", False)
+    _, *lines, sentence = format_base_test(test)
+    assert "They hold nothing up" in sentence
+    assert lines[len(SETUP) :] == [
+        "  test   pytest: 251 pass, 2 fail already",
+        "  test   lint: fails already, and names no test, so it checks nothing",
+        "    | bad ***",
+        "    | --- it exited with code 1",
+        "  test   build: passes",
+    ]
+    assert describe_command_outcome(test.commands[-3], Language.FRENCH) == "251 réussissent, 2 échouent déjà"
+
+
+@pytest.mark.parametrize(
+    ("run", "outcomes"),
+    [
+        (SuiteRun((RED_LINT,)), "passes passes passes not-run checks-nothing not-run"),
+        (
+            SuiteRun(set_up_failure=SetUpFailure(SETUP[1], "npm ci", "it exited with code 1")),
+            "passes set-up-fails not-run not-run not-run not-run",
+        ),
+    ],
+)
+def test_base_on_which_nothing_can_be_compared_is_a_warning_that_names_the_way_on(run, outcomes):
+    test = describe(run)
+
+    assert test.has_problem
+    assert [result.outcome for result in test.commands] == outcomes.split()
+    assert "`ecos run tests acme/api --ask-agent`" in format_base_test(test)[-1]
+
+
+def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
+    profile = AgentLaunchProfile("kilo", test=(ProjectCommand(("check",), variables=(("API_KEY", KEY),)),))
+
+    planned = describe_commands(profile, "acme/api", {"HOME": str(tmp_path)})
+
+    assert planned.lines.test == ("API_KEY='***' check",)
