@@ -72,6 +72,10 @@ def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> Aware
             pull, run, state
         ) and not is_held_by_library_branch(pull, state):
             return AwarenessRuleId.RERUN
+        case CheckFailureCause.WORK | CheckFailureCause.DOUBTED if run.doubted_at and needs_person_to_rerun(
+            pull, run, state
+        ):
+            return AwarenessRuleId.RERUN
         case _:
             return None
 
@@ -93,7 +97,8 @@ def build_check_template_values(signal: AwarenessSignal, audience: Audience) -> 
     repository = state.repositories[pull.repo].snapshot.name
     name = audience.words(run.name) if run and run.name else None
     is_after_merge = run is not None and blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED
-    cause = {"after_merge": is_after_merge} if signal.rule is AwarenessRuleId.RERUN else {}
+    is_doubted = run is not None and bool(run.doubted_at)
+    cause = {"after_merge": is_after_merge, "doubted": is_doubted} if signal.rule is AwarenessRuleId.RERUN else {}
     return {
         **cause,
         "repository": audience.render_repo_name(pull.repo),

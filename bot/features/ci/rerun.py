@@ -1,7 +1,7 @@
 """Re-runs a failed workflow of an agent's pull request when the pull request was not to blame for the failure.
 
 That is the case if the run never started, if the base has passed since, or if a dependency has been merged
-since and the checks of its default branch have ended.
+since and the checks of its default branch have ended. It may be the case if an agent found nothing to mend.
 
 https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
 """
@@ -9,10 +9,10 @@ https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-wor
 from bot.frozen import replace
 from bot.github.ci import WorkflowRun
 from bot.github.limits import MINUTE
-from bot.github.objects import parse_shape
+from bot.github.objects import Pull, parse_shape
 from bot.github.port import Call
 from bot.github.reader import build_repository_path
-from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
+from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -68,6 +68,8 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
         blame = blame_failure(run)
         if blame is CheckFailureCause.DEPENDENCY_MERGED and not is_held_by_library_branch(pull, state):
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + RERUN_DELAY_AFTER_MERGE_MS)
+        elif blame is CheckFailureCause.DOUBTED:
+            planned[RerunDue(pull, run.id, run.attempt)] = run.doubted_at
         elif blame in (CheckFailureCause.NOT_STARTED, CheckFailureCause.BASE_PASSED):
             # This backoff spreads the 50 attempts that GitHub allows over the 30 days in which it allows them.
             backoff = run.attempt**2 * MINUTE
@@ -95,24 +97,42 @@ def _skip_outdated_rerun(task: WriteTask, state: State) -> WritePerformed | None
 
 
 async def _send_rerun(task: WriteTask) -> WriteResult:
-    """Ask GitHub to re-run the failed jobs, unless a later attempt has already begun."""
-    assert isinstance(task.action, RerunFailedJobs), "no other action is written here"
-    path = f"{build_repository_path(task.repo)}/actions/runs/{task.action.run}"
-    response = await send_and_classify(task, Call(task.installation, "GET", path), _parse_run_attempt)
-    if isinstance(response, CallSuccess):
-        if response.body > task.action.attempt:
-            return WritePerformed(response.status, already=True)
-        call = Call(task.installation, "POST", f"{path}/rerun-failed-jobs", body={})
-        response = await send_and_classify(task, call)
-    if isinstance(response, CallSuccess):
-        return WritePerformed(response.status, request_id=response.request_id)
-    if isinstance(response, PermanentRefusal):  # ecos asks for no right to do this, so a refusal is no fault.
-        return WritePerformed(response.status, already=True)
-    return postpone_or_give_up(task, response)
+    """Ask GitHub to re-run the failed jobs, unless a later attempt has begun or the pull request has moved on."""
+    action = task.action
+    assert isinstance(action, RerunFailedJobs), "no other action is written here"
+    repository_path = build_repository_path(task.repo)
+    run_path = f"{repository_path}/actions/runs/{action.run}"
+    run = await send_and_classify(task, Call(task.installation, "GET", run_path), _parse_run)
+    if not isinstance(run, CallSuccess):
+        return _settle_failed_call(task, run)
+    if run.body.run_attempt > action.attempt:
+        return WritePerformed(run.status, already=True)
+    # An agent may have called `done` just after a push that ecos has yet to see.
+    pull_call = Call(task.installation, "GET", f"{repository_path}/pulls/{action.item.number}")
+    head = await send_and_classify(task, pull_call, _parse_head_commit)
+    if not isinstance(head, CallSuccess):
+        return _settle_failed_call(task, head)
+    if head.body != run.body.head_sha:
+        return WritePerformed(head.status, already=True)
+    response = await send_and_classify(task, Call(task.installation, "POST", f"{run_path}/rerun-failed-jobs", body={}))
+    if not isinstance(response, CallSuccess):
+        return _settle_failed_call(task, response)
+    return WritePerformed(response.status, request_id=response.request_id)
 
 
-def _parse_run_attempt(body: object) -> int:
-    return parse_shape(body, WorkflowRun, "a workflow run").run_attempt
+def _settle_failed_call(task: WriteTask, failure: PermanentRefusal | RetryLater) -> WriteResult:
+    if isinstance(failure, PermanentRefusal):  # ecos asks for no right to do this, so a refusal is no fault.
+        return WritePerformed(failure.status, already=True)
+    return postpone_or_give_up(task, failure)
+
+
+def _parse_run(body: object) -> WorkflowRun:
+    return parse_shape(body, WorkflowRun, "a workflow run")
+
+
+def _parse_head_commit(body: object) -> str | None:
+    head = parse_shape(body, Pull, "a pull request").head
+    return head.sha if head else None
 
 
 def _record_rerun_response(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

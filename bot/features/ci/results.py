@@ -68,6 +68,8 @@ def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Insta
     item = fact.item
     run = fact.run
     stored_runs = CI_RUNS.of(branch).get(item, ())
+    if any(_is_doubted_predecessor(other, run) for other in stored_runs):
+        run = replace(run, was_doubted=True)
     newest = [run, *(other for other in stored_runs if _build_workflow_key(other) != _build_workflow_key(run))]
     if item.number:
         newest = [other for other in newest if other.commit == run.commit]
@@ -80,6 +82,16 @@ def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Insta
             *unmatched[-MAX_UNMATCHED_RUNS_PER_REPO:],
         ]
     CI_RUNS.put(branch, item, tuple(sorted(newest, key=_build_workflow_key)), index)
+
+
+def _is_doubted_predecessor(earlier: RunSnapshot, run: RunSnapshot) -> bool:
+    """Return whether ``run`` follows ``earlier`` on the same commit, after an agent has found nothing to mend."""
+    return (
+        bool(earlier.doubted_at or earlier.was_doubted)
+        and earlier.commit == run.commit
+        and _build_workflow_key(earlier) == _build_workflow_key(run)
+        and rank_run(earlier) < rank_run(run)
+    )
 
 
 def _move_runs_to_repository(branch: State, fact: RunsOutdated, index: Index, now: Instant) -> None:

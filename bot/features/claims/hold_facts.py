@@ -53,6 +53,8 @@ class AskCalled(FeatureInbound):
     """Whether the caller proposes to drop the issue."""
     unchanged_in: IssueId | None = None
     """The plan in whose joint run the caller found that the issue needs no change."""
+    found_nothing_to_mend: bool = False
+    """Whether ``text`` says that no change is needed, in place of asking something."""
 
 
 @kind("answer-submitted")

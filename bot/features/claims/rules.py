@@ -27,6 +27,7 @@ from bot.features.claims.inbounds import AgentChanged, WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefusalReason, WorkRefused
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.facts import RepairBegun
+from bot.features.claims.repairs.second_run import doubt_failures
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, TerminalCommandAnswered
@@ -89,7 +90,7 @@ def evaluate_work_call(
     if isinstance(outcome, WorkRefusalReason):
         return WorkRefused(call.item, outcome, find_taken_reason(call.item, state))
     if call.verb is WorkCallVerb.DONE:
-        outcome += repairs.finish_repair(call, state)
+        outcome += (*repairs.finish_repair(call, state), *doubt_failures(call.item, state, now))
     if call.waits:
         outcome += repairs.uncount_postponed_repair(call.item, state)
     if call.text and call.verb is not WorkCallVerb.FILE:

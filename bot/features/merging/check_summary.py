@@ -53,7 +53,7 @@ def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckS
     excused = {
         (run.page_path, convert_stored_run(run, audience.words).name)
         for run in list_failed_head_runs(pull, audience.state)
-        if blame_failure(run) is not CheckFailureCause.WORK
+        if blame_failure(run) not in (CheckFailureCause.WORK, CheckFailureCause.DOUBTED)
     }
     failed = [
         FailedCheckRow(

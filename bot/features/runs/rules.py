@@ -12,6 +12,7 @@ from bot.features.claims.messages import WorkRefused
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.counting import count_failed_repairs
 from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.claims.repairs.second_run import doubt_failures
 from bot.features.claims.repairs.tracking import record_pull_maker
 from bot.features.claims.rules import evaluate_work_call
 from bot.features.runs import joint_rules, push_rules
@@ -306,9 +307,16 @@ def find_need_after_attempt(
         return None
     if ended.ending in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS, *INTERRUPTIONS):
         return None
+    if _doubt_failures(ended, state, now):  # If they fail again, the next start asks.
+        return None
     budget = build_budget(ended.profile, state, now, booking.declared)
     run = apply_attempt_end(run, ended, booking.turn, now)
     return _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(run, is_repair=booking.turn)
+
+
+def _doubt_failures(ended: AttemptEnded, state: State, now: Instant) -> tuple[Fact, ...]:
+    """Return the facts that have the failed checks run once more, if the attempt was a repair that changed nothing."""
+    return doubt_failures(ended.item, state, now) if ended.ending is AgentAttemptEnding.NO_CHANGE else ()
 
 
 def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
@@ -357,7 +365,7 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
         return Decision((ended,))
     release_facts = (*repairs.uncount_postponed_repair(item, state), ClaimEnded(item, End.RELEASED, waits=True))
     need = find_need_after_attempt(ended, booking, state, situation.now)
-    return Decision((ended, *release_facts)) + (
+    return Decision((ended, *release_facts, *_doubt_failures(ended, state, situation.now))) + (
         _decide_question(call, need, claim.holder, item) if need else EMPTY_DECISION
     )
 

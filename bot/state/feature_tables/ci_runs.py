@@ -34,6 +34,8 @@ class CheckFailureCause(Enum):
     """The pull request was built on another one, which CI cannot see yet: it is unmerged, or not yet pinned."""
     DEPENDENCY_MERGED = auto()
     """The check began before a pull request that this one was built on was merged."""
+    DOUBTED = auto()
+    """An agent found nothing to mend, and the check runs once more."""
 
 
 @kind("run-observed")
@@ -122,6 +124,13 @@ def list_recent_runs(repo: RepoId, state: State) -> list[RunSnapshot]:
 
 def blame_failure(run: RunSnapshot) -> CheckFailureCause:
     """Return what caused the failed CI ``run`` of a pull request to fail. No other code decides that."""
+    cause = _find_cause_outside_work(run)
+    is_doubted = cause is CheckFailureCause.WORK and run.doubted_at and not run.rerun_refused
+    return CheckFailureCause.DOUBTED if is_doubted else cause
+
+
+def _find_cause_outside_work(run: RunSnapshot) -> CheckFailureCause:
+    """Return the cause that CI, a dependency or the base explains, or else ``WORK``."""
     if not run.started:
         return CheckFailureCause.NOT_STARTED
     if run.basis == FOREVER:

@@ -111,6 +111,16 @@ class Request:
 
 
 @dataclass(frozen=True, slots=True)
+class WithheldQuestion:
+    """An agent's report that the failed checks need no change, which is posted if they fail a second time."""
+
+    item: IssueId
+    by: ClaimHolder
+    text: TextId
+    notified: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class RepairState:
     """The reviews, repair requests and repair attempts of one open pull request."""
 
@@ -135,6 +145,7 @@ class RepairState:
     """The workflows that failed when the repairs in ``attempts`` began."""
     resets: int = 0
     """How often ``attempts`` was reset since a person last asked for a repair."""
+    withheld_question: WithheldQuestion | None = None
 
 
 EMPTY_REPAIR_STATE = RepairState()
@@ -194,11 +205,18 @@ def format_check_key(run: RunSnapshot) -> str:
     return f"{run.workflow}:{run.commit}"
 
 
+def format_failure_key(run: RunSnapshot) -> str:
+    """Return the key of the cause that ``run`` gives if the pull request is to blame for its failure."""
+    return f"run:{format_check_key(run)}"
+
+
 def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     """List the failed checks of ``pull`` that a push can repair.
 
     The other failures wait for CI, for the base branch or for a dependency.
     """
+    if get_repair_state(pull, state).withheld_question:
+        return []
     failed_ci_runs = [*list_failed_head_runs(pull, state)]
     if failed_ci_runs and (
         may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.head_commits[pull], state)
@@ -209,7 +227,7 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
         blame = blame_failure(run)
         check_key = format_check_key(run)
         if blame is CheckFailureCause.WORK:
-            repairable.append(RepairCause(f"run:{check_key}", RepairReason.FAILED, run.at))
+            repairable.append(RepairCause(format_failure_key(run), RepairReason.FAILED, run.at))
         elif blame is CheckFailureCause.BASE_FIXED and run.base_fix:
             repairable.append(
                 RepairCause(f"{RepairReason.BASE_FIXED}:{check_key}", RepairReason.BASE_FIXED, run.base_fix.at)
@@ -335,6 +353,12 @@ def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:
         if has_attempts_left and list_repair_causes(pull, state) and find_issue_for_repair(pull, state) == item:
             return pull
     return None
+
+
+def has_withheld_question(item: IssueId, state: State) -> bool:
+    """Return whether a question about the issue ``item`` waits for the second run of failed checks."""
+    questions = (get_repair_state(pull, state).withheld_question for pull in find_closing_items(item, state))
+    return any(question and question.item == item for question in questions)
 
 
 def is_repair_given_up(pull: IssueId, state: State) -> bool:

@@ -9,6 +9,7 @@ from itertools import islice
 from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused, QuestionAsked, QuestionPosted
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
+from bot.features.claims.repairs.second_run import doubt_failures, withhold_question
 from bot.features.claims.rules import evaluate_work_call
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -19,6 +20,7 @@ from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.repairs import WithheldQuestion
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_link_items
@@ -44,17 +46,7 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(release_outcome, WorkRefused):
         return Decision((TerminalCommandAnswered((release_outcome,)),))
     if isinstance(inbound, AskCalled):
-        question_fact = QuestionAsked(
-            item, inbound.by, inbound.text, inbound.not_planned, unchanged_in=inbound.unchanged_in
-        )
-        post = QuestionPosted(
-            inbound.by,
-            inbound.text,
-            inbound.notified,
-            inbound.not_planned,
-            needs_no_change=inbound.unchanged_in is not None,
-        )
-        return Decision((*release_outcome, question_fact, TerminalCommandAnswered(())), (Reply(item, (post,)),))
+        return _decide_question(inbound, release_outcome, situation) + Decision((TerminalCommandAnswered(()),))
     if not may_link_items(state, item, inbound.blocker):
         return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if would_create_cycle(item, inbound.blocker, _build_callers_work_view(inbound, state)):
@@ -62,6 +54,22 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
     link = Link(item, Relation.DEPENDS_ON, inbound.blocker)
     declared = LinkAddedByCommand(link, Origin(item), inbound.provenance, situation.now)
     return Decision((*release_outcome, declared, TerminalCommandAnswered(())))
+
+
+def _decide_question(call: AskCalled, release_facts: tuple[Fact, ...], situation: Situation) -> Decision:
+    """Release the claim, and post the question, unless a second run of failed checks may make it needless."""
+    item = call.item
+    doubts = doubt_failures(item, situation.known, situation.now) if call.found_nothing_to_mend else ()
+    facts = (*release_facts, *doubts)
+    if doubts:
+        question = WithheldQuestion(item, call.by, call.text, call.notified)
+        if withheld := withhold_question(question, doubts[0].item, situation.with_facts_applied(facts).known):
+            return Decision((*facts, withheld))
+    asked = QuestionAsked(item, call.by, call.text, call.not_planned, unchanged_in=call.unchanged_in)
+    post = QuestionPosted(
+        call.by, call.text, call.notified, call.not_planned, needs_no_change=call.unchanged_in is not None
+    )
+    return Decision((*facts, asked), (Reply(item, (post,)),))
 
 
 def evaluate_release(call: BlockCalled | AskCalled, state: State, now: Instant) -> tuple[Fact, ...] | WorkRefused:

@@ -27,6 +27,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.visibility import may_readers_know
@@ -120,9 +121,13 @@ class HoldTools:
             notified=notified,
             not_planned=not_planned,
             unchanged_in=unchanged_in,
+            found_nothing_to_mend=not not_planned and says_no_change_is_needed(question),
         )
         if refusal := await self._submit_call(caller, call, text):
             return refusal
+        if has_withheld_question(item, caller.state):
+            message = "Your claim has ended. ecos runs the failed jobs once more, and asks a person if they fail again."
+            return build_success(message, caller.describe_status(item))
         condition = "confirms that it is not planned" if not_planned else "answers; `inbox` tells you"
         message = f"Your claim has ended. {caller.format_item_name(item)} is on hold until a person {condition}."
         if not_notified := sorted(mentioned_logins.keys() - {login.casefold() for login in notified}):

@@ -10,6 +10,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
@@ -30,6 +31,8 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
     work = caller.build_work_model()
     if questions and not questions[-1].settled:
         return AgentAttemptEnding.ASKED, "it asked a person"
+    if has_withheld_question(item, state) and rules.find_booking_claim(booking, state) is None:
+        return AgentAttemptEnding.ASKED, "it found nothing to mend, so the failed checks run once more"
     if work.get_status(item) is WorkStatus.ON_HOLD:
         return AgentAttemptEnding.STOPPED, "the issue is on hold"
     if work.get_status(item) is WorkStatus.BLOCKED:

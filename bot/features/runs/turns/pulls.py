@@ -13,6 +13,7 @@ from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
+    get_repair_state,
     is_agent_pull,
     is_repair_given_up,
     list_open_repair_requests,
@@ -71,5 +72,7 @@ def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
     """Return whether a check of ``pull`` did not start, failed because of the base, or is to run again."""
+    if get_repair_state(pull, state).withheld_question:
+        return True
     blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
     return bool(blames - {CheckFailureCause.WORK, CheckFailureCause.DEPENDENCY_UNMERGED})
