@@ -1,7 +1,9 @@
 """Lists the ledgers that released versions left, and provides a data folder for each."""
 
 import tarfile
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -16,10 +18,24 @@ LEFT = {
     "0a5284c1-polling": "ledger",
     "0a5284c1-runs": "ledger",
     "259d1766-together": "ledger",
+    "84d507c3-review": "ledger",
+    "84d507c3-notes": "ledger",
 }
 """Each archive, with the data folder in it that is opened."""
 LEDGERS = OWN_DATA / "ledgers"
 """The archives, and what each release told of them: its ``ecos status --json``, and the output of ``told.py``."""
+
+
+def find_losses(then: Any, now: Any, path: str = "") -> Iterator[str]:
+    """Describe each value of the JSON ``then`` that ``now`` lacks or has changed. New fields are no loss."""
+    if isinstance(then, dict) and isinstance(now, dict) and then:
+        for name, value in then.items():
+            yield from find_losses(value, now.get(name, "missing"), f"{path}.{name}")
+    elif isinstance(then, list) and isinstance(now, list) and len(then) == len(now):
+        for index, value in enumerate(then):
+            yield from find_losses(value, now[index], f"{path}[{index}]")
+    elif then != now:
+        yield f"{path}: {then} became {now}"
 
 
 @pytest.fixture

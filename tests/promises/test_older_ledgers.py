@@ -3,7 +3,7 @@
 import json
 import sqlite3
 import tarfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from contextlib import closing
 from functools import partial
 from pathlib import Path
@@ -22,7 +22,7 @@ from bot.record.fact import PlanEntry
 from bot.state import snapshot
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, run_ecos_serve
-from tests.promises.older_ledgers_harness import LEDGERS, LEFT
+from tests.promises.older_ledgers_harness import LEDGERS, LEFT, find_losses
 from tests.promises.older_ledgers_harness import data as data
 from tests.promises.told import describe_ledger
 
@@ -31,8 +31,8 @@ pytestmark = pytest.mark.anyio
 
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
-POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766"))]
-"""Left by a bot with a user's token. They have claims, questions, runs, a split, a joint run and a request to merge."""
+POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d507c3"))]
+"""Left by a bot with a user's token. They have claims, questions, splits, runs, reviews and a request to merge."""
 
 
 def marked(names: Iterable[str]) -> list[object]:
@@ -44,18 +44,6 @@ def marked(names: Iterable[str]) -> list[object]:
 def left(request: pytest.FixtureRequest) -> str:
     name: str = request.param
     return name
-
-
-def find_losses(then: Any, now: Any, path: str = "") -> Iterator[str]:
-    """Describe each value of the JSON ``then`` that ``now`` lacks or has changed. New fields are no loss."""
-    if isinstance(then, dict) and isinstance(now, dict) and then:
-        for name, value in then.items():
-            yield from find_losses(value, now.get(name, "missing"), f"{path}.{name}")
-    elif isinstance(then, list) and isinstance(now, list) and len(then) == len(now):
-        for index, value in enumerate(then):
-            yield from find_losses(value, now[index], f"{path}[{index}]")
-    elif then != now:
-        yield f"{path}: {then} became {now}"
 
 
 def query_file(file: Path, sql: str, *values: object) -> list[Any]:
@@ -75,7 +63,7 @@ def parse_state(saved: bytes) -> Any:
     return state | {"tables": tables, "versions": dict(state["versions"])}
 
 
-@pytest.mark.parametrize("left", POLLED)
+@pytest.mark.parametrize("left", [name for name in POLLED if name != "84d507c3-review"])  # It has no snapshot.
 def test_state_rebuilt_from_old_ledger_contains_everything_in_its_snapshot(data: Path) -> None:
     ((saved,),) = query_file(data / "ledger.sqlite", "SELECT blob FROM snapshots")
     with LedgerReader(data / "ledger.sqlite") as history:
@@ -84,7 +72,7 @@ def test_state_rebuilt_from_old_ledger_contains_everything_in_its_snapshot(data:
     assert list(find_losses(parse_state(saved), parse_state(folded))) == []
 
 
-@pytest.mark.parametrize("left", POLLED)
+@pytest.mark.parametrize("left", [name for name in POLLED if name != "84d507c3-notes"])  # It stores no such text.
 def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own(data: Path) -> None:
     texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
     seals = [seal for row in texts if (seal := find_seal(row[2].decode()))]

@@ -23,8 +23,7 @@ from tests.runner.attempts_harness import list_attempt_endings
 
 pytestmark = pytest.mark.anyio
 
-RELEASE = "259d1766"
-RELEASE_RULES_VERSION = 9
+RULES_VERSION_BY_RELEASE = {"259d1766": 9, "84d507c3": 10}
 CREATE, REDEEM, SELL = ISSUES = "shop/api#2", "shop/api#3", "shop/web#1"
 API_PULL, WEB_PULL = "shop/api#4", "shop/web#2"
 REPAIR = {"rounding.py": 'ROUNDING = "half to even"\n'}
@@ -81,19 +80,20 @@ class JointRun:
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("commit", RULES_VERSION_BY_RELEASE)
 @pytest.mark.parametrize(
     ("merge_command", "runner_at_merge"), [("today", "running"), ("today", "stopped"), ("released", "running")]
 )
 async def test_released_runner_finishes_joint_run_and_its_pull_requests_are_merged(
-    tmp_path: Path, merge_command: str, runner_at_merge: str
+    tmp_path: Path, commit: str, merge_command: str, runner_at_merge: str
 ) -> None:
-    release = unpack_release(RELEASE, tmp_path / "release")
+    release = unpack_release(commit, tmp_path / "release")
     policy = {"share_code": [["shop/*"]], "merge": True, "master_issues": [PLAN]}
     story = shop("api", "web", policy=policy)
     async with run_lab(tmp_path / "lab", story, Variant(poll=PollAs.TOKEN)) as lab, AsyncExitStack() as running:
         plan = JointRun(lab)
         version = await plan.run_command(release, "version", "--json")
-        assert json.loads(version.out)["rules"] == RELEASE_RULES_VERSION
+        assert json.loads(version.out)["rules"] == RULES_VERSION_BY_RELEASE[commit]
         await lab.stage.rest()
 
         runner = await running.enter_async_context(lab.runner(PLAN, "--together", **release))
@@ -120,8 +120,8 @@ async def test_released_runner_finishes_joint_run_and_its_pull_requests_are_merg
         api_files = write_code(lab, CREATE) | write_code(lab, REDEEM) | REPAIR
         assert api_files.items() <= lab.files("api").items()
         assert write_code(lab, SELL).items() <= lab.files("web").items()
-        for repo, commit in plan.get_default_tips().items():
-            assert plan.test_commit(repo, commit) == []
+        for repo, default_tip in plan.get_default_tips().items():
+            assert plan.test_commit(repo, default_tip) == []
         starts = sum(len(lab.scripts.starts(issue)) for issue in ISSUES)
         assert starts == len(ISSUES) + 1, "an agent starts for each issue, and for the repair"
         assert lab.faults() == []

@@ -47,9 +47,11 @@ from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox,
 from tests.data_folders import OWN_DATA
 from tests.end_to_end.demo.demo_of_pbft_harness import FIELDS as FIELDS_WITH_PBFT
 from tests.end_to_end.demo.demo_of_replicas_harness import FIELDS as FIELDS_WITH_REPLICAS
+from tests.end_to_end.process import ROOT
 from tests.end_to_end.process import ecos as run
 from tests.programs import find_free_ports
 from tests.promises.joint_run_json_harness import collect_fields
+from tests.promises.releases_harness import read_released_file
 from tests.promises.what_was_offered_harness import _render_group_metrics
 
 pytestmark = pytest.mark.anyio
@@ -380,6 +382,15 @@ async def test_json_from_split_to_merge_keeps_nested_fields_and_types_of_earlier
 
     assert released
     assert sorted(released - await collect_fields(tmp_path)) == []
+
+
+def test_nested_json_fields_in_the_surface_of_the_last_release_still_exist() -> None:
+    """Another test compares today's ``surface/`` with a running bot, but ``REWRITE=1`` would accept a lost field."""
+    path = "tests/promises/surface/json.txt"
+    released = read_released_file("84d507c3", path).splitlines()
+
+    assert released
+    assert sorted({*released} - {*(ROOT / path).read_text("utf-8").splitlines()}) == []
 
 
 NOT_OFFERED = """

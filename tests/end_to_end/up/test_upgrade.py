@@ -1,4 +1,4 @@
-"""Today's ``ecos up`` finishes and merges a joint run that the bot and the runner of 0.2.0 began."""
+"""Today's ``ecos up`` finishes and merges a joint run that the bot and the runner of an earlier release began."""
 
 import json
 from dataclasses import replace
@@ -15,7 +15,7 @@ from tests.promises.releases_harness import RELEASED, unpack_release
 
 pytestmark = pytest.mark.anyio
 
-RELEASE = "259d1766"
+COMMIT_BY_RELEASE = {"0.2.0": "259d1766", "0.3.0": "84d507c3"}
 PLAN = "noor/core#1"
 STORE, ADD_UP, DRAW = ISSUES = "noor/core#2", "noor/core#3", "noor/app#1"
 
@@ -46,11 +46,12 @@ async def run_released_command(released, *arguments):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("release", COMMIT_BY_RELEASE)
 @pytest.mark.parametrize("is_agent_at_work", [True, False], ids=["while-an-agent-works", "before-the-review"])
-async def test_joint_run_of_the_last_release_is_finished_and_merged_after_an_upgrade(laptop, is_agent_at_work):
-    variables = unpack_release(RELEASE, laptop.folder / "release")
+async def test_joint_run_of_a_release_is_finished_and_merged_after_an_upgrade(laptop, release, is_agent_at_work):
+    variables = unpack_release(COMMIT_BY_RELEASE[release], laptop.folder / "release")
     released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
-    assert "0.2.0" in await run_released_command(released, "version")
+    assert release in await run_released_command(released, "version")
     file_plan(laptop)
     laptop.scripts.set(ADD_UP, Step(hang=is_agent_at_work), Step())
 
