@@ -17,6 +17,7 @@ from benchmarks import (
     agents,
     checks,
     commit_test,
+    comparison,
     core,
     crews,
     dashboard,
@@ -69,6 +70,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "run": run.run,
     "push-check": push_check.run,
     "commit-test": commit_test.run,
+    "comparison": comparison.run,
 }
 SIZES = {
     "whole-path": replace(FULL, repetitions=1),

@@ -66,6 +66,7 @@ ROWS = {
     "push-check": {"2 of 10 files", "2 of 100 files", "10 of 100 files"},
     "review-page": {"plan", "ten times the lines"},
     "commit-test": {"runner"},
+    "comparison": {"read and compare"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}
     | {"new searches", "before adoption"}

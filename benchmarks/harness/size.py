@@ -35,6 +35,8 @@ class Size:
     """Issues in its plan whose person looks only now and then."""
     diffs: tuple[tuple[int, int], ...] = ((10, 500), (10, 50_000), (1_000, 50_000))
     """Numbers of changed files in ``push-check``, each with the number of all files."""
+    compared_tests: int = 100_000
+    """Tests in each report of ``comparison``."""
     repository: Path | None = None
     """The clone whose newest commit ``commit-test`` tests. Without one, it invents a project with one test."""
     folder: Path | None = None
@@ -65,5 +67,6 @@ TINY = Size(
     repositories=(2, 4),
     planned=6,
     reviewed=4,
+    compared_tests=1_000,
     diffs=((2, 10), (2, 100), (10, 100)),
 )
