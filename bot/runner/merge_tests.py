@@ -22,8 +22,7 @@ from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pulls import RemoteRepository
-from bot.runner.testing.baselines import Baseline, prepare_base
+from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
@@ -122,9 +121,9 @@ class _MergeTestRun:
         )
         self._has_stand_ins = bool(surroundings.stand_ins)
         target = CheckoutTarget(name_test_checkout(job.number), job.base, commit, base)
-        before_plan = partial(self._prepare_base_before_plan, base)
+        before_plan = partial(prepare_base_before_plan, parts, base, self._tester.log, dict(job.commits_before_plan))
         judgement = await CommitJudge(
-            self._tester, target, surroundings, is_merge=True, second_baseline=before_plan
+            self._tester, target, surroundings, is_merge=True, other_baselines=(before_plan,)
         ).judge()
         base_run = judgement.base_run
         if judgement.run.set_up_failure:
@@ -139,28 +138,6 @@ class _MergeTestRun:
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"
-
-    async def _prepare_base_before_plan(self, base: BaseCommit) -> Baseline | None:
-        """Return ``base`` without what is merged of the plan, since a failure that the plan brought is no excuse."""
-        if not self._job.commits_before_plan:
-            return None
-        fetcher = SiblingFetcher(self._parts, base.repository, is_quiet=True)
-        siblings = [
-            replace(sibling, commit=await self._find_commit_before_plan(sibling.remote) or sibling.commit)
-            for sibling in await fetcher.fetch(base.issues, only_merged=True)
-        ]
-        if base.branch == base.remote.default_branch:
-            base = replace(base, commit=await self._find_commit_before_plan(base.remote) or base.commit)
-        baseline = await prepare_base(self._parts, base, self._tester.log, siblings=siblings)
-        return replace(baseline, description=f"{base.branch} once more, without what is merged of the plan")
-
-    async def _find_commit_before_plan(self, remote: RemoteRepository) -> str:
-        """Return the commit that the plan was merged into, or "" if there is none or a force-push removed it."""
-        commit = dict(self._job.commits_before_plan).get(remote.id)
-        if commit is None:
-            return ""
-        git = self._parts.workspaces.get_clone(remote).git
-        return (await git("rev-list", "--ignore-missing", "--max-count=1", commit)).strip()
 
     async def _fetch_base(self) -> BaseCommit:
         job = self._job

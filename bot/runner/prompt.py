@@ -10,7 +10,6 @@ from bot.features.claims.tools.arguments import BlockerEntry, ContextEntry, Cont
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.runner.prompt_noise import NoiseFilter, remove_footers
 from bot.runner.prompt_siblings import SiblingNote, render_siblings_section
-from bot.runner.testing.wording import list_names
 from bot.system.terminal import substitute_program_name
 from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
@@ -129,7 +128,7 @@ class AttemptSituation:
     must_pass: bool = False
     """Whether the tests that fail on the base must pass too."""
     old_failures: Sequence[str] = ()
-    """What is known to fail before the work."""
+    """The lines that name what is known to fail before the work."""
     conflicts: Sequence[str] = ()
     earlier: str = ""
     """Why the last attempt failed."""
@@ -233,7 +232,7 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield format_block_quote("\n".join(situation.earlier_decisions))
     if situation.old_failures:
         yield _OLD_FAILURES_SECTION
-        yield format_block_quote("\n".join(list_names(situation.old_failures)))
+        yield format_block_quote("\n".join(situation.old_failures))
     if situation.earlier:
         yield f"## The last attempt\n\nIts work is still here. It failed: {situation.earlier}.\n"
     if situation.output:

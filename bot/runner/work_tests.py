@@ -19,13 +19,13 @@ from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
-from bot.runner.testing.baselines import Baseline, recall_base, run_suite_on_base
+from bot.runner.testing.baselines import Baseline, prepare_base_before_plan, recall_base, run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester, run_set_up
 from bot.runner.testing.comparison import NewFailure, compare_runs
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SetUpFailure, SuiteRun
 from bot.runner.testing.uncovered_folders import read_uncovered_folders
-from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures
+from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures, list_names
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 
 
@@ -88,9 +88,9 @@ class WorkTester:
         return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
 
     async def list_old_failures(self, workspace: Workspace) -> list[str]:
-        """List what is known to fail before the work, and need not pass. Nothing is run for that."""
+        """Return lines that name what is known to fail before the work, and need not pass. Nothing is run."""
         run = None if self._parts.profile.tests_first else await self._recall_start(workspace)
-        return list_known_failures(run) if run and run.can_be_compared else []
+        return [*list_names(list_known_failures(run))] if run and run.can_be_compared else []
 
     async def test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings
@@ -106,7 +106,16 @@ class WorkTester:
             target,
             surroundings,
             must_pass=profile.tests_first,
-            second_baseline=partial(self._prepare_branch_tip, workspace, surroundings),
+            other_baselines=(
+                partial(self._prepare_branch_tip, workspace, surroundings),
+                partial(
+                    prepare_base_before_plan,
+                    self._parts,
+                    target.base,
+                    self._commit_tester.log,
+                    dict(self._job.commits_before_plan),
+                ),
+            ),
         ).judge()
         run = judgement.run
         extra_runs = ExtraRuns(self._commit_tester, target, surroundings, workspace)

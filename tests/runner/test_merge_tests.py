@@ -112,6 +112,7 @@ async def test_commit_that_moves_a_pin_is_tested_with_a_base_that_has_moved_mean
     async with open_morning(tmp_path, SubmoduleKit) as morning:
         guard = ("sh", "-c", "[ ! -e whole ] || ! grep half test.py")
         morning.machine.configure(test=(*morning.kit.test, guard))
+        await morning.offer_tests()
         await morning.run_once()
         await morning.request_merge()
         await morning.skip_minutes(2)

@@ -276,10 +276,12 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """The earlier commits of each issue whose verdict this attempt can change."""
     weakening_commits: tuple[str, ...] = ()
     """The commits of ``pull_request`` whose earlier tests fail, and which no later commit has restored."""
+    commits_before_plan: tuple[tuple[int, str], ...] = ()
+    """As in the ``MergeTestJob`` of ``pull_request``, if its last test has failed."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
-    """A repository in which the runner starts nothing, since the set-up or the tests fail on its base branch."""
+    """A repository in which the runner starts nothing, since nothing can be compared with its base branch."""
 
     name: str
     faults: int

@@ -190,7 +190,7 @@ class _PinJobRun:
         surroundings = await self._gather_without_stand_ins(commit)
         target = replace(self._head, commit=commit)
         judgement = await self._judge(
-            CommitJudge(self._tester, target, surroundings, second_baseline=self._prepare_head_with_stand_ins)
+            CommitJudge(self._tester, target, surroundings, other_baselines=(self._prepare_head_with_stand_ins,))
         )
         if not judgement.is_acceptable:
             return None

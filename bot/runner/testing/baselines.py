@@ -1,7 +1,7 @@
 """Tests the commits that work is compared with, above all its base. All issues on one base share its result."""
 
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -10,6 +10,7 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
+from bot.runner.pulls import RemoteRepository
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.new_projects import is_for_new_project
@@ -85,6 +86,34 @@ async def prepare_base(
     tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log, with_tests=with_tests)
     description = f"{base.branch} at {base.commit[:12]}, without the agent's changes"
     return Baseline(tester, _build_target(base), surroundings, description)
+
+
+async def prepare_base_before_plan(
+    parts: RunnerParts, base: BaseCommit, log: Path, commits_before_plan: Mapping[int, str]
+) -> Baseline | None:
+    """Return ``base`` without what is merged of a plan, since a failure that the plan has brought is no excuse.
+
+    ``commits_before_plan`` has the commit that the plan was merged into, by the id of each such repository.
+    """
+    if not commits_before_plan:
+        return None
+
+    async def go_back(remote: RemoteRepository, newest: str) -> str:
+        if remote.id not in commits_before_plan:
+            return newest
+        git = parts.workspaces.get_clone(remote).git
+        # A forced push may have removed that commit.
+        return (await git("rev-list", "--ignore-missing", "-1", commits_before_plan[remote.id])).strip() or newest
+
+    fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
+    siblings = [
+        replace(sibling, commit=await go_back(sibling.remote, sibling.commit))
+        for sibling in await fetcher.fetch(base.issues, only_merged=True)
+    ]
+    if base.branch == base.remote.default_branch:
+        base = replace(base, commit=await go_back(base.remote, base.commit))
+    baseline = await prepare_base(parts, base, log, siblings=siblings)
+    return replace(baseline, description=f"{base.branch} once more, without what is merged of the plan")
 
 
 async def run_suite_on_base(parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool) -> SuiteRun:

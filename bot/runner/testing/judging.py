@@ -1,7 +1,7 @@
 """Tests a commit, and makes the further runs that tell whether a failure is new."""
 
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -68,8 +68,8 @@ class CommitJudge:
     """Whether no failure of the base is an excuse."""
     is_merge: bool = False
     """Whether only a new run of the base is an excuse, and not a remembered one."""
-    second_baseline: BaselineSource | None = None
-    """A commit on which something may pass that fails on the base. That must still pass too."""
+    other_baselines: Sequence[BaselineSource] = ()
+    """The commits on which something may pass that fails on the base. That must still pass too."""
 
     async def judge(self) -> Judgement:
         """Test the commit. Raises Outage, OSError and CannotStart."""
@@ -99,8 +99,8 @@ class CommitJudge:
         base = await prepare_base(self.tester.parts, self.target.base, self.tester.log)
         base_run = await base.run_for_work(files, not_before)
         comparison = compare_runs(base_run, run)
-        second = await self.second_baseline() if self.second_baseline and not comparison.new_failures else None
-        if second:
-            new_failures = compare_runs(await second.run_for_work(files, not_before), run).new_failures
-            comparison = replace(comparison, new_failures=new_failures)
+        for prepare_baseline in self.other_baselines:
+            if not comparison.new_failures and (baseline := await prepare_baseline()):
+                new_failures = compare_runs(await baseline.run_for_work(files, not_before), run).new_failures
+                comparison = replace(comparison, new_failures=new_failures)
         return Judgement(run, comparison, base_run)

@@ -75,6 +75,8 @@ class MergeTest:
     unchecked_commands: tuple[UncheckedCommand, ...] = ()
     commands_digest: str = ""
     """The digest of the commands that ran, if it is known."""
+    commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
+    """Those of the order of a failed test, so that the repair is held against the same commits."""
 
     @property
     def gap(self) -> MergeTestGap | None:

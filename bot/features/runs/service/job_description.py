@@ -18,6 +18,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
+from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
@@ -86,6 +87,7 @@ def add_attempt_to_job(
         dropped=_name_dropped_bases(caller, booking.item),
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
         repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
+        commits_before_plan=_list_commits_before_plan(caller, state, job, booking.item),
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,
@@ -105,6 +107,14 @@ def add_attempt_to_job(
         is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
         is_last_today=not budget.has_attempts_left_today,
     )
+
+
+def _list_commits_before_plan(
+    caller: Caller, state: State, job: types.RunnerJob, issue: IssueId
+) -> tuple[tuple[int, str], ...]:
+    """List the commits against which the last test of the merge has failed, if it has."""
+    tests = list_finished_tests(IssueId(issue.repo, job.pull_request), state) if job.pull_request else []
+    return tuple(row for test in tests[-1:] for row in test.commits_before_plan if row[0] in caller.sees)
 
 
 def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.EarlierPush | None:

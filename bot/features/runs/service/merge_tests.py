@@ -91,6 +91,9 @@ async def record_merge_test(calls: Calls, caller: Caller, report: types.ReportMe
         has_old_failures=report.has_old_failures,
         unchecked_commands=unchecked,
         commands_digest=request[1].test_plan.commands_digest if request else "",
+        commits_before_plan=tuple(
+            (RepoId(repo), commit) for repo, commit in job.commits_before_plan if outcome is MergeTestOutcome.FAILED
+        ),
     )
     await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts)
     return True
