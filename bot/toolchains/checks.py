@@ -64,6 +64,7 @@ _PATTERNS_BY_KIND = {
 _UNWANTED_WORDS = {
     *("watch", "ui", "debug", "dev", "open", "serve", "manual", "interactive", "report", "html"),
     *("fix", "write", "update", "staged", "changed", "related", "clean", "setup", "install", "init", "seed", "reset"),
+    *("gen", "generate", "sync", "record"),
     *("live", "real", "prod", "production", "staging", "remote", "deploy", "publish", "release"),
     *("bench", "benchmark", "perf", "performance", "load", "stress", "fuzz", "mutation", "updates", "outdated"),
 }

@@ -9,7 +9,7 @@ from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.toolchain import BasicToolchain, ProjectFiles
 
 _INSTALL = (
-    "if (-not (Get-Module -ListAvailable Pester).Where({ $_.Version.Major -ge 5 })) "
+    "if (-not @(Get-Module -ListAvailable Pester).Where({ $_.Version.Major -ge 5 })) "
     "{ Install-Module Pester -MinimumVersion 5.0 -Scope CurrentUser -Force -SkipPublisherCheck }"
 )
 """Windows comes with Pester 3, which cannot run today's tests."""

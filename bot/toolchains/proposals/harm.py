@@ -4,6 +4,7 @@ It guards against a script that does more than its name says, and not against on
 """
 
 import re
+from collections.abc import Iterable
 
 from bot.toolchains.proposals.programs import NODE_MANAGERS, PYTHONS, get_program, list_operands, unwrap_call
 from bot.toolchains.suites.calls import Call
@@ -55,6 +56,7 @@ _FORMATTERS = re.compile(
 )
 """The calls that rewrite files unless they have one of ``_CHECKING_OPTIONS``."""
 _CHECKING_OPTIONS = {"--check", "--check-only", "-check", "-c", "--diff", "-diff", "--verify-no-changes"}
+_CHECKING_WORD = re.compile(r"(?i:check|verify|lint|test|diff|dry-run|\bci$)|^-[cl]$")
 _WATCHERS = re.compile(r"ng test|karma start")
 """The calls that watch unless they have one of ``_ONE_RUN_OPTIONS``, even in CI."""
 _ONE_RUN_OPTIONS = {"--watch=false", "--no-watch", "--single-run"}
@@ -85,11 +87,16 @@ def is_harmful(call: Call) -> bool:
     )
 
 
+def asks_only_to_check(calls: Iterable[Call]) -> bool:
+    """Return whether a formatter's ``calls`` say that it only checks. Any other formatter rewrites files."""
+    return any(_CHECKING_WORD.search(word) for call in calls for word in call.words)
+
+
 def _is_harmful_tool(call: Call, operands: list[str]) -> bool:
     """Return whether a call such as ``yarn gh-pages`` starts a harmful program, and no script."""
     return (
         call.words[0] != "npm"
-        and operands[0] != "run"
+        and operands[0] not in ("run", "workspace")
         and is_harmful(call.skip_words(call.words.index(operands[0], 1)))
     )
 

@@ -7,8 +7,8 @@ from itertools import filterfalse
 from bot.toolchains.checks import Check, CheckKind
 from bot.toolchains.earlier_suite.trace import trace_commands
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.proposals.harm import is_harmful
-from bot.toolchains.proposals.programs import FOLDER_OPTIONS, get_program
+from bot.toolchains.proposals.harm import asks_only_to_check, is_harmful
+from bot.toolchains.proposals.programs import FOLDER_OPTIONS, PYTHONS, get_program
 from bot.toolchains.proposals.projects import Project, find_projects, list_task_checks
 from bot.toolchains.proposals.tool_runs import ToolRun, list_tool_runs
 from bot.toolchains.suites.calls import Call
@@ -100,7 +100,8 @@ def select_commands(
             for candidate in _list_candidates(files, found, has_program, tracer, branch)
             if (candidate.command.words, candidate.command.folder) not in known
         ]
-        chosen = _choose(sorted(candidates, key=_rank), chosen, accepted_runs)
+        single = [candidate for candidate in candidates if not _only_gathers_suites(candidate, candidates)]
+        chosen = _choose(sorted(single, key=_rank), chosen, accepted_runs)
     tests = [candidate.command for candidate in sorted(chosen, key=lambda candidate: candidate.check.kind.value)]
     installed = [call for command in accepted.setup for call in tracer.list_calls(command, 0)]
     setup = [
@@ -138,6 +139,8 @@ def _list_candidates(
     tasks = [(check, command, None) for check, command in list_task_checks(files, has_program)]
     for check, command, project in (*own, *tasks):
         calls = tracer.list_calls(command, branch)
+        if check.kind is CheckKind.FORMAT and not asks_only_to_check(calls):
+            continue
         runs = list_tool_runs(calls)
         if runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command):
             candidate = _Candidate(check, command, calls, runs, project)
@@ -152,7 +155,8 @@ def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
 
 def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _Candidate:
     """Return ``task`` so that it finds the project's Python packages, if it needs them."""
-    folders = {run.folder for run in task.runs if run.needs_python_packages}
+    folders = {run.folder for run in task.runs if run.is_python_tool}
+    folders |= {call.folder for call in task.calls if get_program(call) in PYTHONS}
     if not folders:
         return task
     for project in projects:
@@ -160,6 +164,16 @@ def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _C
             command = project.place_command((*project.proposal.task_prefix, *task.command.words))
             return replace(task, command=command, project=project)
     return replace(task, is_last_choice=True)
+
+
+def _only_gathers_suites(candidate: _Candidate, candidates: Sequence[_Candidate]) -> bool:
+    """Return whether ``candidate`` runs several suites, and nothing that other candidates do not run one by one.
+
+    Those are better: a failing suite does not hide the next, and ecos can read the names of its tests.
+    """
+    parts = [other for other in candidates if other.runs < candidate.runs and not other.check.is_default]
+    suites = {part.runs for part in parts if part.check.kind is CheckKind.TESTS}
+    return len(suites) > 1 and candidate.runs == {run for part in parts for run in part.runs}
 
 
 def _rank(candidate: _Candidate) -> tuple[int, int]:

@@ -69,8 +69,8 @@ class ToolRun:
         return self.tool in _TOOLS and not self.is_test
 
     @property
-    def needs_python_packages(self) -> bool:
-        return self.tool in _PYTHON_TOOLS or self.tool.partition(" ")[0] in (*PYTHONS, "manage.py", "pylint")
+    def is_python_tool(self) -> bool:
+        return self.tool in _PYTHON_TOOLS or self.tool.startswith(("pylint", "bandit"))
 
     def has_same_tool(self, other: "ToolRun") -> bool:
         return (self.tool, self.folder) == (other.tool, other.folder)

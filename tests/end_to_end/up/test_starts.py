@@ -152,7 +152,16 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
     code, output = await laptop.run("run", "tests", "noor/core", "--accept")
     assert (code, "No test command fits" in output) == (1, True)
 
+    laptop.act(acts.WriteFile, "app", "tool/go.mod", "module tool\n")
+    earlier = saved.read_text().splitlines()
+    assert (await laptop.run("run", "tests", "noor/app", "--accept"))[0] == 0
+    added = [line for line in saved.read_text().splitlines() if line not in earlier]
+    assert ["folder: tool" in line for line in added] == [True, True, True]
+    code, output = await laptop.run("run", "tests", "noor/app", "--accept")
+    assert (code, "has a test command already" in output) == (1, True)
+
     saved.with_name("profiles.yml").write_text("claude: {repositories: {noor/c*: {test: []}, noor/web: {test: []}}}")
+    assert "The profile claude has its own `test`" in (await laptop.run("run", "tests", "noor/core", "--accept"))[1]
     async with laptop.up("--yes") as up:
         await up.says("Dashboard: ")
         findings = (await laptop.run("doctor"))[1]

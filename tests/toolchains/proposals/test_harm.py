@@ -17,6 +17,7 @@ HARMLESS = [
     *("cargo build --release", "vite build --mode dev", "jest --watchAll=false", "ng test --watch=false", "vitest"),
     *("pytest tests/test_deploy.py", "eslint deploy server", "rm -rf release && tsc", "node --test test/upload.js"),
     *("black --check .", "cargo fmt -- --check", "uv run --group dev ruff format --diff", "echo deploy it && tsc"),
+    "yarn workspace server compile",
 ]
 
 

@@ -31,6 +31,8 @@ PYTHON = "uv run --no-project python"
         ({"test": "jest tests/unit", "test:all": "jest"}, "test:all"),
         ({"test": "jest", "test:db": "jest --config db.json"}, "test test:db"),
         ({"test": "jest", "lint": "eslint .", "check": "npm run lint && npm test && knip"}, "test lint"),
+        ({"test": "npm run test:a && npm run test:b", "test:a": "jest a", "test:b": "jest b"}, "test:a test:b"),
+        ({"format": "swiftformat .", "fmt": "prettier --check ."}, "fmt"),
         ({"test": "jest", "check": "svelte-check"}, "test check"),
         ({"test": "node a.js", "build": "node a.js"}, "test"),
         ({"test": 'echo "Error: no test specified" && exit 1', "start": "node .", "lint": " "}, ""),
@@ -75,7 +77,7 @@ def test_script_that_enters_a_subfolder_does_not_stand_for_the_roots_own():
     assert list_tests({"package.json": root, "web/package.json": "{}"}) == ["npm run test:web", "npm run test:api"]
 
 
-def test_workspace_is_installed_once_and_members_run_what_the_root_leaves_out():
+def test_workspace_is_installed_once_and_each_check_of_a_member_runs_once():
     root = write_package({"test": "npm test --workspaces", "lint": "npm run lint -w app"}, workspaces=["p/*"])
     scripts = {"test": "jest", "lint": "eslint .", "build": "tsc"}
     texts = {
@@ -86,7 +88,8 @@ def test_workspace_is_installed_once_and_members_run_what_the_root_leaves_out():
 
     assert list_setup(texts) == ["npm install --no-package-lock"]
     assert list_tests(texts) == [
-        *("npm run build (in p/lib)", "npm run build (in p/app)", "npm test"),
+        *("npm run build (in p/lib)", "npm run build (in p/app)"),
+        *("npm test (in p/lib)", "npm test (in p/app)"),
         *("npm run lint", "npm run lint (in p/lib)"),
     ]
 
