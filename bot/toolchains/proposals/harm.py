@@ -26,11 +26,12 @@ _HARMFUL_PROGRAMS = {
     *("playwright", "cypress", "wdio", "start-server-and-test", "open", "xdg-open"),
 }
 _PUBLISHING_NAME = re.compile(r"(?<![a-z])(?:deploy|publish|release|upload)(?![a-z])", re.IGNORECASE)
+_SERVER_SCRIPT = re.compile(r"\bserver?\.(?:[cm]?[jt]s|py)$")
 _PUBLISHING_VERBS = {"deploy", "publish", "upload", "push", "release", "destroy", "migrate"}
 _LASTING_VERBS = {"watch", "serve", "server", "dev", "start", "preview", "runserver"}
 _HARMFUL_OPTION = re.compile(
     r"--(?:fix|fix-only|write|apply|apply-unsafe|in-place|update-?[sS]napshots?|snapshot-update"
-    r"|watch|watchAll|looponfail|ui|open|serve|inspect-brk|pdb|push|publish|deploy)(?:=(?!false|never).*)?"
+    r"|watch|watchAll|hot|looponfail|ui|open|serve|inspect-brk|pdb|push|publish|deploy)(?:=(?!false|never).*)?"
 )
 _HARMFUL_WORDS_BY_PROGRAM: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("tsc", "vue-tsc", "rollup", "webpack", "babel", "sass", "tailwindcss", "vite", "mocha"), ("-w",)),
@@ -120,6 +121,7 @@ def _has_harmful_verb(call: Call, program: str, operands: list[str]) -> bool:
     verb = call.words[1] if call.words[1:] and program not in _INTERPRETERS else "".join(operands[1:2])
     return (
         any(map(_PUBLISHING_NAME.search, names))
+        or any(map(_SERVER_SCRIPT.search, names))
         or verb in _LASTING_VERBS
         or not _PUBLISHING_VERBS.isdisjoint(operands[:3])
     )

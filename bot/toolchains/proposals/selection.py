@@ -33,7 +33,7 @@ class Selection:
 
     commands: CommandList
     unread_paths: frozenset[str]
-    """The scripts and other files that a check would use, and whose texts were not given. It is left out for that."""
+    """The files that a command would use, and whose texts were not given. A check with such a file is left out."""
     missing_programs: tuple[str, ...]
     """The programs that are not installed, and with which a further folder would get commands."""
 
@@ -63,7 +63,9 @@ class _Branches:
         self.unread_paths: set[str] = set()
 
     def list_calls(self, command: ProjectCommand, branch: int) -> list[Call]:
-        steps = trace_commands((command,), self._files[branch], with_guesses=False)
+        files = self._files[branch]
+        steps = trace_commands((command,), files, with_guesses=False)
+        self.unread_paths |= files.requested - files.contents.keys()
         return [step for step in steps if isinstance(step, Call) and step.words]
 
     def is_harmless(self, command: ProjectCommand) -> bool:
@@ -144,7 +146,8 @@ def _list_candidates(
         runs = list_tool_runs(calls)
         if runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command):
             candidate = _Candidate(check, command, calls, runs, project)
-            yield candidate if project else _add_python_environment(candidate, projects)
+            if usable := candidate if check.is_default else _add_python_environment(candidate, projects):
+                yield usable
 
 
 def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
@@ -153,16 +156,19 @@ def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
     return get_program(call) not in _MANAGERS or has_program(get_program(call))
 
 
-def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _Candidate:
-    """Return ``task`` so that it finds the project's Python packages, if it needs them."""
+def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _Candidate | None:
+    """Return a task or script so that it finds the Python packages that it needs, or ``None`` if it cannot."""
     folders = {run.folder for run in task.runs if run.is_python_tool}
     folders |= {call.folder for call in task.calls if get_program(call) in PYTHONS}
     if not folders:
         return task
+    programs = set(map(get_program, task.calls))
     for project in projects:
         if project.proposal.task_prefix and folders == {project.folder} == {task.command.folder}:
             command = project.place_command((*project.proposal.task_prefix, *task.command.words))
             return replace(task, command=command, project=project)
+    if any(run.is_python_tool for run in task.runs) and programs.isdisjoint(("uv", "uvx", "poetry", "tox")):
+        return None
     return replace(task, is_last_choice=True)
 
 

@@ -9,9 +9,9 @@ from bot.toolchains.project_folders import is_inside
 from bot.toolchains.proposals.programs import NODE_MANAGERS, PYTHONS, get_program, list_operands, unwrap_call
 from bot.toolchains.suites.calls import Call
 
-_PYTHON_TOOLS = ("pytest", "unittest", "mypy", "pyright", "ruff check", "ruff format", "flake", "black", "isort")
+_PYTHON_TOOLS = ("pytest", "mypy", "pyright", "ruff check", "ruff format", "flake", "black", "isort")
 _TEST_TOOLS = (
-    *("pytest", "unittest", "manage.py test", "go test", "cargo test", "invoke-pester"),
+    *("pytest", "manage.py test", "go test", "cargo test", "invoke-pester"),
     *("jest", "vitest", "mocha", "bun test", "node --test", "tsx --test"),
 )
 _TOOLS = {
@@ -22,6 +22,7 @@ _TOOLS = {
 """The tools that take the whole project unless their arguments name a part. ``flake`` is the name of flake8."""
 _TOOLS_BY_OTHER_NAME = {
     **dict.fromkeys(("next lint", "expo lint", "ng lint"), "eslint"),
+    "unittest": "pytest",
     "ruff": "ruff check",
     "vue-tsc": "tsc",
     "react-scripts test": "jest",

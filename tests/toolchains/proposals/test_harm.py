@@ -8,15 +8,20 @@ HARMFUL = [
     *("vite build && gh-pages -d dist", "cross-env A=1 npx --yes vercel@9 --prod", "yarn gh-pages", "npm publish"),
     *("tsc && git push", "next build && wrangler pages deploy out", "prisma migrate deploy && next build"),
     *("rsync -a dist host:/srv", "twine upload dist/*", "node scripts/deploy.js", "./publish.sh", "docker build ."),
-    *("eslint . --fix", "prettier -w .", "biome check --write", "uv run --group lint black .", "python -m ruff format"),
+    *("eslint . --fix", "prettier -w .", "biome check --write", "uv run --group lint black .", "uvx ruff format"),
     *("cargo fmt", "gofmt -w .", "jest -u", "pre-commit run --all-files", "pip install -e .", "sudo make"),
     *("jest --watchAll", "tsc -w", "vitest watch", "ng test", "vite", "next dev", "nodemon test.js", "playwright test"),
-    *("python -m http.server", "python manage.py runserver", "concurrently 'tsc' 'vite preview'"),
+    *("node server.js", "python -m http.server", "python manage.py runserver", "concurrently 'tsc' 'vite preview'"),
 ]
 HARMLESS = [
     *("cargo build --release", "vite build --mode dev", "jest --watchAll=false", "ng test --watch=false", "vitest"),
-    *("pytest tests/test_deploy.py", "eslint deploy server", "rm -rf release && tsc", "node --test test/upload.js"),
-    *("black --check .", "cargo fmt -- --check", "uv run --group dev ruff format --diff", "echo deploy it && tsc"),
+    *(
+        "uv run pytest tests/test_deploy.py",
+        "eslint deploy server",
+        "rm -rf release && tsc",
+        "node --test test/upload.js",
+    ),
+    *("uvx black --check .", "cargo fmt -- --check", "uv run --group dev ruff format --diff", "echo deploy it && tsc"),
     "yarn workspace server compile",
 ]
 

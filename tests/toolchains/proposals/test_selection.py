@@ -121,6 +121,8 @@ def test_workspace_is_installed_once_and_each_check_of_a_member_runs_once():
             {"a.py": "", "requirements.txt": "black", ".pre-commit-config.yaml": "repos: [{hooks: [{id: flake8}]}]"},
             f"{PYTHON} -m flake8 --extend-exclude=.venv .",
         ),
+        ({"test_a.py": PYTHON_TEST, "Makefile": "test:\n\tpython -m unittest\n"}, f"{PYTHON} -m pytest -q"),
+        ({"test_a.py": PYTHON_TEST, "package.json": write_package({"test": "pytest"})}, f"{PYTHON} -m pytest -q"),
         ({"manage.py": "", "requirements.txt": "Django"}, f"{PYTHON} manage.py test --noinput"),
         (
             {"test_a.py": PYTHON_TEST, "api/requirements.txt": "flask", "api/test_b.py": PYTHON_TEST},
@@ -213,6 +215,20 @@ def test_only_what_the_accepted_commands_do_not_run_is_offered():
     assert list_tests(texts, accepted=accepted) == ["npm run build", "npm test (in web)"]
     assert list_setup(texts, accepted=accepted) == ["npm install --no-package-lock (in web)"]
     assert propose(texts, accepted=propose(texts)) == CommandList()
+
+
+def test_accepted_script_is_read_to_learn_what_it_runs():
+    accepted = CommandList(test=place_in_root(("./ci.sh",)))
+
+    assert propose({"package.json": JEST, "ci.sh": "npm test\n"}, accepted=accepted) == CommandList()
+
+
+def test_task_is_not_proposed_without_the_python_packages_that_it_needs():
+    texts = {"pyproject.toml": f'{POETRY}responses = "*"', "Makefile": "test:\n\tpytest\n", "test_a.py": PYTHON_TEST}
+
+    selection = select(texts, programs="make uv")
+
+    assert (selection.commands, selection.missing_programs) == (CommandList(), ("poetry",))
 
 
 def test_linter_is_installed_after_a_python_setup_that_was_accepted_earlier():
