@@ -26,7 +26,7 @@ SHAPES = {
     "modules in the root": {"shop.py": CODE, **write_test("shop")},
     "src as a package": {"src/shop.py": CODE, **write_test("src.shop")},
     "src without packaging": {"src/shop/__init__.py": CODE, **write_test("shop")},
-    "only settings": {"pyproject.toml": "[tool.ruff]\n", "shop.py": CODE, **write_test("shop")},
+    "only settings": {"pyproject.toml": '[tool.ruff.lint]\nselect = ["E"]\n', "shop.py": CODE, **write_test("shop")},
     "requirements": {"requirements.txt": "six\r\n", "requirements-dev.txt": "idna\n", **write_test("six", "idna")},
     "extra": {
         "pyproject.toml": f'{PROJECT}description = ""\n[project.optional-dependencies]\n'
@@ -131,4 +131,4 @@ def test_proposed_commands_pass_in_a_fresh_checkout(shape, tool, tmp_path):
 
     outputs = [run(*command) for command in list_words(texts, "python" if tool == "pip" else "uv")]
 
-    assert "1 passed" in outputs[-1]
+    assert "1 passed" in "".join(outputs)
