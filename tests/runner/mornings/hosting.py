@@ -1,5 +1,6 @@
 """Git as people and the oracle use it. Each call blocks, so that GitHub does not change meanwhile."""
 
+import re
 import subprocess
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -9,7 +10,15 @@ from bot.lab.runs.lab import OWNER, REVIEWER, Lab
 from bot.lab.runs.person import name_of
 from bot.vocabulary import RepoName
 from tests.runner.git.origin import run_git_command
-from tests.runner.mornings.project import EDITING_FUNCTIONS, LIBRARY, TEST_SCRIPT
+from tests.runner.mornings.project import EDITING_FUNCTIONS, LIBRARY, LINT_SCRIPT, TEST_SCRIPT
+
+
+@dataclass(frozen=True)
+class Results:
+    """The outcome of the tests and the lint on a default branch."""
+
+    failing: frozenset[str]
+    passes_lint: bool
 
 
 @dataclass
@@ -75,7 +84,7 @@ class Hosting:
         self.push(checkout)
 
     def test_fresh_clone(self, repository):
-        """Run the tests in a fresh clone of the default branch. Return their failure, or "" if they pass."""
+        """Run the tests and the lint in a fresh clone of the default branch. No test is unsteady here."""
         checkout = self.clone(repository)
         if (checkout / ".gitmodules").exists():
             pin = run_git_command(checkout, "rev-parse", f"HEAD:{LIBRARY}")
@@ -83,4 +92,8 @@ class Hosting:
         elif repository != LIBRARY:
             self.clone(LIBRARY, parent=checkout.parent)
         tests = subprocess.run(("sh", "-c", TEST_SCRIPT), cwd=checkout, capture_output=True, text=True, check=False)
-        return f"{tests.stdout.strip()} (exit {tests.returncode})" if tests.returncode else ""
+        lint = subprocess.run(("sh", "-c", LINT_SCRIPT), cwd=checkout, capture_output=True, check=False)
+        return Results(
+            failing=frozenset(re.findall(r"^FAILED (\S+)", tests.stdout, re.MULTILINE)),
+            passes_lint=lint.returncode == 0,
+        )

@@ -13,7 +13,7 @@ from tests.runner.mornings.oracle import Oracle
 
 @dataclass
 class People:
-    """The user and a colleague. What they push to a default branch passes there."""
+    """The user and a colleague. What they push to a default branch passes there, unless a mishap breaks it."""
 
     hosting: Hosting
     oracle: Oracle
@@ -22,6 +22,16 @@ class People:
     def push_to_main(self, task, _):
         new_call = f"call calls/by-hand-{self.dice.randrange(10**6)} defs/core"
         self.hosting.push_edit(task.repository, new_call if task.bumps_core else "bump core")
+
+    def break_test_on_main(self, task, _):
+        self.hosting.push_edit(task.repository, "rm -f data/sample")
+
+    def break_lint_on_main(self, task, _):
+        self.hosting.push_edit(task.repository, "write notes/legacy-by-hand none")
+
+    def change_lint_rule(self, task, _):
+        """Give main a rule that its own notes follow, and those of the open pull requests do not."""
+        self.hosting.push_edit(task.repository, f"write style/rule {self.dice.randrange(2, 10**6)}; restyle")
 
     def push_to_branch(self, task, pull):
         """Push a commit that breaks what builds on the branch, or the branch itself."""
@@ -77,7 +87,12 @@ MISHAPS = (
     People.close_as_unwanted,
     People.revert,
     People.force_push,
+    People.break_test_on_main,
+    People.break_lint_on_main,
+    People.change_lint_rule,
 )
+REMOVING_MISHAPS = (People.drop, People.close_as_unwanted, People.revert, People.force_push)
+"""The mishaps after which the work on an issue may be left out."""
 
 
 def _find_commit(checkout, task):

@@ -35,9 +35,21 @@ from bot.toolchains.project_command import place_in_root
 from tests.runner.machine import open_machine
 from tests.runner.mornings.direct_reads import read_without_http
 from tests.runner.mornings.hosting import Hosting
-from tests.runner.mornings.mishaps import MISHAPS, People
+from tests.runner.mornings.mishaps import MISHAPS, REMOVING_MISHAPS, People
 from tests.runner.mornings.oracle import Oracle
-from tests.runner.mornings.project import LIBRARY, PLANS, REPOSITORIES, TEST_SCRIPT, build_agent_script, draw_tasks
+from tests.runner.mornings.project import (
+    LIBRARY,
+    LINT_FILE,
+    LINT_SCRIPT,
+    PLANS,
+    REPOSITORIES,
+    TEST_SCRIPT,
+    UNSTEADY_SCRIPT,
+    build_agent_script,
+    build_first_commit,
+    draw_health,
+    draw_tasks,
+)
 from tests.runner.mornings.user import User
 from tests.runner.sweep.network import GIT_PUSH, Network, Way
 
@@ -72,6 +84,8 @@ class Morning:
         self._fault_dice = Random(dice.random())
         self._faults = ["lost answer"] * 3 + ["kill of the bot", "kill of the runner"]
         dice.shuffle(self._faults)
+        self._health = draw_health(dice)
+        self._may_lose_work = any(mishap in REMOVING_MISHAPS for mishap in self._mishaps)
         self._is_morning = False
         self._progress = None
 
@@ -83,7 +97,7 @@ class Morning:
         shared = [[f"shop/{name}" for name in REPOSITORIES]]
         policy = {"share_code": shared, "merge": True, "master_issues": PLANS}
         story = shop(*REPOSITORIES, policy=policy, merge_methods=(self._method,))
-        print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}")
+        print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}, {self._health}")
         async with open_machine(folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)) as machine:
             await self._prepare(machine)
             self._start_runner()
@@ -105,7 +119,7 @@ class Morning:
         if not self._poll:
             await read_without_http(lab.stage)
         for repository in REPOSITORIES:
-            hosting.push_edit(repository, "write defs/core.1 'core 1'")
+            hosting.push_edit(repository, build_first_commit(repository, self._tasks, self._health))
         steps = dict.fromkeys(("shop/web", "shop/cli"), RepositorySteps(siblings=("shop/api",)))
         if self._has_pin:
             add_submodule(lab, hosting.get_id("web"), hosting.get_id(LIBRARY))
@@ -113,8 +127,14 @@ class Morning:
         agent = ("sh", "-c", build_agent_script(self._tasks, has_pin=self._has_pin))
         self._test_log = lab.folder / "test-runs"
         self._test_log.touch()
-        test = ("sh", "-c", f'echo >> "{self._test_log}"{TEST_SCRIPT}')
-        machine.configure(command=agent, test=(test,), repositories=steps)
+        unsteady = UNSTEADY_SCRIPT if self._health.has_unsteady_tests else ""
+        scripts = {
+            lab.folder / LINT_FILE: LINT_SCRIPT,
+            lab.folder / "tests.sh": f'echo >> "{self._test_log}"{unsteady}{TEST_SCRIPT}',
+        }
+        for file, script in scripts.items():
+            file.write_text(script)
+        machine.configure(command=agent, test=[("sh", str(file)) for file in scripts], repositories=steps)
         for plan in PLANS:
             assert lab.open(LIBRARY, "A plan") == plan
         for task in self._tasks:
@@ -169,11 +189,12 @@ class Morning:
             self._hosting.push_edit(repository, "bump core")
             # GitHub itself refuses a merge in the first moments after a push.
             self._lab.stage.clock.leap(self._lab.stage.clock() + LEAP_MS)
+        before = self._hosting.test_fresh_clone(repository)
         answer = handle(request, self._lab.stage.clock())
         pull = self._lab.issue(name)
         if was_open and pull.merged_at:
             self._note("merge", f"{name} by {json.loads(request.body)['merge_method']}")
-            self._oracle.judge_merge(pull, was_raced=is_raced)
+            self._oracle.judge_merge(pull, before, was_raced=is_raced)
             if is_raced:
                 self._note("push after the last read", name)
                 self._hosting.push_edit(repository, "mend defs/")
@@ -194,6 +215,8 @@ class Morning:
         self._oracle.check_end()
         merged = [item for item in self._hosting.store.issues.values() if item.merged_at]
         assert len(merged) == self._counts["merge"], "The oracle has missed a merge."
+        assert self._may_lose_work or not self._oracle.dropped, "Harmless work is left out."
+        assert self._oracle.red_merge_count or not self._health.has_broken_tests, "Nothing is merged into a red base."
         assert not self._mishaps[1:], "Nobody has disturbed the merges."
 
     def _play_mishap(self):

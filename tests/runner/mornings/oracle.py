@@ -1,4 +1,4 @@
-"""Judges what ecos did by git and GitHub alone. It reads nothing of the bot's state."""
+"""Judges what ecos did by git, GitHub and the lists that the user saw. It reads nothing of the bot's state."""
 
 from dataclasses import dataclass, field
 
@@ -21,17 +21,22 @@ class Oracle:
     """The files that people have asked for and not yet seen, with the pull request, and any issue they named."""
     raced_pulls: list[Issue] = field(default_factory=list)
     """The pull requests whose base got a push between ecos's last read and its merge."""
+    warned_of_lint: dict[str, bool] = field(default_factory=dict)
+    """For each pull request, whether the list of its last request said that the lint checks nothing."""
+    red_merge_count: int = 0
+    """The number of merges into a branch on which tests failed."""
     violations: list[str] = field(default_factory=list)
 
-    def judge_merge(self, pull, *, was_raced):
-        """Look at the default branch into which ecos has just merged ``pull``."""
+    def judge_merge(self, pull, before, *, was_raced):
+        """Look at the default branch into which ecos has just merged ``pull``, and whose results were ``before``."""
         hosting = self.hosting
         repository = hosting.get_repository(pull)
         problems = []
         if was_raced:
             self.raced_pulls.append(pull)
-        elif failure := hosting.test_fresh_clone(repository):
-            problems.append(f"a fresh clone fails: {failure}")
+        else:
+            problems += self._compare_results(pull, before, hosting.test_fresh_clone(repository))
+        self.red_merge_count += bool(before.failing)
         files = hosting.lab.files(repository)
         problems += [f"main has the dropped {task.file}" for task in self.dropped if task.file in files]
         for wish, (asked_at, task) in self.wishes.items():
@@ -39,6 +44,14 @@ class Oracle:
                 problems.append(f"main lacks the requested {wish}")
         name = hosting.get_name(pull)
         self.violations += [f"After the merge of {name}, {problem}." for problem in problems]
+
+    def _compare_results(self, pull, before, after):
+        problems = [f"{test} newly fails" for test in sorted(after.failing - before.failing)]
+        if before.passes_lint and not after.passes_lint:
+            problems.append("the lint newly fails")
+        elif not after.passes_lint and not self.warned_of_lint[self.hosting.get_name(pull)]:
+            problems.append("the lint has checked nothing, and the list did not say so")
+        return problems
 
     def judge_issues(self):
         lab = self.hosting.lab
@@ -57,7 +70,8 @@ class Oracle:
     def check_end(self):
         assert not self.hosting.lab.git.forbidden, self.hosting.lab.git.forbidden
         for repository in REPOSITORIES:
-            assert not self.hosting.test_fresh_clone(repository)
+            failing = self.hosting.test_fresh_clone(repository).failing
+            assert all(test.startswith("legacy/") for test in failing), failing
         for pull in self.raced_pulls:
             name = self.hosting.get_name(pull)
             comments = [text for item in (*PLANS, name) for text in self.hosting.lab.comments(item)]

@@ -1,7 +1,8 @@
-"""A tiny project in which changes conflict in meaning, with its test command, its agent and its two plans.
+"""A tiny project in which changes conflict in meaning, with its tests, its lint, its agent and its two plans.
 
-``defs/NAME.VERSION`` is a definition. Each file in ``calls/`` has the path of one, and the tests pass if all of
-these exist. So git cleanly merges a new call with a new version, and the result fails.
+``defs/NAME.VERSION`` is a definition. Each file in ``calls/`` is a test with the path of one, and passes if that
+exists. So git cleanly merges a new call with a new version, and the result fails. ``legacy/`` has more such tests,
+which no agent mends. The lint passes if each file in ``notes/`` equals ``style/rule``, and it names no test.
 ``work/`` has one file for each issue, and ``wishes/`` one for each request for changes that was met.
 """
 
@@ -11,12 +12,37 @@ LIBRARY = "api"
 REPOSITORIES = (LIBRARY, "web", "cli")
 PLANS = ("shop/api#1", "shop/api#2")
 
+LINT_FILE = "lint.sh"
+
 TEST_SCRIPT = """
-for file in calls/*; do
+passed=0 failed=0
+echo "=== short test summary info ==="
+for file in calls/* legacy/*; do
     [ -e "$file" ] || continue
     read -r path < "$file"
-    [ -e "$path" ] || { echo "$file: $path is not defined"; exit 1; }
+    if [ -e "$path" ] && [ -z "$is_unlucky" ]; then
+        echo "PASSED $file"; passed=$((passed + 1))
+    else
+        echo "FAILED $file - $path is not defined"; failed=$((failed + 1))
+    fi
 done
+echo "$failed failed, $passed passed in 0.01s"
+[ $failed = 0 ]
+"""
+"""It prints its results as pytest does."""
+UNSTEADY_SCRIPT = """
+tree=$(git rev-parse 'HEAD^{tree}')
+case $tree in [0-7]*) mkdir "$0.$tree" 2>/dev/null && is_unlucky=yes;; esac
+"""
+"""Before the tests, it lets all of them fail in the first run on half of the commits, be that work or a base."""
+LINT_SCRIPT = """
+read -r rule < style/rule
+status=0
+for file in notes/*; do
+    read -r style < "$file"
+    [ "$style" = "$rule" ] || { echo "$file breaks the rule"; status=1; }
+done
+exit $status
 """
 EDITING_FUNCTIONS = """
 write() { [ -d "${1%/*}" ] || mkdir "${1%/*}"; echo "$2" > "$1"; }
@@ -41,7 +67,42 @@ bump() {
     write "defs/$1.$version" "$1 $version"
     mend defs/
 }
+restyle() {
+    for file in notes/*; do
+        case $file in notes/legacy-*) ;; *) cp style/rule "$file";; esac
+    done
+}
 """
+
+
+@dataclass(frozen=True)
+class Health:
+    """How the default branches stand in the evening."""
+
+    has_broken_tests: bool
+    has_broken_lint: bool
+    has_unsteady_tests: bool
+
+
+def draw_health(dice):
+    return Health(
+        has_broken_tests=dice.random() < 0.5,
+        has_broken_lint=dice.random() < 0.3,
+        has_unsteady_tests=dice.random() < 0.3,
+    )
+
+
+def build_first_commit(repository, tasks, health):
+    """Return the script that writes the default branch of ``repository``."""
+    lines = ["write defs/core.1 'core 1'", "write style/rule 1", "write notes/first 1"]
+    lines += ("write data/sample 1", "write legacy/sample data/sample", "write legacy/rule style/rule")
+    if health.has_broken_tests:
+        lines.append("write legacy/lost data/lost")
+        # Each issue mends a test, so a merge that breaks another may leave their number as it was.
+        lines += (f"write legacy/{task.name} {task.file}" for task in tasks if task.repository == repository)
+    if health.has_broken_lint:
+        lines.append("write notes/legacy-first none")
+    return "\n".join(lines)
 
 
 @dataclass(frozen=True)
@@ -78,13 +139,14 @@ def draw_tasks(dice):
 
 
 def build_agent_script(tasks, *, has_pin):
-    """Return an agent that does its issue, or in a repair meets the wishes of its prompt and mends the calls."""
+    """Return an agent that does its issue. In a repair, it meets its prompt's wishes, and mends calls and notes."""
     library_paths = {LIBRARY: "", "web": "api/" if has_pin else "../api/", "cli": "../api/"}
     lines = [EDITING_FUNCTIONS, 'case "$ECOS_ITEM $ECOS_TURN" in']
     for task in tasks:
         name = task.name
         lines.append(f'"{task.issue} 0") write {task.file} "work on {name}"')
         lines.append(f'write defs/{name}.1 "{name} 1"')
+        lines.append(f"cp style/rule notes/{name}")
         lines.append("bump core" if task.bumps_core else f"call calls/{name}-core defs/core")
         if task.builds_on:
             folder = library_paths[task.repository]
@@ -93,6 +155,7 @@ def build_agent_script(tasks, *, has_pin):
     lines.append("esac")
     lines.append("""for wish in $(grep -o 'wishes/[0-9]*'); do write "$wish" "$wish"; done""")
     lines.append('mend ""')
+    lines.append("restyle")
     # A conflict without markers stays until its file is staged.
     lines.append("git diff --name-only --diff-filter=U | xargs git add --")
     return "\n".join(lines)

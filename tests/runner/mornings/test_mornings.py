@@ -1,4 +1,4 @@
-"""Whatever happens while ecos merges two plans, no default branch breaks, and exactly the wanted work arrives."""
+"""Whatever happens while ecos merges two plans, nothing that passed breaks, and exactly the wanted work arrives."""
 
 import pytest
 
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.anyio
 @pytest.mark.filterwarnings("ignore:unclosed (transport <_SelectorSocketTransport|<socket):ResourceWarning")
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(100), ids="seed-{}".format)
-async def test_fresh_clone_passes_after_each_merge_and_has_only_wanted_work(tmp_path, monkeypatch, seed):
+async def test_what_passed_still_passes_after_each_merge_and_only_wanted_work_arrives(tmp_path, monkeypatch, seed):
     shorten_pauses(monkeypatch)
     monkeypatch.setattr(slots, "CHORE_POLL_SECONDS", 0.7)
     await Morning(seed).play(tmp_path)

@@ -13,7 +13,7 @@ from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.orchestrator.say.audience import Audience
 from tests.runner.machine import RunnerMachine
 from tests.runner.mornings.mishaps import People
-from tests.runner.mornings.project import PLANS
+from tests.runner.mornings.project import LINT_FILE, PLANS
 
 
 async def read_brief(machine):
@@ -68,7 +68,7 @@ class User:
             return
         for part in ("request", "pulls", "left_out", "warnings"):
             for row in getattr(listed, part):
-                print(f"  {plan}, {part}: {row.item} {row.stage} {row.note}")
+                print(f"  {plan}, {part}: {row.item} {row.stage} {row.note} {row.test}")
         pulls = map(self.people.hosting.get_name, self.people.hosting.list_open_pulls())
         for pull in {*pulls} - {plan, *(row.item for row in (*listed.pulls, *listed.left_out))}:
             # All its issues are dropped, but it still has a person's commit.
@@ -83,7 +83,8 @@ class User:
             "nobody has answered" in warnings and self.people.oracle.wishes
         )
         if listed.pulls and not (listed.is_running or is_change_missing):
-            shown = tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)
+            shown = tuple(ShownPull(row.item, row.head, row.base, gap=row.gap) for row in listed.pulls)
+            self.people.oracle.warned_of_lint |= {row.item: LINT_FILE in row.test for row in listed.pulls}
             with suppress(UserMistake):  # A pull request has just changed.
                 await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at))
                 print(f"the user asks to merge {plan}")
