@@ -10,7 +10,6 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import RemoteRepository
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.new_projects import is_for_new_project
@@ -91,29 +90,25 @@ async def prepare_base(
 async def prepare_base_before_plan(
     parts: RunnerParts, base: BaseCommit, log: Path, commits_before_plan: Mapping[int, str]
 ) -> Baseline | None:
-    """Return ``base`` without what is merged of a plan, since a failure that the plan has brought is no excuse.
+    """Return ``base`` beside its siblings as they were before a plan, if the plan was merged into one of them.
 
-    ``commits_before_plan`` has the commit that the plan was merged into, by the id of each such repository.
+    What the plan's libraries have broken is no excuse for the rest of it. ``commits_before_plan`` has the commit that
+    the plan was merged into, by the id of each repository. The base itself stays, since people add to it too.
     """
-    if not commits_before_plan:
+    if not commits_before_plan.keys() - {base.remote.id}:
         return None
 
-    async def go_back(remote: RemoteRepository, newest: str) -> str:
-        if remote.id not in commits_before_plan:
-            return newest
-        git = parts.workspaces.get_clone(remote).git
+    async def go_back(sibling: Sibling) -> Sibling:
+        if sibling.remote.id not in commits_before_plan:
+            return sibling
+        git = parts.workspaces.get_clone(sibling.remote).git
         # A forced push may have removed that commit.
-        return (await git("rev-list", "--ignore-missing", "-1", commits_before_plan[remote.id])).strip() or newest
+        commit = await git("rev-list", "--ignore-missing", "-1", commits_before_plan[sibling.remote.id])
+        return replace(sibling, commit=commit.strip() or sibling.commit)
 
-    fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
-    siblings = [
-        replace(sibling, commit=await go_back(sibling.remote, sibling.commit))
-        for sibling in await fetcher.fetch(base.issues, only_merged=True)
-    ]
-    if base.branch == base.remote.default_branch:
-        base = replace(base, commit=await go_back(base.remote, base.commit))
-    baseline = await prepare_base(parts, base, log, siblings=siblings)
-    return replace(baseline, description=f"{base.branch} once more, without what is merged of the plan")
+    newest = await SiblingFetcher(parts, base.repository, is_quiet=True).fetch(base.issues, only_merged=True)
+    baseline = await prepare_base(parts, base, log, siblings=[await go_back(sibling) for sibling in newest])
+    return replace(baseline, description=f"{base.branch} once more, with its siblings as they were before the plan")
 
 
 async def run_suite_on_base(parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool) -> SuiteRun:

@@ -6,7 +6,7 @@ import pytest
 
 from bot.lab.runs.scripts import Step
 from tests.runner.merge_tests_harness import open_morning
-from tests.runner.pins.harness import APP_ISSUE
+from tests.runner.pins.harness import APP_ISSUE, PLAN
 from tests.toolchains.kits.submodules import SubmoduleKit
 
 pytestmark = pytest.mark.anyio
@@ -82,3 +82,14 @@ async def test_pin_moves_on_a_red_base_also_if_only_a_test_that_the_work_mends_n
         checkout = await morning.clone("web")
         for command in (*morning.kit.setup, (*UNITTEST, "test_half")):
             await morning.act_as_person(morning.kit.run, checkout, *command)
+
+
+@long
+async def test_test_that_a_person_breaks_between_two_merges_of_a_plan_holds_nothing_up(morning):
+    await morning.push("api", write_test("fine", "True") | write_test("place", "not os.path.exists('moved')"))
+    first = await morning.open_by_hand({"first": ""}, f"Part-Of: {PLAN}")
+    second = await morning.open_by_hand({"second": ""}, f"Part-Of: {PLAN}\nDepends-On: {first}")
+    assert await morning.merge(first) == ["merged"]
+    await morning.push("api", {"moved": ""})
+
+    assert await morning.merge(second) == ["merged"]
