@@ -16,6 +16,7 @@ from tests.promises.releases_harness import RELEASED, unpack_release
 pytestmark = pytest.mark.anyio
 
 COMMIT_BY_RELEASE = {"0.2.0": "259d1766", "0.3.0": "84d507c3"}
+REVIEW_LINE_BY_RELEASE = {"0.2.0": "app#2 `Harvest diary` waits for your review", "0.3.0": "waits for your review, in"}
 PLAN = "noor/core#1"
 STORE, ADD_UP, DRAW = ISSUES = "noor/core#2", "noor/core#3", "noor/app#1"
 
@@ -64,7 +65,7 @@ async def test_joint_run_of_a_release_is_finished_and_merged_after_an_upgrade(la
             if is_agent_at_work:
                 await old.until(lambda: laptop.scripts.starts(ADD_UP))
             else:
-                await old.says("app#2 `Harvest diary` waits for your review")
+                await old.says(REVIEW_LINE_BY_RELEASE[release])
         finally:
             runner.terminate()
             print(await runner.communicate())
