@@ -130,12 +130,13 @@ def an_outdated_reply(stage: ActionHarness) -> WriteTask:
 
 
 def a_rerun(stage: ActionHarness) -> WriteTask:
-    run = stage.world.act(acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started"), stage.now)
+    item = pull(stage).at
+    run = stage.world.act(acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started", item.number), stage.now)
     store = stage.world.store
     token = store.tokens[TOKEN]
     token = replace(token, permissions={**token.permissions, "actions": "write"})
     stage.world.store = replace(store, tokens=store.tokens.set(TOKEN, token))
-    return stage.task(RerunFailedJobs(stage.item, run.id, 1))
+    return stage.task(RerunFailedJobs(item, run.id, 1))
 
 
 def count_attempts(stage: ActionHarness) -> list[int]:
