@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.port import Finished
 from bot.crews.proposal import LeftOut, Proposal
-from bot.features.claims.barriers import find_policy_barrier
+from bot.features.claims.barriers import find_policy_barrier, list_agent_issues
 from bot.features.split import comment
 from bot.features.split.facts import SPLITS
 from bot.features.split.line_tracking import match_moved_lines
@@ -57,6 +57,27 @@ def test_split_proposes_no_issue_for_a_line_that_references_an_unlinked_issue() 
     proposal = world.tell("/ecos split")
 
     assert re.findall(r"- \[.\] N\d (.*)", proposal) == ["`Load tests`"]
+
+
+def test_filed_issues_keep_their_label_if_its_webhook_comes_before_that_of_their_opening(monkeypatch) -> None:
+    world = start_with_split_proposal()
+    deliver = world.receive
+    openings = []
+
+    def hold_back_openings(webhook):
+        is_opening = (webhook.event, webhook.action) == ("issues", "opened")
+        (openings.append if is_opening else deliver)(webhook)
+
+    monkeypatch.setattr(world, "receive", hold_back_openings)
+    world.comment("anna", HERE, "/ecos approve")
+    world.wait(Duration(20_000))
+    assert openings
+    monkeypatch.undo()
+    for webhook in openings:
+        deliver(webhook)
+    world.run_until_idle()
+
+    assert {issue.at for issue in world.filed()} <= set(list_agent_issues(world.state))
 
 
 def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
