@@ -46,8 +46,9 @@ class Proposal:
     variables: tuple[tuple[str, str], ...] = ()
     """The environment variables of all its commands."""
     hooks: tuple[Command, ...] = ()
-    """The project's own scripts that ``setup`` runs."""
+    """The calls of the project's own scripts that ``setup`` runs."""
     setup_without_hooks: tuple[Command, ...] = ()
+    """The set-up to use if one of ``hooks`` is harmful."""
 
 
 _SAFE_NAME = re.compile(r"[A-Za-z][\w:.-]{0,60}", re.ASCII)
@@ -71,14 +72,19 @@ _UNWANTED_WORDS = {
 """The words of names such as ``test:live``, whose scripts need a person, change something, or take hours."""
 
 
+def split_name(name: str) -> list[str]:
+    """Return the words of a name such as ``test:unit`` or ``scripts/deployToProd.js``, in lower case."""
+    return [word.lower() for word in re.split(r"[\W_]+|(?<=[a-z])(?=[A-Z])", name)]
+
+
 def classify_name(name: str) -> CheckKind | None:
     """Return what a script or target called ``name`` checks, or ``None`` if it is no check or no safe argument."""
     if not _SAFE_NAME.fullmatch(name):
         return None
-    words = re.split(r"[:._-]+|(?<=[a-z])(?=[A-Z])", name)
-    spoken = " ".join(words).lower()
-    if _UNWANTED_WORDS.intersection(spoken.split()):
+    words = split_name(name)
+    if _UNWANTED_WORDS.intersection(words):
         return None
+    spoken = " ".join(words)
     return next((kind for kind, pattern in _PATTERNS_BY_KIND.items() if re.fullmatch(pattern, spoken)), None)
 
 

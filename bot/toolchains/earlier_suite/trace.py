@@ -31,6 +31,8 @@ _STARTS_TESTS = re.compile(rf"(?<!\w)(?:{_TEST_CALLS}|make test)\b")
 _PROCESS_START = re.compile(
     r"\b(?:run|run_path|call|check_call|check_output|Popen|system|fork|(?:exec|spawn)\w*)\(([^)]{1,500})"
 )
+_SHELL_TEMPLATE = re.compile(r"(?<![\w$])\$`([^`]{1,500})`")
+"""Matches a command line as bun and zx run it."""
 _ARGUMENT = re.compile(r"""(["'`])(.*?)\1|sys\.executable|process\.execPath""")
 _OWN_INTERPRETERS = {"sys.executable": "python", "process.execPath": "node"}
 
@@ -108,7 +110,7 @@ def follow_script(path: str, folder: str, files: CommitFiles) -> Iterator[Step]:
     else:
         yield UsedFiles(path, FileRole.COMMAND)
     if path.endswith((".py", ".js", ".mjs", ".cjs", ".ts", ".mts")):
-        text = "\n".join(map(_join_arguments, _PROCESS_START.findall(text)))
+        text = "\n".join((*map(_join_arguments, _PROCESS_START.findall(text)), *_SHELL_TEMPLATE.findall(text)))
     text = expand_variables(text)
     yield from split_calls(text, folder)
     yield from split_calls(text, posixpath.dirname(path))

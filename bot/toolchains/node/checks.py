@@ -12,7 +12,8 @@ from bot.toolchains.project_folders import is_project_folder
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_table, get_text
 
-_INSTALL_HOOKS = ("preinstall", "install", "postinstall", "prepublish", "prepare")
+_INSTALL_HOOKS = ("install", "prepublish", "prepare")
+"""The scripts that an installation runs, each with those that have ``pre`` or ``post`` before its name."""
 _TEST_FILE = re.compile(r"\.(?:test|spec)\.[cm]?[jt]sx?$|(?:^|/)__tests__/")
 _ESLINT_SETTINGS = re.compile(r"eslint\.config\.\w+|\.eslintrc(?:\.\w+)?")
 _OWN_TYPE_CHECKERS = {"vue", "nuxt", "svelte", "astro"}
@@ -39,7 +40,12 @@ def propose_node_commands(
         setup=(install,),
         checks=tuple(checks),
         members=tuple(members),
-        hooks=tuple((manager, "run", name) for name in _INSTALL_HOOKS if name in as_table(manifest, "scripts")),
+        hooks=tuple(
+            ("npm", "--prefix", folder, "run", name)
+            for folder, package in {".": manifest, **members}.items()
+            for name in _INSTALL_HOOKS
+            if {name, f"pre{name}", f"post{name}"} & as_table(package, "scripts").keys()
+        ),
         setup_without_hooks=((*install, no_hooks_option),),
     )
 

@@ -91,6 +91,11 @@ def _follow_manager(call: Call, files: CommitFiles) -> Iterator[Step]:
         is_guess = bool(reached) and posixpath.dirname(manifest) not in reached
         for step in _follow_scripts(manifest, names, files):
             yield replace(step, is_guess=True) if is_guess and isinstance(step, Call) else step
+    if name_program(call.words[0]) == "bun":
+        # bun also starts a file.
+        for script in [operand for operand in operands if operand != "run"][:1]:
+            if call.locate(script) in files.paths:
+                yield StartedFile(call.locate(script), call.folder)
     # `yarn jest` and `pnpm exec vitest` start a program, and no script.
     for position, word in enumerate(call.words):
         if word in (*_TEST_PROGRAMS, "node", "tsx", "tsc"):
@@ -111,7 +116,7 @@ def _follow_scripts(manifest: str, names: Iterable[str], files: CommitFiles) -> 
 
 def _follow_concurrently(call: Call, _files: CommitFiles) -> Iterator[Step]:
     for script in call.list_operands():
-        yield from split_calls(re.sub(r"^(p?npm|yarn):", r"\1 run ", script), call.folder)
+        yield from split_calls(re.sub(r"^(p?npm|yarn|bun):", r"\1 run ", script), call.folder)
 
 
 def _follow_node(call: Call, files: CommitFiles) -> Iterator[Step]:
@@ -218,7 +223,7 @@ NODE_SUITE = SuiteConventions(
     },
     programs={
         **dict.fromkeys(_MANAGERS, _follow_manager),
-        **dict.fromkeys(("node", "tsx", "ts-node"), _follow_node),
+        **dict.fromkeys(("node", "tsx", "ts-node", "zx"), _follow_node),
         **dict.fromkeys(_TEST_PROGRAMS, _follow_test_program),
         "concurrently": _follow_concurrently,
     },

@@ -9,7 +9,7 @@ PYTHONS = ("python", "py", "pypy")
 _ASSIGNMENT = re.compile(r"\w+=")
 _WRAPPERS = {
     *("npx", "pnpx", "bunx", "uvx", "corepack", "cross-env", "dotenv", "c", "nyc", "env", "exec", "time", "timeout"),
-    *("nice", "xvfb-run", "xargs", "call", "if", "then", "else", "elif", "do", "!", "{"),
+    *("nice", "xvfb-run", "xargs", "env-cmd", "call", "if", "then", "else", "elif", "do", "!", "{"),
 }
 """The programs that start their first operand. ``name_program`` makes ``c`` of ``c8``."""
 _VERBS_BY_WRAPPER = {
@@ -20,6 +20,7 @@ _VERBS_BY_WRAPPER = {
 _OPTIONS_WITH_VALUE = {
     *("--with", "--group", "--extra", "--python", "--package", "--from", "--env-file", "--project", "--directory"),
     *("--filter", "-F", "--prefix", "-C", "--dir", "--cwd", "--workspace", "--source", "--reporter", "-e", "-p", "-n"),
+    "-f",
 }
 FOLDER_OPTIONS = ("--directory", "--prefix", "-C", "--dir", "--cwd")
 

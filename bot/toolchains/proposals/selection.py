@@ -72,8 +72,7 @@ class _Branches:
         """Return whether all that ``command`` can lead to is known and harmless, on each branch."""
         for files in self._files:
             files.requested.clear()
-            steps = trace_commands((command,), files)
-            if any(isinstance(step, Call) and step.words and is_harmful(step) for step in steps):
+            if any(map(is_harmful, trace_commands((command,), files))):
                 return False
             if unread := files.requested - files.contents.keys():
                 self.unread_paths |= unread

@@ -78,7 +78,7 @@ class StartedFile:
 
 @dataclass(frozen=True, slots=True)
 class ManifestScript:
-    """The scripts of a manifest that a call runs, or would run if they existed."""
+    """The scripts of a manifest, or the targets of a Makefile, that a call runs, or would run if they existed."""
 
     manifest: str
     pattern: str

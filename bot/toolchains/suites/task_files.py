@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from bot.toolchains.suites.calls import Call, Step, UsedFiles, split_calls
+from bot.toolchains.suites.calls import Call, ManifestScript, Step, UsedFiles, split_calls
 from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_yaml
 
@@ -19,7 +19,8 @@ _INCLUDE = re.compile(r"^(?:[-s]?include|import\??) +(.+)", re.MULTILINE)
 _RULE = re.compile(
     r"^@?([^\s:#][^:\n]*)::?(?!:?=)(.*)((?:\n(?:[ \t#].*|ifn?(?:eq|def).*|else.*|endif|$))*)", re.MULTILINE
 )
-_ASSIGNMENT = re.compile(r"^[ \t]*(?:export |set \"?|\$)?(\w+) *[:?]*= *(.{1,300})$", re.MULTILINE)
+_ASSIGNMENT = re.compile(r"^[ \t]*(?:export |set \"?|\$)?(\w+) *([:?+]*)= *(.{1,300})$", re.MULTILINE)
+_DEFINITION = re.compile(r"^define +(\w+).*\n((?:.*\n){0,100}?)endef", re.MULTILINE)
 _VARIABLE = re.compile(r"\$[({](\w+)[)}]|\$(\w+)|\{\{ *\.?(\w+) *\}\}|%(\w+)%")
 
 
@@ -96,8 +97,10 @@ def expand_variables(text: str) -> str:
     def get_value(match: re.Match[str]) -> str:
         return values.get(match[match.lastindex or 0], match[0])
 
-    for name, written in _ASSIGNMENT.findall(text):
+    for name, operator, written in _ASSIGNMENT.findall(text):
         value = _VARIABLE.sub(get_value, written).strip("\"' ")
+        if operator == "+":
+            value = f"{values.get(name, '')} {value}".strip()
         if "$" not in value:
             values[name] = value[:300]
     return _VARIABLE.sub(get_value, text)
@@ -111,15 +114,26 @@ def _follow_recipes(call: Call, files: CommitFiles, names: Sequence[str]) -> Ite
         included = " ".join(_INCLUDE.findall(expand_variables(files.read_text(path)))).split()
         paths.extend(sorted({call.locate(name.strip("\"'")) for name in included} - set(paths)))
     text = "\n".join(map(files.read_text, paths)).replace("\\\n", " ")
-    rules = _RULE.findall(expand_variables(text))
+    text = expand_variables(text)
+    rules = _RULE.findall(text)
+    definitions = dict(_DEFINITION.findall(text))
     operands = call.list_operands((*_FILE_OPTIONS, *_FOLDER_OPTIONS))
     targets = [operand for operand in operands if "=" not in operand]
     if not targets:
         targets = [head.split()[0] for head, _, _ in rules if not head.startswith(".")][:1]
     for target in targets:
         for head, rest, recipe in rules:
-            if target in head.split():
+            if any(_is_rule_for(name, target) for name in head.split()):
+                yield ManifestScript(paths[0], target)
                 prerequisites, _, first_line = rest.partition("#")[0].partition(";")
-                targets.extend(sorted(set(prerequisites.split()) - set(targets)))
-                for line in (first_line, *recipe.splitlines()):
+                # just writes a dependency that has arguments in brackets.
+                targets.extend(sorted({name.strip("()") for name in prerequisites.split()} - set(targets)))
+                defined = [definitions.get(name, "") for name in re.findall(r"\$[({](?:call )?(\w+)", recipe)]
+                for line in (first_line, *recipe.splitlines(), *defined):
                     yield from split_calls(line, call.folder)
+
+
+def _is_rule_for(name: str, target: str) -> bool:
+    """Return whether a rule called ``name`` makes ``target``, also by a pattern such as ``deploy-%``."""
+    start, wildcard, end = name.partition("%")
+    return name == target or bool(wildcard and (start or end) and target.startswith(start) and target.endswith(end))
